@@ -22,13 +22,15 @@
 %% How long the last bytes of a connection may wait for their receiver.
 -define(DRAIN_TICKS, 120).
 -define(RETRY_MS, 200).
+%% In place of that for as long as a peer usually takes to restart.
+-define(QUICK_RETRY_MS, 50).
+-define(QUICK_TICKS, 6).
 %% An attempt may hang at a peer's old address, so the next does not wait for its end.
 -define(OVERLAP_MS, 600).
 -define(MOST_ATTEMPTS, 12).
 %% In this time a node that has only lost its connection to a running peer is back.
 -define(GRACE_MS, epmesh_deadline:ms(grace, 1000)).
 -define(MOST_REPLACED, 4).
--define(COPY_BYTES, 1048576).
 -define(LAST_POLL_MS, 64).
 
 -type progress() :: #{read := integer(), delivered := integer(), is_paused := boolean()}.
@@ -53,8 +55,16 @@
     attempts = [] :: [reference()],
     retry :: reference() | undefined,
     inquiry :: reference() | undefined,
-    registry :: pid() | undefined
+    registry :: pid() | undefined,
+    window = epmesh_budget:least() :: pos_integer(),
+    %% Since the last tick. asked: for a larger window, which has not come. grown: it has.
+    demand = none :: none | asked | grown,
+    %% Whether the budget may still count a loan.
+    has_loan = false :: boolean(),
+    pace :: epmesh_pace:pace()
 }).
+
+-define(IS_OLDER(State), not is_record(State, state)).
 
 %% Starts a process that may become a carrier, or works for one. It has the priority of
 %% distribution's own ticks, and belongs to no application.
@@ -84,7 +94,12 @@ stream(Near, Far, Input, Ends) ->
 new(Near, Far, Mode) ->
     ok = epmesh_flush:watch(self()),
     _ = erlang:send_after(?TICK_MS, self(), tick),
-    #state{near = epmesh_socket:new(Near), far = epmesh_socket:new(Far), mode = Mode}.
+    Least = epmesh_budget:least(),
+    #state{near = epmesh_socket:new(Near, Least), far = epmesh_socket:new(Far, Least), mode = Mode}.
+
+%% The record of 0.4.0 ends before the window, which was always the largest.
+upgrade(Older) ->
+    list_to_tuple(tuple_to_list(Older) ++ [epmesh_stream:window(), none, true, undefined]).
 
 %% Gives a target the cable on which its caller has proved itself.
 -spec resume(pid(), gen_tcp:socket(), non_neg_integer(), epmesh_chunks:input()) -> ok.
@@ -108,9 +123,11 @@ call(Carrier, Request) ->
         exit:_ -> ended
     end.
 
+handle_call(Request, From, State) when ?IS_OLDER(State) ->
+    handle_call(Request, From, upgrade(State));
 handle_call(progress, _From, #state{mode = streaming, stream = Stream} = State) ->
     Progress = progress(epmesh_stream:sent(Stream), epmesh_stream:unacknowledged(Stream), State),
-    {reply, Progress, output(epmesh_stream:ping(Stream), State)};
+    {reply, Progress, ping(State)};
 handle_call(progress, _From, #state{copied = Copied, far = Far} = State) ->
     {reply, progress(Copied, epmesh_socket:queued(Far), State), State};
 handle_call(abandon, _From, State) ->
@@ -119,19 +136,23 @@ handle_call(abandon, _From, State) ->
 progress(Read, Held, #state{near = Near}) ->
     #{read => Read, delivered => Read - Held, is_paused => epmesh_socket:is_paused(Near)}.
 
+handle_cast(Request, State) when ?IS_OLDER(State) ->
+    handle_cast(Request, upgrade(State));
 handle_cast({resume, Far, Number, Input}, #state{mode = streaming} = State) when
     Number > State#state.number
 ->
     ok = epmesh_socket:abort(State#state.far),
-    next(change(epmesh_socket:new(Far), Number, Input, State));
+    next(change(epmesh_socket:new(Far, State#state.window), Number, Input, State));
 handle_cast({resume, Far, _Number, _Input}, State) ->
     ok = gen_tcp:close(Far),
     {noreply, State}.
 
+handle_info(Message, State) when ?IS_OLDER(State) ->
+    handle_info(Message, upgrade(State));
 handle_info({tcp, Port, Bytes}, #state{near = {Port, _} = Near} = State) ->
-    next(from_near(Bytes, State#state{near = epmesh_socket:used(Near)}));
+    next(from_near(Bytes, grow(Bytes, State#state{near = epmesh_socket:used(Near)})));
 handle_info({tcp, Port, Bytes}, #state{far = {Port, _} = Far} = State) ->
-    next(from_far(Bytes, State#state{far = epmesh_socket:used(Far)}));
+    next(from_far(Bytes, grow(Bytes, State#state{far = epmesh_socket:used(Far)})));
 handle_info({tcp_error, Port, _Reason}, State) ->
     handle_info({tcp_closed, Port}, State);
 handle_info({tcp_closed, Port}, #state{near = {Port, _} = Near} = State) ->
@@ -141,11 +162,14 @@ handle_info({tcp_closed, Port}, #state{far = {Port, _}, mode = streaming} = Stat
     next(break(State));
 handle_info({tcp_closed, Port}, #state{far = {Port, _}} = State) ->
     next(finish(State));
-handle_info(tick, #state{ticks = Ticks, quiet = Quiet} = State) ->
+handle_info(tick, #state{ticks = Ticks} = State) ->
     _ = erlang:send_after(?TICK_MS, self(), tick),
-    next(tick(State#state{ticks = Ticks + 1, quiet = Quiet + 1}));
+    next(tick(give_back(State#state{ticks = Ticks + 1, quiet = quiet(State)})));
+handle_info({window, Window}, State) ->
+    next(resize(Window, State));
 handle_info({poll, Ms}, State) ->
-    {noreply, flow(min(2 * Ms, ?LAST_POLL_MS), State#state{is_polling = false})};
+    %% A sender with a small window may be waiting for the ack of what was held.
+    {noreply, flow(min(2 * Ms, ?LAST_POLL_MS), heartbeat(State#state{is_polling = false}))};
 handle_info({timeout, Timer, retry}, #state{retry = Timer} = State) ->
     next(retry(State#state{retry = undefined}));
 handle_info({grace_over, Number}, #state{number = Number, mode = streaming} = State) ->
@@ -172,7 +196,7 @@ next(State) -> {noreply, flow(State)}.
 %% Bytes.
 
 from_near(Bytes, #state{mode = streaming, stream = Stream} = State) ->
-    output(epmesh_stream:send(Bytes, Stream), State);
+    output(epmesh_stream:send(Bytes, State#state.window, Stream), State);
 from_near(Bytes, #state{far = Far, copied = Copied} = State) ->
     ok = epmesh_socket:write(Far, Bytes),
     State#state{copied = Copied + byte_size(Bytes)}.
@@ -207,26 +231,36 @@ output({Bytes, Stream}, #state{far = Far} = State) ->
     _ = epmesh_stream:phase(Stream) =:= finished andalso epmesh_socket:shutdown(Far),
     State#state{stream = Stream}.
 
+ping(#state{mode = streaming, stream = Stream} = State) ->
+    output(epmesh_stream:ping(Stream), State);
+ping(State) ->
+    State.
+
+heartbeat(#state{mode = streaming, near = Near, stream = Stream} = State) ->
+    output(epmesh_stream:heartbeat(epmesh_socket:queued(Near), Stream), State);
+heartbeat(State) ->
+    State.
+
 flow(State) ->
     flow(1, State).
 
-%% A stream's cable is always read, so neither direction can hold up the other's acks.
+%% A stream's cable is read as long as distribution reads, so full output holds up no ack.
 flow(PollMs, #state{mode = streaming, near = Near, far = Far, stream = Stream} = State) ->
-    Window = epmesh_stream:window(),
+    Window = State#state.window,
     Held = epmesh_socket:queued(Near),
     Reading = State#state{
-        near = epmesh_socket:grant(Near, Window - epmesh_stream:unacknowledged(Stream)),
-        far = epmesh_socket:grant(Far, Window)
+        near = epmesh_socket:grant(Near, Window, epmesh_stream:unacknowledged(Stream)),
+        far = epmesh_socket:grant(Far, Window, Held)
     },
     poll(Held > 0, PollMs, output(epmesh_stream:acknowledge(Held, Stream), Reading));
 flow(PollMs, State) ->
-    Near = grant(State#state.near, State#state.far),
-    Far = grant(State#state.far, Near),
+    Near = grant(State#state.near, State#state.far, State),
+    Far = grant(State#state.far, Near, State),
     IsPaused = epmesh_socket:is_paused(Near) orelse epmesh_socket:is_paused(Far),
     poll(IsPaused, PollMs, State#state{near = Near, far = Far}).
 
-grant(From, To) ->
-    epmesh_socket:grant(From, ?COPY_BYTES - epmesh_socket:queued(To)).
+grant(From, To, #state{window = Window}) ->
+    epmesh_socket:grant(From, Window, epmesh_socket:queued(To)).
 
 %% A socket does not say when its queue gets shorter.
 poll(true, Ms, #state{is_polling = false} = State) ->
@@ -234,6 +268,45 @@ poll(true, Ms, #state{is_polling = false} = State) ->
     State#state{is_polling = true};
 poll(_IsNeeded, _Ms, State) ->
     State.
+
+%% Memory.
+
+grow(Read, #state{demand = Demand, window = Window, stream = Stream} = State) ->
+    IsTight =
+        byte_size(Read) >= epmesh_socket:read_bytes(Window) orelse
+            2 * epmesh_stream:unacknowledged(Stream) > Window,
+    case IsTight andalso Demand =/= asked of
+        true -> borrow(more, State#state{demand = asked});
+        false -> State
+    end.
+
+%% A process that allocates little is rarely collected, and would keep the binaries of a burst.
+give_back(#state{demand = Demand, has_loan = HasLoan, ticks = Ticks, quiet = Quiet} = State) ->
+    IsStalled = HasLoan andalso State#state.mode =:= streaming andalso Quiet > 2 * ?SILENT_TICKS,
+    _ = Ticks rem ?HEARTBEAT_TICKS =:= 0 andalso not IsStalled andalso garbage_collect(),
+    case Demand of
+        none when HasLoan -> borrow(less, State);
+        none -> State;
+        _ -> State#state{demand = none}
+    end.
+
+borrow(Change, #state{near = Near, far = Far, stream = Stream, window = Window} = State) ->
+    Sending = max(epmesh_stream:unacknowledged(Stream), epmesh_socket:queued(Far)),
+    Held = max(Sending, epmesh_socket:queued(Near)),
+    Wish = epmesh_budget:wish(Change, Window, Held),
+    ok = epmesh_streams:borrow(Wish, Held),
+    State#state{has_loan = max(Wish, Held) > epmesh_budget:least()}.
+
+resize(Window, #state{window = Window} = State) ->
+    State;
+resize(Window, #state{near = Near, far = Far, window = Before} = State) ->
+    ok = epmesh_socket:resize(Near, Window),
+    ok = epmesh_socket:resize(Far, Window),
+    case Window > Before of
+        true -> State#state{window = Window, demand = grown};
+        %% What is unacknowledged may fill the smaller window.
+        false -> ping(State#state{window = Window})
+    end.
 
 %% Ends.
 
@@ -285,9 +358,12 @@ is_resuming(#state{stream = Stream}) ->
 is_waiting(#state{mode = Mode, far = Far, quiet = Quiet}) ->
     Mode =:= streaming andalso (Far =:= none orelse Quiet >= ?SILENT_TICKS).
 
+%% A cable that is not read is not silent.
+quiet(#state{mode = streaming, far = {_, 0}, quiet = Quiet}) -> Quiet;
+quiet(#state{quiet = Quiet}) -> Quiet + 1.
+
 tick(#state{mode = streaming, ticks = Ticks} = State) when Ticks rem ?HEARTBEAT_TICKS =:= 0 ->
-    Heartbeat = epmesh_stream:heartbeat(epmesh_socket:queued(State#state.near), State#state.stream),
-    retry(inquire(enrol(whereis(epmesh_streams), output(Heartbeat, State))));
+    retry(inquire(enrol(whereis(epmesh_streams), heartbeat(State))));
 tick(State) ->
     retry(State).
 
@@ -306,27 +382,42 @@ inquire(#state{ends = Ends, far = Far, quiet = Quiet, inquiry = Inquiry} = State
         true ->
             State;
         false ->
-            State#state{ends = epmesh_resume:locate(Ends)}
+            State#state{ends = epmesh_resume:locate(Ends), pace = undefined}
     end.
 
 retry(#state{retry = Timer, attempts = Attempts, ends = Ends} = State) ->
     case Timer =:= undefined andalso is_waiting(State) of
         true ->
-            ok = epmesh_session:hurry(),
+            {Due, Pace} = pace(State),
+            _ = Due =:= wait orelse epmesh_session:hurry(),
             PauseMs = pause_ms(Attempts) * epmesh_resume:slowdown(Ends),
-            attempt(State#state{retry = erlang:start_timer(PauseMs, self(), retry)});
+            Next = erlang:start_timer(PauseMs, self(), retry),
+            attempt(Due, State#state{retry = Next, pace = Pace});
         false ->
             State
+    end.
+
+%% Behind a silent cable the other node is usually frozen. So is one that its restarted peer has
+%% adopted, but that does not register.
+pace(#state{ends = #{lacks_peer := true}}) ->
+    {dial, undefined};
+pace(#state{far = none, quiet = Quiet}) when Quiet < ?QUICK_TICKS ->
+    {dial, undefined};
+pace(#state{ends = #{other := Other}, far = Far, attempts = Attempts, pace = Pace}) ->
+    Entry = epmesh_names:info(Other),
+    case Far =/= none orelse (is_map(Entry) andalso map_get(source, Entry) =:= adopted) of
+        true -> epmesh_pace:step(Entry, Attempts =/= [], erlang:monotonic_time(millisecond), Pace);
+        false -> {dial, undefined}
     end.
 
 pause_ms([]) -> ?RETRY_MS;
 pause_ms(_Attempts) -> ?OVERLAP_MS.
 
-attempt(#state{ends = #{role := caller} = Ends, attempts = Attempts} = State) when
+attempt(dial, #state{ends = #{role := caller} = Ends, attempts = Attempts} = State) when
     length(Attempts) < ?MOST_ATTEMPTS
 ->
     State#state{attempts = [start(dial, [Ends, self()]) | Attempts]};
-attempt(State) ->
+attempt(_Due, State) ->
     State.
 
 start(Function, Args) ->
@@ -334,7 +425,7 @@ start(Function, Args) ->
     Monitor.
 
 learn({cable, Port, Nonces, Input}, _IsWanted = true, #state{ends = #{key := Key}} = State) ->
-    Far = epmesh_socket:new(Port),
+    Far = epmesh_socket:new(Port, State#state.window),
     Number = State#state.number + 1,
     ok = epmesh_socket:write(Far, epmesh_opening:prove(Key, Nonces, Number)),
     change(Far, Number, Input, set_aside(State));
@@ -345,6 +436,13 @@ learn(ended, true, State) ->
     finish(State);
 learn({waiting, Ends}, true, State) ->
     State#state{ends = Ends};
+learn({later, AreFew}, true, #state{attempts = [], far = none, quiet = Quiet} = State) ->
+    PauseMs =
+        case AreFew andalso Quiet < ?QUICK_TICKS of
+            true -> ?QUICK_RETRY_MS;
+            false -> ?RETRY_MS * epmesh_resume:slowdown(State#state.ends)
+        end,
+    State#state{retry = erlang:start_timer(PauseMs, self(), retry)};
 learn(_Later, _IsWanted, State) ->
     State.
 
@@ -365,4 +463,5 @@ change(Far, Number, Input, #state{stream = Stream} = State) ->
 resumed(#state{replaced = Replaced, ends = Ends} = State) ->
     lists:foreach(fun epmesh_socket:abort/1, Replaced),
     ok = epmesh_streams:resumed(),
-    State#state{replaced = [], ends = epmesh_resume:locate(Ends)}.
+    %% What was sent again may fill the window.
+    ping(State#state{replaced = [], ends = epmesh_resume:locate(Ends), pace = undefined}).

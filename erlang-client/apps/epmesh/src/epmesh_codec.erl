@@ -175,6 +175,7 @@
     | {watched, changes | snapshot, More :: boolean(), version(), [node_record()], [binary()]}
     | {route, {inet:ip_address() | string(), inet:port_number()} | undefined}
     | {stream_route, {inet:ip_address() | string(), inet:port_number()}}
+    | {outage, relay | direct, {inet:ip_address() | string(), inet:port_number()}}
     | {cable, outcome()}
     | {registered, Creation :: non_neg_integer(), Resume :: binary()}.
 
@@ -351,6 +352,8 @@ answer(40, Body) ->
 answer(52, Body) ->
     case optional_field(Body, fun route/1) of
         {{_, _} = Route, <<1, _/bits>>} -> {stream_route, Route};
+        {{_, _} = Route, <<0, 1, _/bits>>} -> {outage, relay, Route};
+        {{_, _} = Route, <<0, 2, _/bits>>} -> {outage, direct, Route};
         {Route, _} -> {route, Route}
     end;
 answer(53, Body) when Body =/= <<>> ->

@@ -3,7 +3,7 @@
 %% nodes, or not yet.
 -module(epmesh_exchange).
 
--export([ask/3, ask_with_lag/3, hold/4, connect/2, stream/4]).
+-export([ask/3, ask_with_lag/3, ask_as_node/2, ask_over/3, hold/4, connect/2, stream/4]).
 
 -export_type([check/0]).
 
@@ -13,13 +13,7 @@
 -spec ask(Token :: binary(), epmesh_codec:request(), Timeout :: pos_integer()) ->
     {ok, term()} | {error, epmesh_session:failure()}.
 ask(Token, Request, Timeout) ->
-    case exchange(<<>>, Token, Request, fun any_peer/1, Timeout) of
-        {ok, Socket, Answer, _Rest} ->
-            ok = gen_tcp:close(Socket),
-            {ok, Answer};
-        Error ->
-            Error
-    end.
+    closed(exchange(<<>>, Token, Request, fun any_peer/1, Timeout)).
 
 %% Like ask/3, but returns what the peer may lack instead of logging its warning.
 -spec ask_with_lag(epmesh_codec:request(), check(), Timeout :: pos_integer()) ->
@@ -31,6 +25,33 @@ ask_with_lag(Request, Check, Timeout) ->
             Lags = [Lag || {warning, _, Lag} <- Warnings],
             {ok, Answer, hd(Lags ++ [#{caught_up => true, unreached => []}])};
         {Error, _Warnings} ->
+            Error
+    end.
+
+%% Asks in this node's name, which a session that began during the boot lacks.
+-spec ask_as_node(epmesh_codec:request(), Timeout :: pos_integer()) ->
+    {ok, term()} | {error, epmesh_session:failure()}.
+ask_as_node(Request, Timeout) ->
+    closed(exchange(epmesh_session:own_name(), <<>>, Request, fun any_peer/1, Timeout)).
+
+closed({ok, Socket, Answer, _Rest}) ->
+    ok = gen_tcp:close(Socket),
+    {ok, Answer};
+closed(Error) ->
+    Error.
+
+%% Asks another host's peer in this node's name, over a socket that stays the caller's.
+-spec ask_over(gen_tcp:socket(), epmesh_codec:request(), Timeout :: pos_integer()) ->
+    {ok, term()} | {error, epmesh_session:failure()}.
+ask_over(Socket, Request, Timeout) ->
+    Deadline = erlang:monotonic_time(millisecond) + Timeout,
+    case greet(Socket, epmesh_session:own_name(), <<>>, Request, fun any_peer/1, Deadline) of
+        {ok, Received} ->
+            case answer(Socket, Received, [], Deadline) of
+                {{ok, Answer, _Rest}, _Warnings} -> {ok, Answer};
+                {Error, _Warnings} -> Error
+            end;
+        Error ->
             Error
     end.
 

@@ -3,15 +3,19 @@
 %%
 %% It is a child of kernel_safe_sup, which stops after all applications. Under epmesh_sup it would
 %% have only two seconds.
+%%
+%% Elixir's scripts and Mix tasks end by halt(), so they wait in a hook of System.at_exit/1.
 -module(epmesh_flush).
 
 -behaviour(gen_server).
 
--export([watch/1, start_link/0]).
+-export([watch/1, start_link/0, at_exit/1, after_hooks/1]).
 -export([init/1, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
 -define(BOOT_POLL_MS, 100).
 -define(POLL_MS, 10).
+%% A node may connect during its boot, before Elixir has started. That is awaited for two minutes.
+-define(ELIXIR_POLLS, 12000).
 -define(STUCK_MS, epmesh_deadline:ms(flush, 3000)).
 -define(LIMIT_MS, epmesh_deadline:ms(flush, 30000)).
 %% A carrier that reads less than this between two polls has caught up with distribution.
@@ -48,8 +52,44 @@ start_link() ->
 
 init([]) ->
     process_flag(trap_exit, true),
+    hook(?ELIXIR_POLLS),
     {ok, #{}}.
 
+hook(Polls) ->
+    case is_pid(whereis(elixir_config)) of
+        true ->
+            add_hook(fun ?MODULE:at_exit/1);
+        false ->
+            _ = may_start_elixir(Polls) andalso erlang:send_after(?POLL_MS, self(), {hook, Polls}),
+            ok
+    end.
+
+may_start_elixir(?ELIXIR_POLLS) -> is_booting() andalso code:which(elixir) =/= non_existing;
+may_start_elixir(Polls) -> Polls > 0 andalso is_booting().
+
+is_booting() ->
+    element(1, init:get_status()) =:= starting.
+
+add_hook(Hook) ->
+    {module, System} = code:ensure_loaded('Elixir.System'),
+    System:at_exit(Hook).
+
+%% The script's own hooks may still send. Elixir runs a hook that is added now after them.
+-spec at_exit(Status :: integer()) -> ok.
+at_exit(_Status) ->
+    add_hook(fun ?MODULE:after_hooks/1).
+
+-spec after_hooks(Status :: integer()) -> ok.
+after_hooks(_Status) ->
+    try
+        gen_server:call(?MODULE, flush, infinity)
+    catch
+        %% The node is stopping too, which flushes.
+        exit:_ -> ok
+    end.
+
+handle_call(flush, _From, Carriers) ->
+    {reply, flush_all(Carriers), Carriers};
 handle_call(_, _From, Carriers) ->
     {reply, {error, badarg}, Carriers}.
 
@@ -58,10 +98,16 @@ handle_cast({watch, Carrier}, Carriers) ->
 
 handle_info({'DOWN', Monitor, process, _, _}, Carriers) ->
     {noreply, maps:remove(Monitor, Carriers)};
+handle_info({hook, Polls}, Carriers) ->
+    hook(Polls - 1),
+    {noreply, Carriers};
 handle_info(_, Carriers) ->
     {noreply, Carriers}.
 
 terminate(_Reason, Carriers) ->
+    flush_all(Carriers).
+
+flush_all(Carriers) ->
     Flushes = [spawn_monitor(fun() -> flush(Carrier) end) || Carrier <- maps:values(Carriers)],
     lists:foreach(fun await/1, Flushes).
 

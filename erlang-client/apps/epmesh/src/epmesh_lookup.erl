@@ -29,22 +29,26 @@
 %% its host's name.
 -spec address_please(name(), host(), inet | inet6) -> found().
 address_please(Name, Host, Family) ->
-    case find(Name, Host, Family) of
-        {stream, Node, Listener} ->
-            %% Rules need the name of a node that has none yet. A listener reads its host.
-            case node() =/= nonode@nohost andalso epmesh_streams:have_room() of
-                true -> via(Node, Family);
-                false -> Listener
-            end;
-        Found ->
-            Found
-    end.
+    best(find(Name, Host, Family), Family).
+
+best({outage, Node, Direct, _Meanwhile}, Family) ->
+    Way = epmesh_route:await(Node, Family, epmesh_route:deadline()),
+    best(follow(Way, Node, Family, Direct), Family);
+best({stream, Node, Listener}, Family) ->
+    %% Rules need the name of a node that has none yet. A listener reads its host.
+    case node() =/= nonode@nohost andalso epmesh_streams:have_room() of
+        true -> via(Node, Family);
+        false -> Listener
+    end;
+best(Found, _Family) ->
+    Found.
 
 %% The same, but a host's node gets the relay's listener, which takes more than one connection.
 -spec plain_address(name(), host(), inet | inet6) -> found().
 plain_address(Name, Host, Family) ->
     case find(Name, Host, Family) of
         {stream, _Node, Listener} -> Listener;
+        {outage, _Node, _Direct, Meanwhile} -> Meanwhile;
         Found -> Found
     end.
 
@@ -111,6 +115,7 @@ known(Node, {_, Port, Version} = Endpoint, Family) ->
                 {ok, {127, _, _, _}, _, _} = Own -> Own;
                 {ok, {0, 0, 0, 0, 0, 0, 0, 1}, _, _} = Own -> Own;
                 {stream, _, _} = Relayed -> Relayed;
+                {outage, _, _, _} = Later -> Later;
                 _ -> listed(Node, Endpoint, Family)
             end;
         error ->
@@ -165,26 +170,28 @@ via(Node, Family) ->
 version({_Address, _Port, Version}) -> Version;
 version(undefined) -> 6.
 
-%% Asks the peer for the route. If it does not answer, the node is reached directly, since the relay
-%% is gone too.
-led(Node, Family, {ok, _, _, Version} = Direct) ->
+led(Node, Family, {ok, _, _, _} = Direct) ->
     case self() =/= whereis(net_kernel) of
-        true ->
-            case epmesh_session:request({route, Node, Family}, ?ASK_MS) of
-                {ok, {route, {Address, Port}}} ->
-                    reach({Address, Port, Version}, Family);
-                {ok, {stream_route, {Address, Port}}} ->
-                    {stream, Node, reach({Address, Port, Version}, Family)};
-                {ok, {route, undefined}} ->
-                    {error, no_way};
-                {error, _} ->
-                    Direct
-            end;
-        false ->
-            Direct
+        true -> follow(epmesh_route:ask(Node, Family), Node, Family, Direct);
+        false -> Direct
     end;
 led(_Node, _Family, Unknown) ->
     Unknown.
+
+follow({plain, {Address, Port}}, _Node, Family, {ok, _, _, Version}) ->
+    reach({Address, Port, Version}, Family);
+follow({stream, Listener}, Node, Family, Direct) ->
+    {stream, Node, follow({plain, Listener}, Node, Family, Direct)};
+follow({outage, _Whose, Way}, Node, Family, Direct) ->
+    Meanwhile = follow(Way, Node, Family, Direct),
+    case asks_for_routes() andalso not epmesh_container:is_inside() of
+        true -> {outage, Node, Direct, Meanwhile};
+        false -> Meanwhile
+    end;
+follow(direct, _Node, _Family, Direct) ->
+    Direct;
+follow(none, _Node, _Family, _Direct) ->
+    {error, no_way}.
 
 asks_for_routes() ->
     whereis(epmesh_sup) =/= undefined andalso epmesh_names:get(ask_for_routes, false).

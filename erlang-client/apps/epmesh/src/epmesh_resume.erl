@@ -2,7 +2,7 @@
 %% That takes time, so epmesh_carrier runs it in processes whose exit reason is the result.
 -module(epmesh_resume).
 
--export([locate/1, slowdown/1, run/2]).
+-export([setting/0, is_on/0, check_setting/0, locate/1, slowdown/1, run/2]).
 
 -export_type([ends/0]).
 
@@ -28,13 +28,44 @@
     %% Where the other node was last registered, and how often it has been missed there since.
     peer => binary(),
     misses => non_neg_integer(),
-    slowdown => pos_integer()
+    slowdown => pos_integer(),
+    %% Whether the last inquiry has found this node without its own peer.
+    lacks_peer => boolean()
 }.
+
+%% Whether this node has streams. A tool on a host has none: it ends by halt(), which loses what a
+%% carrier holds. Elsewhere it needs a carrier anyway.
+-spec setting() -> true | {false, 'EPMESH_RESUME' | tool}.
+setting() ->
+    case variable() of
+        "true" ->
+            true;
+        "false" ->
+            {false, 'EPMESH_RESUME'};
+        _ ->
+            NeedsCarrier = epmesh_via:is_set() orelse epmesh_via:is_offered(),
+            case NeedsCarrier orelse not epmesh_own:is_tool() of
+                true -> true;
+                false -> {false, tool}
+            end
+    end.
+
+-spec is_on() -> boolean().
+is_on() -> setting() =:= true.
+
+-spec check_setting() -> ok.
+check_setting() ->
+    case variable() of
+        Text when Text =:= ""; Text =:= "true"; Text =:= "false" -> ok;
+        Bad -> logger:error("epmesh: ignoring EPMESH_RESUME=~ts (expected: true or false).", [Bad])
+    end.
+
+variable() -> os:getenv("EPMESH_RESUME", "").
 
 %% Notes where the other node is registered. To be called while the stream flows.
 -spec locate(ends()) -> ends().
 locate(#{other := Other} = Before) ->
-    Ends = maps:remove(slowdown, Before),
+    Ends = maps:without([slowdown, lacks_peer], Before),
     case epmesh_names:info(Other) of
         #{source := live, peer := Peer, creation := Creation} when is_binary(Peer) ->
             case maps:get(creation, Ends, Creation) of
@@ -51,8 +82,12 @@ slowdown(#{misses := Misses}) when Misses > 0 -> 1;
 slowdown(Ends) -> maps:get(slowdown, Ends, 1).
 
 -spec run(dial | inquire, [term()]) -> no_return().
-run(dial, [Ends, Carrier]) -> exit(dial(Ends, Carrier));
+run(dial, [Ends, Carrier]) -> exit(again(dial(Ends, Carrier)));
 run(inquire, [Ends, IsBroken, QuietMs]) -> exit(inquire(Ends, IsBroken, QuietMs)).
+
+%% A node with few streams can afford to dial more often.
+again(later) -> {later, maps:get(streams, epmesh_streams:info()) =< ?STREAMS_AT_FULL_RATE};
+again(Result) -> Result.
 
 dial(#{own := Own, other := Other, key := Key}, Carrier) ->
     case epmesh_exchange:stream(Own, Other, resume, ?DIAL_MS) of
@@ -81,7 +116,8 @@ verdict({error, {unknown_type, _}}) -> ended;
 verdict(_) -> later.
 
 %% A cable that is only silent may be in a cut, which must hide the other node's end.
-inquire(Ends, IsBroken, QuietMs) ->
+inquire(Before, IsBroken, QuietMs) ->
+    Ends = Before#{lacks_peer => maps:get(link, epmesh_session:info()) =/= up},
     case QuietMs > patience_ms() orelse (IsBroken andalso is_reset(Ends)) of
         true -> ended;
         false when IsBroken -> look_for(slow_down(Ends, QuietMs));

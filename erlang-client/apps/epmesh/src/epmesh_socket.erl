@@ -1,25 +1,34 @@
 %% A socket of epmesh_carrier. No function blocks, so the owner must bound what it writes.
 %%
 %% Reads come as messages, a number at a time. More are granted before the last is used, because a
-%% socket that stays active is polled faster.
+%% socket that stays active is polled faster. A read takes a fixed part of the owner's window, so
+%% reads that were granted before the window changed still fit into the largest one.
 -module(epmesh_socket).
 
--export([new/1, write/2, queued/1, used/1, grant/2, is_paused/1, shutdown/1, close/1, abort/1]).
+-export([new/2, resize/2, read_bytes/1, write/2, queued/1, used/1, grant/3, is_paused/1]).
+-export([shutdown/1, close/1, abort/1]).
 
 -export_type([socket/0]).
 
--define(READ_BYTES, 262144).
+-define(READS_PER_WINDOW, 16).
 -define(FEW_READS, 2).
 -define(NEVER_BUSY_BYTES, 1073741824).
 
 %% Reads: how many messages may still come.
 -type socket() :: {port(), Reads :: non_neg_integer()} | none.
 
--spec new(gen_tcp:socket()) -> socket().
-new(Port) when is_port(Port) ->
-    Options = [{nodelay, true}, {buffer, ?READ_BYTES}, {high_watermark, ?NEVER_BUSY_BYTES}],
+-spec new(gen_tcp:socket(), Window :: pos_integer()) -> socket().
+new(Port, Window) when is_port(Port) ->
+    Options = [{nodelay, true}, {buffer, read_bytes(Window)}, {high_watermark, ?NEVER_BUSY_BYTES}],
     check(Port, inet:setopts(Port, Options)),
     {Port, 0}.
+
+-spec resize(socket(), Window :: pos_integer()) -> ok.
+resize(none, _Window) -> ok;
+resize({Port, _}, Window) -> check(Port, inet:setopts(Port, [{buffer, read_bytes(Window)}])).
+
+-spec read_bytes(Window :: pos_integer()) -> non_neg_integer().
+read_bytes(Window) -> Window div ?READS_PER_WINDOW.
 
 -spec write(socket(), iodata()) -> ok.
 write(Socket, Bytes) when Socket =:= none; Bytes =:= [] -> ok;
@@ -39,12 +48,17 @@ queued({Port, _}) ->
 -spec used(socket()) -> socket().
 used({Port, Reads}) -> {Port, Reads - 1}.
 
-%% Allows as many reads as fit into this many bytes.
--spec grant(socket(), Room :: integer()) -> socket().
-grant({Port, Reads}, Room) when Reads =< ?FEW_READS, Reads < Room div ?READ_BYTES ->
-    check(Port, inet:setopts(Port, [{active, Room div ?READ_BYTES - Reads}])),
-    {Port, Room div ?READ_BYTES};
-grant(Socket, _Room) ->
+%% Allows as many reads as fit into a window next to the bytes that are held.
+-spec grant(socket(), Window :: pos_integer(), Held :: non_neg_integer()) -> socket().
+grant({Port, Reads} = Socket, Window, Held) when Reads =< ?FEW_READS ->
+    case ?READS_PER_WINDOW * (Window - Held) div Window of
+        Fit when Fit > Reads ->
+            check(Port, inet:setopts(Port, [{active, Fit - Reads}])),
+            {Port, Fit};
+        _ ->
+            Socket
+    end;
+grant(Socket, _Window, _Held) ->
     Socket.
 
 -spec is_paused(socket()) -> boolean().

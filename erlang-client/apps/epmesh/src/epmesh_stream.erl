@@ -9,7 +9,7 @@
 -module(epmesh_stream).
 
 -export([new/0, send/2, finish/1, read/2, acknowledge/2, heartbeat/2, ping/1, break/1, resume/1]).
--export([phase/1, sent/1, unacknowledged/1, received/1, window/0]).
+-export([phase/1, sent/1, unacknowledged/1, received/1, window/0, send/3]).
 
 -export_type([stream/0]).
 
@@ -69,6 +69,17 @@ received(#stream{received = Received}) -> Received.
 send(Bytes, #stream{is_complete = false, kept = Kept, sent = Sent} = S) ->
     Next = S#stream{kept = queue:in(Bytes, Kept), sent = Sent + byte_size(Bytes)},
     {if_open(data([Bytes]), S), Next}.
+
+%% The same within a window that may be too small for the other end to acknowledge by itself. It is
+%% asked to after each quarter.
+-spec send(binary(), Window :: pos_integer(), stream()) -> {iolist(), stream()}.
+send(Bytes, Window, #stream{sent = Before} = S) ->
+    {Data, #stream{sent = After} = Next} = send(Bytes, S),
+    Quarter = Window div 4,
+    case Quarter < ?ACK_BYTES andalso After div Quarter > Before div Quarter of
+        true -> {if_open([Data, ?PING], S), Next};
+        false -> {Data, Next}
+    end.
 
 %% Nothing more will be sent.
 -spec finish(stream()) -> {iolist(), stream()}.

@@ -1,10 +1,11 @@
-%% Knows this node's streams, and owns the port at which its peer's relay brings their cables.
+%% Knows this node's streams and what they have borrowed from the epmesh_budget, and owns the port
+%% at which its peer's relay brings their cables.
 -module(epmesh_streams).
 
 -behaviour(gen_server).
 
 -export([start_link/0, listen/1, accepted/0, join/0, publish/1, rejoin/1, leave/0, find/1]).
--export([address/2, ticket/0, resumed/0, exist/0, have_room/0, info/0]).
+-export([address/2, ticket/0, resumed/0, exist/0, have_room/0, info/0, borrow/2]).
 -export([init/1, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
 -define(MOST_STREAMS, 1024).
@@ -37,7 +38,11 @@ address(#{streams := KnowsStreams, through_peer := IsRelayed}, Session) ->
 
 %% Opens the port at this address, or closes it. It serves only clients that show the ticket.
 -spec listen(inet:ip_address() | undefined) -> {inet:port_number(), Ticket :: binary()} | undefined.
-listen(Address) -> call({listen, Address}, undefined).
+listen(Address) ->
+    case epmesh_resume:is_on() of
+        true -> call({listen, Address}, undefined);
+        false -> call({listen, undefined}, undefined)
+    end.
 
 -spec ticket() -> binary() | undefined.
 ticket() -> call(ticket, undefined).
@@ -46,9 +51,9 @@ ticket() -> call(ticket, undefined).
 -spec accepted() -> ok.
 accepted() -> gen_server:cast(?MODULE, {accepted, self()}).
 
-%% Counts the caller as a stream, unless there are too many.
+%% Counts the caller as a stream, unless there are too many, or resumption is off.
 -spec join() -> boolean().
-join() -> call(join, false).
+join() -> epmesh_resume:is_on() andalso call(join, false).
 
 %% Lets find/1 return the caller, unless the id is in use.
 -spec publish(epmesh_opening:key()) -> boolean().
@@ -72,10 +77,16 @@ resumed() -> gen_server:cast(?MODULE, resumed).
 exist() -> maps:get(streams, info()) > 0.
 
 -spec have_room() -> boolean().
-have_room() -> maps:get(streams, call(info, #{streams => ?MOST_STREAMS})) < ?MOST_STREAMS.
+have_room() ->
+    epmesh_resume:is_on() andalso
+        maps:get(streams, call(info, #{streams => ?MOST_STREAMS})) < ?MOST_STREAMS.
 
--spec info() -> #{streams := non_neg_integer(), resumptions := non_neg_integer()}.
-info() -> call(info, #{streams => 0, resumptions => 0}).
+-spec info() -> #{streams := non_neg_integer(), resumptions := non_neg_integer(), resume := term()}.
+info() -> (call(info, #{streams => 0, resumptions => 0}))#{resume => epmesh_resume:setting()}.
+
+%% A carrier asks for a window, and gets the message {window, Bytes}.
+-spec borrow(Wish :: pos_integer(), Held :: non_neg_integer()) -> ok.
+borrow(Wish, Held) -> gen_server:cast(?MODULE, {borrow, self(), Wish, Held}).
 
 call(Request, IfDown) ->
     try
@@ -85,6 +96,7 @@ call(Request, IfDown) ->
     end.
 
 init([]) ->
+    ok = epmesh_resume:check_setting(),
     %% After a crash the peer must learn the new port.
     _ = epmesh_names:get(stream_address, undefined) =:= undefined orelse epmesh_session:reconnect(),
     {ok, #state{}}.
@@ -125,15 +137,22 @@ handle_cast({rejoin, Pid, Key}, State) ->
     {noreply, add(Pid, Key, State)};
 handle_cast({leave, Pid}, State) ->
     {noreply, remove(Pid, State)};
+handle_cast({borrow, Pid, Wish, Held}, State) ->
+    _ = is_map_key(Pid, loans()) orelse erlang:monitor(process, Pid),
+    {Window, Loans} = epmesh_budget:lend(Pid, Wish, Held, loans()),
+    put(loans, Loans),
+    Pid ! {window, Window},
+    {noreply, State};
 handle_cast(resumed, State) ->
     ok = epmesh_names:set(resumptions, epmesh_names:get(resumptions, 0) + 1),
     {noreply, State}.
 
-%% Its code was purged, or the node has no descriptor left.
+%% The node has no descriptor left.
 handle_info({'DOWN', _, process, Pid, _}, #state{acceptor = Pid} = State) ->
     _ = erlang:send_after(?ACCEPT_AGAIN_MS, self(), accept),
     {noreply, State#state{acceptor = undefined}};
 handle_info({'DOWN', _, process, Pid, _}, State) ->
+    put(loans, maps:remove(Pid, loans())),
     {noreply, remove(Pid, State)};
 handle_info(accept, State) ->
     {noreply, accept(State)};
@@ -142,6 +161,13 @@ handle_info(_, State) ->
 
 terminate(Reason, _State) ->
     epmesh_restarter:exit_quietly(Reason).
+
+%% Not in the state, whose record a running server of 0.4.0 hands to this code in an upgrade.
+loans() ->
+    case get(loans) of
+        undefined -> #{};
+        Loans -> Loans
+    end.
 
 add(Pid, Key, #state{streams = All, openings = Openings} = State) ->
     _ = is_map_key(Pid, All) orelse erlang:monitor(process, Pid),

@@ -2,25 +2,31 @@
 %% distribution's own port, so its caller passes the handshake like any other.
 %%
 %%   relay    "epmesh-stream?" mode:8 ticket      0 are you there, 1 open, 2 resume
-%%   client   "epmesh-stream!" ok:8               after 0 the relay dials distribution itself
+%%   client   "epmesh-stream!" ok:8               1 yes, 0 no, 2 too many streams
+%%
+%% After a refusal the relay dials distribution itself.
 -module(epmesh_target).
 
--export([accept/2]).
+-export([accept/2, step/2]).
 
 -define(QUESTION_BYTES, 47).
 -define(QUESTION_MS, epmesh_deadline:ms(opening, 5000)).
 -define(CONNECT_MS, epmesh_deadline:ms(connect, 1000)).
 
-%% The sockets close when this process ends.
--spec accept(gen_tcp:socket(), Ticket :: binary()) -> ok.
+%% The sockets close when this process ends. It may wait for days, and a purge of old code would
+%% kill it if it had to return into this module. So a fold runs its steps, by tail calls.
+-spec accept(gen_tcp:socket(), Ticket :: binary()) -> term().
 accept(Listener, Ticket) ->
-    case gen_tcp:accept(Listener) of
-        {ok, Far} ->
-            ok = epmesh_streams:accepted(),
-            serve(mode(gen_tcp:recv(Far, ?QUESTION_BYTES, ?QUESTION_MS), Ticket), Far);
-        {error, _} ->
-            ok
-    end.
+    lists:foldl(fun ?MODULE:step/2, Listener, [accept, {serve, Ticket}]).
+
+-spec step(accept | {serve, Ticket :: binary()}, Before :: term()) -> term().
+step(accept, Listener) ->
+    gen_tcp:accept(Listener);
+step({serve, Ticket}, {ok, Far}) ->
+    ok = epmesh_streams:accepted(),
+    serve(mode(gen_tcp:recv(Far, ?QUESTION_BYTES, ?QUESTION_MS), Ticket), Far);
+step({serve, _Ticket}, {error, _}) ->
+    ok.
 
 %% Compares digests, so that the time does not tell how much of a ticket is right.
 mode({ok, <<"epmesh-stream?", Mode, Shown:32/binary>>}, Ticket) ->
@@ -33,12 +39,9 @@ serve(false, _Far) ->
 serve(0, Far) ->
     answer(Far, 1);
 serve(1, Far) ->
-    case epmesh_streams:join() andalso connect(inet:peername(Far), inet:sockname(Far), bound()) of
-        {ok, Near} ->
-            answer(Far, 1),
-            open(Near, Far, epmesh_opening:read_first(Far));
-        _ ->
-            answer(Far, 0)
+    case epmesh_streams:join() of
+        true -> offer(connect(inet:peername(Far), inet:sockname(Far), bound()), Far);
+        false -> answer(Far, 2)
     end;
 serve(2, Far) ->
     answer(Far, 1),
@@ -47,6 +50,12 @@ serve(2, Far) ->
         error -> ok
     end;
 serve(_LaterMode, Far) ->
+    answer(Far, 0).
+
+offer({ok, Near}, Far) ->
+    answer(Far, 1),
+    open(Near, Far, epmesh_opening:read_first(Far));
+offer(_NotConnected, Far) ->
     answer(Far, 0).
 
 %% The next read shows a failure.

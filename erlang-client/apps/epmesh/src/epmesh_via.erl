@@ -13,6 +13,7 @@
 -define(ACCEPT_MS, epmesh_deadline:ms(accept, 10000)).
 %% More than the 5 s in which the peer tries to reach a node, less than the 7 s of distribution.
 -define(JOIN_MS, epmesh_deadline:ms(join, 6500)).
+-define(AGAIN_MS, 200).
 
 -spec is_set() -> boolean().
 is_set() ->
@@ -77,7 +78,8 @@ accept(Listener, Node) ->
 %% This process owns both sockets, so they close when it ends.
 join(Near, Node) ->
     Own = epmesh_session:own_name(),
-    case connect(Own, Node, epmesh_streams:join() andalso epmesh_opening:new_key()) of
+    NewKey = epmesh_streams:join() andalso epmesh_opening:new_key(),
+    case connect(Own, Node, NewKey, epmesh_route:deadline()) of
         {stream, Far, Early, Key} ->
             Creation = erlang:system_info(creation),
             Caller = #{node => Own, creation => Creation, forwarded => is_set()},
@@ -90,6 +92,34 @@ join(Near, Node) ->
             epmesh_carrier:copy(Near, Far, Early);
         {error, Reason} ->
             report(Node, Reason)
+    end.
+
+%% A peer that was killed counts as running for some seconds, so the lookup has not waited for it.
+connect(Own, Node, Key, Deadline) ->
+    Result = connect(Own, Node, Key),
+    IsEarly = erlang:monotonic_time(millisecond) < Deadline,
+    case IsEarly andalso may_be_outage(Result) andalso not (is_set() orelse is_offered()) of
+        true ->
+            timer:sleep(?AGAIN_MS),
+            case {epmesh_route:await(Node, inet, Deadline), epmesh_names:endpoint(Node)} of
+                {{stream, _}, _} -> connect(Own, Node, Key, Deadline);
+                {{plain, {Address, Port}}, _} -> dial(Address, Port);
+                {direct, {Address, Port, _}} -> dial(Address, Port);
+                _ -> Result
+            end;
+        false ->
+            Result
+    end.
+
+may_be_outage({error, {refused, _}}) -> true;
+may_be_outage({error, Reason}) -> Reason =:= no_peer orelse Reason =:= plain_epmd;
+may_be_outage(_Cable) -> false.
+
+dial(Address, Port) ->
+    Options = [{inet_backend, inet}, binary, {active, false}],
+    case gen_tcp:connect(Address, Port, Options, join_ms()) of
+        {ok, Far} -> {ok, Far, <<>>};
+        {error, _} -> {error, closed}
     end.
 
 connect(Own, Node, {ok, Key}) ->

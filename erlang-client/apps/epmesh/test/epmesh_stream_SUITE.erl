@@ -37,6 +37,9 @@ quick() ->
         carrier_survivesBusyNodeAndNewCode,
         stop_onASlowLink_deliversAll,
         streams_beyondTheLimit_arePlain,
+        toolsAndNodesThatOptOut_haveNoCarrier,
+        elixirScript_deliversAll,
+        connect_duringAnOutage_waitsOrGoesDirectly,
         peers_stoppedKilledAndReplaced_areUnnoticed
     ].
 
@@ -177,6 +180,7 @@ silentCut_staysSilent_andBounded(Config) ->
     ?assert(call(A, {erlang, memory, [binary]}) - Before < 12 bsl 20),
     ok = call(A, {epmesh, fix_cables, []}),
     until(fun() -> call(B, {epmesh_traffic, count, []}) =:= 4000 end),
+    until(fun() -> call(A, {epmesh_traffic, carried_bytes, []}) < 65536 end),
     until(fun() -> connected(A) =:= [name(B)] end).
 
 ordinaryNode_getsAPlainCable(Config) ->
@@ -284,6 +288,61 @@ streams_beyondTheLimit_arePlain(Config) ->
     until(fun() -> maps:get(streams, info(Full)) =:= 1024 end),
     lists:foreach(fun traffic/1, [{A, Full}, {Full, C}]),
     ?assertEqual([0, 1024, 0], [maps:get(streams, info(Node)) || Node <- [A, Full, C]]).
+
+toolsAndNodesThatOptOut_haveNoCarrier(Config) ->
+    Tool = node(h1, #{args => ["-hidden"]}, Config),
+    Off = node(h1, #{env => [{"EPMESH_RESUME", "false"}]}, Config),
+    On = node(h2, #{args => ["-hidden"], env => [{"EPMESH_RESUME", "true"}]}, Config),
+    B = node(h2, Config),
+    lists:foreach(fun traffic/1, [{Tool, B}, {Off, B}, {On, Tool}, {On, Off}]),
+    [?assertEqual([], call(It, {epmesh_traffic, carriers, []})) || It <- [Tool, Off, On, B]],
+    ?assertMatch(#{resume := {false, tool}}, info(Tool)),
+    connect(On, B).
+
+elixirScript_deliversAll(Config) ->
+    case not epmesh_world:is_other_release() andalso os:find_executable("elixir") of
+        false -> {skip, "needs elixir for this release"};
+        Elixir -> elixir_script(Elixir, Config)
+    end.
+
+%% Its own hook is older than the client's, and so runs later.
+elixir_script(Elixir, Config) ->
+    B = node(h1, Config),
+    true = call(B, {epmesh_traffic, sink, []}),
+    Script = lists:concat([
+        "b = :", name(B), "; System.at_exit(fn _ -> :epmesh_traffic.send(b, 800) end); ",
+        ":pong = Node.ping(b); %{streams: 1} = :epmesh.info()"
+    ]),
+    Flags = ["-sname job@h1 -epmd_port", port(h1, Config) | epmesh_world:flags()],
+    Args = ["--erl", lists:concat(lists:join(" ", Flags)), "-e", Script],
+    ok = epmesh_world:gone(epmesh_world:spawned(Elixir, Args, none)),
+    alone(B),
+    ?assertEqual(800, call(B, {epmesh_traffic, count, []})).
+
+connect_duringAnOutage_waitsOrGoesDirectly(Config) ->
+    %% It expects other peers at h1's port.
+    OnH2 = #{
+        port => port(h1, Config),
+        env => [{"EPMESH_PEER", lists:concat(["127.0.0.1:", port(h2, Config)])}]
+    },
+    [A, B, Cut] = [node(h1, Config) || _ <- "abc"],
+    [X, Y] = [node(h2, OnH2, Config) || _ <- "xy"],
+    [await_name(From, To) || From <- [A, B, Cut, X, Y], To <- [A, B, Cut, X, Y]],
+    {ok, _} = call(A, {epmesh, cut_cables, [name(Cut), "*", #{treatment => reset}]}),
+    [epmesh_world:give_deadlines(Hasty, #{outage => 1}) || Hasty <- [A, Cut, X]],
+    stop_peer(h2, "TERM", Config),
+    State = fun() -> maps:get(state, element(2, call(A, {epmesh, lookup, [name(X)]}))) end,
+    until(fun() -> State() =:= orphaned end),
+    Patient = [{B, Y}, {Y, X}],
+    [call(From, {erlang, spawn, [net_kernel, connect_node, [name(To)]]}) || {From, To} <- Patient],
+    ?assertEqual([false, false], [connects(Cut, X), connects(X, Cut)]),
+    ?assertEqual([true, true], [connects(A, Y), connects(X, A)]),
+    Rows = call(A, {epmesh, cables, []}),
+    ?assertEqual([], [S || {cable, #{source := S}} <- Rows, S =:= atom_to_binary(name(A))]),
+    start_peer(h2, "127.0.0.1", Config),
+    ok = call(A, {epmesh, fix_cables, []}),
+    until(fun() -> length(connected(Y)) =:= 3 end),
+    ?assertMatch(#{streams := 2}, info(Y)).
 
 manyStreams_askLessOften(Config) ->
     {A, _} = Pair = traffic({node(h1, Config), node(h2, Config)}),

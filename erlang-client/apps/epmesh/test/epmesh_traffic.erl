@@ -4,6 +4,7 @@
 -include("epmesh_test.hrl").
 
 -export([start/1, rounds/1, echo/1, sink/0, send/2, count/0, hog/1, reload/0, fill/1, knock/3]).
+-export([carriers/0, carried_bytes/0]).
 
 %% Sends numbered messages to a node, and checks their echoes. Any other message ends it.
 start(Node) ->
@@ -67,6 +68,17 @@ reload() ->
         code:purge(Module)
     end,
     lists:foreach(Load, Modules -- [?MODULE]).
+
+carriers() ->
+    case whereis(epmesh_flush) of
+        undefined -> [];
+        Flush -> maps:values(sys:get_state(Flush, ?HANG))
+    end.
+
+%% The binaries that carriers keep alive.
+carried_bytes() ->
+    Infos = [process_info(Carrier, binary) || Carrier <- carriers()],
+    lists:sum([Size || {binary, Binaries} <- Infos, {_, Size, _} <- Binaries]).
 
 %% Takes the places of this many streams.
 fill(Count) ->

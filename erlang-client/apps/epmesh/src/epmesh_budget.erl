@@ -1,0 +1,32 @@
+%% Shares a node's memory for data among its carriers. It is pure; epmesh_streams has the loans.
+%%
+%% A carrier holds at most its window in each direction. The least window is its own, so it moves
+%% whatever the others hold. The rest is a loan of at most a quarter of what the others leave.
+-module(epmesh_budget).
+
+-export([least/0, wish/3, lend/4]).
+
+-export_type([loans/0]).
+
+-define(LEAST_BYTES, 131072).
+-define(SHARED_BYTES, 16777216).
+-define(PARTS, 4).
+-define(STEP, 4).
+
+-type loans() :: #{Carrier :: term() => Bytes :: non_neg_integer()}.
+
+-spec least() -> pos_integer().
+least() -> ?LEAST_BYTES.
+
+%% The next window of a carrier that holds this many bytes.
+-spec wish(more | less, Window :: pos_integer(), Held :: non_neg_integer()) -> pos_integer().
+wish(more, Window, _Held) -> min(epmesh_stream:window(), ?STEP * Window);
+wish(less, Window, Held) -> lists:max([?LEAST_BYTES, Window div ?STEP, min(Window, 2 * Held)]).
+
+%% What a carrier holds stays lent, even if its window shrinks.
+-spec lend(term(), Wish :: pos_integer(), Held :: non_neg_integer(), loans()) ->
+    {Window :: pos_integer(), loans()}.
+lend(Carrier, Wish, Held, Loans) ->
+    Free = ?SHARED_BYTES - lists:sum(maps:values(maps:remove(Carrier, Loans))),
+    Window = min(Wish, ?LEAST_BYTES + max(0, Free) div ?PARTS),
+    {Window, Loans#{Carrier => max(Window, Held) - ?LEAST_BYTES}}.

@@ -1,0 +1,119 @@
+%% Asks this host's peer for the way to a node, and waits for a peer on that way that restarts. A
+%% plain cable made meanwhile would end at the next restart. Runs in the caller's process.
+-module(epmesh_route).
+
+-export([ask/2, deadline/0, await/3]).
+
+-export_type([way/0]).
+
+-define(ASK_MS, epmesh_deadline:ms(ask, 1000)).
+-define(WAIT_MS, epmesh_deadline:ms(outage, 3500)).
+-define(POLL_MS, 100).
+%% For this long, a peer that has not returned in time is not awaited again. Newer releases look a
+%% node up twice for one connection, and applications connect to many nodes in turn.
+-define(GIVEN_UP_MS, 10000).
+-define(RULES_MS, epmesh_deadline:ms(ask, 500)).
+
+-type address() :: {inet:ip_address() | string(), inet:port_number()}.
+%% stream: the address serves a node that wants none.
+-type way() :: {stream | plain, address()} | direct | none.
+
+%% During an outage: whose peer is away, and the way for a node that does not wait.
+-spec ask(Node :: binary(), inet | inet6) -> way() | {outage, own | target, way()}.
+ask(Node, Family) ->
+    case epmesh_session:request({route, Node, Family}, ?ASK_MS) of
+        {ok, {stream_route, Address}} -> back(Node, {stream, Address});
+        {ok, {route, undefined}} -> unless(epmesh_session:has_joined(), none);
+        {ok, {route, Address}} -> {plain, Address};
+        {ok, {outage, _Then, Address}} -> {outage, target, {plain, Address}};
+        {error, Why} -> unless(not lists:member(Why, [no_peer, closed, timeout]), direct)
+    end.
+
+unless(_IsFinal = true, Way) -> Way;
+unless(false, Way) -> {outage, own, Way}.
+
+%% Leaves distribution half of its time for the connection.
+-spec deadline() -> integer().
+deadline() ->
+    now_ms() + min(?WAIT_MS, net_kernel:connecttime() div 2).
+
+-spec await(Node :: binary(), inet | inet6, Deadline :: integer()) -> way().
+await(Node, Family, Deadline) ->
+    await(ask(Node, Family), Node, Family, Deadline).
+
+await({outage, Whose, Way}, Node, Family, Deadline) ->
+    Peer = peer(Whose, Node),
+    GivenUp = given_up(),
+    case now_ms() < Deadline andalso epmesh_resume:is_on() andalso not is_map_key(Peer, GivenUp) of
+        true ->
+            _ = Whose =:= own andalso epmesh_session:hurry(),
+            timer:sleep(?POLL_MS),
+            await(ask_again(Node, Family), Node, Family, Deadline);
+        false ->
+            ok = epmesh_names:set(given_up, maps:merge(#{Peer => now_ms()}, GivenUp)),
+            without(Whose, Way, Node, Family)
+    end;
+await(Way, _Node, _Family, _Deadline) ->
+    Way.
+
+without(own, direct, Node, _Family) ->
+    case is_cut(Node) of
+        true -> none;
+        false -> direct
+    end;
+without(target, Way, Node, Family) ->
+    %% The peer allows a direct connection only to a caller whose rules it can check.
+    Request = {route, Node, Family},
+    case epmesh_resume:is_on() andalso epmesh_exchange:ask_as_node(Request, ?ASK_MS) of
+        {ok, {outage, direct, _}} -> direct;
+        _ -> Way
+    end;
+without(own, Way, _Node, _Family) ->
+    Way.
+
+%% A peer that is back may not have either node's registration yet.
+ask_again(Node, Family) ->
+    IsRegistered = maps:get(registered, epmesh_registration:info()) =:= mesh,
+    case ask(Node, Family) of
+        none -> {outage, target, none};
+        {plain, _} = Way -> unless(IsRegistered, Way);
+        Other -> Other
+    end.
+
+peer(own, _Node) ->
+    own;
+peer(target, Node) ->
+    case epmesh_names:info(Node) of
+        #{peer := Peer} -> Peer;
+        undefined -> Node
+    end.
+
+given_up() ->
+    Oldest = now_ms() - ?GIVEN_UP_MS,
+    maps:filter(fun(_Peer, At) -> At > Oldest end, epmesh_names:get(given_up, #{})).
+
+back(Node, Way) ->
+    _ =
+        whereis(epmesh_sup) =/= undefined andalso
+            epmesh_names:set(given_up, maps:without([own, peer(target, Node)], given_up())),
+    Way.
+
+%% The target's peer has the same rules as this node's own. It tells any reader whether they keep a
+%% pair from resuming.
+is_cut(Node) ->
+    case epmesh_names:info(Node) of
+        #{peer := Peer, address := Address} when is_binary(Peer), is_tuple(Address) ->
+            Port = epmesh_connector:epmd_port(),
+            is_cut(Node, gen_tcp:connect(Address, Port, [binary, {active, false}], ?RULES_MS));
+        _ ->
+            false
+    end.
+
+is_cut(Node, {ok, Socket}) ->
+    Answer = epmesh_exchange:ask_over(Socket, {connect, Node, resume, undefined}, ?RULES_MS),
+    ok = gen_tcp:close(Socket),
+    lists:member(Answer, [{ok, {cable, later}}, {ok, {cable, ended}}]);
+is_cut(_Node, {error, _NoPeer}) ->
+    false.
+
+now_ms() -> erlang:monotonic_time(millisecond).
