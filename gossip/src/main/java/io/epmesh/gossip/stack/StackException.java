@@ -4,6 +4,7 @@ import io.epmesh.gossip.discovery.JoinProblem;
 import java.io.IOException;
 import java.net.BindException;
 import java.util.Objects;
+import java.util.regex.Pattern;
 
 /// Why a stack cannot run, with what to do about it.
 final class StackException extends IOException {
@@ -11,6 +12,9 @@ final class StackException extends IOException {
 
     /// The target of all problems with a stack.
     static final String SETTING = "gossip-stack";
+
+    /// A cloud's service numbers its answers, so the same failure would be logged at each attempt.
+    private static final Pattern REQUEST_ID = Pattern.compile("[,;] [\\w ]*Request ID: [^,;)]*");
 
     private final String text;
     private final String advice;
@@ -54,6 +58,7 @@ final class StackException extends IOException {
         }
         String outer = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
         String inner = Objects.requireNonNullElse(root.getMessage(), root.toString());
-        return outer.contains(inner) ? outer : outer + ": " + inner;
+        String both = outer.contains(inner) ? outer : outer + ": " + inner;
+        return REQUEST_ID.matcher(both).replaceAll("");
     }
 }
