@@ -28,6 +28,9 @@ final class StackLog extends Handler implements AutoCloseable {
     /// ask it at least every 45 s.
     private static final Duration QUIET = Duration.ofMinutes(1);
 
+    /// A final period, and the options of `KUBE_PING`, which would leave no room for the reason.
+    private static final Pattern NOISE = Pattern.compile("\\.$|, headers=\\{[^\\]]*");
+
     private record Heard(JoinProblem problem, long nanos) {}
 
     private final LongSupplier nanos;
@@ -58,7 +61,7 @@ final class StackLog extends Handler implements AutoCloseable {
 
     @Override
     public void publish(LogRecord line) {
-        String text = String.valueOf(line.getMessage()).replaceFirst("\\.$", "");
+        String text = NOISE.matcher(String.valueOf(line.getMessage())).replaceAll("");
         if (line.getThrown() != null) {
             text += ": " + StackException.messages(line.getThrown());
         }

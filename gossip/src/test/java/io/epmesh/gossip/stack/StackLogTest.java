@@ -26,10 +26,12 @@ class StackLogTest {
     }
 
     @Test
-    void idsOfRequests_areLeftOut() {
+    void optionsAndIdsOfRequests_areLeftOut() {
         try (StackLog log = new StackLog(nanos::get)) {
-            log.publish(failure("(Status Code: 403, Request ID: 7A, Extended Request ID: x/y=)"));
-            assertThat(log.complaint().orElseThrow().text()).endsWith("(Status Code: 403)");
+            LogRecord line = failure("(403, Request ID: 7A, Extended Request ID: x/y=)");
+            line.setMessage("Client[masterUrl=u, headers={}, readTimeout=1]");
+            log.publish(line);
+            assertThat(log.complaint().orElseThrow().text()).endsWith("[masterUrl=u]: (403)");
         }
     }
 
