@@ -1,5 +1,6 @@
 package io.epmesh.cli;
 
+import io.epmesh.base.network.Addresses;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationException;
 import io.epmesh.node.config.ConfigurationKey;
@@ -39,7 +40,9 @@ record EndpointArgument(Optional<String> host, Optional<Integer> port) {
         String text = environment.get("EPMESH_PEER");
         Optional<EndpointArgument> given = Optional.empty();
         if (text != null) {
-            given = parseHost(text);
+            // Kubernetes gives an IPv6 hostIP without brackets.
+            boolean isBareIpv6 = text.matches("[^\\[]*:.*") && Addresses.parse(text).isPresent();
+            given = parseHost(isBareIpv6 ? "[" + text + "]" : text);
             if (given.isEmpty()) {
                 throw new ConfigurationException(
                         "EPMESH_PEER: '%s' (expected: HOST[:PORT], port 1..65535)".formatted(text));
