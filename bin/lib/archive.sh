@@ -60,15 +60,16 @@ archive_collisions() {
 }
 
 # Writes the classes that peers and commands load to peer.classes and commands.classes in $1. The
-# peers are a mesh of two with a key, and one alone that is started twice. The rest are the virtual
-# machine's command, --, and the jar. Runs in a subshell, which ends all that it starts.
+# peers are a mesh of three with a key, of which one restarts under a connection, and one alone that
+# is started twice. The rest are the virtual machine's command, --, and the jar. Runs in a subshell,
+# which ends all that it starts.
 archive_train() (
-    lists=$1 java=() peers=()
+    lists=$1 java=() peers=() nodes='' epmd_port=0
     shift
     while [[ $1 != -- ]]; do java+=("$1") && shift; done
     jar=$2
     work=$(mktemp -d)
-    trap 'kill "${peers[@]}" 2>/dev/null || :; rm -rf "$work"' EXIT
+    trap 'kill "${peers[@]}" $nodes 2>/dev/null || :; rm -rf "$work"' EXIT
     # Only the package's own settings count.
     unset "${!EPMESH_@}" "${!ERL_EPMD_@}" JDK_JAVA_OPTIONS JAVA_TOOL_OPTIONS _JAVA_OPTIONS
     number=0
@@ -80,8 +81,8 @@ archive_train() (
     train_peer() {
         : >"$work/$1.log" # read before the peer has written it
         "${java[@]}" -Xshare:auto -XX:DumpLoadedClassList="$work/$1.list" -jar "$jar" start \
-            --data-dir="$work/$2" --gossip-port=0 --epmd-port=0 --http=127.0.0.1:0 "${@:3}" \
-            >"$work/$1.log" 2>&1 &
+            --data-dir="$work/$2" --gossip-port=0 --epmd-port="$epmd_port" \
+            --http=127.0.0.1:0 "${@:3}" >"$work/$1.log" 2>&1 &
         peers+=($!)
     }
     # Waits until peers a and b have logged an event $1 about c, in all $2 times.
@@ -124,12 +125,19 @@ archive_train() (
     read -r third _ < <(archive_ports "$work/c.log")
     archive_node "$third"
     train_saw peer-up 1
+    mkfifo "$work/nodes"
+    "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 "$root/bin/lib/TrainingNodes.java" \
+        "$port" "$third" >"$work/nodes" 4>&- &
+    nodes=$!
+    read -r _ <"$work/nodes" || exit # it has said why
     disown "${peers[2]}" # or bash would report its end
     kill -9 "${peers[2]}"
     unset 'peers[2]'
     train_saw peer-orphaned 1
-    train_peer c c "${meshed[@]}" --join="$gossip"
+    epmd_port=$third train_peer c c "${meshed[@]}" --join="$gossip"
     archive_ports "$work/c.log" >/dev/null
+    wait "$nodes" || exit
+    nodes=''
     train_saw "peer-up|peer-merged" 2
     archive_node "$port"
     archive_ask "$port"
@@ -150,7 +158,7 @@ archive_train() (
         train_end
     done
     archive_collisions "${java[@]}" >"$work/collisions.list"
-    archive_list "$work"/{a,b,first,again,collisions}.list >"$lists/peer.classes"
+    archive_list "$work"/{a,b,c,first,again,collisions}.list >"$lists/peer.classes"
     archive_list "$work"/{command*,collisions}.list >"$lists/commands.classes"
 )
 
