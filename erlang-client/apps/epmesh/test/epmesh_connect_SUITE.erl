@@ -18,6 +18,7 @@ all() ->
         application_stoppedUnderDistribution_nodeStaysInTheMesh,
         application_stoppedInTheWaitForThePeer_stops,
         distribution_restartedInTheWaitForThePeer_registers,
+        purge_inTheWaitForThePeer_leavesTheServer,
         standing_whileAnApplicationStops_answers,
         dial_failure_onlyARefusalLengthensThePause,
         outage_isLoggedOnce,
@@ -120,6 +121,17 @@ distribution_restartedInTheWaitForThePeer_registers(Shared) ->
     {ok, _} = call(A, {net_kernel, start, [[renamed@localhost, shortnames]]}),
     _ = epmesh_world:peer(?config(priv_dir, Config), ?config(port, Config)),
     await_listed_and_connected(start(Config, b, #{}), renamed@localhost).
+
+purge_inTheWaitForThePeer_leavesTheServer(Config) ->
+    A = start_waiting(with_unused_port(Config), []),
+    Children = call(A, {supervisor, which_children, [epmesh_sup]}),
+    {_, Restarter, _, _} = lists:keyfind(epmesh_autoconnect, 1, Children),
+    Server = call(A, {epmesh_restarter, server, [Restarter]}),
+    %% As an upgrade does. It returns only between two callbacks.
+    ok = call(A, {sys, suspend, [Server, ?HANG]}),
+    {module, _} = call(A, {code, load_file, [epmesh_autoconnect]}),
+    _ = call(A, {code, purge, [epmesh_autoconnect]}),
+    ?assertEqual(ok, call(A, {sys, resume, [Server, ?HANG]})).
 
 %% The report of the bad pattern shows that the wait begins.
 start_waiting(Config, Applications) ->
