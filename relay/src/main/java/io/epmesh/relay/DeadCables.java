@@ -23,10 +23,9 @@ final class DeadCables {
     private static final int PROBES = 30;
 
     /// @param stillSweeps in a row that have found the cable half-closed, with these bytes
-    /// @param isProbed whether the system probes its connections when they are silent
-    private record Seen(long passedBytes, int stillSweeps, boolean isProbed) {}
+    private record Seen(long passedBytes, int stillSweeps) {}
 
-    private static final Seen NEW = new Seen(-1, 0, false);
+    private static final Seen NEW = new Seen(-1, 0);
 
     private Map<Long, Seen> byId = Map.of();
 
@@ -46,11 +45,9 @@ final class DeadCables {
     private static Seen look(Cable cable, Seen before) {
         long passed = cable.passedBytes();
         if (passed != before.passedBytes()) {
-            return new Seen(passed, 0, false);
+            return new Seen(passed, 0);
         }
-        if (!before.isProbed()) {
-            cable.ends().forEach(end -> IoThread.keepAlive(end, PROBE_INTERVAL, PROBES));
-        }
-        return new Seen(passed, cable.awaitsSecondEnd() ? before.stillSweeps() + 1 : 0, true);
+        cable.ends().forEach(end -> IoThread.keepAlive(end, PROBE_INTERVAL, PROBES));
+        return new Seen(passed, cable.awaitsSecondEnd() ? before.stillSweeps() + 1 : 0);
     }
 }

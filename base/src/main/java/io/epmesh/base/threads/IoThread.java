@@ -75,9 +75,10 @@ public class IoThread extends MultiThreadIoEventLoopGroup {
     }
 
     /// Has the system probe a silent connection, and end it after `probes` without an answer.
-    /// Without epoll, the system's own times apply.
+    /// Without epoll, the system's own times apply. A socket that is probed already keeps its
+    /// times.
     public static void keepAlive(Channel socket, Duration interval, int probes) {
-        if (socket.isOpen()) {
+        if (socket.isOpen() && !socket.config().getOption(ChannelOption.SO_KEEPALIVE)) {
             socket.config().setOption(ChannelOption.SO_KEEPALIVE, true);
             if (socket instanceof EpollSocketChannel epoll) {
                 int seconds = Math.toIntExact(interval.toSeconds());
