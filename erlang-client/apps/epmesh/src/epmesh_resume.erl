@@ -53,12 +53,18 @@ setting() ->
 -spec is_on() -> boolean().
 is_on() -> setting() =:= true.
 
--spec check_setting() -> ok.
+%% A message that is logged before the kernel has started appears twice.
+-spec check_setting() -> ok | later.
 check_setting() ->
-    case variable() of
-        Text when Text =:= ""; Text =:= "true"; Text =:= "false" -> ok;
-        Bad -> logger:error("epmesh: ignoring EPMESH_RESUME=~ts (expected: true or false).", [Bad])
+    case lists:member(variable(), ["", "true", "false"]) of
+        true -> ok;
+        false -> complain(epmesh_boot:is_kernel_started())
     end.
+
+complain(true) ->
+    logger:error("epmesh: ignoring EPMESH_RESUME=~ts (expected: true or false).", [variable()]);
+complain(false) ->
+    later.
 
 variable() -> os:getenv("EPMESH_RESUME", "").
 

@@ -12,6 +12,7 @@
 %% Connections that are not yet the cable of a stream. A new one replaces the oldest.
 -define(MOST_OPENINGS, 256).
 -define(ACCEPT_AGAIN_MS, 100).
+-define(BOOT_MS, 100).
 
 -record(state, {
     listener :: {inet:ip_address(), gen_tcp:socket(), Ticket :: binary()} | undefined,
@@ -96,7 +97,7 @@ call(Request, IfDown) ->
     end.
 
 init([]) ->
-    ok = epmesh_resume:check_setting(),
+    self() ! check,
     %% After a crash the peer must learn the new port.
     _ = epmesh_names:get(stream_address, undefined) =:= undefined orelse epmesh_session:reconnect(),
     {ok, #state{}}.
@@ -154,6 +155,9 @@ handle_info({'DOWN', _, process, Pid, _}, #state{acceptor = Pid} = State) ->
 handle_info({'DOWN', _, process, Pid, _}, State) ->
     put(loans, maps:remove(Pid, loans())),
     {noreply, remove(Pid, State)};
+handle_info(check, State) ->
+    _ = epmesh_resume:check_setting() =:= later andalso erlang:send_after(?BOOT_MS, self(), check),
+    {noreply, State};
 handle_info(accept, State) ->
     {noreply, accept(State)};
 handle_info(_, State) ->
