@@ -97,6 +97,9 @@ final class StackCheck {
     }
 
     void alone() {
+        if (!peer.status().joinProblems().isEmpty()) {
+            return; // they are the reason
+        }
         results.wrong(
                 "peers",
                 "the stack has found no other peer",
