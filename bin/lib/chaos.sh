@@ -21,24 +21,28 @@ chaos_seconds() {
     esac
 }
 
-# Runs the workload $1 with the other arguments as flags, and prints its outcome like that of a test.
+# Runs the workload $2 with the other arguments as flags, and prints its outcome as the test $1.
 chaos_test() {
+    local name=chaos.$1
+    shift
     if [[ $docker_missing ]]; then
-        printf 'skipped\tchaos.%s\t%s\n' "$1" "$docker_missing"
+        printf 'skipped\t%s\t%s\n' "$name" "$docker_missing"
     else
-        outcome_of "chaos.$1" "bin/chaos --workload $*" "$root/bin/chaos" --workload "$@"
+        outcome_of "$name" "bin/chaos --workload $*" "$root/bin/chaos" --workload "$@"
     fi
 }
 
 # The machine may be busy.
 chaos_short() {
-    chaos_test mixed --seed 4 --time 3m --hosts 4 --limits report
+    chaos_test mixed mixed --seed 4 --time 3m --hosts 4 --limits report
+    chaos_test tcp mixed --stack tcp --seed 4 --time 40s --hosts 4 --limits report
 }
 
-# Half an hour in all. Each workload has its own seed, and so other faults.
+# 40 minutes in all. Each workload has its own seed, and so other faults.
 chaos_long() {
     local workload seed=0
     for workload in $chaos_workloads; do
-        chaos_test "$workload" --seed $((++seed)) --time 260s
+        chaos_test "$workload" "$workload" --seed $((++seed)) --time 260s
     done
+    chaos_test tcp mixed --stack tcp --seed 1 --time 260s
 }

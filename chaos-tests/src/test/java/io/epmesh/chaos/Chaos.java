@@ -31,13 +31,13 @@ final class Chaos {
 
     /// Runs the command.
     ///
-    /// @param arguments `run WORKLOAD HOSTS SECONDS SEED KINDS DIRECTORY`, `check DIRECTORY
+    /// @param arguments `run WORKLOAD HOSTS SECONDS SEED KINDS STACK DIRECTORY`, `check DIRECTORY
     ///   SECONDS`, with the second at which the timeline begins, or `summary DIRECTORY`
     public static void main(String[] arguments) throws Exception {
         List<String> words = List.of(arguments);
         int outcome =
                 switch (words.isEmpty() ? "" : words.getFirst() + " " + words.size()) {
-                    case "run 7" -> run(words.subList(1, 7));
+                    case "run 8" -> run(words.subList(1, 8));
                     case "check 3" ->
                             check(Path.of(words.get(1)), Long.parseLong(words.get(2)) * 1_000_000);
                     case "summary 2" -> summarize(Path.of(words.get(1)));
@@ -65,8 +65,9 @@ final class Chaos {
                         Integer.parseInt(words.get(1)),
                         Duration.ofSeconds(Long.parseLong(words.get(2))),
                         Long.parseLong(words.get(3)),
-                        kinds);
-        Path directory = Files.createDirectories(Path.of(words.get(5)));
+                        kinds,
+                        words.get(5));
+        Path directory = Files.createDirectories(Path.of(words.get(6)));
         Map<String, String> about = about(name, options, words.get(4));
         List<Operation> history;
         try (Containers hosts = Containers.start(options.hosts())) {
@@ -135,15 +136,17 @@ final class Chaos {
         about.put("hosts", "" + options.hosts());
         about.put("seconds", "" + options.time().toSeconds());
         about.put("nemesis", kinds);
+        about.put("stack", options.stack());
         about.put(
                 "replay",
-                "bin/chaos --workload %s --nemesis %s --time %ds --seed %d --hosts %d"
+                "bin/chaos --workload %s --nemesis %s --time %ds --seed %d --hosts %d --stack %s"
                         .formatted(
                                 workload,
                                 kinds,
                                 options.time().toSeconds(),
                                 options.seed(),
-                                options.hosts()));
+                                options.hosts(),
+                                options.stack()));
         about.put("begun", "" + Instant.now());
         about.put("revision", System.getProperty("epmesh.revision", "unknown"));
         about.put("next", System.getProperty("epmesh.next.patch", ""));

@@ -10,6 +10,7 @@ import io.epmesh.chaos.hosts.Polling;
 import io.epmesh.chaos.nemesis.Cluster;
 import io.epmesh.chaos.nemesis.Fault;
 import io.epmesh.chaos.nemesis.Nemesis;
+import io.epmesh.chaos.nemesis.Plan;
 import io.epmesh.chaos.nemesis.Schedule;
 import io.epmesh.chaos.workloads.Clients;
 import io.epmesh.chaos.workloads.Workload;
@@ -43,7 +44,19 @@ final class ChaosRun {
     /// @param time after which no new cycle begins
     /// @param seed of all choices
     /// @param kinds of faults
-    record Options(Workload workload, int hosts, Duration time, long seed, Set<Fault.Kind> kinds) {}
+    /// @param stack the `gossip-stack` of all peers, or `default`
+    record Options(
+            Workload workload,
+            int hosts,
+            Duration time,
+            long seed,
+            Set<Fault.Kind> kinds,
+            String stack) {
+        Plan plan() {
+            Plan plan = workload.plan(hosts);
+            return stack.equals("default") ? plan : plan.with("gossip-stack = " + stack);
+        }
+    }
 
     /// @param directory for the history and the logs
     /// @param says gets the progress, one line at a time
@@ -62,7 +75,7 @@ final class ChaosRun {
         try (History history = new History(directory.resolve("history.jsonl"))) {
             history.add("run", "about", Outcome.INFO, 0, about);
             Workload workload = options.workload();
-            Cluster cluster = new Cluster(hosts, history, workload.plan(options.hosts()));
+            Cluster cluster = new Cluster(hosts, history, options.plan());
             LogWatch watch = new LogWatch(hosts.all(), history);
             Thread watching = watch.start();
             Clients clients = new Clients(cluster, history);

@@ -4,6 +4,7 @@ import io.epmesh.chaos.hosts.Host;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// The nodes on the hosts of a run, and the settings of their peers.
 ///
@@ -63,6 +64,12 @@ public record Plan(
     /// Nodes named after their hosts, and peers with default settings.
     public Plan(int raw, int erlang) {
         this(raw, erlang, Naming.OF_THEIR_HOST, List.of());
+    }
+
+    /// This plan with one more line of configuration.
+    public Plan with(String setting) {
+        List<String> all = Stream.concat(settings.stream(), Stream.of(setting)).toList();
+        return new Plan(raw, erlang, naming, all, erlFlags);
     }
 
     /// Full names of the raw nodes of a host.

@@ -57,7 +57,7 @@ public record Summary(List<Map<String, String>> runs) {
             body.add(
                     "<tr><td><a href=\"%s\">%s, seed %s</a></td><td>%s</td><td>%s</td>",
                     Markup.escape(text(run, REPORT)),
-                    Markup.escape(text(run, "about/workload")),
+                    Markup.escape(title(run)),
                     Markup.escape(text(run, "about/seed")),
                     Markup.escape(text(run, "about/begun")),
                     Markup.escape(text(run, "about/revision")));
@@ -88,7 +88,7 @@ public record Summary(List<Map<String, String>> runs) {
                     ("| %s | %s | %s | %s s | %s | %s | %,d | %,d | %s |"
                                     + " %s | %s, %s | %s | %s, %s |%n")
                             .formatted(
-                                    text(run, "about/workload"),
+                                    title(run),
                                     text(run, "about/seed"),
                                     text(run, "about/hosts"),
                                     text(run, "about/seconds"),
@@ -105,6 +105,12 @@ public record Summary(List<Map<String, String>> runs) {
                                     text(run, "load/most")));
         }
         return text.toString();
+    }
+
+    /// The workload, and the stack unless it is the default one.
+    private static String title(Map<String, String> run) {
+        String stack = run.getOrDefault("about/stack", "default");
+        return text(run, "about/workload") + (stack.equals("default") ? "" : " over " + stack);
     }
 
     private static String text(Map<String, String> run, String path) {
