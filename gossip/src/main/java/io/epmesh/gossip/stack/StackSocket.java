@@ -30,6 +30,10 @@ final class StackSocket extends Socket {
     /// The address that this peer has dialled, until the first byte from there.
     private volatile @Nullable InetSocketAddress unanswered;
 
+    /// TLS closes this socket on the reading thread when a read fails. Any other thread that closes
+    /// it gives the connection up, which says nothing about the other side.
+    private volatile @Nullable Thread reader;
+
     StackSocket(StackSockets sockets) {
         this.sockets = sockets;
     }
@@ -89,6 +93,9 @@ final class StackSocket extends Socket {
 
     @Override
     public void close() throws IOException {
+        if (!Thread.currentThread().equals(reader)) {
+            unanswered = null;
+        }
         sockets.closed(this);
         super.close();
     }
@@ -110,19 +117,22 @@ final class StackSocket extends Socket {
 
         @Override
         public int read(byte[] into, int offset, int length) throws IOException {
-            InetSocketAddress dialled = unanswered;
-            unanswered = null;
+            reader = Thread.currentThread();
             try {
                 int count = in.read(into, offset, length);
+                InetSocketAddress dialled = unanswered;
                 if (dialled != null && count < 0) {
                     throw new EOFException();
                 } else if (dialled != null) {
+                    unanswered = null;
                     sockets.answered(dialled, StackSocket.this);
                 }
                 return count;
             } catch (IOException e) {
                 StackSocket.this.close();
+                InetSocketAddress dialled = unanswered;
                 if (dialled != null) {
+                    unanswered = null;
                     sockets.failed(dialled, DialFailure.Step.ANSWER, e);
                 }
                 throw e;
