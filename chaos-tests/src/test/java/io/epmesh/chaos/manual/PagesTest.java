@@ -133,6 +133,14 @@ final class PagesTest {
     }
 
     @Test
+    void jgroups() throws Exception {
+        follow(KEY);
+        follow("docs/jgroups.md", "# Gossip over a JGroups stack");
+        run.killPeer(hosts.host(1));
+        follow("docs/jgroups.md", "Through a router");
+    }
+
+    @Test
     void fromEpmd() throws Exception {
         follow(KEY);
         follow("docs/migrating.md", "From epmd");

@@ -9,6 +9,7 @@ import io.epmesh.chaos.hosts.Commands;
 import io.epmesh.chaos.hosts.ErlangNode;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Hosts;
+import io.epmesh.chaos.hosts.Peer;
 import io.epmesh.chaos.hosts.Ticks;
 import io.epmesh.chaos.hosts.Workplace;
 import java.nio.file.Files;
@@ -38,6 +39,9 @@ public final class RecipeRun {
 
     /// Runs in the foreground, as in its own terminal.
     private static final Pattern PEER = Pattern.compile("(.* )?(bin/)?epmesh (start|takeover).*");
+
+    /// So does JGroups' router, which a page starts from the Debian package.
+    private static final String ROUTER = " org.jgroups.stack.GossipRouter ";
 
     private static final Pattern NODE = Pattern.compile("([A-Z_]+=\\S+ )*erl( .*)?");
     private static final Pattern EVAL = Pattern.compile("eval \"\\$\\((.*)\\)\"");
@@ -82,6 +86,11 @@ public final class RecipeRun {
                 }
             }
         }
+    }
+
+    /// Sends SIGKILL to the peer that a recipe has started on a host, and waits for its end.
+    public void killPeer(Host host) {
+        host.kill(requireNonNull(peers.get(host)));
     }
 
     private void passTicks() throws Exception {
@@ -176,7 +185,14 @@ public final class RecipeRun {
             return "";
         }
         if (PEER.matcher(step.text()).matches()) {
-            serve(host, command);
+            peers.put(host, serve(host, command, " is up: "));
+            return "";
+        }
+        if (command.contains(ROUTER)) {
+            String built =
+                    command.replace("/usr/lib/epmesh/lib/runtime", System.getProperty("java.home"))
+                            .replace("/usr/lib/epmesh/lib/app", "" + Peer.APP);
+            var _ = serve(host, built, " listening on ");
             return "";
         }
         return Commands.run(Workplace.of(host).shell(command)).orFailUnlessLate().out();
@@ -204,8 +220,8 @@ public final class RecipeRun {
         nodes.put(node.name(), node);
     }
 
-    /// Starts a peer, and waits until it logs that it is up.
-    private void serve(Host host, String command) throws Exception {
+    /// Starts a server, and waits until it logs `ready`.
+    private static Process serve(Host host, String command, String ready) throws Exception {
         Path log = host.directory().resolve("log");
         long before = Files.exists(log) ? Files.readString(log).length() : 0;
         Process process =
@@ -214,13 +230,13 @@ public final class RecipeRun {
                         .redirectErrorStream(true)
                         .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                         .start();
-        peers.put(host, process);
         eventually()
                 .untilAsserted(() -> {
                     String said = Files.readString(log).substring((int) before);
                     assertThat(process.isAlive()).as("%s: %s", command, said).isTrue();
-                    assertThat(said).contains(" is up: ");
+                    assertThat(said).contains(ready);
                 });
+        return process;
     }
 
     private static <T> T there(@Nullable T found, Recipe.Step step) {

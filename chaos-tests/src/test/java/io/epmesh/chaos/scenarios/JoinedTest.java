@@ -47,7 +47,7 @@ WRONG join …: has a different key
 h1$ epmesh doctor
 WRONG peer h2: has a different key
 h2$ epmesh wait --timeout 1s 2>&1; echo $?
-…not joined after 1s: join …another mesh's key…
+…not joined after 1s: join …mesh's key…
 1
 h1$ epmesh wait --timeout HANG
 """);
