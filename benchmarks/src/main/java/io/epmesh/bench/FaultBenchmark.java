@@ -57,7 +57,7 @@ public final class FaultBenchmark {
         Figure gone = new Figure("bridge: node's connection ends → event on all 10", "");
         Figure bridged = new Figure("bridge healed → all 10 equal", HEAL_GOAL);
         long alarms = 0;
-        try (Peers mesh = new Peers(new Lab(HOSTS), HOSTS, epmesh, directory, 0)) {
+        try (Peers mesh = new Peers(new Lab(HOSTS), HOSTS, epmesh, directory, 0, List.of())) {
             var _ = mesh.start(SpareTime::await);
             for (int round = 0; round < rounds; round++) {
                 TimeUnit.NANOSECONDS.sleep(SETTLE.toNanos());

@@ -15,7 +15,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Measures what a peer costs at rest and how soon all know of a change, in meshes of several
-/// sizes, next to as many Serf agents. `bin/bench mesh` runs it in its own namespaces.
+/// sizes, next to as many Serf agents or peers on a JGroups stack. `bin/bench mesh` runs it in its
+/// own namespaces.
 public final class MeshBenchmark {
     /// Between two starts, if the benchmark does not wait for an idle processor.
     private static final Duration APART = Duration.ofMillis(300);
@@ -57,18 +58,19 @@ public final class MeshBenchmark {
     /// Measures, and prints a table in Markdown.
     ///
     /// @param args path of `epmesh`, parts separated by commas, seconds of rest before the
-    ///   measurement, seconds of a measurement, how many names stay on the first host, and one or
-    ///   more numbers of peers
+    ///   measurement, seconds of a measurement, how many names stay on the first host, `serf` or a
+    ///   `gossip-stack` to compare with, and one or more numbers of peers
     /// @throws IOException if a program cannot be started
     /// @throws InterruptedException if the thread is interrupted
     public static void main(String[] args) throws IOException, InterruptedException {
-        if (args.length < 6) {
+        if (args.length < 7) {
             throw new IllegalArgumentException(
-                    args.length + " arguments (expected: EPMESH PARTS REST WINDOW NAMES PEERS...)");
+                    args.length
+                            + " arguments (expected: EPMESH PARTS REST WINDOW NAMES AGAINST PEERS...)");
         }
         Path directory = Files.createTempDirectory("epmesh-bench");
         try {
-            int[] sizes = Stream.of(args).skip(5).mapToInt(Integer::parseInt).toArray();
+            int[] sizes = Stream.of(args).skip(6).mapToInt(Integer::parseInt).toArray();
             Lab lab = new Lab(IntStream.of(sizes).max().orElseThrow());
             MeshBenchmark benchmark =
                     new MeshBenchmark(
@@ -83,8 +85,18 @@ public final class MeshBenchmark {
                 benchmark.row(
                         "epmesh, " + size,
                         own,
-                        in -> new Peers(lab, size, Path.of(args[0]), in, names));
-                benchmark.row("Serf, " + size, own.resolve("serf"), in -> new Serf(lab, size, in));
+                        in -> new Peers(lab, size, Path.of(args[0]), in, names, List.of()));
+                String against = args[5];
+                if (against.equals("serf")) {
+                    benchmark.row(
+                            "Serf, " + size, own.resolve(against), in -> new Serf(lab, size, in));
+                } else {
+                    List<String> flags = List.of("--gossip-stack", against);
+                    benchmark.row(
+                            "epmesh over %s, %d".formatted(against, size),
+                            own.resolve(against),
+                            in -> new Peers(lab, size, Path.of(args[0]), in, names, flags));
+                }
             }
         } finally {
             Leftovers.remove(directory);

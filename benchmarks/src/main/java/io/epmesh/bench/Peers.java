@@ -18,6 +18,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Peers with a key on the hosts of a lab. Each has a client that watches it, and one permanent
 /// name. Used by one thread.
@@ -43,18 +44,21 @@ final class Peers implements Cluster {
     private final Map<LabHost, LabHost.Held> keepers = new ConcurrentHashMap<>();
     private final List<LabHost.Held> held = new ArrayList<>();
     private final int heldNames;
+    private final List<String> flags;
     private int names;
 
     /// @param epmesh the program, as its user starts it
     /// @param directory for the key, data and logs
     /// @param heldNames how many more permanent names the first host has
-    Peers(Lab lab, int count, Path epmesh, Path directory, int heldNames)
+    /// @param flags more flags of each peer
+    Peers(Lab lab, int count, Path epmesh, Path directory, int heldNames, List<String> flags)
             throws IOException, InterruptedException {
         this.lab = lab;
         this.epmesh = epmesh;
         this.directory = Files.createDirectories(directory);
         this.hosts = lab.hosts(count, directory);
         this.heldNames = heldNames;
+        this.flags = flags;
     }
 
     @Override
@@ -78,8 +82,8 @@ final class Peers implements Cluster {
             pace.await();
             lastStart = System.nanoTime();
             checkPace(host, lastStart - firstStart);
-            host.start(
-                    List.of(
+            Stream<String> command =
+                    Stream.of(
                             epmesh.toString(),
                             "start",
                             "--host-name",
@@ -93,7 +97,8 @@ final class Peers implements Cluster {
                             "--http",
                             "off",
                             "--data-dir",
-                            directory.resolve("data-" + host.name()).toString()));
+                            directory.resolve("data-" + host.name()).toString());
+            host.start(Stream.concat(command, flags.stream()).toList());
             clients.add(startClient(host));
         }
         for (FutureTask<Boolean> client : clients) {
