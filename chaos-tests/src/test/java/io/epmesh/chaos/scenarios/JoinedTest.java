@@ -42,9 +42,9 @@ h2$ epmesh wait --timeout HANG
 h2$ ^C
 h2$ epmesh keys new other.pem
 h2$ epmesh start --key-file other.pem --join 10.0.0.1
-h2$ epmesh doctor
+h2$ epmesh doctor || true
 WRONG join …: has a different key
-h1$ epmesh doctor
+h1$ epmesh doctor || true
 WRONG peer h2: has a different key
 h2$ epmesh wait --timeout 1s 2>&1; echo $?
 …not joined after 1s: join …mesh's key…
