@@ -370,7 +370,9 @@ final class Cable {
         boolean isAllSent = heldBytes() == 0;
         List<Channel> served =
                 ends().filter(it ->
-                                isAllSent && to(it) instanceof Direction last && last.isFinished())
+                                isAllSent
+                                        && Stream.ofNullable(to(it))
+                                                .anyMatch(Direction::isFinished))
                         .toList();
         end(it -> {
             if (served.contains(it)) {

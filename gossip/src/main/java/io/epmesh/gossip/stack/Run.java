@@ -28,12 +28,11 @@ record Run(PeerId peer, long incarnation, Address address) {
 
     /// Empty if the member is not a peer.
     static Optional<Run> at(@Nullable Address address) {
-        if (!(address instanceof ExtendedUUID extended
-                && extended.get(KEY) instanceof byte[] value
-                && value.length == LENGTH)) {
+        byte[] value = address instanceof ExtendedUUID extended ? extended.get(KEY) : null;
+        if (address == null || value == null || value.length != LENGTH) {
             return Optional.empty();
         }
         ByteBuffer in = ByteBuffer.wrap(value);
-        return Optional.of(new Run(new PeerId(in.getLong(), in.getLong()), in.getLong(), extended));
+        return Optional.of(new Run(new PeerId(in.getLong(), in.getLong()), in.getLong(), address));
     }
 }
