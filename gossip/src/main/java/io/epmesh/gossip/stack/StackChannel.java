@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntConsumer;
-import java.util.stream.Stream;
 import org.jgroups.Address;
 import org.jgroups.BytesMessage;
 import org.jgroups.Event;
@@ -68,12 +67,12 @@ final class StackChannel implements AutoCloseable {
         this.listener = listener;
         self = settings.self();
         own = Run.newAddress(self, settings.incarnation());
-        Events events = new Events();
-        sockets = new StackSockets(problems, counters, events);
+
+        sockets = new StackSockets(problems, counters, this::unreachable);
         senders = new Senders(counters, this::transmit);
         channel = plan.newChannel(StackSocketFactory.of(sockets, stack));
         transport = channel.getProtocolStack().getTransport();
-        channel.name(self.toString()).addAddressGenerator(() -> own).setReceiver(events);
+        channel.name(self.toString()).addAddressGenerator(() -> own).setReceiver(new Events());
     }
 
     /// Opens the ports, and joins the group or founds one. That may take many seconds.
@@ -169,16 +168,23 @@ final class StackChannel implements AutoCloseable {
         }
     }
 
-    private Stream<Run> others(List<Run> runs) {
-        return runs.stream().filter(it -> !it.peer().equals(self));
+    /// A refused connection is no stronger a hint than silence. Its suspicion would leave only a
+    /// moment for the refutation, and a stack can deliver that suspicion after a partition has
+    /// healed.
+    private void unreachable(InetSocketAddress address) {
+        Address physical = new IpAddress(address);
+        probe(group.suspect(it -> physical.equals(transport.getPhysicalAddressFromCache(it))));
     }
 
     private void probe(List<Run> suspects) {
-        others(suspects).forEach(it -> listener.disconnected(it.peer()));
+        suspects.stream()
+                .map(Run::peer)
+                .filter(it -> !it.equals(self))
+                .forEach(listener::disconnected);
     }
 
     /// Runs on JGroups' threads, and only enqueues.
-    private final class Events implements Receiver, StackSockets.Listener {
+    private final class Events implements Receiver {
         @Override
         public void receive(Message message) {
             Optional<Run> sender = Run.at(message.getSrc());
@@ -197,22 +203,6 @@ final class StackChannel implements AutoCloseable {
         @Override
         public void viewAccepted(View view) {
             probe(group.install(view.getMembers()));
-        }
-
-        @Override
-        public void unreachable(InetSocketAddress address) {
-            probe(suspectAt(address));
-        }
-
-        @Override
-        public void refused(InetSocketAddress address) {
-            others(suspectAt(address))
-                    .forEach(it -> listener.connectionRefused(it.peer(), it.incarnation()));
-        }
-
-        private List<Run> suspectAt(InetSocketAddress address) {
-            Address physical = new IpAddress(address);
-            return group.suspect(it -> physical.equals(transport.getPhysicalAddressFromCache(it)));
         }
     }
 

@@ -9,7 +9,6 @@ import io.epmesh.gossip.transport.PeerWarnings;
 import io.epmesh.gossip.transport.PortCounters;
 import java.io.Closeable;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -19,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLSocketFactory;
 import org.jgroups.util.Util;
 
@@ -28,18 +28,9 @@ final class StackSockets implements AutoCloseable {
     /// a time, so threads would otherwise pile up behind a host that is down.
     private static final Duration REST = Duration.ofMillis(500);
 
-    /// Receives hints about hosts, on JGroups' threads.
-    interface Listener {
-        /// A dial has not reached the host.
-        void unreachable(InetSocketAddress address);
-
-        /// Nothing listens there.
-        void refused(InetSocketAddress address);
-    }
-
     private final JoinProblems problems;
     private final PortCounters counters;
-    private final Listener listener;
+    private final Consumer<InetSocketAddress> onUnreachable;
     private final PeerWarnings warnings = new PeerWarnings();
     private final LongAdder rejected = new LongAdder();
     private final Set<Closeable> ports = ConcurrentHashMap.newKeySet();
@@ -52,10 +43,15 @@ final class StackSockets implements AutoCloseable {
     private volatile int silenceMillis;
     private volatile boolean isClosed;
 
-    StackSockets(JoinProblems problems, PortCounters counters, Listener listener) {
+    /// @param onUnreachable gets each address at which a dial has found no peer, on JGroups'
+    ///   threads
+    StackSockets(
+            JoinProblems problems,
+            PortCounters counters,
+            Consumer<InetSocketAddress> onUnreachable) {
         this.problems = problems;
         this.counters = counters;
-        this.listener = listener;
+        this.onUnreachable = onUnreachable;
     }
 
     /// Switches to a key. Open connections end, so none outlives the trust in its key.
@@ -123,10 +119,8 @@ final class StackSockets implements AutoCloseable {
                 != DialFailure.Step.ANSWER) { // JGroups closes a pair's second connection
             resting.put(dialled, cause);
         }
-        if (cause instanceof ConnectException) {
-            listener.refused(dialled);
-        } else if (step == DialFailure.Step.CONNECT || failure.step() == DialFailure.Step.KEY) {
-            listener.unreachable(dialled);
+        if (step == DialFailure.Step.CONNECT || failure.step() == DialFailure.Step.KEY) {
+            onUnreachable.accept(dialled);
         }
     }
 

@@ -81,7 +81,7 @@ class StackNetworkTest {
         StackPeer first = start("tcp", key, seed);
         first.awaitView(1);
         for (int i = 0; i < 150; i++) {
-            started.add(new Socket("127.0.0.1", seed));
+            started.add(new Socket(InetAddress.ofLiteral("127.0.0.1"), seed));
         }
         StackPeer foreign = start("tcp", newKey("other"), freePort());
         StackPeer keyless =
@@ -179,8 +179,9 @@ class StackNetworkTest {
     @Test
     void file_overridesSettingsAndHasAPortWithoutTls_runsAndNamesThem() throws Exception {
         String lower =
-                "<TCP bind_port=\"%1$d\"/><TCPPING initial_hosts=\"127.0.0.1[%1$d]\" port_range=\"0\"/><FD_SOCK2/>";
-        StackPeer peer = start(file(lower.formatted(seed)), key, 1);
+                "<TCP bind_port=\"%1$d\"/><TCPPING initial_hosts=\"127.0.0.1[%1$d]\" port_range=\"0\"/><FD_SOCK2/>"
+                        .formatted(seed);
+        StackPeer peer = start(file(lower), key, 1);
 
         peer.awaitView(1);
         NetworkReport.Stack stack = peer.network.report().stack().orElseThrow();

@@ -76,9 +76,7 @@ final class StackPeer implements Network.Listener, AutoCloseable {
     }
 
     @Override
-    public void connectionRefused(PeerId peer, long incarnation) {
-        suspects.add(peer);
-    }
+    public void connectionRefused(PeerId peer, long incarnation) {}
 
     @Override
     public void listening() {}

@@ -22,7 +22,7 @@ final class StackSocketTest {
     void dial_endsWithoutAnAnswer_isAProblemUnlessThisPeerClosedIt(boolean isClosedHere)
             throws IOException {
         JoinProblems problems = new JoinProblems();
-        try (var sockets = new StackSockets(problems, new PortCounters(), new NoHints());
+        try (var sockets = new StackSockets(problems, new PortCounters(), StackSocketTest::noHint);
                 var other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             var address = (InetSocketAddress) other.getLocalSocketAddress();
             Socket dial = new StackSocket(sockets);
@@ -36,15 +36,7 @@ final class StackSocketTest {
         }
     }
 
-    private static final class NoHints implements StackSockets.Listener {
-        @Override
-        public void unreachable(InetSocketAddress address) {
-            throw new AssertionError("unreachable: " + address);
-        }
-
-        @Override
-        public void refused(InetSocketAddress address) {
-            throw new AssertionError("refused: " + address);
-        }
+    private static void noHint(InetSocketAddress address) {
+        throw new AssertionError("unreachable: " + address);
     }
 }
