@@ -65,8 +65,8 @@ public final class MeshBenchmark {
     public static void main(String[] args) throws IOException, InterruptedException {
         if (args.length < 7) {
             throw new IllegalArgumentException(
-                    args.length
-                            + " arguments (expected: EPMESH PARTS REST WINDOW NAMES AGAINST PEERS...)");
+                    "%d arguments (expected: EPMESH PARTS REST WINDOW NAMES AGAINST PEERS...)"
+                            .formatted(args.length));
         }
         Path directory = Files.createTempDirectory("epmesh-bench");
         try {

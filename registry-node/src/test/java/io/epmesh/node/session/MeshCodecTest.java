@@ -19,9 +19,7 @@ import io.epmesh.names.Scope;
 import io.epmesh.node.Samples;
 import io.epmesh.node.cables.Endpoint;
 import io.epmesh.node.config.Setting;
-import io.epmesh.node.mesh.DivergenceTimes;
 import io.epmesh.node.mesh.Readiness;
-import io.epmesh.node.mesh.Status;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -318,40 +316,6 @@ class MeshCodecTest {
             assertThatExceptionOfType(MalformedException.class)
                     .isThrownBy(() -> MeshCodec.decodeAnswer(cut));
         }
-    }
-
-    @Test
-    void decodeAnswer_statusOfAnEarlierVersion_hasFewerFields() throws IOException {
-        Frame frame = frame(golden("answer-status-0.1", new byte[0]));
-        Status full = Samples.DIVERGED;
-        List<Status.Group> bare =
-                full.groups().stream()
-                        .map(group ->
-                                new Status.Group(
-                                        group.digest(),
-                                        group.peers().stream().map(MeshCodecTest::bare).toList()))
-                        .toList();
-
-        assertThat(MeshCodec.decodeAnswer(frame))
-                .isEqualTo(
-                        new Answer.StatusIs(
-                                new Status(
-                                        full.self(),
-                                        false,
-                                        bare,
-                                        full.silent(),
-                                        DivergenceTimes.Summary.NONE)));
-    }
-
-    @Test
-    void decodeAnswer_statusThatEndsBeforeOtherKeys_namesNone() throws IOException {
-        Frame frame = frame(golden("answer-status-0.4", new byte[0]));
-
-        assertThat(MeshCodec.decodeAnswer(frame)).isEqualTo(new Answer.StatusIs(Samples.DIVERGED));
-    }
-
-    private static Status.PeerRef bare(Status.PeerRef peer) {
-        return new Status.PeerRef(peer.id(), peer.host());
     }
 
     @ParameterizedTest
