@@ -57,6 +57,21 @@ final class ChangingNetworkTest {
         }
     }
 
+    /// JGroups keeps its first list of the host's addresses, and refused to bind to a later one.
+    @Test
+    void stack_hostGetsAnotherAddress_joinsFromThere() throws Exception {
+        try (Hosts hosts = Hosts.start(2)) {
+            for (Host host : hosts.all()) {
+                Peer.start(host, "join = h1\ngossip-stack = tcp").awaitHttp();
+            }
+            awaitMet(hosts);
+
+            move(hosts.host(2), "10.213.77.52");
+
+            awaitAddress(hosts.host(1), "10.213.77.52");
+        }
+    }
+
     private static void awaitAddress(Host observer, String address) {
         eventually()
                 .untilAsserted(() ->

@@ -25,6 +25,7 @@ import org.jgroups.protocols.pbcast.GMS;
 import org.jgroups.protocols.relay.RELAY;
 import org.jgroups.stack.Protocol;
 import org.jgroups.util.SocketFactory;
+import org.jgroups.util.Util;
 
 /// Fits a stack to a peer. The peer's settings fill in what the file leaves open, and whatever
 /// would let a stranger past the mesh's key is removed or refused. It does not change once it is
@@ -207,7 +208,7 @@ final class StackPlan {
                 ignore(
                         "join " + target.label(),
                         "is ignored, since the stack finds its peers by itself",
-                        "remove it");
+                        "remove it, or leave initial_hosts or gossip_router_hosts out of the file");
             } else if (!(target instanceof JoinTarget.Peer
                     || target instanceof JoinTarget.DnsName)) {
                 ignore(
@@ -231,6 +232,7 @@ final class StackPlan {
 
     /// Creates the protocols. None has started yet.
     JChannel newChannel(SocketFactory sockets) throws Exception {
+        Util.resetCachedAddresses(true, true); // the host may have got its address since
         return new JChannel(
                 new ProtocolStackConfigurator() {
                     @Override
