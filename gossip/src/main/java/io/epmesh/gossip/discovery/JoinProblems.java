@@ -63,6 +63,8 @@ public final class JoinProblems {
 
     private final Map<String, Set<Fault>> faults = new ConcurrentHashMap<>();
 
+    private volatile boolean isKeyProven;
+
     public JoinProblems() {}
 
     public void fails(Fault fault, JoinProblem problem) {
@@ -80,14 +82,24 @@ public final class JoinProblems {
         }
     }
 
-    /// A dial has failed. A refused key stays the reason until the address answers: a mesh that
-    /// goes down afterwards does not make the key right.
+    /// A dial has failed. A key that has never worked stays the reason until the address answers: a
+    /// mesh that goes down afterwards does not make it right.
     public void failed(InetSocketAddress address, DialFailure failure) {
         dials.asMap()
                 .merge(
                         address,
                         failure,
-                        (old, _) -> old.step() == DialFailure.Step.KEY ? old : failure);
+                        (old, _) ->
+                                old.step() == DialFailure.Step.KEY && !isKeyProven ? old : failure);
+    }
+
+    /// Whether this peer has met others with its present key.
+    boolean isKeyProven() {
+        return isKeyProven;
+    }
+
+    void setKeyProven(boolean is) {
+        isKeyProven = is;
     }
 
     /// The addresses at which this peer has found another key.

@@ -32,9 +32,6 @@ public final class PeerSearch implements AutoCloseable {
 
     private volatile List<InetSocketAddress> remembered = List.of();
 
-    /// Whether this peer has met others with its present key.
-    private volatile boolean isKeyProven;
-
     private Optional<MeshKey> key = Optional.empty(); // owned by the thread gossip-join
     private long lastPeerSeenAt; // owned by the thread gossip-join
 
@@ -84,7 +81,7 @@ public final class PeerSearch implements AutoCloseable {
     /// This peer uses a key from now on.
     public void use(MeshKey next) {
         key = Optional.of(next);
-        isKeyProven = memory.filter(it -> it.wereMetWith(next)).isPresent();
+        problems.setKeyProven(memory.filter(it -> it.wereMetWith(next)).isPresent());
     }
 
     /// The port is open, for the first time or at a new address.
@@ -100,6 +97,7 @@ public final class PeerSearch implements AutoCloseable {
         if (!book.living().isEmpty()) {
             lastPeerSeenAt = nanoTime.getAsLong();
             problems.joined();
+            problems.setKeyProven(true);
             key.ifPresent(now -> memory.ifPresent(it -> it.metWith(now)));
         } else if (nanoTime.getAsLong() - lastPeerSeenAt > alone.toNanos()) {
             reported().forEach(problems::logDials);
@@ -149,10 +147,19 @@ public final class PeerSearch implements AutoCloseable {
 
     /// Whether the mesh runs, but with another key. Only this peer's own dials count, so callers
     /// cannot hold it up. The address of a former peer may belong to a stranger by now, so it
-    /// counts only if this peer's key has changed since.
+    /// counts only if this peer's key has changed since. And a seed whose key has worked is not
+    /// outvoted by one other host.
     private boolean isKeyRefused() {
         Set<InetSocketAddress> refusing = problems.refusingKey();
-        return reported().values().stream().flatMap(List::stream).anyMatch(refusing::contains);
+        long refusals =
+                reported().values().stream()
+                        .flatMap(List::stream)
+                        .filter(refusing::contains)
+                        .distinct()
+                        .count();
+        boolean hasVote =
+                problems.isKeyProven() && seeds.of(_ -> true).stream().anyMatch(initial::isSelf);
+        return refusals > (hasVote ? 1 : 0);
     }
 
     /// The addresses whose failures matter, by the label of their target.
@@ -162,7 +169,7 @@ public final class PeerSearch implements AutoCloseable {
                 .forEach((target, found) ->
                         all.computeIfAbsent(target.label(), _ -> new ArrayList<>())
                                 .addAll(toReport(found)));
-        if (!isKeyProven) {
+        if (!problems.isKeyProven()) {
             Set<InetSocketAddress> others = new HashSet<>(problems.refusingKey());
             all.values().forEach(named -> named.forEach(others::remove));
             all.computeIfAbsent(OTHER_PEERS, _ -> new ArrayList<>()).addAll(others);

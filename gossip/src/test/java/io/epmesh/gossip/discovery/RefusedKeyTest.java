@@ -9,9 +9,9 @@ import io.epmesh.gossip.transport.MeshKey;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,8 +38,8 @@ class RefusedKeyTest {
     }
 
     @Test
-    void seed_refusesTheKeyAndGoesDown_peerKeepsWaiting() throws Exception {
-        PeerSearch search = start(right, OTHER);
+    void seed_refusesANewKeyAndGoesDown_peerKeepsWaiting() throws Exception {
+        PeerSearch search = start(key("wrong"), OTHER);
         search.problems().failed(OTHER, REFUSED);
         search.problems().failed(OTHER, new DialFailure(DialFailure.Step.CONNECT, "refused"));
 
@@ -78,6 +78,28 @@ class RefusedKeyTest {
         assertThat(search.report().otherKeys()).containsExactly("192.0.2.2");
     }
 
+    @Test
+    void seed_refusesAKeyThatHasWorked_peerWaitsOnlyWhileItDoes() throws Exception {
+        PeerSearch search = start(right, OTHER);
+        search.problems().failed(OTHER, REFUSED);
+        assertThat(startsAlone(search)).isFalse();
+
+        search.problems().failed(OTHER, new DialFailure(DialFailure.Step.CONNECT, "refused"));
+        assertThat(startsAlone(search)).isTrue();
+    }
+
+    @Test
+    void seed_whoseKeyHasWorked_isHeldUpByTwoOtherSeedsButNotByOne() throws Exception {
+        InetSocketAddress third = new InetSocketAddress("192.0.2.3", 4470);
+        PeerSearch search = start(right, OWN, OTHER, third);
+        search.problems().failed(OTHER, REFUSED);
+        search.problems().failed(third, REFUSED);
+        assertThat(startsAlone(search)).isFalse();
+
+        search.problems().failed(third, new DialFailure(DialFailure.Step.CONNECT, "refused"));
+        assertThat(startsAlone(search)).isTrue();
+    }
+
     private boolean startsAlone(PeerSearch search) {
         now += InitialDiscovery.REJOIN_NANOS;
         return search.initial().isOver();
@@ -89,10 +111,13 @@ class RefusedKeyTest {
     }
 
     /// With a literal address in `join`, a search has no thread to close.
-    private PeerSearch start(MeshKey key, InetSocketAddress seed) throws InterruptedException {
+    private PeerSearch start(MeshKey key, InetSocketAddress... seeds) throws InterruptedException {
         var join =
                 new NetworkSettings.Join(
-                        List.of(new JoinTarget.Peer(seed.getHostString(), seed.getPort())),
+                        Stream.of(seeds)
+                                .<JoinTarget>map(
+                                        it -> new JoinTarget.Peer(it.getHostString(), it.getPort()))
+                                .toList(),
                         Optional.of(directory.resolve("peers")));
         var place = new NetworkSettings.Place(OWN.getAddress(), OWN.getPort(), Optional.empty());
         var settings =
