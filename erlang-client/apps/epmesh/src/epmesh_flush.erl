@@ -52,6 +52,7 @@ start_link() ->
 
 init([]) ->
     process_flag(trap_exit, true),
+    ok = epmesh_signal:watch(),
     hook(?ELIXIR_POLLS),
     {ok, #{}}.
 

@@ -445,7 +445,7 @@ message({warning, Text, _Lag}, State) ->
     ok = epmesh_answer:warn(Text),
     State;
 message(stop_question, State) ->
-    tell({stopping, epmesh_own:is_stopping()}, State);
+    tell({stopping, epmesh_own:is_stopping() orelse epmesh_signal:is_told_to_stop()}, State);
 message(_Unknown, State) ->
     %% From a later version, which lets clients skip it.
     State.

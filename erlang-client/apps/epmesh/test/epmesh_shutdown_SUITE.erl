@@ -12,7 +12,11 @@
 -import(epmesh_world, [call/2, until/1]).
 
 all() ->
-    [node_stopsWithItsPeer_isServedToItsEnd, node_stopsTooSlowly_countsAsEnded].
+    [
+        node_stopsWithItsPeer_isServedToItsEnd,
+        node_stopsTooSlowly_countsAsEnded,
+        node_drainsInItsOwnSignalHandler_countsAsStopping
+    ].
 
 suite() ->
     [{timetrap, {seconds, ?CASE_SECONDS}}].
@@ -29,17 +33,20 @@ end_per_testcase(_Case, _Config) ->
     epmesh_world:stop_all().
 
 node_stopsWithItsPeer_isServedToItsEnd(Config) ->
-    shut_down(?HANG, Config, fun(Peer, Observer, Stopping) ->
+    shut_down(?HANG, start_application, Config, fun(Peer, Observer, Stopping) ->
         _ = epmesh_world:said_until(Peer, "waiting for nodes that stop too"),
         ?assertEqual(pong, call(Observer, {net_adm, ping, [Stopping]})),
         go = call(Observer, {erlang, send, [{?MODULE, Stopping}, go]})
     end).
 
 node_stopsTooSlowly_countsAsEnded(Config) ->
-    shut_down(?SHORT, Config, fun(_Peer, _Observer, _Stopping) -> ok end).
+    shut_down(?SHORT, start_application, Config, fun(_Peer, _Observer, _Stopping) -> ok end).
+
+node_drainsInItsOwnSignalHandler_countsAsStopping(Config) ->
+    shut_down(?SHORT, trap_sigterm, Config, fun(_Peer, _Observer, _Stopping) -> ok end).
 
 %% The node that keeps running neither holds up the peer nor loses its connection.
-shut_down(StayMs, Config, Meanwhile) ->
+shut_down(StayMs, Delay, Config, Meanwhile) ->
     Options = ["EPMESH_JAVA_OPTIONS=", os:getenv("EPMESH_JAVA_OPTIONS"), ",stay=", StayMs],
     Join = ["--gossip-port", "0", "--join", ?config(seed, Config)],
     Peer = peer(Join, ["env", lists:concat(Options)], Config),
@@ -47,7 +54,7 @@ shut_down(StayMs, Config, Meanwhile) ->
         [node(Its, Config) || Its <- [?config(other, Config), Peer, Peer]],
     [connect(Observer, Node) || Node <- [Name, Running]],
     ?assertMatch(#{streams := 2}, call(Observer, {epmesh, info, []})),
-    ok = call(Stopping, {epmesh_stopping, start_application, [{epmesh_stopping, hold, [?MODULE]}]}),
+    ok = call(Stopping, {epmesh_stopping, Delay, [{epmesh_stopping, hold, [?MODULE]}]}),
     unlink(maps:get(control, Stopping)),
     ok = epmesh_world:signal(Stopping, "TERM"),
     until(fun() -> is_pid(call(Stopping, {erlang, whereis, [?MODULE]})) end),

@@ -8,7 +8,8 @@
 -behaviour(supervisor).
 
 -export([start_application/1, apply_in_stop/1, belongs_in_stop/0, hold/1]).
--export([start/2, stop/1, init/1]).
+-export([trap_sigterm/1]).
+-export([start/2, stop/1, init/1, handle_event/2]).
 
 %% Starts an application that makes this call in its stop/1.
 -spec start_application({module(), atom(), [term()]}) -> ok.
@@ -23,6 +24,17 @@ apply_in_stop(Call) ->
     ok = application:stop(?MODULE),
     receive
         {?MODULE, Result} -> Result
+    end.
+
+%% Makes this call at SIGTERM before Erlang's own handler runs, like Elixir's System.trap_signal/2.
+-spec trap_sigterm({module(), atom(), [term()]}) -> ok.
+trap_sigterm(Call) ->
+    gen_event:add_handler(erl_signal_server, ?MODULE, {at_signal, Call}).
+
+handle_event(sigterm, {Module, Function, Args}) ->
+    {_, Monitor} = spawn_monitor(Module, Function, Args),
+    receive
+        {'DOWN', Monitor, process, _, _} -> remove_handler
     end.
 
 %% Asks epmesh_standing during a stop, right after its first check.
@@ -53,5 +65,7 @@ start(_Type, State) ->
 stop({Caller, {Module, Function, Args}}) ->
     Caller ! {?MODULE, apply(Module, Function, Args)}.
 
+init({at_signal, Call}) ->
+    {ok, Call};
 init([]) ->
     {ok, {#{}, []}}.

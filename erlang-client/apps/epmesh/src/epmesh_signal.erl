@@ -1,0 +1,30 @@
+%% Knows whether this node was told to stop. An application may handle SIGTERM itself and drain its
+%% work before init hears of it. A debug hook of the signal server sees the signal before any
+%% handler does, and changes nothing for them.
+-module(epmesh_signal).
+
+-export([watch/0, is_told_to_stop/0, observe/3]).
+
+%% Docker's time to stop. A node that outlives it has ignored the signal.
+-define(STOP_MS, 10000).
+
+%% Does not wait, because a handler may be running.
+-spec watch() -> ok.
+watch() ->
+    Hook = {?MODULE, fun ?MODULE:observe/3, watching},
+    _ = spawn(sys, install, [erl_signal_server, Hook, infinity]),
+    ok.
+
+-spec is_told_to_stop() -> boolean().
+is_told_to_stop() ->
+    case persistent_term:get(?MODULE, never) of
+        never -> false;
+        At -> erlang:monotonic_time(millisecond) - At < epmesh_deadline:ms(signal, ?STOP_MS)
+    end.
+
+-spec observe(watching, Event :: term(), Name :: term()) -> watching.
+observe(watching, {in, {notify, sigterm}}, _Name) ->
+    persistent_term:put(?MODULE, erlang:monotonic_time(millisecond)),
+    watching;
+observe(watching, _Event, _Name) ->
+    watching.
