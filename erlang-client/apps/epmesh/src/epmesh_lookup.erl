@@ -180,7 +180,7 @@ led(_Node, _Family, Unknown) ->
 
 follow({plain, {Address, Port}}, _Node, Family, {ok, _, _, Version}) ->
     reach({Address, Port, Version}, Family);
-follow({stream, Listener}, Node, Family, Direct) ->
+follow({Kind, Listener}, Node, Family, Direct) when Kind =:= stream; Kind =:= last ->
     {stream, Node, follow({plain, Listener}, Node, Family, Direct)};
 follow({outage, _Whose, Way}, Node, Family, Direct) ->
     Meanwhile = follow(Way, Node, Family, Direct),

@@ -15,8 +15,9 @@
 -define(RULES_MS, epmesh_deadline:ms(ask, 500)).
 
 -type address() :: {inet:ip_address() | string(), inet:port_number()}.
-%% stream: the address serves a node that wants none.
--type way() :: {stream | plain, address()} | direct | none.
+%% stream: the address serves a node that wants none. last: the same, but the wait for the node's
+%% peer is over. If that has just returned, it holds the call until the node has registered.
+-type way() :: {stream | last | plain, address()} | direct | none.
 
 %% During an outage: whose peer is away, and the way for a node that does not wait.
 -spec ask(Node :: binary(), inet | inet6) -> way() | {outage, own | target, way()}.
@@ -66,6 +67,8 @@ without(target, Way, Node, Family) ->
     Request = {route, Node, Family},
     case epmesh_resume:is_on() andalso epmesh_exchange:ask_as_node(Request, ?ASK_MS) of
         {ok, {outage, direct, _}} -> direct;
+        {ok, {outage, relay, Address}} -> {last, Address};
+        {ok, {stream_route, Address}} -> {last, Address};
         _ -> Way
     end;
 without(own, Way, _Node, _Family) ->

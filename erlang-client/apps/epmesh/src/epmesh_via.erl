@@ -98,22 +98,39 @@ join(Near, Node) ->
 connect(Own, Node, Key, Deadline) ->
     Result = connect(Own, Node, Key),
     IsEarly = erlang:monotonic_time(millisecond) < Deadline,
-    case IsEarly andalso may_be_outage(Result) andalso not (is_set() orelse is_offered()) of
+    case IsEarly andalso not (is_set() orelse is_offered()) andalso may_be_outage(Result, Node) of
         true ->
+            Failure = discard(Result),
             timer:sleep(?AGAIN_MS),
             case {epmesh_route:await(Node, inet, Deadline), epmesh_names:endpoint(Node)} of
                 {{stream, _}, _} -> connect(Own, Node, Key, Deadline);
+                {{last, _}, _} -> connect(Own, Node, Key);
                 {{plain, {Address, Port}}, _} -> dial(Address, Port);
                 {direct, {Address, Port, _}} -> dial(Address, Port);
-                _ -> Result
+                _ -> Failure
             end;
         false ->
             Result
     end.
 
-may_be_outage({error, {refused, _}}) -> true;
-may_be_outage({error, Reason}) -> Reason =:= no_peer orelse Reason =:= plain_epmd;
-may_be_outage(_Cable) -> false.
+may_be_outage({error, {refused, _}}, _Node) ->
+    true;
+may_be_outage({error, Reason}, _Node) ->
+    Reason =:= no_peer orelse Reason =:= plain_epmd;
+may_be_outage({ok, _Plain, _}, Node) ->
+    %% The relay goes around a peer that it has found dead since the lookup.
+    case epmesh_route:ask(Node, inet) of
+        {outage, target, _} -> true;
+        _ -> false
+    end;
+may_be_outage(_Stream, _Node) ->
+    false.
+
+discard({ok, Plain, _Early}) ->
+    ok = gen_tcp:close(Plain),
+    {error, closed};
+discard(Error) ->
+    Error.
 
 dial(Address, Port) ->
     Options = [{inet_backend, inet}, binary, {active, false}],

@@ -15,6 +15,7 @@ import java.util.Iterator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /// Connects waiting cables to their targets, directly or through a tunnel. Owned by the event loop.
@@ -33,6 +34,11 @@ final class Connector {
 
     /// The news of a node's end waits for this at most.
     private static final Duration PROBE_PATIENCE = Duration.ofMillis(500);
+
+    /// Nodes register again within 2 s of a peer's start. Another relay waits longer for this one.
+    private static final Duration RETURN_PATIENCE = Duration.ofMillis(2_500);
+
+    private static final Duration RETURN_POLL = Duration.ofMillis(50);
 
     private final Bootstrap bootstrap;
     private final TunnelClient tunnels;
@@ -60,8 +66,34 @@ final class Connector {
         switch (place) {
             case Place.Near near when purpose != Purpose.PLAIN && near.streams().isPresent() ->
                     stream(cable, near, purpose, listener);
+            case Place.Near near when purpose == Purpose.OPEN_STREAM && near.later().isPresent() ->
+                    awaitReturn(cable, near, deadlines.of(RETURN_PATIENCE), listener);
             case Place.Near near -> withoutStream(cable, near, purpose, listener);
             case Place.Far(InetSocketAddress tunnel) -> far(cable, tunnel, purpose, listener);
+        }
+    }
+
+    /// A plain cable to a node that has not registered again yet would end at the next restart.
+    private void awaitReturn(Cable cable, Place.Near before, Duration left, Listener listener) {
+        Place.Near place = before.later().orElseThrow().get();
+        if (place.later().isEmpty()) {
+            connect(cable, place, Purpose.OPEN_STREAM, listener);
+        } else if (!left.isPositive() || cable.isOver()) {
+            cable.explain(Obstacle.TARGET_PEER_AWAY);
+            withoutStream(cable, place, Purpose.OPEN_STREAM, listener);
+        } else {
+            var _ =
+                    cable.sourceEnd()
+                            .eventLoop()
+                            .schedule(
+                                    () ->
+                                            awaitReturn(
+                                                    cable,
+                                                    place,
+                                                    left.minus(RETURN_POLL),
+                                                    listener),
+                                    RETURN_POLL.toNanos(),
+                                    TimeUnit.NANOSECONDS);
         }
     }
 

@@ -3,6 +3,7 @@ package io.epmesh.relay;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /// Where the target of a route is. Immutable.
 public sealed interface Place {
@@ -11,7 +12,18 @@ public sealed interface Place {
     /// @param addresses resolved, at least one; where the node's distribution port may be, tried in
     ///   this order
     /// @param streams empty if the node accepts none
-    record Near(List<InetSocketAddress> addresses, Optional<StreamPort> streams) implements Place {
+    /// @param later finds the place again; present while the node is expected to register, which
+    ///   may give it a stream port. It must return at once
+    record Near(
+            List<InetSocketAddress> addresses,
+            Optional<StreamPort> streams,
+            Optional<Supplier<Near>> later)
+            implements Place {
+        /// The place of a node that has registered, or will not.
+        public Near(List<InetSocketAddress> addresses, Optional<StreamPort> streams) {
+            this(addresses, streams, Optional.empty());
+        }
+
         /// The place of a node that accepts no streams.
         public Near(List<InetSocketAddress> addresses) {
             this(addresses, Optional.empty());

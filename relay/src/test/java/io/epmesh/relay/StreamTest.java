@@ -280,6 +280,33 @@ class StreamTest {
                         Obstacle.TARGET_DECLINED, Obstacle.TARGET_FULL, Obstacle.PORT_NOT_REACHED);
     }
 
+    /// A connection that opened just after a peer's restart was plain, and ended at the next one.
+    @ParameterizedTest
+    @ValueSource(ints = {3, 1_000})
+    void open_beforeTheNodeHasRegisteredAgain_waitsForItAWhile(int looks) throws Exception {
+        place = registeredAfter(looks);
+        Socket source = connect(last, Purpose.OPEN_STREAM);
+        await("the cable waits").until(() -> !get(last.cables()).isEmpty());
+
+        for (int i = 0; i < Math.min(looks - 1, 50); i++) {
+            lastLoop.advance(Duration.ofMillis(50));
+        }
+
+        if (looks == 3) {
+            answer(1, ACCEPTED);
+        }
+        assertThat(read(source, 6)).isEqualTo(looks == 3 ? "STREAM" : "JOINED");
+    }
+
+    private Place.Near registeredAfter(int looks) {
+        List<InetSocketAddress> addresses = List.of(Nodes.address(distribution));
+        return looks == 0
+                ? new Place.Near(
+                        addresses, Optional.of(new StreamPort(Nodes.address(streams), TICKET)))
+                : new Place.Near(
+                        addresses, Optional.empty(), Optional.of(() -> registeredAfter(looks - 1)));
+    }
+
     private void answerAsRelay(String request, String answer) throws IOException {
         Socket tunnel = accept(distribution);
         assertThat(read(tunnel, request.length())).isEqualTo(request);

@@ -111,7 +111,18 @@ public final class PeerRelay implements AutoCloseable {
     }
 
     private Optional<Place.Near> placeHere(FullName node) {
-        return resolver.placeHere(node, table.get()).map(it -> streamPorts.addTo(it, node));
+        return resolver.placeHere(node, table.get()).map(it -> withStreamPort(it, node));
+    }
+
+    private Place.Near withStreamPort(Place.Near place, FullName node) {
+        NameTable before = table.get();
+        Place.Near now = streamPorts.addTo(place, node);
+        return new StreamProspect(node, now, before).isAwaitedHere()
+                ? new Place.Near(
+                        now.addresses(),
+                        now.streams(),
+                        Optional.of(() -> withStreamPort(place, node)))
+                : now;
     }
 
     public StreamPorts streamPorts() {
@@ -140,7 +151,7 @@ public final class PeerRelay implements AutoCloseable {
 
     private Place withStreamPort(Resolution.ViaRelay target) {
         return target.place() instanceof Place.Near near
-                ? streamPorts.addTo(near, target.node())
+                ? withStreamPort(near, target.node())
                 : target.place();
     }
 

@@ -47,6 +47,12 @@ record StreamProspect(FullName node, Place place, NameTable table) {
                 : Optional.of(Obstacle.TARGET_IN_OTHER_NETWORK);
     }
 
+    /// Whether this peer has adopted the node, and expects it to register again.
+    boolean isAwaitedHere() {
+        return obstacle().equals(Optional.of(Obstacle.TARGET_PEER_AWAY))
+                && table.lookup(node).filter(table::isOwn).isPresent();
+    }
+
     private boolean hasRelay(NodeEntry entry) {
         return entry.peer()
                 .map(PeerId::parse)

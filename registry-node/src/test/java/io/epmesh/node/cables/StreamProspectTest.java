@@ -74,6 +74,17 @@ class StreamProspectTest {
         assertThat(at(OWN_PORT).outage(NO_RULE)).isEqualTo(Outage.NONE);
     }
 
+    @Test
+    void adoptedNode_isAwaitedOnlyByItsOwnPeer() {
+        mesh.register(2, ORDINARY.adopted(true));
+
+        assertThat(at(OWN_PORT).isAwaitedHere()).isFalse();
+        assertThat(
+                        new StreamProspect(FullName.parse("x@h2"), OWN_PORT, mesh.table(2))
+                                .isAwaitedHere())
+                .isTrue();
+    }
+
     private StreamProspect at(Place place) {
         return new StreamProspect(FullName.parse("x@h2"), place, mesh.table(1));
     }

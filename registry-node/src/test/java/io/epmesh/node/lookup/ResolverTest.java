@@ -282,7 +282,7 @@ class ResolverTest {
         return switch (resolution) {
             case Resolution.Direct(NodeEntry entry) -> entry.address() + ":" + entry.port();
             case Resolution.SameHost(PortInfo info) -> "port " + info.port();
-            case Resolution.ViaRelay(FullName node, Place.Near(var addresses, _), _) ->
+            case Resolution.ViaRelay(FullName node, Place.Near(var addresses, _, _), _) ->
                     "relay %s to %s".formatted(node, Addresses.text(addresses.getFirst()));
             case Resolution.ViaRelay(FullName node, Place.Far(var tunnel), _) ->
                     "relay %s by %s".formatted(node, Addresses.text(tunnel));
