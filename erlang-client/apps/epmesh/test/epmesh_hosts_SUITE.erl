@@ -238,9 +238,9 @@ operatorToken_staysOnItsHost(Config) ->
         epmesh_world:stop(A),
         epmesh_world:call(Server, {epmesh_eavesdropper, heard, [Pid]})
     end,
-    ?assertEqual(<<77, 1:16, 1:16, 0:16, 0:16, 1:32>>, Hears(Elsewhere, address(1))),
+    ?assertEqual(<<77, 1:16, 1:16, 0:16, 0:16, 3:32>>, Hears(Elsewhere, address(1))),
     Here = node(Config, 2, here, Stock, ?EPMD_PORT, []),
-    WithToken = <<77, 1:16, 1:16, 0:16, 16:16, "0123456789abcdef", 1:32>>,
+    WithToken = <<77, 1:16, 1:16, 0:16, 16:16, "0123456789abcdef", 3:32>>,
     ?assertEqual(WithToken, Hears(Here, "127.0.0.1")),
     ?assertEqual(WithToken, Hears(Here, address(2))).
 
