@@ -184,11 +184,13 @@ class GossipPortTest {
 
     @Test
     void connect_refused_isPortEventsAndDropped() throws Exception {
-        GossipPort gone = open(CALLER);
-        InetSocketAddress address = gone.address();
-        gone.close();
-        port.send(at(address), new byte[] {'c'});
-        assertThat(events.next()).isEqualTo("gone " + CALLED);
+        // A free port could become the dial's own, and the dial would reach itself.
+        try (ServerSocket other = server();
+                Socket holder = new Socket()) {
+            holder.connect(other.getLocalSocketAddress());
+            port.send(at((InetSocketAddress) holder.getLocalSocketAddress()), new byte[] {'c'});
+            assertThat(events.next()).isEqualTo("gone " + CALLED);
+        }
     }
 
     /// Peers that drop each other close their connections and live on.
