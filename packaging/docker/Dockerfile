@@ -34,6 +34,6 @@ RUN epmesh-offer-client || [ ! -d /opt/epmesh-*/lib/erlang ]
 # Asks for the names, like a node would; needs no virtual machine.
 HEALTHCHECK --interval=10s --timeout=5s --start-period=10s CMD ["epmd", "-started"]
 
-# The virtual machine is process 1 and gets the signals: SIGTERM ends it cleanly, within a second.
+# The virtual machine is process 1 and gets the signals: SIGTERM ends it cleanly, within 10 s.
 ENTRYPOINT ["epmesh-entrypoint"]
 CMD ["start"]
