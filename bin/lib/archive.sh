@@ -50,15 +50,6 @@ archive_list() {
     grep '^@cp' "$work/lines"
 }
 
-# Prints the constants that HashMap resolves when keys collide, as Aa and BB do. The arguments are the
-# virtual machine's command. It hashes open jars by inode number, so an archive would otherwise have
-# one of these constants only by chance.
-archive_collisions() {
-    "$@" -Xshare:auto -XX:DumpLoadedClassList="$work/version.list" \
-        -D{Aa,BB}{Aa,BB}{Aa,BB}{Aa,BB} --version >/dev/null
-    sed -n '\:^@cp java/util/HashMap :p' "$work/version.list"
-}
-
 # Writes the classes that peers and commands load to peer.classes and commands.classes in $1. The
 # peers are a mesh of three with a key, of which one restarts under a connection, and one alone that
 # is started twice. The rest are the virtual machine's command, --, and the jar. Runs in a subshell,
@@ -157,38 +148,18 @@ archive_train() (
         archive_ask "$port"
         train_end
     done
-    archive_collisions "${java[@]}" >"$work/collisions.list"
-    archive_list "$work"/{a,b,c,first,again,collisions}.list >"$lists/peer.classes"
-    archive_list "$work"/{command*,collisions}.list >"$lists/commands.classes"
+    archive_list "$work"/{a,b,c,first,again}.list >"$lists/peer.classes"
+    archive_list "$work"/command*.list >"$lists/commands.classes"
 )
 
 # Makes archive $2 of the classes in $1. The rest: the virtual machine's command, --, and the jar.
-# Soft references must not expire meanwhile, or a slow machine would make a different archive.
 archive_dump() {
     local list=$1 archive=$2 java=()
     shift 2
     while [[ $1 != -- ]]; do java+=("$1") && shift; done
     env -u JDK_JAVA_OPTIONS -u JAVA_TOOL_OPTIONS -u _JAVA_OPTIONS \
         "${java[@]}" -Xshare:dump -XX:+AOTClassLinking -XX:SharedClassListFile="$list" \
-        -XX:SharedArchiveFile="$archive" -XX:SoftRefLRUPolicyMSPerMB=3600000 \
-        -Xlog:disable -Xlog:all=error:stderr -jar "$2"
-}
-
-# The same, but the same files make the same bytes. An archive holds the time when it was made in
-# some references, so this makes two. If they only differ in that time, it is set to zero. If they
-# differ in more, both are made again, at most twice.
-archive_make() {
-    local list=$1 archive=$2
-    shift 2
-    for _ in 1 2 3; do
-        archive_dump "$list" "$archive" "$@" || return
-        archive_dump "$list" "$archive.again" "$@" || return
-        if "$JAVA_HOME/bin/java" "$root/packaging/lib/Timeless.java" "$archive" "$archive.again"; then
-            rm "$archive.again"
-            return
-        fi
-    done
-    return 1
+        -XX:SharedArchiveFile="$archive" -Xlog:disable -Xlog:all=error:stderr -jar "$2"
 }
 
 # Makes archives next to the jars in $1, for bin/epmesh.
