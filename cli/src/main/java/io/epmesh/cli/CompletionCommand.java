@@ -2,6 +2,10 @@ package io.epmesh.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.epmesh.cli.command.Command;
+import io.epmesh.cli.command.ExitCode;
+import io.epmesh.cli.command.Usage;
+import io.epmesh.cli.terminal.Terminal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;

@@ -2,6 +2,39 @@ package io.epmesh.cli;
 
 import static java.util.Objects.requireNonNull;
 
+import io.epmesh.cli.command.Command;
+import io.epmesh.cli.command.ExitCode;
+import io.epmesh.cli.command.HelpText;
+import io.epmesh.cli.command.Usage;
+import io.epmesh.cli.command.UsageException;
+import io.epmesh.cli.demo.DemoCommand;
+import io.epmesh.cli.health.ConfigShowCommand;
+import io.epmesh.cli.health.DoctorCommand;
+import io.epmesh.cli.health.EventsCommand;
+import io.epmesh.cli.health.PeersCommand;
+import io.epmesh.cli.health.StatusCommand;
+import io.epmesh.cli.mappings.AddNodeCommand;
+import io.epmesh.cli.mappings.MappingsCommand;
+import io.epmesh.cli.mappings.MappingsImportCommand;
+import io.epmesh.cli.mappings.RemoveNodeCommand;
+import io.epmesh.cli.nodes.LookupCommand;
+import io.epmesh.cli.nodes.NamesCommand;
+import io.epmesh.cli.nodes.ShellCommand;
+import io.epmesh.cli.partitions.CablesCommand;
+import io.epmesh.cli.partitions.CutCommand;
+import io.epmesh.cli.partitions.FixCommand;
+import io.epmesh.cli.partitions.PartitionCommand;
+import io.epmesh.cli.partitions.RunCommand;
+import io.epmesh.cli.partitions.SlowCommand;
+import io.epmesh.cli.peer.EnvCommand;
+import io.epmesh.cli.peer.ForgetCommand;
+import io.epmesh.cli.peer.KeysNewCommand;
+import io.epmesh.cli.peer.LeaveCommand;
+import io.epmesh.cli.peer.StartCommand;
+import io.epmesh.cli.peer.Starter;
+import io.epmesh.cli.peer.WaitCommand;
+import io.epmesh.cli.terminal.Terminal;
+import io.epmesh.cli.terminal.Timing;
 import io.epmesh.node.Daemon;
 import io.epmesh.node.adoption.EpmdImport;
 import io.epmesh.node.config.ConfigurationException;
@@ -62,7 +95,8 @@ public final class Epmesh {
         return run(Timing.REAL, starter, arguments);
     }
 
-    static int run(Timing timing, Starter starter, String... arguments) {
+    /// The same, with other limits of time.
+    public static int run(Timing timing, Starter starter, String... arguments) {
         Terminal terminal =
                 new Terminal(utf8(System.out), utf8(System.err), System.getenv(), timing);
         boolean printsToFile = printsToFile(); // before a command can close the output
@@ -85,7 +119,8 @@ public final class Epmesh {
         }
     }
 
-    static int run(Terminal terminal, Starter starter, String... arguments) {
+    /// The same, with other output and variables than this process has.
+    public static int run(Terminal terminal, Starter starter, String... arguments) {
         try {
             return new Epmesh(terminal, starter).run(List.of(arguments));
         } catch (Exception | Error bug) { // the JVM would exit with 1, which means "no"

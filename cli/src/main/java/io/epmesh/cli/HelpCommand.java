@@ -1,5 +1,7 @@
 package io.epmesh.cli;
 
+import io.epmesh.cli.command.Command;
+import io.epmesh.cli.command.Usage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToIntFunction;

@@ -1,5 +1,11 @@
 package io.epmesh.cli;
 
+import io.epmesh.cli.command.Command;
+import io.epmesh.cli.command.ExitCode;
+import io.epmesh.cli.command.Usage;
+import io.epmesh.cli.session.PeerOptions;
+import io.epmesh.cli.terminal.Table;
+import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.node.config.ConfigurationException;
 import io.epmesh.node.config.SoftwareVersion;
 import io.epmesh.node.http.MeshJson;

@@ -3,6 +3,8 @@ package io.epmesh.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.cli.peer.Starter;
+import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.node.mesh.FakeMesh;
 import io.epmesh.node.session.SessionServer;
 import java.io.ByteArrayOutputStream;

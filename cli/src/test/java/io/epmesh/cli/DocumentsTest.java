@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.epmesh.cli.command.ExitCode;
+import io.epmesh.cli.command.Usage;
+import io.epmesh.cli.command.UsageException;
+import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.node.config.ConfigurationKey;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

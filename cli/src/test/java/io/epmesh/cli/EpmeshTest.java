@@ -4,6 +4,8 @@ import static io.epmesh.base.Waits.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.epmesh.cli.terminal.Terminal;
+import io.epmesh.cli.terminal.Timings;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.rules.RuleResult;
 import io.epmesh.node.Samples;

@@ -2,6 +2,8 @@ package io.epmesh.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.cli.command.ExitCode;
+import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.node.config.ConfigurationKey;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.node.config.Configuration;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;

@@ -23,7 +23,7 @@ class LayeringTest {
     void commands_knowNoNetty() {
         noClasses()
                 .that()
-                .resideInAPackage("io.epmesh.cli")
+                .resideOutsideOfPackage("..cli.doctor..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.netty..", "org.jgroups..")

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.epmesh.cli.command.ExitCode;
+import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.gossip.transport.KeySource;
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.node.config.Configuration;

@@ -9,7 +9,7 @@ import java.util.concurrent.CountDownLatch;
 
 /// One run of the demo. Its processes and files are removed when it is closed, or when the program
 /// ends in any way. Not thread-safe.
-public final class Demo implements AutoCloseable {
+final class Demo implements AutoCloseable {
     private final Launcher launcher;
     private final Transcript transcript;
     private final Sandbox sandbox;
@@ -19,14 +19,14 @@ public final class Demo implements AutoCloseable {
     /// Creates the temporary directory. No peer starts yet.
     ///
     /// @throws DemoException if the launcher was bypassed, or the directory cannot be created
-    public Demo(PrintStream out, Map<String, String> environment) throws DemoException {
+    Demo(PrintStream out, Map<String, String> environment) throws DemoException {
         launcher = Launcher.ofThisProgram();
         transcript = Transcript.to(out, environment);
         sandbox = Sandbox.create(environment);
     }
 
     /// Starts the mesh and prints each step. The first step that fails ends the tour.
-    public void tour() throws DemoException, InterruptedException {
+    void tour() throws DemoException, InterruptedException {
         try {
             erl = ErlangNode.findErl(sandbox);
             network.open(sandbox.directory(), launcher, erl);
@@ -41,7 +41,7 @@ public final class Demo implements AutoCloseable {
     }
 
     /// Prints how to use the mesh, then blocks until a signal ends the program.
-    public void keepRunning() throws DemoException, InterruptedException {
+    void keepRunning() throws DemoException, InterruptedException {
         String onH3 = "sh " + Host.quoted(network.host(3).script());
         transcript.heading("The mesh is yours. Ctrl-C ends it and removes its files.");
         transcript.line("   dashboard   " + network.dashboard(network.host(3)));

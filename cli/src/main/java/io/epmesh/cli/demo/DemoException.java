@@ -1,7 +1,7 @@
 package io.epmesh.cli.demo;
 
 /// A step of the demo failed. The message says which, in one sentence.
-public final class DemoException extends Exception {
+final class DemoException extends Exception {
     private static final long serialVersionUID = 1;
 
     private final String output;
@@ -17,7 +17,7 @@ public final class DemoException extends Exception {
 
     /// A command that helps, or the output of the failed program; may be empty. The log files are
     /// removed when the demo ends.
-    public String output() {
+    String output() {
         return output;
     }
 }

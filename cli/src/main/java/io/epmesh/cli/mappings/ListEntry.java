@@ -1,0 +1,98 @@
+package io.epmesh.cli.mappings;
+
+import io.epmesh.cli.command.Arguments;
+import io.epmesh.cli.command.EndpointArgument;
+import io.epmesh.names.FullName;
+import io.epmesh.names.MappingRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// Builds a mapping from the values in one row of a list.
+final class ListEntry {
+    private static final String IPV6 = "[0-9A-Fa-f]*+:[0-9A-Fa-f]*+:[0-9A-Fa-f:.]*+(%[\\w.-]+)?";
+    private static final Pattern BARE_IPV6 = Pattern.compile(IPV6);
+    private static final Pattern LITERAL = Pattern.compile("[0-9.]+|" + IPV6);
+
+    /// Stricter than the mesh's rule for names, so that a list's punctuation does not become part
+    /// of one.
+    private static final Pattern NAME =
+            Pattern.compile("(?!--)[\\p{L}\\p{N}_-][^=:]*@([\\p{L}\\p{M}\\p{N}_.-]+|" + IPV6 + ")");
+
+    private ListEntry() {}
+
+    /// @throws IllegalArgumentException or [UsageException], naming the value and what is allowed
+    static MappingRequest of(Map<Column, String> fields) {
+        FullName node = node(fields.getOrDefault(Column.NODE, ""));
+        List<EndpointArgument> endpoints = new ArrayList<>();
+        Optional<String> port = Optional.ofNullable(fields.get(Column.PORT));
+        port.map(Arguments::endpoint).ifPresent(endpoints::add);
+        for (Column column : List.of(Column.HOST, Column.ADDRESS)) {
+            Optional.ofNullable(fields.get(column))
+                    .map(ListEntry::endpoint)
+                    .ifPresent(endpoints::add);
+        }
+        List<Integer> ports =
+                endpoints.stream().flatMap(it -> it.port().stream()).distinct().toList();
+        if (ports.size() != 1) {
+            throw new IllegalArgumentException(
+                    "%s has %s (expected: one, as HOST:PORT or in a column port; IPv6 in brackets)"
+                            .formatted(node, ports.isEmpty() ? "no port" : "the ports " + ports));
+        }
+        List<String> hosts =
+                endpoints.stream().flatMap(it -> it.host().stream()).distinct().toList();
+        Optional<String> address =
+                hosts.size() < 2 ? Optional.empty() : Optional.of(address(hosts));
+        return new MappingRequest(
+                node,
+                hosts.stream().filter(it -> !address.equals(Optional.of(it))).findFirst(),
+                address,
+                ports.getFirst(),
+                override(fields.getOrDefault(Column.OVERRIDE, "no")));
+    }
+
+    private static FullName node(String text) {
+        FullName node = FullName.parse(text);
+        if (!NAME.matcher(text).matches()) {
+            throw new IllegalArgumentException(
+                    ("node name: '%.80s' (expected: name@host without punctuation around it;"
+                                    + " comments start with #, ; or %%, and JSON takes any name)")
+                            .formatted(text));
+        }
+        return node;
+    }
+
+    private static EndpointArgument endpoint(String text) {
+        if (BARE_IPV6.matcher(text).matches()) {
+            return new EndpointArgument(Optional.of(text), Optional.empty());
+        }
+        return EndpointArgument.parseHost(text)
+                .orElseThrow(() ->
+                        new IllegalArgumentException(
+                                "host: '%.80s' (expected: HOST[:PORT], port 1..65535)"
+                                        .formatted(text)));
+    }
+
+    /// A row may give both the name of a host and its address, as an export does.
+    private static String address(List<String> hosts) {
+        List<String> literals = hosts.stream().filter(LITERAL.asMatchPredicate()).toList();
+        if (hosts.size() != 2 || literals.size() != 1) {
+            throw new IllegalArgumentException(
+                    "hosts: %s (expected: one, or a name and its address)".formatted(hosts));
+        }
+        return literals.getFirst();
+    }
+
+    private static boolean override(String text) {
+        return switch (text.toLowerCase(Locale.ROOT)) {
+            case "true", "yes", "on", "1", "--override" -> true;
+            case "false", "no", "off", "0" -> false;
+            default ->
+                    throw new IllegalArgumentException(
+                            "override: '%.80s' (expected: yes, no or nothing)".formatted(text));
+        };
+    }
+}

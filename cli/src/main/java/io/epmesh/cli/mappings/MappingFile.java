@@ -1,0 +1,240 @@
+package io.epmesh.cli.mappings;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import io.epmesh.cli.command.UsageException;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.names.FollowedHost;
+import io.epmesh.names.FullName;
+import io.epmesh.names.MappingRequest;
+import io.epmesh.names.MappingTarget;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/// The mappings in a file, its errors, and the rows that are not mappings. The file is the JSON of
+/// `mappings --format json`, or a [MappingList].
+record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> skipped) {
+    /// A list may start with a bracket too, as in `[brokers]`.
+    private static final Pattern JSON = Pattern.compile("\\s*+(\\{|\\[(?!\\s*+\\p{L}))");
+
+    /// A token may begin with a bracket too, but has no fields.
+    private static final Pattern JSON_FIELD = Pattern.compile("\"\\w++\"\\s*+:");
+
+    private static final Set<String> USED =
+            Set.of(
+                    "node",
+                    "host",
+                    "given",
+                    "address",
+                    "port",
+                    "override",
+                    "writer",
+                    "target.address",
+                    "target.host",
+                    "target.peer",
+                    "target.loopback",
+                    "target.second");
+    private static final Set<String> IGNORED = Set.of("name", "when", "conflicts");
+
+    /// @param position see [Diagnostic]
+    /// @param writer the host on which an exported mapping was added
+    record Row(String position, MappingRequest request, Optional<String> writer, Detail detail) {}
+
+    /// How much a row says about its mapping.
+    enum Detail {
+        FULL,
+        /// The dashboard's CSV has neither the given host nor `override`.
+        ENDPOINT
+    }
+
+    /// @param position `LINE`, or `LINE:COLUMN` in JSON, which may be one long line
+    record Diagnostic(String position, String text) {}
+
+    static MappingFile parse(String text) throws IOException {
+        MappingFile file = new MappingFile(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        if (JSON.matcher(text).lookingAt()) {
+            file.readJson(text);
+            if (!JSON_FIELD.matcher(text).find()) {
+                file.hideContent("JSON as from 'epmesh mappings --format json'");
+            }
+        } else {
+            new MappingList(text, file).read();
+        }
+        return file;
+    }
+
+    /// Reads one row, and records its error if it has one.
+    void attempt(String position, Runnable reading) {
+        try {
+            reading.run();
+        } catch (IllegalArgumentException | UsageException e) {
+            errors.add(new Diagnostic(position, String.valueOf(e.getMessage())));
+        }
+    }
+
+    /// Replaces the errors with one that quotes nothing, for a file of another kind.
+    void hideContent(String expected) {
+        if (rows.isEmpty() && !errors.isEmpty()) {
+            String position = errors.getFirst().position();
+            errors.clear();
+            errors.add(
+                    new Diagnostic(
+                            position,
+                            "not a mapping. The text is not shown, since it may be a secret (expected: %s)"
+                                    .formatted(expected)));
+        }
+    }
+
+    /// Also accepts a bare array, as `jq` prints it.
+    private void readJson(String text) throws IOException {
+        JsonFactory factory =
+                JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
+        JsonParser json = factory.createParser(text);
+        try (json) {
+            boolean isWrapped = json.nextToken() == JsonToken.START_OBJECT;
+            if (isWrapped) {
+                if ("warning".equals(json.nextFieldName())) { // from a peer's HTTP interface
+                    json.nextToken();
+                    json.skipChildren().nextToken();
+                }
+                expect(json, "mappings".equals(json.currentName()));
+                expect(json, json.nextToken() == JsonToken.START_ARRAY);
+            }
+            while (json.nextToken() != JsonToken.END_ARRAY) {
+                readObject(json);
+            }
+            expect(json, !isWrapped || json.nextToken() == JsonToken.END_OBJECT);
+            expect(json, json.nextToken() == null);
+        } catch (JsonProcessingException e) {
+            // Jackson's details in parentheses describe the parser, not the file.
+            String reason = e.getOriginalMessage().replaceFirst("(?s) \\(.*", "");
+            errors.add(
+                    new Diagnostic(
+                            position(
+                                    Objects.requireNonNullElse(
+                                            e.getLocation(), json.currentLocation())),
+                            reason + " (expected: JSON as from 'epmesh mappings --format json')"));
+        }
+    }
+
+    private void readObject(JsonParser json) throws IOException {
+        expect(json, json.hasToken(JsonToken.START_OBJECT));
+        String start = position(json.currentTokenLocation());
+        Map<String, String> fields = new HashMap<>();
+        while (json.nextToken() == JsonToken.FIELD_NAME) {
+            String name = json.currentName();
+            if (json.nextToken() == JsonToken.START_OBJECT && name.equals("target")) {
+                while (json.nextToken() == JsonToken.FIELD_NAME) {
+                    String inner = "target." + json.currentName();
+                    json.nextToken();
+                    readValue(json, inner, fields);
+                }
+            } else {
+                readValue(json, name, fields);
+            }
+        }
+        attempt(start, () -> rows.add(ofFields(start, fields)));
+    }
+
+    private static void readValue(JsonParser json, String name, Map<String, String> fields)
+            throws IOException {
+        if (!json.hasToken(JsonToken.VALUE_NULL) && !IGNORED.contains(name)) {
+            fields.put(name, json.getValueAsString(""));
+        }
+        json.skipChildren();
+    }
+
+    private static Row ofFields(String position, Map<String, String> fields) {
+        if (fields.containsKey("target")) {
+            throw new IllegalArgumentException(
+                    "target: '%s' (expected: an object)".formatted(fields.get("target")));
+        }
+        for (String name : fields.keySet()) {
+            if (!USED.contains(name)) {
+                throw new IllegalArgumentException(
+                        "field: '%s' (expected: one of %s)".formatted(name, new TreeSet<>(USED)));
+            }
+        }
+        FullName node = FullName.parse(fields.getOrDefault("node", ""));
+        Optional<String> address = Optional.ofNullable(fields.get("address"));
+        // In an export, `host` only repeats the name's host part. Without `address` it is the
+        // target host, as in a PUT.
+        String host = fields.getOrDefault("given", address.isEmpty() ? fields.get("host") : null);
+        String port = checked("port", fields.getOrDefault("port", ""), "[0-9]{1,9}", "1..65535");
+        String override =
+                checked(
+                        "override",
+                        fields.getOrDefault("override", "false"),
+                        "true|false",
+                        "true or false");
+        MappingRequest request =
+                new MappingRequest(
+                        node,
+                        Optional.ofNullable(host),
+                        address,
+                        Integer.parseInt(port),
+                        Boolean.parseBoolean(override),
+                        target(fields));
+        return new Row(
+                position,
+                unlessEdited(request),
+                Optional.ofNullable(fields.get("writer")),
+                Detail.FULL);
+    }
+
+    private static Optional<MappingTarget> target(Map<String, String> fields) {
+        if (fields.keySet().stream().noneMatch(it -> it.startsWith("target."))) {
+            return Optional.empty();
+        }
+        Optional<PeerId> peer = Optional.ofNullable(fields.get("target.peer")).map(PeerId::parse);
+        Optional<String> loopback = Optional.ofNullable(fields.get("target.loopback"));
+        Optional<String> second = Optional.ofNullable(fields.get("target.second"));
+        Optional<FollowedHost> follows =
+                Optional.ofNullable(fields.get("target.host"))
+                        .map(name -> new FollowedHost(name, peer, loopback, second));
+        return Optional.of(new MappingTarget(fields.getOrDefault("target.address", ""), follows));
+    }
+
+    /// Drops the target if it does not explain the address, which somebody has then changed.
+    private static MappingRequest unlessEdited(MappingRequest it) {
+        Optional<String> loopback =
+                it.target().flatMap(MappingTarget::follows).flatMap(FollowedHost::loopback);
+        boolean fits =
+                it.address().equals(it.target().map(MappingTarget::address))
+                        || (loopback.isPresent() && it.address().equals(loopback));
+        return fits
+                ? it
+                : new MappingRequest(it.node(), it.host(), it.address(), it.port(), it.override());
+    }
+
+    private static String checked(String field, String value, String pattern, String expected) {
+        if (!value.matches(pattern)) {
+            throw new IllegalArgumentException(
+                    "%s: '%s' (expected: %s)".formatted(field, value, expected));
+        }
+        return value;
+    }
+
+    private static void expect(JsonParser json, boolean holds) throws IOException {
+        if (!holds) {
+            throw new JsonParseException(json, "unexpected '%s'".formatted(json.getText()));
+        }
+    }
+
+    private static String position(JsonLocation location) {
+        return location.getLineNr() + ":" + location.getColumnNr();
+    }
+}

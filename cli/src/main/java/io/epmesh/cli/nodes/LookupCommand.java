@@ -1,0 +1,47 @@
+package io.epmesh.cli.nodes;
+
+import io.epmesh.cli.command.Arguments;
+import io.epmesh.cli.command.Command;
+import io.epmesh.cli.command.ExitCode;
+import io.epmesh.cli.command.Usage;
+import io.epmesh.cli.session.PeerOptions;
+import io.epmesh.cli.terminal.Terminal;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.node.http.MeshJson;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/// The command `lookup`.
+public final class LookupCommand implements Command {
+    private final PeerOptions peer;
+    private String node = "";
+
+    public LookupCommand(Terminal terminal) {
+        peer = new PeerOptions(terminal);
+    }
+
+    @Override
+    public Usage usage() {
+        return peer.usage("Shows one node.")
+                .operand("NODE", "full name, or short name on the peer's host", text -> node = text)
+                .example("epmesh lookup rabbit@h2");
+    }
+
+    @Override
+    public int run() throws IOException {
+        // A short name is checked as if it had a host part.
+        var _ = Arguments.node(node.contains("@") ? node : node + "@host");
+        return peer.query(client -> {
+            Optional<NodeEntry> found = client.lookup(node);
+            if (found.isEmpty()) {
+                peer.terminal().error("node %s not found".formatted(node));
+                return ExitCode.NO;
+            }
+            NodeEntry entry = found.get();
+            peer.print(
+                    NodeTable.of(List.of(entry), client.peers()), out -> MeshJson.node(out, entry));
+            return ExitCode.OK;
+        });
+    }
+}

@@ -1,0 +1,134 @@
+package io.epmesh.cli.partitions;
+
+import io.epmesh.cli.command.Command;
+import io.epmesh.cli.command.ExitCode;
+import io.epmesh.cli.command.HelpText;
+import io.epmesh.cli.command.Usage;
+import io.epmesh.cli.session.PeerOptions;
+import io.epmesh.cli.terminal.Table;
+import io.epmesh.cli.terminal.Terminal;
+import io.epmesh.names.NaturalOrder;
+import io.epmesh.names.rules.RuleEntry;
+import io.epmesh.names.rules.RuleId;
+import io.epmesh.names.rules.SortedRules;
+import io.epmesh.node.cables.CableEntry;
+import io.epmesh.node.cables.CableList;
+import io.epmesh.node.http.CableJson;
+import io.epmesh.node.mesh.Status;
+import io.epmesh.node.mesh.Status.PeerRef;
+import io.epmesh.relay.CableView;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.List;
+
+/// The command `cables`.
+public final class CablesCommand implements Command {
+    private static final Comparator<CableEntry> ORDER =
+            Comparator.comparing(CableEntry::peer, NaturalOrder.TEXTS)
+                    .thenComparing(it -> it.cable().source(), NaturalOrder.TEXTS)
+                    .thenComparing(it -> it.cable().target(), NaturalOrder.TEXTS);
+
+    private final PeerOptions peer;
+
+    public CablesCommand(Terminal terminal) {
+        peer = new PeerOptions(terminal);
+    }
+
+    @Override
+    public Usage usage() {
+        return peer.usage("Lists cables, and what is cut or slowed.")
+                .note(HelpText.CABLE)
+                .example("epmesh cables");
+    }
+
+    @Override
+    public int run() throws IOException {
+        return peer.query(client -> {
+            CableList list = client.cables();
+            List<PeerRef> orphaned = Status.orphaned(client.peers().iterator());
+            switch (peer.format) {
+                case TABLE -> tables(list, orphaned, peer.terminal().out());
+                case JSON -> peer.json(out -> CableJson.cables(out, list, orphaned));
+            }
+            return ExitCode.OK;
+        });
+    }
+
+    static Table table(List<RuleEntry> entries) {
+        Table rules =
+                new Table(
+                        "ONE",
+                        "OTHER",
+                        "ONE SENDS",
+                        "OTHER SENDS",
+                        "TIME LEFT",
+                        "BY",
+                        "WHEN",
+                        "RULE");
+        for (RuleEntry cut : SortedRules.of(entries)) {
+            List<String> sides = SortedRules.sides(cut);
+            boolean isLowFirst = sides.getFirst().equals(cut.pair().low().toString());
+            rules.row(
+                    sides.getFirst(),
+                    sides.getLast(),
+                    (isLowFirst ? cut.lowToHigh() : cut.highToLow()).toString(),
+                    (isLowFirst ? cut.highToLow() : cut.lowToHigh()).toString(),
+                    cut.remaining().map(CablesCommand::seconds).orElse("ever"),
+                    cut.writer(),
+                    cut.when().truncatedTo(ChronoUnit.SECONDS).toString(),
+                    cut.rule().map(RuleId::toString).orElse("-"));
+        }
+        return rules;
+    }
+
+    private static void tables(CableList list, List<PeerRef> orphaned, PrintStream out) {
+        table(list.rules()).print(out);
+        out.println();
+        Table cables =
+                new Table(
+                        "RELAY",
+                        "SOURCE",
+                        "TARGET",
+                        "STATE",
+                        "TO TARGET",
+                        "TO SOURCE",
+                        "AGE",
+                        "BYTES TO",
+                        "BYTES FROM",
+                        "ON RESTART");
+        for (CableEntry entry : list.cables().stream().sorted(ORDER).toList()) {
+            CableView cable = entry.cable();
+            cables.row(
+                    entry.peer(),
+                    cable.source(),
+                    cable.target(),
+                    switch (cable.state()) {
+                        case WAITING -> "waiting";
+                        case JOINED -> "joined";
+                        case BROKEN -> "broken";
+                    },
+                    cable.treatment().toTarget().toString(),
+                    cable.treatment().toSource().toString(),
+                    seconds(cable.age()),
+                    Long.toString(cable.bytesToTarget()),
+                    Long.toString(cable.bytesToSource()),
+                    cable.resumable() ? "survives" : "ends");
+        }
+        cables.print(out);
+        list.silent().stream()
+                .sorted(NaturalOrder.TEXTS)
+                .forEach(silent -> out.println("silent: " + Table.printable(silent)));
+        for (PeerRef each : NaturalOrder.sorted(orphaned, PeerRef::name)) {
+            out.printf(
+                    "orphaned: %s (if it has cables, they are not listed)%n",
+                    Table.printable(each.name()));
+        }
+    }
+
+    private static String seconds(Duration time) {
+        return time.toSeconds() + "s";
+    }
+}

@@ -1,0 +1,98 @@
+package io.epmesh.cli.partitions;
+
+import io.epmesh.base.network.Effect;
+import io.epmesh.cli.command.Arguments;
+import io.epmesh.cli.command.Usage;
+import io.epmesh.cli.command.UsageException;
+import io.epmesh.cli.session.PeerOptions;
+import io.epmesh.names.rules.Links;
+import io.epmesh.names.rules.Partition;
+import io.epmesh.names.rules.RuleRequest;
+import io.epmesh.names.rules.Sides;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The operands and options that `cut`, `slow` and `partition` share.
+final class RuleOptions {
+    static final String SIDE = "one side: full names, patterns such as *@h1, or hosts";
+    static final String OTHER_SIDE = "the other side; * is all other nodes";
+
+    private final List<List<String>> groups = new ArrayList<>();
+    private boolean oneWay;
+    private String duration = RuleRequest.DEFAULT_DURATION;
+    private @Nullable Effect treatment;
+
+    /// @param sender whose data a one-way rule affects
+    Usage addTo(Usage usage, String sender) {
+        return usage.flag(
+                        List.of("--one-way"),
+                        "affect only what %s sends".formatted(sender),
+                        () -> oneWay = true)
+                .option(
+                        "--for",
+                        "TIME",
+                        "how long: 500ms, 90s, 10m (default), 2h, 1d, or ever",
+                        text -> duration = text);
+    }
+
+    Usage addTreatmentsTo(Usage usage) {
+        return usage.flag(
+                        List.of("--stall"),
+                        "nothing passes, and neither end is notified (default)",
+                        () -> choose(Effect.stall()))
+                .flag(
+                        List.of("--reset"),
+                        "resets both ends, and any new cables",
+                        () -> choose(Effect.reset()));
+    }
+
+    private void choose(Effect effect) {
+        if (treatment != null) {
+            throw new UsageException("--stall --reset (expected: one of them)");
+        }
+        treatment = effect;
+    }
+
+    Effect treatment() {
+        return treatment == null ? Effect.stall() : treatment;
+    }
+
+    void addGroup(String text) {
+        groups.add(side(text));
+    }
+
+    static List<String> side(String text) {
+        return List.of(text.split(","));
+    }
+
+    /// A single operand is both sides.
+    Links sides() {
+        return Sides.parse(groups.getFirst(), groups.getLast());
+    }
+
+    Links partition() {
+        return Partition.parse(groups);
+    }
+
+    /// Asks the peer for the rule, and prints the outcome.
+    ///
+    /// @param done the verb for success
+    /// @throws UsageException if the options are not valid
+    int send(PeerOptions peer, String done, Supplier<Links> links, Supplier<Effect> effect)
+            throws IOException {
+        RuleRequest request =
+                Arguments.checked(() ->
+                        new RuleRequest(
+                                links.get(), effect.get(), oneWay, RuleRequest.lasts(duration)));
+        int pairs = request.links().all().size();
+        String time = request.lasts().isPresent() ? "for " + duration : "until fixed";
+        String text =
+                pairs == 0
+                        ? "cut nothing: any two of these nodes share a group"
+                        : "%s %d %s %s".formatted(done, pairs, pairs == 1 ? "pair" : "pairs", time);
+        return peer.changeRules(_ -> text, client -> client.cut(request));
+    }
+}

@@ -1,0 +1,44 @@
+package io.epmesh.cli.partitions;
+
+import io.epmesh.cli.session.PeerOptions;
+import io.epmesh.cli.terminal.Table;
+import io.epmesh.cli.terminal.Terminal;
+import io.epmesh.names.Event;
+import io.epmesh.names.rules.RuleEntry;
+import io.epmesh.node.session.MeshClient;
+import io.epmesh.node.session.MeshClientException;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Lists the cuts after a command has failed. A test's own cuts have usually ended with it by then,
+/// so the last changes are listed too.
+final class RuleReport {
+    private static final int MAX_EVENTS = 20;
+    private static final List<String> KINDS =
+            Stream.of(Event.Kind.CUT, Event.Kind.SLOWED, Event.Kind.FIXED, Event.Kind.CUT_OVER)
+                    .map(Event.Kind::toString)
+                    .toList();
+
+    private RuleReport() {}
+
+    static void print(int port, Terminal terminal) {
+        try (MeshClient client =
+                MeshClient.connect(PeerOptions.loopback(), port, terminal.timing().session())) {
+            List<RuleEntry> rules = client.cables().rules();
+            if (!rules.isEmpty()) {
+                terminal.error("the command failed with these cuts in force:");
+                CablesCommand.table(rules).print(terminal.err());
+            }
+            List<Event> events =
+                    client.events().stream().filter(it -> KINDS.contains(it.kind())).toList();
+            if (!events.isEmpty()) {
+                terminal.error("the last cuts and fixes of the failed command:");
+                events.stream()
+                        .skip(Math.max(0, events.size() - MAX_EVENTS))
+                        .forEach(it -> terminal.err().println(Table.printable(it.at() + " " + it)));
+            }
+        } catch (MeshClientException e) {
+            terminal.error("cannot list the cuts: " + e.getMessage());
+        }
+    }
+}

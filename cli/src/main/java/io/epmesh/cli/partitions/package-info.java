@@ -1,0 +1,5 @@
+/// The commands that test partitions.
+@NullMarked
+package io.epmesh.cli.partitions;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,324 @@
+package io.epmesh.cli.peer;
+
+import io.epmesh.base.files.FileErrors;
+import io.epmesh.cli.command.Arguments;
+import io.epmesh.cli.command.Command;
+import io.epmesh.cli.command.ExitCode;
+import io.epmesh.cli.command.Usage;
+import io.epmesh.cli.session.PeerOptions;
+import io.epmesh.cli.terminal.Format;
+import io.epmesh.cli.terminal.Terminal;
+import io.epmesh.node.config.Configuration;
+import io.epmesh.node.config.ConfigurationException;
+import io.epmesh.node.config.ConfigurationKey;
+import io.epmesh.node.config.DirectoryTrust;
+import io.epmesh.node.config.HostFacts;
+import io.epmesh.node.config.PortBase;
+import io.epmesh.node.config.Secrets;
+import io.epmesh.node.config.Setting;
+import io.epmesh.node.config.Sources;
+import io.epmesh.node.hosts.Inetrc;
+import io.epmesh.node.hosts.ResolverFile;
+import io.epmesh.node.http.MeshJson;
+import io.epmesh.node.tls.ErlFlags;
+import java.io.IOException;
+import java.net.Inet6Address;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The command `env`.
+public final class EnvCommand implements Command {
+    private static final String INETRC = "ERL_INETRC";
+
+    private final PeerOptions peer;
+    private @Nullable Path extended;
+    private boolean client;
+    private boolean tls;
+    private boolean ipv6;
+
+    public EnvCommand(Terminal terminal) {
+        peer = new PeerOptions(terminal);
+    }
+
+    @Override
+    public Usage usage() {
+        return peer.usage("Prints the variables with which ordinary nodes use the whole mesh.")
+                .option(
+                        "--extend",
+                        "FILE",
+                        "an application's own inetrc, to which the settings are added",
+                        text -> extended = Arguments.file("--extend", text))
+                .flag(
+                        List.of("--client"),
+                        "nodes load the Erlang client, without a rebuild",
+                        () -> client = true)
+                .flag(
+                        List.of("--tls"),
+                        "nodes encrypt their connections with this host's certificate",
+                        () -> tls = true)
+                .flag(List.of("--ipv6"), "with --tls: nodes connect over IPv6", () -> ipv6 = true)
+                .example("eval \"$(epmesh env)\"");
+    }
+
+    @Override
+    public int run() throws IOException {
+        int exit = ExitCode.BUG;
+        try {
+            exit = tryToPrint();
+            return exit;
+        } finally {
+            if (tls && exit != ExitCode.OK && peer.format == Format.TABLE) {
+                // eval ignores our exit code: it returns that of the last command that we print.
+                ErlFlags.refusing(environment()).forEach(this::export);
+                peer.terminal().out().println("false");
+            }
+        }
+    }
+
+    private int tryToPrint() throws IOException {
+        if (ipv6 && !tls) {
+            peer.terminal().error("--ipv6 needs --tls. In clear text, use -proto_dist inet6_tcp");
+            return ExitCode.USAGE;
+        }
+        try {
+            // A node may start before its peer. Then the configuration says where the peer will be.
+            HostFacts host = HostFacts.read(environment());
+            Optional<Sources> ofPeer = peer.sourcesOfPeer();
+            Sources sources =
+                    ofPeer.isPresent()
+                            ? asSeenHere(ofPeer.get(), host)
+                            : PortBase.withSaved(peer.sources(), host);
+            return print(Configuration.of(sources, host), host);
+        } catch (ConfigurationException e) {
+            peer.terminal().error(String.valueOf(e.getMessage()));
+            return ExitCode.USAGE;
+        }
+    }
+
+    /// A container may see the running peer's data directory at another path, or not at all.
+    private Sources asSeenHere(Sources ofPeer, HostFacts host) throws ConfigurationException {
+        Configuration configuration = Configuration.of(ofPeer, host);
+        if (!isMissing(configuration.dataDir())) {
+            return ofPeer;
+        }
+        Path named = peer.dataDir(host);
+        if (!named.equals(host.stateDir()) && !isMissing(named)) {
+            return ofPeer.with(new Setting(ConfigurationKey.DATA_DIR.key(), "" + named, "env"));
+        }
+        if (configuration.dns().isPresent()) {
+            peer.terminal()
+                    .error(
+                            ("the peer's files are not in %s here, so nodes get no host names from"
+                                            + " the mesh. Check with 'epmesh doctor' that the peer"
+                                            + " can write them. In a container, mount its data"
+                                            + " directory, and name that path in EPMESH_DATA_DIR")
+                                    .formatted(configuration.dataDir()));
+        }
+        return ofPeer;
+    }
+
+    /// A peer writes its identity before it answers, and its hosts file soon after.
+    private static boolean isMissing(Path dataDir) {
+        return Stream.of("identity", Inetrc.HOSTS_FILE_NAME)
+                .allMatch(name -> Files.notExists(dataDir.resolve(name)));
+    }
+
+    private int print(Configuration configuration, HostFacts host)
+            throws ConfigurationException, IOException {
+        Map<String, String> variables = new LinkedHashMap<>();
+        try {
+            if (client) {
+                variables.putAll(ClientVariables.of(environment()));
+            }
+            if (tls) {
+                Map<String, String> soFar = new HashMap<>(environment());
+                soFar.putAll(variables);
+                variables.putAll(
+                        ErlFlags.variables(
+                                configuration,
+                                peer.dataDir(host),
+                                ipv6 || hasOnlyIpv6(host),
+                                soFar));
+            }
+        } catch (IOException e) {
+            peer.terminal().error(String.valueOf(e.getMessage()));
+            return ExitCode.NO;
+        }
+        Optional<InetSocketAddress> dns = configuration.dns().filter(it -> it.getPort() != 0);
+        if (dns.isPresent()) {
+            Inetrc inetrc = new Inetrc(dns.get(), configuration.dataDir());
+            file(inetrc.after(applicationSettings()), configuration)
+                    .ifPresent(it -> variables.put(INETRC, it.toString()));
+            checkAccess(configuration.dataDir());
+            if (!configuration.dataDir().equals(peer.dataDir(host))) {
+                checkOwner(configuration.dataDir());
+            }
+        } else if (!(tls || client) || extended != null) {
+            peer.terminal()
+                    .error(
+                            "the peer has no DNS port: it is off, or was taken at the start."
+                                    + " Set dns to a free ADDRESS:PORT and restart the peer");
+            return ExitCode.NO;
+        }
+        int port = peer.port();
+        if (port != Configuration.EPMD_PORT) {
+            variables.put("ERL_EPMD_PORT", Integer.toString(port));
+        }
+        switch (peer.format) {
+            case JSON -> peer.json(out -> MeshJson.texts(out, variables));
+            case TABLE -> variables.forEach(this::export);
+        }
+        return ExitCode.OK;
+    }
+
+    private static boolean hasOnlyIpv6(HostFacts host) {
+        return !host.addresses().isEmpty()
+                && host.addresses().stream().allMatch(Inet6Address.class::isInstance);
+    }
+
+    /// Erlang treats a hosts file that it cannot read as empty, and says nothing.
+    private void checkAccess(Path dataDir) {
+        Path hosts = dataDir.resolve(Inetrc.HOSTS_FILE_NAME);
+        if (!Files.notExists(hosts) && !Files.isReadable(hosts)) {
+            peer.terminal()
+                    .error(
+                            ("this user cannot read %s, so its nodes get no host names from the"
+                                            + " mesh. Let other users enter that directory:"
+                                            + " chmod o+x %s")
+                                    .formatted(hosts, dataDir));
+        }
+    }
+
+    /// Only a warning, because a peer under its own user is ordinary.
+    private void checkOwner(Path dataDir) throws IOException {
+        Optional<String> doubt = DirectoryTrust.doubt(dataDir);
+        if (doubt.isPresent()) {
+            peer.terminal()
+                    .error(
+                            ("%s, so another user decides where your nodes' host names lead. If"
+                                            + " that is the peer's user, set EPMESH_DATA_DIR=%s")
+                                    .formatted(doubt.get(), dataDir));
+        }
+    }
+
+    private void export(String name, String value) {
+        peer.terminal().out().println("export " + name + "='" + value.replace("'", "'\\''") + "'");
+    }
+
+    /// The application's own inetrc settings; usually empty.
+    private String applicationSettings() throws ConfigurationException {
+        String named =
+                extended != null ? extended.toString() : environment().getOrDefault(INETRC, "");
+        if (named.isEmpty()) {
+            return "";
+        }
+        String origin = extended != null ? "--extend" : INETRC;
+        if (extended != null && Files.exists(extended) && !Files.isRegularFile(extended)) {
+            throw new ConfigurationException(
+                    "--extend: %s is not a regular file (expected: an inetrc file)"
+                            .formatted(named));
+        }
+        try {
+            String own = Inetrc.ownPart(new ResolverFile(Path.of(named)).read());
+            // Otherwise the file would be damaged, or copied to one that every user may read.
+            if (Secrets.mayBeSecret(own) || !Inetrc.isInetrc(own)) {
+                throw new ConfigurationException(
+                        ("%s: %s is not an inetrc, and was left as it is (expected: settings of"
+                                        + " Erlang's resolver that each end in a dot,"
+                                        + " such as '{lookup, [native]}.')")
+                                .formatted(origin, named));
+            }
+            if (Inetrc.hasOwnServers(own)) {
+                peer.terminal()
+                        .error(
+                                named
+                                        + " sets resolv_conf. Its name servers stay first, so the"
+                                        + " mesh only gets the queries that they answer with"
+                                        + " nothing");
+            }
+            if (Inetrc.hasOwnHostsFile(own)) {
+                peer.terminal()
+                        .error(
+                                named
+                                        + " needs its own hosts file. Erlang follows only one, so a"
+                                        + " node knows the hosts that the mesh had at its start");
+            }
+            return own;
+        } catch (IOException e) {
+            throw new ConfigurationException(
+                    "%s: cannot read %s: %s (expected: an inetrc file)"
+                            .formatted(origin, named, FileErrors.reason(e)));
+        }
+    }
+
+    /// Uses the peer's inetrc if it has this text and this user can read it. Otherwise writes a
+    /// copy to the user's cache.
+    private Optional<Path> file(String text, Configuration configuration)
+            throws ConfigurationException {
+        Path ofPeer = configuration.dataDir().resolve(Inetrc.FILE_NAME);
+        Path path = ofPeer;
+        try {
+            if (extended != null) {
+                path = extended;
+            } else if (isWrittenByOlderPeer(path, text)) {
+                return Optional.of(path);
+            } else if (!new ResolverFile(path).has(text)) {
+                path =
+                        cache().resolve(
+                                        Inetrc.FILE_NAME
+                                                + "-"
+                                                + Integer.toHexString(text.hashCode()));
+                Files.createDirectories(cache());
+            }
+            new ResolverFile(path).write(text);
+            return Optional.of(path.toAbsolutePath());
+        } catch (IOException e) {
+            String problem = "cannot write %s: %s".formatted(path, e);
+            boolean fits =
+                    Inetrc.ownPart(text).isEmpty()
+                            && Files.isReadable(ofPeer)
+                            && Inetrc.missedHostsFile(Path.of("/"), ofPeer).isEmpty();
+            if (extended != null || !(fits || tls || client)) {
+                throw new ConfigurationException(
+                        problem + " (expected: write access to its directory)");
+            }
+            // A service user may have no home, and its node must still start.
+            peer.terminal()
+                    .error(
+                            "%s. Nodes get %s. Set XDG_CACHE_HOME to a directory of this user"
+                                    .formatted(
+                                            problem,
+                                            fits
+                                                    ? "the peer's inetrc, whose name servers may"
+                                                            + " be out of date"
+                                                    : "no host names from the mesh"));
+            return fits ? Optional.of(ofPeer) : Optional.empty();
+        }
+    }
+
+    /// An older peer writes no hosts file, so only its own inetrc gives nodes its host names. The
+    /// path stays valid after an upgrade.
+    private static boolean isWrittenByOlderPeer(Path inetrc, String wanted) {
+        return Inetrc.ownPart(wanted).isEmpty()
+                && Files.isReadable(inetrc)
+                && Files.notExists(inetrc.resolveSibling(Inetrc.HOSTS_FILE_NAME));
+    }
+
+    private Path cache() {
+        String named = environment().getOrDefault("XDG_CACHE_HOME", "");
+        String home = environment().getOrDefault("HOME", System.getProperty("user.home", ""));
+        return named.startsWith("/") ? Path.of(named, "epmesh") : Path.of(home, ".cache", "epmesh");
+    }
+
+    private Map<String, String> environment() {
+        return peer.terminal().environment();
+    }
+}

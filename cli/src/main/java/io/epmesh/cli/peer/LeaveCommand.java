@@ -1,0 +1,38 @@
+package io.epmesh.cli.peer;
+
+import io.epmesh.cli.command.Command;
+import io.epmesh.cli.command.Usage;
+import io.epmesh.cli.session.PeerOptions;
+import io.epmesh.cli.terminal.Terminal;
+import io.epmesh.gossip.WriteOutcome;
+import io.epmesh.node.session.MeshClient;
+import java.io.IOException;
+
+/// The command `leave`.
+public final class LeaveCommand implements Command {
+    private final PeerOptions peer;
+
+    public LeaveCommand(Terminal terminal) {
+        peer = new PeerOptions(terminal);
+    }
+
+    @Override
+    public Usage usage() {
+        return peer.usage("Makes the peer leave the mesh and exit.").example("epmesh leave");
+    }
+
+    @Override
+    public int run() throws IOException {
+        return peer.write("left the mesh", LeaveCommand::leave);
+    }
+
+    /// Waits until the peer has closed its port. An epmd that starts before then fails to bind, and
+    /// exits.
+    private static WriteOutcome leave(MeshClient client) {
+        WriteOutcome result = client.leave();
+        if (result instanceof WriteOutcome.Done) {
+            client.awaitEnd();
+        }
+        return result;
+    }
+}

@@ -1,0 +1,304 @@
+package io.epmesh.cli.session;
+
+import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.cli.command.Arguments;
+import io.epmesh.cli.command.EndpointArgument;
+import io.epmesh.cli.command.ExitCode;
+import io.epmesh.cli.command.Usage;
+import io.epmesh.cli.doctor.Doctor;
+import io.epmesh.cli.terminal.Format;
+import io.epmesh.cli.terminal.Table;
+import io.epmesh.cli.terminal.Terminal;
+import io.epmesh.cli.terminal.Timing;
+import io.epmesh.gossip.WriteOutcome;
+import io.epmesh.names.rules.RuleResult;
+import io.epmesh.node.config.ConfigurationException;
+import io.epmesh.node.config.ConfigurationKey;
+import io.epmesh.node.config.HostFacts;
+import io.epmesh.node.config.Operator;
+import io.epmesh.node.config.Setting;
+import io.epmesh.node.config.Sources;
+import io.epmesh.node.config.Syntax;
+import io.epmesh.node.http.CableJson;
+import io.epmesh.node.http.MeshJson;
+import io.epmesh.node.mesh.Staleness;
+import io.epmesh.node.session.MeshClient;
+import io.epmesh.node.session.MeshClientException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The options of all commands that contact a peer: which peer, and the output format.
+public final class PeerOptions {
+
+    private final Terminal terminal;
+    private final Set<Staleness> warnings = new HashSet<>();
+
+    public Format format = Format.TABLE;
+    private @Nullable String epmdPort;
+    private @Nullable Path config;
+    private @Nullable String operatorFile;
+
+    public PeerOptions(Terminal terminal) {
+        this.terminal = terminal;
+    }
+
+    /// The usage of a command that asks a peer. The command adds its own options.
+    public Usage usage(String description) {
+        return new Usage(description)
+                .option(
+                        "--format",
+                        "FORMAT",
+                        "table (default) or json",
+                        text -> format = Usage.choice(Format.class, "--format", text))
+                .option(
+                        "--epmd-port",
+                        "PORT",
+                        "port of the peer on this host",
+                        text -> epmdPort = text)
+                .option(
+                        "--config",
+                        "FILE",
+                        "configuration file with epmd-port and operator-file",
+                        text -> config = Arguments.file("--config", text))
+                .option(
+                        "--operator-file",
+                        "FILE",
+                        "file with the operator token, if the peer has one",
+                        text -> operatorFile = text);
+    }
+
+    public Terminal terminal() {
+        return terminal;
+    }
+
+    public Timing timing() {
+        return terminal.timing();
+    }
+
+    /// The checks of `epmesh doctor`, with this command's limits of time.
+    public Doctor doctor() {
+        return new Doctor(timing().deadlines());
+    }
+
+    /// Runs an action in a read-only session. A failure is printed as one sentence.
+    public int query(SessionAction action) throws IOException {
+        return withSession(this::connect, action);
+    }
+
+    private int withSession(Connector connector, SessionAction action) throws IOException {
+        try (MeshClient client = connector.open()) {
+            int exitCode = action.run(client);
+            client.warning().ifPresent(this::warn);
+            return exitCode;
+        } catch (ConfigurationException e) {
+            terminal.error(String.valueOf(e.getMessage()));
+            return ExitCode.USAGE;
+        } catch (MeshClientException e) {
+            terminal.error(String.valueOf(e.getMessage()));
+            return exitCode(e);
+        }
+    }
+
+    /// Prints a warning, unless another session of this command has brought the same.
+    public void warn(Staleness staleness) {
+        if (warnings.add(staleness)) {
+            terminal.error("warning: " + staleness.sentence());
+        }
+    }
+
+    public static int exitCode(MeshClientException e) {
+        return switch (e) {
+            case MeshClientException.Refused _ -> ExitCode.NO;
+            case MeshClientException.Bug _ -> ExitCode.BUG;
+            case MeshClientException.Unreachable _, MeshClientException.NotEpmesh _ ->
+                    ExitCode.NO_PEER;
+        };
+    }
+
+    /// Asks the peer to write, and prints the outcome.
+    public int write(String done, Function<MeshClient, WriteOutcome> write) throws IOException {
+        return write((_, _) -> done(done), write);
+    }
+
+    public int write(Success success, Function<MeshClient, WriteOutcome> write) throws IOException {
+        return withSession(
+                this::connectToWrite,
+                client ->
+                        switch (write.apply(client)) {
+                            case WriteOutcome.Done done -> {
+                                success.print(client, done);
+                                yield ExitCode.OK;
+                            }
+                            case WriteOutcome.Refused(String reason) -> refused(reason);
+                            case WriteOutcome.Unknown(String reason) -> unknown(reason);
+                        });
+    }
+
+    /// Asks the peer to cut or fix, and prints the outcome.
+    public int changeRules(
+            Function<RuleResult, String> done, Function<MeshClient, RuleResult> change)
+            throws IOException {
+        return withSession(
+                this::connectToWrite,
+                client -> {
+                    RuleResult result = change.apply(client);
+                    return switch (result.outcome()) {
+                        case WriteOutcome.Done _ -> {
+                            switch (format) {
+                                case JSON -> json(out -> CableJson.done(out, result));
+                                case TABLE ->
+                                        RuleOutput.print(
+                                                done.apply(result), result, terminal.out());
+                            }
+                            yield result.remarks().isEmpty() ? ExitCode.OK : ExitCode.NO;
+                        }
+                        case WriteOutcome.Refused(String reason) -> refused(reason);
+                        case WriteOutcome.Unknown(String reason) -> unknown(reason);
+                    };
+                });
+    }
+
+    private int refused(String reason) {
+        terminal.error("refused: " + reason);
+        return ExitCode.NO;
+    }
+
+    private int unknown(String reason) {
+        terminal.error("outcome unknown; the change may have taken effect: " + reason);
+        return ExitCode.NO_PEER;
+    }
+
+    /// Writes a result in the requested format.
+    public void print(Table table, Json json) throws IOException {
+        switch (format) {
+            case TABLE -> table.print(terminal.out());
+            case JSON -> json(json);
+        }
+    }
+
+    /// Writes one line of a result that arrives in pieces.
+    public void line(String text, Json json) throws IOException {
+        switch (format) {
+            case TABLE -> terminal.out().println(Table.printable(text));
+            case JSON -> json(json);
+        }
+    }
+
+    public void json(Json json) throws IOException {
+        json.write(terminal.out());
+        terminal.out().println();
+    }
+
+    /// Opens a session that only reads. It does not need the token, so none is read.
+    public MeshClient connect() throws ConfigurationException, MeshClientException {
+        return connect(timing().session());
+    }
+
+    /// @param timeout for the whole session
+    public MeshClient connect(Duration timeout) throws ConfigurationException, MeshClientException {
+        return connect(sources(), timeout, "");
+    }
+
+    /// Opens a session with the token, if there is one.
+    public MeshClient connectToWrite() throws ConfigurationException, MeshClientException {
+        Sources sources = sources();
+        return connect(sources, timing().session(), token(sources));
+    }
+
+    public Sources sources() throws ConfigurationException {
+        Map<ConfigurationKey, String> flags = new EnumMap<>(ConfigurationKey.class);
+        if (epmdPort != null) {
+            flags.put(ConfigurationKey.EPMD_PORT, epmdPort);
+        }
+        if (operatorFile != null) {
+            flags.put(ConfigurationKey.OPERATOR_FILE, operatorFile);
+        }
+        return Sources.read(flags, Optional.ofNullable(config), terminal.environment());
+    }
+
+    /// The EPMD port of this host's peer.
+    public int port() throws ConfigurationException {
+        return EndpointArgument.ofPeer(sources(), Map.of()).port().orElseThrow();
+    }
+
+    /// The configuration of this host's peer; empty if none is running.
+    public Optional<Sources> sourcesOfPeer() throws ConfigurationException {
+        Map<ConfigurationKey, String> values = new EnumMap<>(ConfigurationKey.class);
+        values.put(ConfigurationKey.DNS, "off"); // older peers have no such key
+        try (MeshClient client = MeshClient.connect(loopback(), port(), timing().session())) {
+            for (Setting setting : client.settings()) {
+                ConfigurationKey.of(setting.key())
+                        .ifPresent(key -> values.put(key, setting.value()));
+            }
+        } catch (MeshClientException noPeer) {
+            return Optional.empty();
+        }
+        values.replace(ConfigurationKey.EPMD_PORT, "0", String.valueOf(port())); // a free port
+        return Optional.of(Sources.read(values, Optional.empty(), Map.of()));
+    }
+
+    /// The data directory by flags, variables and file, whatever a running peer says.
+    public Path dataDir(HostFacts host) throws ConfigurationException {
+        return sources()
+                .value(ConfigurationKey.DATA_DIR, host.stateDir().toString(), Syntax.DIRECTORY);
+    }
+
+    private static String token(Sources sources) throws ConfigurationException {
+        Optional<Path> file =
+                sources.value(ConfigurationKey.OPERATOR_FILE, Syntax.NONE, Syntax.FILE).stream()
+                        .findFirst();
+        try {
+            return file.isPresent() ? Operator.read(file.get()).token() : "";
+        } catch (IOException e) {
+            throw new ConfigurationException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private MeshClient connect(Sources sources, Duration timeout, String token)
+            throws ConfigurationException, MeshClientException {
+        EndpointArgument address = EndpointArgument.ofPeer(sources, terminal.environment());
+        return MeshClient.connect(
+                address.host().orElseGet(PeerOptions::loopback),
+                address.port().orElseThrow(),
+                timeout,
+                token);
+    }
+
+    public static String loopback() {
+        return OwnAddresses.loopback().getHostAddress();
+    }
+
+    /// Reports success.
+    public void done(String text) throws IOException {
+        switch (format) {
+            case TABLE -> terminal.out().println(text);
+            case JSON -> json(out -> MeshJson.texts(out, Map.of("result", "done")));
+        }
+    }
+
+    private interface Connector {
+        MeshClient open() throws ConfigurationException, MeshClientException;
+    }
+
+    public interface Success {
+        void print(MeshClient client, WriteOutcome.Done done) throws IOException;
+    }
+
+    public interface SessionAction {
+        /// Returns the exit code.
+        int run(MeshClient client) throws MeshClientException, IOException;
+    }
+
+    public interface Json {
+        void write(OutputStream out) throws IOException;
+    }
+}

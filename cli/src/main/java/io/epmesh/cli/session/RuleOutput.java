@@ -1,0 +1,83 @@
+package io.epmesh.cli.session;
+
+import io.epmesh.cli.terminal.Table;
+import io.epmesh.names.NaturalOrder;
+import io.epmesh.names.rules.RuleResult;
+import io.epmesh.names.rules.RuleResult.Remark;
+import java.io.PrintStream;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Prints the result of a new rule or a fix for people.
+final class RuleOutput {
+    private static final Comparator<Remark> REMARK_ORDER =
+            Comparator.comparing(Remark::kind)
+                    .thenComparing(Remark::one, NaturalOrder.TEXTS)
+                    .thenComparing(Remark::other, NaturalOrder.TEXTS);
+
+    private RuleOutput() {}
+
+    static void print(String done, RuleResult result, PrintStream out) {
+        out.println(done);
+        result.report()
+                .flatMap(RuleResult.Report::rule)
+                .ifPresent(it -> out.println("rule: " + it));
+        result.report().stream()
+                .flatMap(it -> it.remaining().stream())
+                .forEach(it ->
+                        out.println(Table.printable("remains: " + it.rule() + " " + it.text())));
+        result.remarks().stream().sorted(REMARK_ORDER).map(RuleOutput::text).forEach(out::println);
+        advice(result.remarks()).forEach(out::println);
+    }
+
+    private static String text(Remark remark) {
+        String one = Table.printable(remark.one());
+        String other = Table.printable(remark.other());
+        return switch (remark.kind()) {
+            case NO_CABLE -> "no cable: " + one + " " + other;
+            case UNATTRIBUTED -> "not attributed: " + one + " -> " + other;
+            case SILENT -> "silent: " + one;
+            case OLD_RELAY -> "old relay: " + one + " may not follow this rule. Upgrade it.";
+        };
+    }
+
+    /// A pair may only seem to have no cable because its source is unknown. Reconnecting does not
+    /// help then.
+    private static Stream<String> advice(List<Remark> remarks) {
+        List<Remark> unknown =
+                remarks.stream()
+                        .filter(it -> it.kind() == Remark.Kind.UNATTRIBUTED)
+                        .filter(it -> it.one().startsWith("unknown@"))
+                        .toList();
+        Set<String> targets = unknown.stream().map(Remark::other).collect(Collectors.toSet());
+        return Stream.concat(
+                remarks.stream()
+                        .filter(it -> it.kind() == Remark.Kind.NO_CABLE)
+                        .filter(it -> !targets.contains(it.one()) && !targets.contains(it.other()))
+                        .limit(1)
+                        .map(RuleOutput::reconnectAdvice),
+                unknown.stream().limit(1).map(RuleOutput::attributionAdvice));
+    }
+
+    private static String attributionAdvice(Remark remark) {
+        return "Name %s as a side to include such connections."
+                        .formatted(Table.printable(remark.one()))
+                + " A peer can tell nodes with TLS apart if each has its own user or systemd unit.";
+    }
+
+    /// Only advice, because just the nodes can close their connection without harming others, and
+    /// Mnesia treats any disconnect as a partition. The operator must decide.
+    private static String reconnectAdvice(Remark remark) {
+        String one = Table.printable(remark.one());
+        String other = Table.printable(remark.other());
+        boolean isPair = !(one + other).matches(".*[*?].*");
+        return "Ordinary nodes need relay = all on both hosts. If they connected before that, they"
+                + " have no cable until they reconnect: restart one of the two,"
+                + " or type in the shell of %s:".formatted(isPair ? one : "one")
+                + " erlang:disconnect_node('%s')."
+                        .formatted(isPair ? other : "NAME@HOST of the other");
+    }
+}

@@ -1,0 +1,24 @@
+package io.epmesh.cli.terminal;
+
+import java.io.PrintStream;
+import java.util.Map;
+
+/// The output, the environment and the time of a command.
+///
+/// @param out results
+/// @param err errors, one sentence each
+/// @param environment environment variables
+public record Terminal(
+        PrintStream out, PrintStream err, Map<String, String> environment, Timing timing) {
+    public Terminal {
+        environment = Map.copyOf(environment);
+    }
+
+    public Terminal(PrintStream out, PrintStream err, Map<String, String> environment) {
+        this(out, err, environment, Timing.REAL);
+    }
+
+    public void error(String sentence) {
+        err.println("epmesh: " + Table.printable(sentence));
+    }
+}

@@ -1,0 +1,137 @@
+package io.epmesh.cli.health;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.cli.Epmesh;
+import io.epmesh.cli.terminal.Terminal;
+import io.epmesh.cli.terminal.Timings;
+import io.epmesh.gossip.discovery.NetworkReport;
+import io.epmesh.node.Samples;
+import io.epmesh.node.mesh.DivergenceTimes;
+import io.epmesh.node.mesh.FakeMesh;
+import io.epmesh.node.mesh.Status;
+import io.epmesh.node.session.SessionServer;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class StatusCommandTest {
+    private final FakeMesh mesh = new FakeMesh();
+    private final SessionServer server = new SessionServer(mesh, List.of());
+    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+    @AfterEach
+    void stop() {
+        server.close();
+    }
+
+    @Test
+    void status_exitCodeTellsConvergence() {
+        assertThat(run("status")).isEqualTo(1);
+        assertThat(out.toString(UTF_8))
+                .isEqualTo(
+                        """
+                        DIGEST      PEERS
+                        cafe        h1
+                        f00d        h2
+                        (silent)    0123456789abcdef0123456789abcdef
+                        (orphaned)  ffeeddccbbaa99887766554433221100
+
+                        PEER  UPTIME  ROUND-TRIP  MEMORY  CLOCK
+                        h1    ?                   ?
+                        h2    60 min  1.3 ms      72 MiB  -3 ms
+
+                        h2 lacks 4 changes in the names of h1
+                        h2 lacks 1 change and is 2 changes ahead in the mappings and cuts
+                        h2 disagrees on the state of the names of ffeeddccbbaa99887766554433221100
+                        not converged for 0.8 s; earlier disagreements: 2, of which the last took \
+                        1.2 s, and 99 % at most 2.5 s; orphaned: ffeeddccbbaa99887766554433221100
+                        """);
+        mesh.status =
+                CompletableFuture.completedFuture(
+                        new Status(
+                                Samples.ID_1,
+                                true,
+                                List.of(),
+                                List.of(),
+                                DivergenceTimes.Summary.NONE));
+        assertThat(run("status")).isZero();
+        assertThat(run("status", "--format=json")).isZero();
+        assertThat(out.toString(UTF_8))
+                .contains("\"converged\":true")
+                .doesNotContain("not converged");
+    }
+
+    @Test
+    void status_namesOrphansAndASeedThatWasNeverReached() {
+        mesh.status =
+                CompletableFuture.completedFuture(
+                        new Status(
+                                Samples.ID_1,
+                                true,
+                                List.of(),
+                                List.of(),
+                                DivergenceTimes.Summary.NONE,
+                                NetworkReport.of(Samples.NOT_JOINED.problems())));
+        mesh.readiness = _ -> Samples.NOT_JOINED;
+        assertThat(run("status")).isZero();
+        assertThat(out.toString(UTF_8))
+                .contains("(orphaned)", "join h1: is down: start it", "not joined")
+                .doesNotContain("converged");
+        assertThat(run("status", "--format=json")).isZero();
+        assertThat(out.toString(UTF_8))
+                .contains("\"joined\":false", "\"orphaned\":[{\"id\"", "\"target\":\"h1\"");
+    }
+
+    @Test
+    void status_ofTwoPeersWithOneName_addsTheirIds() {
+        var answered =
+                List.of(
+                        new Status.PeerRef(Samples.ID_1, "h1"),
+                        new Status.PeerRef("a".repeat(32), "h5"));
+        mesh.status =
+                CompletableFuture.completedFuture(
+                        new Status(
+                                Samples.ID_1,
+                                false,
+                                List.of(new Status.Group("cafe", answered)),
+                                List.of(new Status.PeerRef("b".repeat(32), "h5")),
+                                DivergenceTimes.Summary.NONE));
+        assertThat(run("status")).isEqualTo(1);
+        assertThat(out.toString(UTF_8).lines())
+                .contains("cafe        h1 h5(aaaaaaaa)", "(silent)    h5(bbbbbbbb)");
+    }
+
+    @Test
+    void status_peerComesUpAfterTheSurvey_isSilent() {
+        var alone = new Status.Group("cafe", List.of(new Status.PeerRef(Samples.ID_1, "h1")));
+        mesh.status =
+                CompletableFuture.completedFuture(
+                        new Status(
+                                Samples.ID_1,
+                                true,
+                                List.of(alone),
+                                List.of(),
+                                DivergenceTimes.Summary.NONE));
+        mesh.peers = List.of(Samples.SELF, Samples.NEWCOMER);
+        assertThat(run("status")).isEqualTo(1);
+        assertThat(out.toString(UTF_8).lines()).contains("(silent)  h9", "not converged");
+    }
+
+    private int run(String... arguments) {
+        out.reset();
+        return Epmesh.run(
+                new Terminal(
+                        new PrintStream(out, true, UTF_8),
+                        new PrintStream(out, true, UTF_8),
+                        Map.of("EPMESH_PEER", "127.0.0.1:" + server.port()),
+                        Timings.PATIENT),
+                _ -> 0,
+                arguments);
+    }
+}
