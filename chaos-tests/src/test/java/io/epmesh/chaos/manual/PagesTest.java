@@ -1,5 +1,6 @@
 package io.epmesh.chaos.manual;
 
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.Commands;
@@ -68,8 +69,18 @@ final class PagesTest {
     void readme() throws Exception {
         hosts.forgetNames();
         follow("docs/tutorial.md", "Start the peers");
-        follow("docs/tutorial.md", "Start nodes");
         follow(Recipe.read("README.md"));
+
+        // A recipe overlooks the lines that its page leaves out, such as a note.
+        Workplace here = Workplace.of(hosts.host(1));
+        eventually()
+                .untilAsserted(() -> {
+                    Finished done = Commands.run(here.shell("epmesh names && epmesh env")).orFail();
+                    assertThat(done.err()).isEmpty();
+                    assertThat(done.out().lines())
+                            .map(line -> line.split(" ", 2)[0])
+                            .containsExactly("NODE", "a@h1", "b@h2", "export");
+                });
     }
 
     @Test
