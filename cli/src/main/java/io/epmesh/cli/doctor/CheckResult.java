@@ -13,4 +13,16 @@ public record CheckResult(
     public CheckResult(String step, boolean isOk, String text, String advice) {
         this(step, isOk, true, text, advice);
     }
+
+    static CheckResult ok(String step, String text) {
+        return new CheckResult(step, true, text, "");
+    }
+
+    static CheckResult wrong(String step, String text, String advice) {
+        return new CheckResult(step, false, text, advice);
+    }
+
+    static CheckResult failed(String step, String text, String advice) {
+        return new CheckResult(step, false, false, text, advice);
+    }
 }

@@ -3,37 +3,31 @@ package io.epmesh.cli.doctor;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Collects the results of one run, in order. The methods that make a result also return it. Not
-/// thread-safe.
+/// Collects the results of one run, in order. A recorded result is final. Not thread-safe.
 final class CheckResults {
     private final List<CheckResult> found = new ArrayList<>();
 
-    CheckResult ok(String step, String text) {
-        return add(new CheckResult(step, true, text, ""));
+    void ok(String step, String text) {
+        add(CheckResult.ok(step, text));
     }
 
-    CheckResult wrong(String step, String text, String advice) {
-        return add(new CheckResult(step, false, text, advice));
-    }
-
-    /// Records a result before all others, because it may be their cause.
-    void first(CheckResult result) {
-        found.addFirst(result);
+    void wrong(String step, String text, String advice) {
+        add(CheckResult.wrong(step, text, advice));
     }
 
     /// Records something that works, but could be better.
-    CheckResult note(String step, String text, String advice) {
-        return add(new CheckResult(step, true, text, advice));
+    void note(String step, String text, String advice) {
+        add(new CheckResult(step, true, text, advice));
     }
 
     /// Records a step that cannot be checked from here, which is no mistake.
-    CheckResult skipped(String step, String text, String advice) {
-        return add(new CheckResult(step, true, false, text, advice));
+    void skipped(String step, String text, String advice) {
+        add(new CheckResult(step, true, false, text, advice));
     }
 
     /// Records a check that should have been possible.
-    CheckResult failed(String step, String text, String advice) {
-        return add(new CheckResult(step, false, false, text, advice));
+    void failed(String step, String text, String advice) {
+        add(CheckResult.failed(step, text, advice));
     }
 
     /// Runs a check up to its first question that gets no answer.
@@ -48,16 +42,8 @@ final class CheckResults {
         }
     }
 
-    /// Turns a recorded mistake into a note, because a later step has shown that it works.
-    void excuse(CheckResult mistake, String advice) {
-        found.set(
-                found.indexOf(mistake),
-                new CheckResult(mistake.step(), true, mistake.text(), advice));
-    }
-
-    private CheckResult add(CheckResult result) {
+    void add(CheckResult result) {
         found.add(result);
-        return result;
     }
 
     List<CheckResult> all() {

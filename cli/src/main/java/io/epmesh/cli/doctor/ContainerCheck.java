@@ -10,19 +10,19 @@ record ContainerCheck(NodeEntry entry, PortCheck ports, CheckResults results) {
             "set relay = module on the peers of both hosts; or name the node by its host's address,"
                     + " and publish its port under the same number";
 
-    /// Takes the way of a node with the client, through this host's relay.
+    /// Reports the way of a node with the client, through this host's relay.
     ///
     /// @param isOrdinaryToo whether ordinary nodes have reached the node
-    /// @return the result for that way as a whole
-    CheckResult throughRelay(InetSocketAddress relay, boolean isOrdinaryToo) {
-        CheckResult reached = ports.identify("relay", relay, "check the log of this host's peer");
+    void throughRelay(CheckResult reached, boolean isOrdinaryToo) {
+        results.add(reached);
         if (!reached.isOk()) {
-            return results.wrong(
+            results.wrong(
                     STEP,
                     "the relay does not reach %s at %s".formatted(entry.node(), entry.address()),
                     "open the relay-port of its host to this one, and " + REMEDIES);
+            return;
         }
-        return results.note(
+        results.note(
                 STEP,
                 "nodes with the Erlang client connect through the peers",
                 isOrdinaryToo
@@ -42,6 +42,7 @@ record ContainerCheck(NodeEntry entry, PortCheck ports, CheckResults results) {
                         "distribution port",
                         address,
                         "let the node listen on that address (inet_dist_use_interface), and open its port to this host");
+        results.add(reached);
         String text =
                 "%s is not an address of the node's host; other hosts cannot reach it if it is in a bridge network"
                         .formatted(entry.address());

@@ -70,7 +70,7 @@ public final class Doctor {
     public List<CheckResult> node(
             FullName node, int epmdPort, Path dataDir, Optional<Cookie> cookie) {
         try (SystemInspector inspector = SystemInspector.withNodeCertificate(dataDir, deadlines)) {
-            return new NodeCheck(node, epmdPort, cookie, inspector).run();
+            return NodeCheck.run(node, epmdPort, cookie, inspector);
         }
     }
 
@@ -85,7 +85,8 @@ public final class Doctor {
             Path dataDir,
             Optional<Cookie> cookie) {
         try (SystemInspector inspector = SystemInspector.withNodeCertificate(dataDir, deadlines)) {
-            return new RouteFinder(node, epmdPort, cookie, inspector).find(entry);
+            NodeWalk walk = new NodeWalk(node, entry, epmdPort, inspector);
+            return new RouteFinder(walk, cookie, inspector).find();
         }
     }
 }

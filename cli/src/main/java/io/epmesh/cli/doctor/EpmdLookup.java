@@ -10,25 +10,21 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// Requests a node's port from its host's epmd, as an ordinary node does.
-record EpmdLookup(FullName node, int epmdPort, Inspector inspector, CheckResults results) {
+/// Says what the epmd of a node's host answers to an ordinary node.
+record EpmdLookup(NodeWalk walk, MeshKnowledge known, Inspector inspector) {
     private static final String STEP = "epmd";
 
-    /// Where an ordinary node would connect, and whether it would find the BEAM there.
-    record Port(InetSocketAddress address, boolean isBeam) {}
-
-    Finding<Port> run(InetAddress host, MeshKnowledge known) {
-        InetSocketAddress epmd = new InetSocketAddress(host, epmdPort);
-        return switch (inspector.port(epmd, node.name())) {
+    CheckResult at(InetAddress host) {
+        FullName node = walk.node;
+        InetSocketAddress epmd = new InetSocketAddress(host, walk.epmdPort);
+        return switch (walk.lookup(host)) {
             case EpmdResult.Found(_, var info) -> {
                 String who =
                         HostAliases.isAlias(host)
                                 ? "this peer stands in for the epmd of %s, and"
                                         .formatted(node.host())
                                 : "its host's epmd";
-                yield Finding.of(
-                        results.ok(STEP, "%s says port %d".formatted(who, info.port())),
-                        new Port(new InetSocketAddress(host, info.port()), info.isBeam()));
+                yield CheckResult.ok(STEP, "%s says port %d".formatted(who, info.port()));
             }
             case EpmdResult.Unavailable _ when HostAliases.isAlias(host) ->
                     wrong(
@@ -37,12 +33,11 @@ record EpmdLookup(FullName node, int epmdPort, Inspector inspector, CheckResults
                             "let it listen on all addresses (epmd-address, or its socket unit), and"
                                     + " restrict it with epmd-allow instead");
             case EpmdResult.Unavailable _ when known.isInContainer() ->
-                    Finding.nothing(
-                            results.note(
-                                    STEP,
-                                    "%s has no epmd, as is usual for a container"
-                                            .formatted(node.host()),
-                                    "only nodes with -epmd_module epmesh_epmd reach the node"));
+                    new CheckResult(
+                            STEP,
+                            true,
+                            "%s has no epmd, as is usual for a container".formatted(node.host()),
+                            "only nodes with -epmd_module epmesh_epmd reach the node");
             case EpmdResult.NotFound _, EpmdResult.Unavailable _ when known.isMapped() ->
                     wrong(
                             "ordinary nodes ask at %s, where no epmd knows '%s'"
@@ -83,7 +78,7 @@ record EpmdLookup(FullName node, int epmdPort, Inspector inspector, CheckResults
                             "add this host to epmd-allow there");
             case EpmdResult.Unavailable(String reason) ->
                     wrong(
-                            "port %d of %s: %s".formatted(epmdPort, node.host(), reason),
+                            "port %d of %s: %s".formatted(walk.epmdPort, node.host(), reason),
                             "start a peer there, or open the port; nodes with"
                                     + " -epmd_module epmesh_epmd do not need it. If a peer runs"
                                     + " there, it may hang: run 'epmesh doctor' on that host");
@@ -102,7 +97,7 @@ record EpmdLookup(FullName node, int epmdPort, Inspector inspector, CheckResults
                         .collect(Collectors.joining(", "));
     }
 
-    private Finding<Port> wrong(String text, String advice) {
-        return Finding.nothing(results.wrong(STEP, text, advice));
+    private static CheckResult wrong(String text, String advice) {
+        return CheckResult.wrong(STEP, text, advice);
     }
 }

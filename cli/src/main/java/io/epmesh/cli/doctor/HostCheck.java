@@ -29,6 +29,10 @@ final class HostCheck {
 
     List<CheckResult> run() {
         PortOccupant occupant = inspector.atPort(configuration.epmd().port());
+        if (occupant instanceof PortOccupant.Peer peer) { // first, as it may cause other mistakes
+            ClosedRelayPort.among(peer.peers(), inspector)
+                    .forEach(it -> results.add(it.result(configuration.relay().isOn())));
+        }
         AddressChoice addresses = new AddressChoice(configuration, occupant);
         PeerCheck peerCheck = new PeerCheck(addresses.effective(), inspector, results);
         HostFiles files = new HostFiles(configuration, id(occupant), results);
@@ -68,9 +72,6 @@ final class HostCheck {
                             ::run);
             new CablePorts(configuration, inspector, results).run();
             results.attempt("relay", this::relay);
-            ClosedRelayPort.among(peer.peers(), inspector)
-                    .reversed()
-                    .forEach(it -> results.first(it.result(configuration.relay().isOn())));
             peerCheck.run(peer);
             results.attempt("hosts file", this::hostsFile);
             results.attempt(

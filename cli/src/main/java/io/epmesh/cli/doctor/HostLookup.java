@@ -1,6 +1,5 @@
 package io.epmesh.cli.doctor;
 
-import io.epmesh.names.NodeEntry;
 import io.epmesh.node.dns.DnsClient;
 import io.epmesh.node.local.HostAliases;
 import java.net.InetAddress;
@@ -9,17 +8,20 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/// Resolves the host part of a node's name as a node on this host would. Each method finds the
-/// address that such a node would connect to.
-record HostLookup(String host, Inspector inspector, CheckResults results) {
+/// Resolves the host part of a node's name as a node on this host would.
+record HostLookup(String host, Inspector inspector) {
     private static final String STEP = "host";
 
     /// A label that only a wildcard answers.
     static final String NO_SUCH_LABEL = "epmesh-no-such-host";
 
-    /// @param entry what the mesh knows of the node
-    /// @param dns the name server of this host's peer
-    Finding<InetAddress> run(Optional<NodeEntry> entry, Optional<InetSocketAddress> dns) {
+    /// The result, and the address that an ordinary node would connect to.
+    record Finding(CheckResult result, Optional<InetAddress> address) {}
+
+    Finding run(MeshKnowledge known) {
+        if (known.usesMeshHost()) {
+            return ofMeshHost();
+        }
         if (DnsClient.isInMeshZone(host)) {
             return wrong(
                     "%s lists nodes for inet_res, and is not a host name".formatted(host),
@@ -27,10 +29,11 @@ record HostLookup(String host, Inspector inspector, CheckResults results) {
         }
         List<InetAddress> addresses = inspector.resolve(host);
         if (addresses.isEmpty()) {
-            return resolveInMesh(dns);
+            return resolveInMesh(known.dns());
         }
         boolean leadsToNode =
-                entry.filter(it ->
+                known.entry()
+                        .filter(it ->
                                 !Collections.disjoint(inspector.resolve(it.address()), addresses))
                         .isPresent();
         if (!leadsToNode && isWildcard(addresses)) {
@@ -44,7 +47,7 @@ record HostLookup(String host, Inspector inspector, CheckResults results) {
         return ok(addresses.getFirst());
     }
 
-    Finding<InetAddress> ofMeshHost() {
+    private Finding ofMeshHost() {
         List<InetAddress> addresses = inspector.resolve(host);
         return addresses.isEmpty()
                 ? unknown(
@@ -59,17 +62,18 @@ record HostLookup(String host, Inspector inspector, CheckResults results) {
         return !isAddress && !Collections.disjoint(inspector.resolve(sibling), addresses);
     }
 
-    private Finding<InetAddress> resolveInMesh(Optional<InetSocketAddress> dns) {
+    private Finding resolveInMesh(Optional<InetSocketAddress> dns) {
         Optional<InetAddress> found;
         try {
             found = dns.flatMap(server -> inspector.resolveAt(server, host).stream().findFirst());
         } catch (QueryException e) {
-            return Finding.nothing(
-                    results.failed(
+            return new Finding(
+                    CheckResult.failed(
                             STEP,
                             "the system does not resolve '%s', and %s"
                                     .formatted(host, e.getMessage()),
-                            "try again, and check the name servers in /etc/resolv.conf"));
+                            "try again, and check the name servers in /etc/resolv.conf"),
+                    Optional.empty());
         }
         if (found.isEmpty()) {
             return unknown(
@@ -79,8 +83,9 @@ record HostLookup(String host, Inspector inspector, CheckResults results) {
                             + " -epmd_module epmesh_epmd, which needs no DNS");
         }
         CheckResult result =
-                results.note(
+                new CheckResult(
                         STEP,
+                        true,
                         "only the mesh knows %s, as %s"
                                 .formatted(host, found.get().getHostAddress()),
                         "ordinary nodes need 'epmesh env'"
@@ -88,19 +93,19 @@ record HostLookup(String host, Inspector inspector, CheckResults results) {
                                         ? "; they connect through this peer, and lose the"
                                                 + " connection if the peer stops"
                                         : ""));
-        return new Finding<>(result, found);
+        return new Finding(result, found);
     }
 
-    private Finding<InetAddress> ok(InetAddress address) {
-        CheckResult result = results.ok(STEP, "%s is %s".formatted(host, address.getHostAddress()));
-        return Finding.of(result, address);
+    private Finding ok(InetAddress address) {
+        String text = "%s is %s".formatted(host, address.getHostAddress());
+        return new Finding(CheckResult.ok(STEP, text), Optional.of(address));
     }
 
-    private Finding<InetAddress> unknown(String advice) {
+    private Finding unknown(String advice) {
         return wrong("'%s' does not resolve on this host".formatted(host), advice);
     }
 
-    private Finding<InetAddress> wrong(String text, String advice) {
-        return Finding.nothing(results.wrong(STEP, text, advice));
+    private Finding wrong(String text, String advice) {
+        return new Finding(CheckResult.wrong(STEP, text, advice), Optional.empty());
     }
 }

@@ -11,13 +11,14 @@ import java.util.stream.Stream;
 /// What this host's peer knows about a node. Immutable.
 ///
 /// @param peer empty if none answers
-/// @param unlisted the mistake that was reported if the peer has joined its mesh, and does not know
-///   the node
-record MeshKnowledge(
-        FullName node,
-        Optional<PortOccupant.Peer> peer,
-        Optional<NodeEntry> entry,
-        Optional<CheckResult> unlisted) {
+record MeshKnowledge(FullName node, Optional<PortOccupant.Peer> peer, Optional<NodeEntry> entry) {
+    static MeshKnowledge ask(FullName node, int port, Inspector inspector) {
+        return inspector.atPort(port) instanceof PortOccupant.Peer peer
+                ? new MeshKnowledge(
+                        node, Optional.of(peer), inspector.lookup(port, node.toString()))
+                : new MeshKnowledge(node, Optional.empty(), Optional.empty());
+    }
+
     List<PeerEntry> peers() {
         return peer.map(PortOccupant.Peer::peers).orElse(List.of());
     }

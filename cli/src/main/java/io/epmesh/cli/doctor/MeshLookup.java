@@ -10,51 +10,52 @@ import io.epmesh.node.mesh.Readiness;
 import java.util.List;
 import java.util.Optional;
 
-/// Asks this host's peer about a node, and reports its entry, its conflicts and its cuts.
+/// Reports a node's entry in the mesh, its conflicts and its cuts.
 record MeshLookup(FullName node, int epmdPort, Inspector inspector, CheckResults results) {
     /// OTP 25 and newer require this version.
     private static final int MIN_DISTRIBUTION_VERSION = 6;
 
-    MeshKnowledge run() {
-        PortOccupant answer = inspector.atPort(epmdPort);
-        if (!(answer instanceof PortOccupant.Peer peer)) {
+    /// @param answers whether the node has given its name where its host's epmd leads
+    void report(MeshKnowledge known, boolean answers) {
+        if (known.peer().isEmpty()) {
             results.wrong(
                     "mesh",
                     "no peer answers on port %d of this host".formatted(epmdPort),
                     "'epmesh doctor' says why");
-            return new MeshKnowledge(node, Optional.empty(), Optional.empty(), Optional.empty());
+            return;
         }
-        Optional<NodeEntry> found = inspector.lookup(epmdPort, node.toString());
+        Optional<NodeEntry> found = known.entry();
         Optional<Readiness> notJoined = inspector.readiness(epmdPort).filter(it -> !it.joined());
-        Optional<CheckResult> unlisted = Optional.empty();
         if (found.isEmpty() && notJoined.isPresent()) {
             results.wrong(
                     "mesh",
                     "this peer has not joined its mesh, and does not know %s".formatted(node),
                     notJoined.get().reason());
         } else if (found.isEmpty()) {
-            unlisted = Optional.of(reportUnlisted());
+            reportUnlisted(answers);
         } else {
-            report(found.get());
+            reportEntry(found.get());
         }
         found.filter(NodeEntry::conflicting).ifPresent(_ -> conflict());
         found.filter(it -> it.source() == NodeEntry.Source.MAPPING)
                 .ifPresent(
                         it -> new MappingConflicts(epmdPort, inspector, results).ofNode(it.node()));
-        cables(hostNames(peer, found));
-        return new MeshKnowledge(node, Optional.of(peer), found, unlisted);
+        cables(hostNames(known.peer().get(), found));
     }
 
-    private CheckResult reportUnlisted() {
-        return results.wrong(
-                "mesh",
-                "no peer knows %s".formatted(node),
-                "if it is running: this peer has not met the one on its host ('epmesh doctor'"
-                        + " there), or its name is different ('epmesh names'); otherwise start"
-                        + " it, or add it: 'epmesh add-node %s HOST:PORT'".formatted(node));
+    private void reportUnlisted(boolean answers) {
+        String advice =
+                answers
+                        ? "it is reached through its host's epmd, but 'epmesh names' and names in"
+                                + " DNS lack it until a peer there joins"
+                        : "if it is running: this peer has not met the one on its host ('epmesh"
+                                + " doctor' there), or its name is different ('epmesh names');"
+                                + " otherwise start it, or add it: 'epmesh add-node %s HOST:PORT'"
+                                        .formatted(node);
+        results.add(new CheckResult("mesh", answers, "no peer knows " + node, advice));
     }
 
-    private void report(NodeEntry entry) {
+    private void reportEntry(NodeEntry entry) {
         if (entry.state() == NodeEntry.State.ORPHANED) {
             results.wrong(
                     "mesh",

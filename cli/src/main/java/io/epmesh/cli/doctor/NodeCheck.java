@@ -5,187 +5,158 @@ import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
 import io.epmesh.node.handshake.Cookie;
 import io.epmesh.node.local.HostAliases;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Repeats the steps of connecting to a node, from its name to the handshake at its distribution
-/// port, both through the mesh and through its host's epmd. Not thread-safe.
+/// Reports the ways to a node, from its name to the handshake at its port: that of an ordinary node
+/// through its host's epmd, and that of the Erlang client through the mesh. Not thread-safe.
 final class NodeCheck {
-    private static final String NOT_BEAM =
-            "the node is not the BEAM, and may accept only one connection";
-
     private final FullName node;
-    private final int epmdPort;
+    private final MeshKnowledge known;
+    private final NodeWalk walk;
     private final Inspector inspector;
-    private final CheckResults results = new CheckResults();
-    private final PortCheck ports;
+    private final CheckResults results;
+    private final HostLookup.Finding host;
+    private final Optional<InetSocketAddress> byEpmd;
 
-    /// What to do if the node does not answer, and its host is not where its mapping leads.
-    private Optional<String> movedAdvice = Optional.empty();
-
-    /// How far an ordinary node gets before it connects.
-    ///
-    /// @param isAlias whether the host's name leads to this peer, which stands in for its epmd
-    /// @param port where it would connect
-    /// @param steps what was reported on the way
-    private record OrdinaryRoute(
-            boolean isAlias, Optional<InetSocketAddress> port, List<CheckResult> steps) {}
-
-    /// @param epmdPort of this host's peer, and of all hosts
-    NodeCheck(FullName node, int epmdPort, Optional<Cookie> cookie, Inspector inspector) {
+    private NodeCheck(FullName node, int epmdPort, Inspector inspector, CheckResults results) {
         this.node = node;
-        this.epmdPort = epmdPort;
         this.inspector = inspector;
-        ports = new PortCheck(node, cookie, inspector, results);
+        this.results = results;
+        known = MeshKnowledge.ask(node, epmdPort, inspector);
+        walk = new NodeWalk(node, known.entry(), epmdPort, inspector);
+        host = new HostLookup(node.host(), inspector).run(known);
+        byEpmd = host.address().flatMap(walk::byEpmd);
     }
 
-    List<CheckResult> run() {
-        results.attempt("mesh", this::check);
+    /// @param epmdPort of this host's peer, and of all hosts
+    static List<CheckResult> run(
+            FullName node, int epmdPort, Optional<Cookie> cookie, Inspector inspector) {
+        CheckResults results = new CheckResults();
+        results.attempt(
+                "mesh", () -> new NodeCheck(node, epmdPort, inspector, results).report(cookie));
         return results.all();
     }
 
-    private void check() {
-        MeshKnowledge known = new MeshLookup(node, epmdPort, inspector, results).run();
-        known.entry()
-                .filter(it -> !it.mayAsk())
-                .ifPresent(it ->
-                        ports.leaveAlone(
-                                it.type() == NodeEntry.Type.NORMAL
-                                        ? "ask-nodes is false on its host"
-                                        : NOT_BEAM));
-        OrdinaryRoute ordinary = ordinaryRoute(known);
-        if (known.isMapped()) {
-            movedAdvice =
-                    new MappingAddresses(epmdPort, known.peers(), inspector, results).ofNode(node);
-        }
-        checkPorts(known, ordinary);
-        ports.checkRequirements(
-                known.peer().isPresent() ? inspector.nodes(epmdPort, Scope.LOCAL) : List.of());
-    }
-
-    private OrdinaryRoute ordinaryRoute(MeshKnowledge known) {
-        HostLookup lookup = new HostLookup(node.host(), inspector, results);
-        Finding<InetAddress> host =
-                known.usesMeshHost() ? lookup.ofMeshHost() : lookup.run(known.entry(), known.dns());
-        boolean isAlias = host.value().filter(HostAliases::isAlias).isPresent();
-        known.entry()
-                .flatMap(it -> ClosedRelayPort.before(it, known.peers(), inspector))
-                .ifPresent(it -> report(it, known, host.value()));
-        if (host.value().isEmpty()) {
-            return new OrdinaryRoute(isAlias, Optional.empty(), List.of(host.result()));
-        }
-        Finding<EpmdLookup.Port> port =
-                new EpmdLookup(node, epmdPort, inspector, results).run(host.value().get(), known);
-        port.value().filter(it -> !it.isBeam()).ifPresent(_ -> ports.leaveAlone(NOT_BEAM));
-        return new OrdinaryRoute(
-                isAlias,
-                port.value().map(EpmdLookup.Port::address),
-                List.of(host.result(), port.result()));
-    }
-
-    private void report(ClosedRelayPort closed, MeshKnowledge known, Optional<InetAddress> host) {
-        boolean isNeeded =
-                known.usesMeshHost()
-                        || host.filter(HostAliases::isAlias).isPresent()
-                        || inspector.relayTo(epmdPort, node.toString()).isPresent();
-        results.first(closed.result(isNeeded));
-        if (isNeeded) {
-            ports.relayFailsAt(closed.address());
-        }
-    }
-
-    private void checkPorts(MeshKnowledge known, OrdinaryRoute ordinary) {
-        Optional<NodeEntry> entry = known.entry();
-        Optional<InetSocketAddress> byEpmd = ordinary.port();
+    private void report(Optional<Cookie> cookie) {
+        PortCheck ports = new PortCheck(walk, reportClosedRelay(), cookie, inspector, results);
+        boolean isOutsideMesh =
+                known.entry().isEmpty()
+                        && walk.isBeam()
+                        && byEpmd.flatMap(at -> walk.dial(at).identity()).isPresent();
+        new MeshLookup(node, walk.epmdPort, inspector, results).report(known, isOutsideMesh);
         // A node that is named by loopback need not listen at the address that its peer advertises.
         boolean isLocalOnly = !known.isMapped() && node.hasLoopbackHost() && byEpmd.isPresent();
         Optional<InetSocketAddress> byMesh =
-                entry.filter(_ -> !isLocalOnly).flatMap(this::distributionAddress);
+                walk.byMesh().findFirst().filter(it -> it.getPort() != 0 && !isLocalOnly);
         if (known.hasContainerAddress() && !known.usesMeshHost() && byMesh.isPresent()) {
-            checkContainer(known, byMesh.get(), ordinary);
-        } else if (entry.isPresent()
-                && byEpmd.isPresent()
-                && isRelayed(entry.get(), byEpmd.get())) {
-            ports.identify("relay", byEpmd.get(), relayAdvice());
+            reportContainer(ports, byMesh.get());
         } else {
-            checkOwnPort(known, byMesh, ordinary);
+            ordinarySteps().forEach(results::add);
+            reportPorts(ports, byMesh);
         }
+        ports.checkRequirements(
+                known.peer().isPresent() ? inspector.nodes(walk.epmdPort, Scope.LOCAL) : List.of());
+    }
+
+    /// Comes first, because it may cause the other mistakes. Returns the port if the way needs it.
+    private Optional<InetSocketAddress> reportClosedRelay() {
+        Optional<ClosedRelayPort> closed =
+                known.entry().flatMap(it -> ClosedRelayPort.before(it, known.peers(), inspector));
+        boolean isNeeded = closed.isPresent() && (leadsToThisPeer() || walk.byRelay().isPresent());
+        closed.ifPresent(it -> results.add(it.result(isNeeded)));
+        return closed.filter(_ -> isNeeded).map(ClosedRelayPort::address);
+    }
+
+    /// How far an ordinary node gets before it connects.
+    private List<CheckResult> ordinarySteps() {
+        Optional<CheckResult> epmd = host.address().map(new EpmdLookup(walk, known, inspector)::at);
+        return Stream.concat(Stream.of(host.result()), epmd.stream()).toList();
     }
 
     /// Checks the port that the mesh gives, and also the one from epmd if that differs.
-    private void checkOwnPort(
-            MeshKnowledge known, Optional<InetSocketAddress> byMesh, OrdinaryRoute ordinary) {
-        Optional<CheckResult> reached =
-                byMesh.map(to -> ports.identify("distribution port", to, refusedAdvice(known)));
-        boolean hasFailed = reached.filter(it -> !it.isOk()).isPresent();
-        Optional<InetSocketAddress> byEpmd = ordinary.port();
+    private void reportPorts(PortCheck ports, Optional<InetSocketAddress> byMesh) {
+        if (isRelayed()) {
+            results.add(ports.identify("relay", byEpmd.orElseThrow(), relayAdvice()));
+            return;
+        }
+        String advice = known.isMapped() ? reportMapping() : refusedAdvice();
+        Optional<CheckResult> own =
+                byMesh.map(at -> ports.identify("distribution port", at, advice));
+        own.ifPresent(results::add);
+        boolean hasFailed = own.filter(it -> !it.isOk()).isPresent();
         // If a mapped node answers, another port from epmd is a relay's. If it does not, a relay on
         // this host cannot reach it either.
-        boolean isBrokenAnyway =
-                known.isMapped() && hasFailed && (known.usesMeshHost() || ordinary.isAlias());
+        boolean isBrokenAnyway = known.isMapped() && hasFailed && leadsToThisPeer();
         if (byEpmd.isPresent() && !byEpmd.equals(byMesh) && !isBrokenAnyway) {
-            byMesh.filter(to ->
-                            to.getPort() != byEpmd.get().getPort()
-                                    && (hasFailed || !known.isMapped()))
-                    .ifPresent(to -> reportPortMismatch(to.getPort(), byEpmd.get().getPort()));
-            ports.identify("port by epmd", byEpmd.get(), refusedAdvice(known));
-        }
-        if (known.unlisted().isPresent() && ports.hasAnswered()) {
-            results.excuse(
-                    known.unlisted().get(),
-                    "it is reached through its host's epmd, but 'epmesh names' and names in DNS lack it until a peer there joins");
+            int port = byEpmd.get().getPort();
+            byMesh.filter(at -> at.getPort() != port && (hasFailed || !known.isMapped()))
+                    .ifPresent(at -> reportPortMismatch(at.getPort(), port));
+            results.add(ports.identify("port by epmd", byEpmd.get(), advice));
         }
     }
 
-    /// Ordinary nodes need not reach a container that the relay reaches, so their failures become
-    /// notes then.
-    private void checkContainer(
-            MeshKnowledge known, InetSocketAddress own, OrdinaryRoute ordinary) {
-        NodeEntry entry = known.entry().orElseThrow();
-        Optional<CheckResult> reached =
-                ordinary.port()
-                        .filter(to -> !to.equals(own))
-                        .map(to -> {
-                            String advice =
-                                    isRelayed(entry, to) ? relayAdvice() : refusedAdvice(known);
-                            return ports.identify("port by epmd", to, advice);
-                        });
-        ContainerCheck container = new ContainerCheck(entry, ports, results);
-        Optional<InetSocketAddress> relay = inspector.relayTo(epmdPort, node.toString());
-        if (relay.isEmpty()) {
-            container.directly(own, known.isRegisteredHere());
-            return;
+    /// A container's address may be valid on its own host only. If the relay reaches it, ordinary
+    /// nodes need not, so what stops them is only a note.
+    private void reportContainer(PortCheck ports, InetSocketAddress own) {
+        List<CheckResult> ordinary = new ArrayList<>(ordinarySteps());
+        String advice = isRelayed() ? relayAdvice() : refusedAdvice();
+        byEpmd.filter(at -> !at.equals(own))
+                .ifPresent(at -> ordinary.add(ports.identify("port by epmd", at, advice)));
+        boolean isOrdinaryToo = walk.answer().isPresent();
+        Optional<CheckResult> relay =
+                walk.byRelay()
+                        .map(at ->
+                                ports.identify("relay", at, "check the log of this host's peer"));
+        for (CheckResult step : ordinary) {
+            if (!step.isOk() && relay.filter(CheckResult::isOk).isPresent()) {
+                results.note(step.step(), step.text(), "this affects only ordinary nodes");
+            } else {
+                results.add(step);
+            }
         }
-        if (container.throughRelay(relay.get(), ports.hasAnswered()).isOk()) {
-            Stream.concat(ordinary.steps().stream(), reached.stream())
-                    .filter(it -> !it.isOk())
-                    .forEach(it -> results.excuse(it, "this affects only ordinary nodes"));
-        }
+        ContainerCheck container = new ContainerCheck(known.entry().orElseThrow(), ports, results);
+        relay.ifPresentOrElse(
+                it -> container.throughRelay(it, isOrdinaryToo),
+                () -> container.directly(own, known.isRegisteredHere()));
+    }
+
+    /// Whether this host's peer stands in for the epmd of the node's host.
+    private boolean leadsToThisPeer() {
+        return known.usesMeshHost() || host.address().filter(HostAliases::isAlias).isPresent();
     }
 
     /// Detects a relay: epmd returned another port than the node registered. Other nodes then
     /// connect through the relay, so the node's own port does not matter.
-    private static boolean isRelayed(NodeEntry entry, InetSocketAddress byEpmd) {
-        return entry.source() != NodeEntry.Source.MAPPING
-                && (byEpmd.getAddress().isLoopbackAddress() || entry.state() == NodeEntry.State.UP)
-                && byEpmd.getPort() != entry.port();
+    private boolean isRelayed() {
+        if (byEpmd.isEmpty() || known.entry().isEmpty() || known.isMapped()) {
+            return false;
+        }
+        NodeEntry entry = known.entry().get();
+        boolean isHere = byEpmd.get().getAddress().isLoopbackAddress();
+        return (isHere || entry.state() == NodeEntry.State.UP)
+                && byEpmd.get().getPort() != entry.port();
     }
 
-    private void reportPortMismatch(int byMesh, int byEpmd) {
+    private void reportPortMismatch(int ofMesh, int ofEpmd) {
         results.wrong(
                 "agreement",
-                "the mesh says port %d, but the epmd on its host says %d".formatted(byMesh, byEpmd),
+                "the mesh says port %d, but the epmd on its host says %d".formatted(ofMesh, ofEpmd),
                 "if the mapping is out of date: 'epmesh remove-node %s'".formatted(node));
     }
 
-    private Optional<InetSocketAddress> distributionAddress(NodeEntry entry) {
-        return inspector.resolve(entry.address()).stream()
-                .findFirst()
-                .filter(_ -> entry.port() != 0)
-                .map(address -> new InetSocketAddress(address, entry.port()));
+    /// Returns the advice for a mapped port that does not answer.
+    private String reportMapping() {
+        String usual =
+                "start the node on this port, open it to this host, or correct the mapping:"
+                        + " 'epmesh add-node %s HOST:PORT', 'epmesh remove-node %s'"
+                                .formatted(node, node);
+        return new MappingAddresses(walk.epmdPort, known.peers(), inspector, results)
+                .ofNode(node)
+                .orElse(usual);
     }
 
     private String relayAdvice() {
@@ -194,15 +165,7 @@ final class NodeCheck {
                 + " instead of the nodes' own ports";
     }
 
-    private String refusedAdvice(MeshKnowledge known) {
-        if (movedAdvice.isPresent()) {
-            return movedAdvice.get();
-        }
-        if (known.isMapped()) {
-            return "start the node on this port, open it to this host, or correct the mapping:"
-                    + " 'epmesh add-node %s HOST:PORT', 'epmesh remove-node %s'"
-                            .formatted(node, node);
-        }
+    private String refusedAdvice() {
         return known.isRegisteredHere()
                 ? "it is registered here, so it is running, but in another network (a container),"
                         + " or it listens on another address (inet_dist_use_interface); publish the"

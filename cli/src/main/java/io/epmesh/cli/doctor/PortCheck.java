@@ -1,14 +1,16 @@
 package io.epmesh.cli.doctor;
 
+import static io.epmesh.cli.doctor.NodeWalk.isIpv6;
+import static io.epmesh.cli.doctor.NodeWalk.otherLoopback;
+
 import io.epmesh.base.network.Addresses;
+import io.epmesh.cli.doctor.NodeWalk.Reply;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.node.handshake.Cookie;
-import io.epmesh.node.handshake.CookieResult;
 import io.epmesh.node.handshake.HandshakeResult;
 import io.epmesh.node.handshake.HandshakeResult.Identified;
 import io.epmesh.node.tls.NodeCertificate;
-import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -21,76 +23,67 @@ final class PortCheck {
     private static final String COOKIE = "cookie";
     private static final String FAMILY = "address family";
 
+    private final NodeWalk walk;
     private final FullName node;
     private final Optional<Cookie> cookie;
     private final Inspector inspector;
     private final CheckResults results;
 
-    /// The first port at which the node gave its name.
-    private Optional<Answer> answer = Optional.empty();
+    /// The closed port that keeps this host's relay from the node, if there is one.
+    private final Optional<InetSocketAddress> closedRelay;
 
-    /// Why a node that answered did not give its name.
+    /// Why the node did not give its name.
     private String obstacle = "the node did not answer";
 
-    /// Why the node must be left alone, if it must.
-    private Optional<String> leftAlone = Optional.empty();
-
-    /// The closed port that keeps this host's relay from the node, if there is one.
-    private Optional<InetSocketAddress> closedRelay = Optional.empty();
-
-    private record Answer(InetSocketAddress at, Identified identity) {}
-
-    PortCheck(FullName node, Optional<Cookie> cookie, Inspector inspector, CheckResults results) {
-        this.node = node;
+    PortCheck(
+            NodeWalk walk,
+            Optional<InetSocketAddress> closedRelay,
+            Optional<Cookie> cookie,
+            Inspector inspector,
+            CheckResults results) {
+        this.walk = walk;
+        this.node = walk.node;
+        this.closedRelay = closedRelay;
         this.cookie = cookie;
         this.inspector = inspector;
         this.results = results;
     }
 
-    /// Whether the node has given its name at some port.
-    boolean hasAnswered() {
-        return answer.isPresent();
+    /// Why the node must be left alone, if it must.
+    private Optional<String> leftAlone() {
+        return walk.isBeam()
+                ? walk.entry.filter(it -> !it.mayAsk()).map(_ -> "ask-nodes is false on its host")
+                : Optional.of("the node is not the BEAM, and may accept only one connection");
     }
 
-    /// Keeps [#identify] from connecting.
-    ///
-    /// @param reason a clause
-    void leaveAlone(String reason) {
-        leftAlone = Optional.of(reason);
-        obstacle = reason;
-    }
-
-    /// Keeps [#identify] from blaming the node for the silence of this host's relay.
-    void relayFailsAt(InetSocketAddress closed) {
-        closedRelay = Optional.of(closed);
-    }
-
-    /// Adds one result about a port, and returns it.
+    /// The result for one port, which the caller records.
     ///
     /// @param refusedAdvice the advice if the port cannot be reached
     CheckResult identify(String step, InetSocketAddress at, String refusedAdvice) {
         int port = at.getPort();
-        if (leftAlone.isPresent()) {
-            return results.skipped(
+        if (leftAlone().isPresent()) {
+            return new CheckResult(
                     step,
-                    "port %d was not checked, since %s".formatted(port, leftAlone.get()),
+                    true,
+                    false,
+                    "port %d was not checked, since %s".formatted(port, leftAlone().get()),
                     "doctor does not connect to such a node: try it from one of your own nodes");
         }
         if (closedRelay.isPresent() && at.getAddress().isLoopbackAddress()) {
             obstacle = "the relay cannot reach " + Addresses.text(closedRelay.get());
-            return results.failed(
+            return CheckResult.failed(
                     step,
                     "the node was not checked, since " + obstacle,
                     "open that port, and try again");
         }
-        return switch (inspector.identify(at)) {
-            case Identified found when isNode(found) -> {
-                answer = answer.or(() -> Optional.of(new Answer(at, found)));
+        return switch (walk.dial(at).handshake()) {
+            case Identified _ when walk.dial(at).identity().isPresent() -> {
                 String hint = "; if a node still cannot connect, check its cookie";
-                yield results.ok(step, node + " answers there" + (cookie.isPresent() ? "" : hint));
+                yield CheckResult.ok(
+                        step, node + " answers there" + (cookie.isEmpty() ? hint : ""));
             }
             case Identified found ->
-                    results.wrong(
+                    CheckResult.wrong(
                             step,
                             "the node on port %d is %s".formatted(port, found.fullName()),
                             found.fullName().startsWith(node.name() + "@")
@@ -100,21 +93,21 @@ final class PortCheck {
                                             + " node");
             case HandshakeResult.Encrypted() -> {
                 obstacle = "this user has no certificate that the node accepts";
-                yield results.ok(
+                yield CheckResult.ok(
                         step,
                         "port %d speaks TLS: only nodes with -proto_dist inet_tls can connect"
                                 .formatted(port));
             }
             case HandshakeResult.NotAllowed _ -> {
                 obstacle = "the node has an allow list";
-                yield results.ok(
+                yield CheckResult.ok(
                         step,
                         "a node answers on port %d, but accepts only those that it was given"
                                         .formatted(port)
                                 + " with net_kernel:allow/1");
             }
             case HandshakeResult.Accepts() ->
-                    results.wrong(
+                    CheckResult.wrong(
                             step,
                             "port %d accepts connections, but does not answer like a node"
                                     .formatted(port),
@@ -123,12 +116,12 @@ final class PortCheck {
                                     + "; if that is a peer, it only relays: look for a cut, and"
                                     + " check the node's own port");
             case HandshakeResult.OutOfSockets(String reason) ->
-                    results.failed(
+                    CheckResult.failed(
                             step,
                             "port %d was not checked: %s".formatted(port, reason),
                             "raise the limit of open files, for example with ulimit -n");
             case HandshakeResult.Refused(String reason) ->
-                    results.wrong(
+                    CheckResult.wrong(
                             step,
                             "port %d of %s: %s"
                                     .formatted(port, at.getAddress().getHostAddress(), reason),
@@ -136,20 +129,19 @@ final class PortCheck {
         };
     }
 
-    private boolean isNode(Identified found) {
-        return found.fullName().equals(node.toString());
-    }
-
     /// The advice if the node listens in the other address family.
     private Optional<String> familyAdvice(InetSocketAddress refused) {
         Stream<InetSocketAddress> ofHost =
                 inspector.resolve(node.host()).stream()
                         .map(it -> new InetSocketAddress(it, refused.getPort()));
-        return Stream.of(answer.map(Answer::at).stream(), ofHost, otherLoopback(refused).stream())
+        return Stream.of(
+                        walk.answer().map(Reply::at).stream(),
+                        ofHost,
+                        otherLoopback(refused).stream())
                 .flatMap(it -> it)
                 .filter(it -> isIpv6(it.getAddress()) != isIpv6(refused.getAddress()))
                 .findFirst()
-                .filter(it -> inspector.identify(it) instanceof Identified found && isNode(found))
+                .filter(it -> walk.probe(it).identity().isPresent())
                 .map(it -> isIpv6(it.getAddress()) ? "IPv6" : "IPv4")
                 .map(family ->
                         "the node answers only over %s: start all nodes with the same -proto_dist,"
@@ -157,28 +149,18 @@ final class PortCheck {
                                 + " and give the host an address of that kind");
     }
 
-    /// The same port at the loopback address of the other family; empty if this is not loopback.
-    static Optional<InetSocketAddress> otherLoopback(InetSocketAddress at) {
-        InetAddress other = isIpv6(at.getAddress()) ? Addresses.LOOPBACK_V4 : Addresses.LOOPBACK_V6;
-        return at.getAddress().isLoopbackAddress()
-                ? Optional.of(new InetSocketAddress(other, at.getPort()))
-                : Optional.empty();
-    }
-
-    private static boolean isIpv6(InetAddress address) {
-        return address instanceof Inet6Address;
-    }
-
     /// Adds what another node must have in common with this one. Call it once, after [#identify].
     ///
     /// @param localNodes the nodes of this host
     void checkRequirements(List<NodeEntry> localNodes) {
-        answer.ifPresent(it -> {
-            checkNameKind(localNodes);
-            new DotlessHosts(inspector, results).checkCallers(node, localNodes);
-            checkFamily();
-            checkTls(it.identity());
-        });
+        walk.answer()
+                .flatMap(Reply::identity)
+                .ifPresent(identity -> {
+                    checkNameKind(localNodes);
+                    new DotlessHosts(inspector, results).checkCallers(node, localNodes);
+                    checkFamily();
+                    checkTls(identity);
+                });
         cookie.ifPresent(this::checkCookie);
     }
 
@@ -215,7 +197,7 @@ final class PortCheck {
 
     private void checkFamily() {
         List<InetAddress> addresses = inspector.resolve(node.host());
-        if (!addresses.isEmpty() && addresses.stream().allMatch(PortCheck::isIpv6)) {
+        if (!addresses.isEmpty() && addresses.stream().allMatch(NodeWalk::isIpv6)) {
             results.ok(
                     FAMILY,
                     "%s has only IPv6: only nodes with -proto_dist inet6_tcp or inet6_tls can"
@@ -251,10 +233,7 @@ final class PortCheck {
     }
 
     private void checkCookie(Cookie given) {
-        CookieResult checked =
-                answer.map(it -> inspector.checkCookie(it.at(), it.identity(), given))
-                        .orElse(CookieResult.UNKNOWN);
-        switch (checked) {
+        switch (walk.checkCookie(given)) {
             case ACCEPTED -> results.ok(COOKIE, "%s has the same cookie".formatted(node));
             case REJECTED ->
                     results.wrong(
@@ -273,9 +252,9 @@ final class PortCheck {
                     results.failed(
                             COOKIE,
                             "not checked, since "
-                                    + (hasAnswered()
+                                    + (walk.answer().isPresent()
                                             ? "the node did not finish the handshake"
-                                            : obstacle),
+                                            : leftAlone().orElse(obstacle)),
                             "correct that, or run epmesh:diagnose/1 on the node that cannot"
                                     + " connect");
         }

@@ -14,6 +14,9 @@ import java.util.Optional;
 /// Determines what a user must still do so that nodes can use a mapping. Ordinary nodes resolve the
 /// host part, ask the epmd at that address, and connect to the same address.
 ///
+/// Unlike `doctor`, it predicts the way and does not walk it: the node may not run yet, and the
+/// peer may not have worked out the address of its host.
+///
 /// @param settings of this host's peer
 record MappingReach(List<Setting> settings, List<PeerEntry> peers, Surroundings surroundings) {
     private static final String CLIENT_ONLY = "only nodes with -epmd_module epmesh_epmd can use it";

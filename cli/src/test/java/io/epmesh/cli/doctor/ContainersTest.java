@@ -67,7 +67,8 @@ final class ContainersTest {
 
         List<CheckResult> ofHost = results("conflict");
         CheckResults ofNode = new CheckResults();
-        var _ = new MeshLookup(winner.node(), 4369, inspector, ofNode).run();
+        new MeshLookup(winner.node(), 4369, inspector, ofNode)
+                .report(MeshKnowledge.ask(winner.node(), 4369, inspector), false);
 
         assertThat(ofHost)
                 .singleElement()

@@ -79,6 +79,6 @@ class NameResultsTest {
     }
 
     private List<CheckResult> node(String node) {
-        return new NodeCheck(FullName.parse(node), 4369, Optional.empty(), inspector).run();
+        return NodeCheck.run(FullName.parse(node), 4369, Optional.empty(), inspector);
     }
 }

@@ -86,13 +86,7 @@ class NodeCheckTest {
                 FakeInspector.at("127.0.0.1", 9100),
                 new HandshakeResult.Identified("b@localhost", OptionalLong.of(1)));
 
-        assertThat(
-                        new NodeCheck(
-                                        FullName.parse("b@localhost"),
-                                        4369,
-                                        Optional.empty(),
-                                        inspector)
-                                .run())
+        assertThat(NodeCheck.run(FullName.parse("b@localhost"), 4369, Optional.empty(), inspector))
                 .allMatch(CheckResult::isOk)
                 .anyMatch(it -> it.advice().contains("other hosts do not see it"));
     }
@@ -448,7 +442,7 @@ class NodeCheckTest {
     }
 
     private List<CheckResult> results() {
-        return new NodeCheck(FullName.parse("b@h2"), 4369, Optional.empty(), inspector).run();
+        return NodeCheck.run(FullName.parse("b@h2"), 4369, Optional.empty(), inspector);
     }
 
     private static EpmdResult.Found found(int port) {

@@ -77,9 +77,10 @@ final class PortCheckTest {
     private List<CheckResult> results() throws IOException {
         Cookie cookie = Cookie.read(Files.writeString(directory.resolve("cookie"), "s3cret"));
         CheckResults results = new CheckResults();
+        NodeWalk walk = new NodeWalk(FullName.parse("b@h2"), Optional.empty(), 4369, inspector);
         PortCheck check =
-                new PortCheck(FullName.parse("b@h2"), Optional.of(cookie), inspector, results);
-        check.identify("port", PORT, "open it");
+                new PortCheck(walk, Optional.empty(), Optional.of(cookie), inspector, results);
+        results.add(check.identify("port", PORT, "open it"));
         check.checkRequirements(List.of());
         return results.all();
     }

@@ -7,6 +7,7 @@ import io.epmesh.cli.doctor.NodeRoute.Encryption;
 import io.epmesh.epmd.EpmdResult;
 import io.epmesh.epmd.NodeName;
 import io.epmesh.epmd.PortInfo;
+import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.node.Samples;
 import io.epmesh.node.handshake.Cookie;
@@ -108,7 +109,7 @@ class RouteFinderTest {
     @Test
     void find_nothingAnswers_tellsAKnownNodeFromAnUnknownOne() {
         assertThat(find(Samples.LIVE)).isEqualTo(new NodeRoute.Missing("a@h1 does not answer"));
-        assertThat(finder(Samples.LIVE).find(Optional.empty()))
+        assertThat(find(Samples.LIVE.node(), Optional.empty()))
                 .isEqualTo(new NodeRoute.Missing("node a@h1 not found"));
     }
 
@@ -117,27 +118,27 @@ class RouteFinderTest {
         system.hosts.put("h1", ORDINARY.getAddress());
         epmdLeadsTo(ORDINARY);
 
-        assertThat(finder(Samples.LIVE).find(Optional.empty()))
+        assertThat(find(Samples.LIVE.node(), Optional.empty()))
                 .isEqualTo(new NodeRoute.Missing("a@h1 does not answer"));
     }
 
     @Test
     void find_outsideTheMesh_tellsASilentEpmdFromAnUnknownNode() {
         system.hosts.put("h1", ORDINARY.getAddress());
-        assertThat(finder(Samples.LIVE).find(Optional.empty()))
+        assertThat(find(Samples.LIVE.node(), Optional.empty()))
                 .isEqualTo(new NodeRoute.Missing("no epmd answers on the host of a@h1"));
 
         system.ports.put(at("10.9.0.1", EPMD), new EpmdResult.NotFound());
-        assertThat(finder(Samples.LIVE).find(Optional.empty()))
+        assertThat(find(Samples.LIVE.node(), Optional.empty()))
                 .isEqualTo(new NodeRoute.Missing("node a@h1 not found"));
     }
 
     private NodeRoute find(NodeEntry entry) {
-        return finder(entry).find(Optional.of(entry));
+        return find(entry.node(), Optional.of(entry));
     }
 
-    private RouteFinder finder(NodeEntry entry) {
-        return new RouteFinder(entry.node(), EPMD, cookie, system);
+    private NodeRoute find(FullName node, Optional<NodeEntry> entry) {
+        return new RouteFinder(new NodeWalk(node, entry, EPMD, system), cookie, system).find();
     }
 
     private void epmdLeadsTo(InetSocketAddress node) {
