@@ -102,7 +102,7 @@ own(Name, Host, Family) ->
 
 %% With EPMESH_VIA only the peer can reach other nodes.
 change(Name, Host) ->
-    case not epmesh_via:is_set() andalso epmesh_text:full_name(Name, Host) of
+    case not epmesh_own:is_forwarded() andalso epmesh_text:full_name(Name, Host) of
         {ok, Node} -> change(Node);
         _ -> undefined
     end.

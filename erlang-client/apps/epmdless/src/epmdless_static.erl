@@ -52,7 +52,7 @@ fallback() ->
 
 %% epmesh_lookup knows the flag's new spelling, which takes precedence.
 flag() ->
-    case epmesh_listening:node_listen_port() of
+    case epmesh_own:listen_port() of
         undefined -> epmdless_port:flag();
         {ok, _} -> error
     end.

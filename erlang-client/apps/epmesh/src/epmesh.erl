@@ -96,31 +96,12 @@ list_nodes() ->
 %% @doc All names of the mesh.
 -spec names() -> [entry()] | {error, reason()}.
 names() ->
-    case epmesh_session:info() of
-        #{watch := all} -> epmesh_names:all();
-        #{link := {down, _}, names := Known} when Known > 0 -> epmesh_names:all();
-        _ -> listed(ask_list(names))
-    end.
-
-listed({error, _} = Error) -> Error;
-listed(Records) -> [epmesh_codec:node_info(Record) || {_, _, Record} <- Records].
+    epmesh_directory:names().
 
 %% @doc Looks up a node.
 -spec lookup(name()) -> {ok, entry()} | {error, not_found | reason()}.
 lookup(Node) ->
-    with_name(Node, fun(Name) ->
-        case epmesh_names:info(Name) of
-            undefined -> ask_for(Name);
-            Entry -> {ok, Entry}
-        end
-    end).
-
-ask_for(Name) ->
-    case epmesh_session:request({lookup, Name}, ?ASK_MS) of
-        {ok, undefined} -> {error, not_found};
-        {ok, {_, _, Record}} -> {ok, epmesh_codec:node_info(Record)};
-        {error, _} = Error -> Error
-    end.
+    with_name(Node, fun epmesh_directory:lookup/1).
 
 %% @doc Sends the caller an event() for each change, until it exits or unsubscribes. Call names/0
 %% after this to miss nothing.
@@ -200,7 +181,7 @@ info() ->
         end,
     maps:merge(
         (epmesh_session:info())#{asks => Peer},
-        (epmesh_streams:info())#{registration => epmesh_registration:info()}
+        (epmesh_roster:info())#{registration => epmesh_registration:info()}
     ).
 
 %% @doc Finds out why this node cannot connect to another, without connecting the two. The finding

@@ -4,7 +4,7 @@
 
 -behaviour(gen_server).
 
--export([start_configured/0, start/1, start_supervised/2, start_link/2]).
+-export([start/1, start_supervised/2, start_link/2]).
 -export([await/1, longest_start_ms/0]).
 -export([init/1, handle_continue/2, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
@@ -41,21 +41,6 @@
     %% Whether the log says that no peer answers.
     warned = false :: boolean()
 }).
-
-%% Starts as the setting auto_connect says: false, true, a pattern or a list of patterns.
--spec start_configured() -> {ok, pid()} | ignore | {error, term()}.
-start_configured() ->
-    case {epmesh_boot:is_configured(), application:get_env(epmesh, auto_connect, false)} of
-        {true, _} ->
-            _ = await(epmesh_boot:resume()),
-            ignore;
-        {false, false} ->
-            ignore;
-        {false, true} ->
-            await(start("*"));
-        {false, Patterns} ->
-            await(start(Patterns))
-    end.
 
 %% Like start_supervised/2, and dials with net_kernel.
 -spec start(Patterns :: term()) -> {ok, pid()} | {error, term()}.
@@ -234,7 +219,7 @@ targets(Entries, Due, #state{patterns = Patterns, targets = Known}) ->
         {Node, target(Entry, Names, Due, maps:find(Node, Known))}
      || is_alive(),
         #{node := Node, type := normal} = Entry <- Entries,
-        not epmesh_boot:skips(Node),
+        not epmesh_auto_variable:skips(Node),
         [_ | _] = Names <- [Wanted(Entry)]
     ]).
 

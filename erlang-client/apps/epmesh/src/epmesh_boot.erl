@@ -6,41 +6,9 @@
 %% kernel application starts in other processes, and goes on.
 -module(epmesh_boot).
 
--export([is_configured/0, connect/0, resume/0, is_kernel_started/0, skips/1]).
--export([claim_variable/0]).
+-export([connect/0, resume/0]).
 
 -define(POLL_MS, 5).
--define(CONTROLLER_MS, 100).
-
-%% Whether the variable takes the place of the application's setting.
--spec is_configured() -> boolean().
-is_configured() ->
-    variable() =/= "" andalso not epmesh_via:is_set() andalso
-        lists:member(net_kernel:epmd_module(), [epmesh_epmd, epmdless_client, epmdless_static]).
-
-variable() ->
-    string:trim(os:getenv("EPMESH_AUTO_CONNECT", os:getenv(claimed(), ""))).
-
-%% Keeps the variable from the nodes that this one starts, as with peer:start. Its value stays in
-%% the environment, since nothing else outlasts init:restart.
--spec claim_variable() -> true.
-claim_variable() ->
-    case os:getenv("EPMESH_AUTO_CONNECT") of
-        false ->
-            true;
-        Value ->
-            true = os:putenv(claimed(), Value),
-            os:unsetenv("EPMESH_AUTO_CONNECT")
-    end.
-
-claimed() ->
-    "_EPMESH_AUTO_CONNECT_" ++ os:getpid().
-
-%% Other hosts do not learn a loopback name, so no peer would notice that containers of two hosts
-%% share one. The variable leaves such nodes out.
--spec skips(Node :: binary()) -> boolean().
-skips(Node) ->
-    epmesh_container:is_private_name(Node) andalso is_configured().
 
 %% Called by net_kernel while it starts.
 -spec connect() -> ok.
@@ -57,7 +25,7 @@ resume() ->
     end.
 
 is_wanted() ->
-    is_configured() andalso variable() =/= "false" andalso
+    epmesh_auto_variable:is_on() andalso
         epmesh_own:listener() =/= undefined andalso not epmesh_own:is_tool().
 
 start_holding(Kernel) ->
@@ -105,21 +73,8 @@ boot_process() ->
         process_info(Pid, registered_name) =:= []
     ].
 
-%% Until then a connection lacks the kernel's later processes, and a message is logged twice.
-%% Also false while that is unknown, so ask again.
--spec is_kernel_started() -> boolean().
-is_kernel_started() ->
-    try
-        lists:keymember(kernel, 1, application:which_applications(?CONTROLLER_MS))
-    catch
-        %% The application controller is silent during a stop, which may wait for the caller.
-        exit:{timeout, _} -> false;
-        %% Newer releases refuse the question while the node stops.
-        exit:terminating -> false
-    end.
-
 await_kernel(Kernel) ->
-    case {is_process_alive(Kernel), is_alive() andalso is_kernel_started()} of
+    case {is_process_alive(Kernel), is_alive() andalso epmesh_own:is_kernel_started()} of
         {true, false} ->
             timer:sleep(?POLL_MS),
             await_kernel(Kernel);
@@ -128,7 +83,7 @@ await_kernel(Kernel) ->
     end.
 
 start_child() ->
-    case skips(epmesh_session:own_name()) of
+    case epmesh_auto_variable:skips(epmesh_own:name()) of
         true ->
             ok = epmesh_mistakes:report_loopback_name(),
             ignore;
@@ -137,28 +92,8 @@ start_child() ->
     end.
 
 start_autoconnect() ->
-    Child = #{id => epmesh_autoconnect, start => {epmesh_autoconnect, start, [patterns()]}},
-    case supervisor:start_child(epmesh_sup, Child) of
+    Start = {epmesh_autoconnect, start, [epmesh_auto_variable:patterns()]},
+    case supervisor:start_child(epmesh_sup, #{id => epmesh_autoconnect, start => Start}) of
         {ok, Restarter} -> {ok, Restarter};
         {error, {already_started, Restarter}} -> {ok, Restarter}
-    end.
-
-patterns() ->
-    case variable() of
-        "true" -> ["*"];
-        Text -> lists:filter(fun is_pattern/1, string:lexemes(Text, ", "))
-    end.
-
-is_pattern(Text) ->
-    HasAny = fun(Characters) -> Text -- Characters =/= Text end,
-    case HasAny("@*") andalso not HasAny("\"'[]") of
-        true ->
-            true;
-        false ->
-            logger:error(
-                "epmesh: EPMESH_AUTO_CONNECT: ~ts matches no node (expected: patterns of full "
-                "names, without quotes, such as web@*,worker@*).",
-                [Text]
-            ),
-            false
     end.

@@ -9,12 +9,12 @@
 
 -behaviour(gen_server).
 
--export([spawn/3, copy/3, stream/4, resume/4, progress/1, abandon/1]).
+-export([spawn/2, copy/3, stream/4, resume/4, progress/1, abandon/1]).
 -export([init/1, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
 -export_type([progress/0]).
 
--compile({no_auto_import, [spawn/3]}).
+-compile({no_auto_import, [spawn/2]}).
 
 -define(TICK_MS, 500).
 -define(HEARTBEAT_TICKS, 2).
@@ -68,15 +68,16 @@
 
 %% Starts a process that may become a carrier, or works for one. It has the priority of
 %% distribution's own ticks, and belongs to no application.
--spec spawn(module(), atom(), [term()]) -> pid().
-spawn(Module, Function, Args) ->
-    proc_lib:spawn_opt(?MODULE, init, [{Module, Function, Args}], [{priority, max}]).
+-spec spawn(function(), [term()]) -> pid().
+spawn(Function, Args) ->
+    proc_lib:spawn_opt(?MODULE, init, [{Function, Args}], [{priority, max}]).
 
-init({Module, Function, Args}) ->
+init({Function, Args}) ->
     true = group_leader(whereis(init), self()),
-    apply(Module, Function, Args).
+    apply(Function, Args).
 
-%% Such a process becomes a carrier by a tail call of copy/3 or stream/4. It must own both sockets.
+%% Such a process becomes a carrier by a tail call of copy/3 or stream/4. It must own both sockets,
+%% and be watched by epmesh_flush.
 -spec copy(Near :: gen_tcp:socket(), Far :: gen_tcp:socket(), Early :: binary()) -> no_return().
 copy(Near, Far, Early) ->
     State = new(Near, Far, copying),
@@ -92,7 +93,6 @@ stream(Near, Far, Input, Ends) ->
     gen_server:enter_loop(?MODULE, [], flow(input(Input, State))).
 
 new(Near, Far, Mode) ->
-    ok = epmesh_flush:watch(self()),
     _ = erlang:send_after(?TICK_MS, self(), tick),
     Least = epmesh_budget:least(),
     #state{near = epmesh_socket:new(Near, Least), far = epmesh_socket:new(Far, Least), mode = Mode}.
@@ -294,7 +294,7 @@ borrow(Change, #state{near = Near, far = Far, stream = Stream, window = Window} 
     Sending = max(epmesh_stream:unacknowledged(Stream), epmesh_socket:queued(Far)),
     Held = max(Sending, epmesh_socket:queued(Near)),
     Wish = epmesh_budget:wish(Change, Window, Held),
-    ok = epmesh_streams:borrow(Wish, Held),
+    ok = epmesh_roster:borrow(Wish, Held),
     State#state{has_loan = max(Wish, Held) > epmesh_budget:least()}.
 
 resize(Window, #state{window = Window} = State) ->
@@ -320,7 +320,7 @@ near_closed(#state{far = Far} = State) ->
 finish(#state{near = Near, far = Far} = State) ->
     ok = epmesh_socket:close(Far),
     ok = epmesh_socket:shutdown(Near),
-    ok = epmesh_streams:leave(),
+    ok = epmesh_roster:leave(),
     State#state{mode = draining, far = none, quiet = 0, stream = epmesh_stream:new()}.
 
 malformed(#state{ends = #{other := Other}} = State) ->
@@ -371,7 +371,7 @@ tick(State) ->
 enrol(Registry, #state{registry = Known} = State) when Registry =:= Known; Registry =:= undefined ->
     State;
 enrol(Registry, #state{ends = Ends} = State) ->
-    ok = epmesh_streams:rejoin(Ends),
+    ok = epmesh_roster:rejoin(Ends),
     State#state{registry = Registry}.
 
 inquire(#state{ends = Ends, far = Far, quiet = Quiet, inquiry = Inquiry} = State) ->
@@ -462,6 +462,6 @@ change(Far, Number, Input, #state{stream = Stream} = State) ->
 
 resumed(#state{replaced = Replaced, ends = Ends} = State) ->
     lists:foreach(fun epmesh_socket:abort/1, Replaced),
-    ok = epmesh_streams:resumed(),
+    ok = epmesh_roster:resumed(),
     %% What was sent again may fill the window.
     ping(State#state{replaced = [], ends = epmesh_resume:locate(Ends), pace = undefined}).

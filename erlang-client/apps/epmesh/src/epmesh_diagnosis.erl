@@ -226,7 +226,7 @@ ask_epmd(Epmd, Node, Name, Address) ->
 %% erl_epmd drops the node's type, and the mesh does not know the nodes of hosts without a peer.
 check_type(Name, Address) ->
     Endpoint = {Address, epmesh_connector:epmd_port()},
-    case not epmesh_via:is_set() andalso epmesh_plain:node_type(Endpoint, Name) of
+    case not epmesh_own:is_forwarded() andalso epmesh_plain:node_type(Endpoint, Name) of
         hidden -> unknown(not_beam, #{});
         _ -> ok
     end.
@@ -264,7 +264,8 @@ check_via(Node) ->
     end.
 
 is_carried(Node) ->
-    epmesh_via:is_set() orelse (epmesh_via:is_offered() andalso epmesh_via:carries(entry(Node))).
+    epmesh_own:is_forwarded() orelse
+        (epmesh_own:is_relayed() andalso epmesh_via:carries(entry(Node))).
 
 %% No node has the empty name, so this stops before the cookie.
 -spec try_clear_text(binary(), epmesh_handshake:endpoint()) -> no_return().
@@ -366,7 +367,7 @@ first_cut(Node) ->
 %% The handshake cannot show a cut, since it uses another name. A cut only applies to connections
 %% through a relay, whose port is not the node's own.
 check_cuts(Node, Port) ->
-    case epmesh:lookup(Node) of
+    case epmesh_directory:lookup(Node) of
         {ok, #{port := Port}} ->
             ok;
         {ok, _} ->
@@ -434,7 +435,7 @@ check_no_peer(Reason) ->
     unknown(cuts_unknown, #{reason => Reason}).
 
 entry(Node) ->
-    case epmesh:lookup(Node) of
+    case epmesh_directory:lookup(Node) of
         {ok, Entry} -> Entry;
         {error, _} -> undefined
     end.

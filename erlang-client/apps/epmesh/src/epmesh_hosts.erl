@@ -40,7 +40,7 @@ peer_of(Host, Peers) ->
     end.
 
 nodes_known() ->
-    case epmesh:names() of
+    case epmesh_directory:names() of
         {error, _} -> [];
         Nodes -> Nodes
     end.

@@ -2,7 +2,7 @@
 %% It waits two seconds at most for the peer. With EPMESH_VIA the node registers nothing.
 -module(epmesh_listening).
 
--export([register_node/3, listen_port_please/2, node_listen_port/0]).
+-export([register_node/3, listen_port_please/2]).
 
 -type name() :: epmesh_text:text().
 -type host() :: epmesh_text:text() | inet:ip_address().
@@ -25,7 +25,7 @@ register_node(Name, Port, Driver) ->
     end.
 
 register_own(Node, Port, Family, Creation) ->
-    case {epmesh_via:is_set(), self() =:= whereis(net_kernel)} of
+    case {epmesh_own:is_forwarded(), self() =:= whereis(net_kernel)} of
         {true, _} -> {ok, -1};
         {false, true} -> register_starting(Node, Port, Family, Creation);
         {false, false} -> epmesh_registration:register(Node, Port, Family, on_taken())
@@ -61,18 +61,9 @@ family(Family) -> Family.
 
 %% A node with a fixed port starts whatever epmd says, as with erl_epmd. So does any with epmdless.
 on_taken() ->
-    case {init:get_argument(erl_epmd_port), node_listen_port(), epmesh_own:is_epmdless()} of
+    case {init:get_argument(erl_epmd_port), epmesh_own:listen_port(), epmesh_own:is_epmdless()} of
         {error, undefined, false} -> fail;
         _ -> start
-    end.
-
-%% The new spelling of -erl_epmd_port. The erl_epmd of older releases does not know it.
--spec node_listen_port() -> {ok, inet:port_number()} | undefined.
-node_listen_port() ->
-    case application:get_env(kernel, erl_epmd_node_listen_port) of
-        {ok, Port} when is_integer(Port), Port >= 0, Port =< 65535 -> {ok, Port};
-        {ok, Other} -> error({bad_port, erl_epmd_node_listen_port, Other});
-        undefined -> undefined
     end.
 
 %% Chosen before the peer is asked, because the node may start without its answer. Before OTP 23
@@ -88,7 +79,7 @@ own_creation() ->
 -spec listen_port_please(name(), host()) -> {ok, inet:port_number()}.
 listen_port_please(Name, Host) ->
     _ = remember_host(Name, Host),
-    case {erl_epmd:listen_port_please(Name, Host), node_listen_port()} of
+    case {erl_epmd:listen_port_please(Name, Host), epmesh_own:listen_port()} of
         {Given, undefined} -> Given;
         {_, Fixed} -> Fixed
     end.

@@ -51,7 +51,8 @@ changed(#{node := Node} = Entry, #search{patterns = Patterns, unfit = Unfit} = S
     end.
 
 is_unfit(#{node := Node, type := normal, state := up} = Entry) ->
-    is_alive() andalso not epmesh_boot:skips(Node) andalso epmesh_candidates:is_other_kind(Entry);
+    is_alive() andalso not epmesh_auto_variable:skips(Node) andalso
+        epmesh_candidates:is_other_kind(Entry);
 is_unfit(_Entry) ->
     false.
 
@@ -109,7 +110,7 @@ by_refusal(_Search) -> [].
 by_pattern(#search{has_matched = true}) ->
     [];
 by_pattern(#search{patterns = Patterns}) ->
-    Own = epmesh_session:own_name(),
+    Own = epmesh_own:name(),
     Texts = epmesh_pattern:texts(Patterns),
     [Short | _] = binary:split(Own, <<"@">>),
     [
@@ -121,7 +122,7 @@ by_pattern(#search{patterns = Patterns}) ->
                 "@*. 'epmesh names' lists the names."
             ]
         )
-     || Texts =/= [] orelse epmesh_boot:is_configured(),
+     || Texts =/= [] orelse epmesh_auto_variable:applies(),
         not epmesh_pattern:matches(Own, Patterns),
         epmesh_session:has_joined()
     ].
@@ -140,7 +141,7 @@ by_name(Connected, #search{unfit = Unfit}) ->
     ].
 
 from_finding(#{cause := Cause, node := Node, text := Text}) ->
-    mistake(Cause, [epmesh_session:own_name(), " cannot connect to ", Node], [
+    mistake(Cause, [epmesh_own:name(), " cannot connect to ", Node], [
         Text, " If it belongs to another cluster, narrow the pattern."
     ]).
 
@@ -150,7 +151,7 @@ report_loopback_name() ->
     Mistake = mistake(
         loopback_name,
         [
-            epmesh_session:own_name(),
+            epmesh_own:name(),
             " has a loopback name, which other hosts cannot find, so EPMESH_AUTO_CONNECT leaves it"
             " out"
         ],

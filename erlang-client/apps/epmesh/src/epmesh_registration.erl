@@ -206,7 +206,7 @@ try_now(#state{link = {down, {unreachable, _} = Reason}} = State) ->
     answer({ok, -1}, State#state{refusal = Reason});
 try_now(#state{link = {down, _}, family = Family} = State) ->
     %% A plain registration has no port for streams, and an older peer cannot replace it.
-    case epmesh_streams:exist() of
+    case epmesh_roster:exist() of
         true ->
             State;
         false ->
@@ -227,7 +227,7 @@ can_replace(#state{link = Link}) ->
     Link =:= up andalso epmesh_names:get(replaces_plain, false).
 
 ask(Own) ->
-    Streams = epmesh_streams:listen(epmesh_names:get(stream_address, undefined)),
+    Streams = epmesh_roster:listen(epmesh_names:get(stream_address, undefined)),
     Register = {register, Own#{creation := creation(Own), streams => Streams}},
     epmesh_session:request_async(Register, ?REPLY_MS).
 
@@ -317,7 +317,7 @@ withdraw(#state{way = Way} = State) ->
         {sent, Socket, _, _} -> ok = gen_tcp:close(Socket);
         _ -> ok
     end,
-    undefined = epmesh_streams:listen(undefined),
+    undefined = epmesh_roster:listen(undefined),
     ok = epmesh_names:unset(registration),
     State#state{own = undefined, way = none, refusal = undefined}.
 

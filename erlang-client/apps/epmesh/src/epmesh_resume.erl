@@ -2,7 +2,7 @@
 %% That takes time, so epmesh_carrier runs it in processes whose exit reason is the result.
 -module(epmesh_resume).
 
--export([setting/0, is_on/0, check_setting/0, locate/1, slowdown/1, run/2]).
+-export([locate/1, slowdown/1, run/2]).
 
 -export_type([ends/0]).
 
@@ -33,41 +33,6 @@
     lacks_peer => boolean()
 }.
 
-%% Whether this node has streams. A tool on a host has none: it ends by halt(), which loses what a
-%% carrier holds. Elsewhere it needs a carrier anyway.
--spec setting() -> true | {false, 'EPMESH_RESUME' | tool}.
-setting() ->
-    case variable() of
-        "true" ->
-            true;
-        "false" ->
-            {false, 'EPMESH_RESUME'};
-        _ ->
-            NeedsCarrier = epmesh_via:is_set() orelse epmesh_via:is_offered(),
-            case NeedsCarrier orelse not epmesh_own:is_tool() of
-                true -> true;
-                false -> {false, tool}
-            end
-    end.
-
--spec is_on() -> boolean().
-is_on() -> setting() =:= true.
-
-%% A message that is logged before the kernel has started appears twice.
--spec check_setting() -> ok | later.
-check_setting() ->
-    case lists:member(variable(), ["", "true", "false"]) of
-        true -> ok;
-        false -> complain(epmesh_boot:is_kernel_started())
-    end.
-
-complain(true) ->
-    logger:error("epmesh: ignoring EPMESH_RESUME=~ts (expected: true or false).", [variable()]);
-complain(false) ->
-    later.
-
-variable() -> os:getenv("EPMESH_RESUME", "").
-
 %% Notes where the other node is registered. To be called while the stream flows.
 -spec locate(ends()) -> ends().
 locate(#{other := Other} = Before) ->
@@ -92,7 +57,7 @@ run(dial, [Ends, Carrier]) -> exit(again(dial(Ends, Carrier)));
 run(inquire, [Ends, IsBroken, QuietMs]) -> exit(inquire(Ends, IsBroken, QuietMs)).
 
 %% A node with few streams can afford to dial more often.
-again(later) -> {later, maps:get(streams, epmesh_streams:info()) =< ?STREAMS_AT_FULL_RATE};
+again(later) -> {later, maps:get(streams, epmesh_roster:info()) =< ?STREAMS_AT_FULL_RATE};
 again(Result) -> Result.
 
 dial(#{own := Own, other := Other, key := Key}, Carrier) ->
@@ -133,7 +98,7 @@ inquire(Before, IsBroken, QuietMs) ->
 slow_down(Ends, QuietMs) when QuietMs < ?FULL_RATE_MS ->
     Ends;
 slow_down(Ends, _QuietMs) ->
-    Others = max(0, maps:get(streams, epmesh_streams:info()) - 1),
+    Others = max(0, maps:get(streams, epmesh_roster:info()) - 1),
     Ends#{slowdown => min(?MOST_SLOWDOWN, 1 + Others div ?STREAMS_AT_FULL_RATE)}.
 
 %% Distribution gives up first. This ends a stream that is too full to see that, or that cannot

@@ -45,7 +45,7 @@ await(Node, Family, Deadline) ->
 await({outage, Whose, Way}, Node, Family, Deadline) ->
     Peer = peer(Whose, Node),
     GivenUp = given_up(),
-    case now_ms() < Deadline andalso epmesh_resume:is_on() andalso not is_map_key(Peer, GivenUp) of
+    case now_ms() < Deadline andalso epmesh_roster:is_on() andalso not is_map_key(Peer, GivenUp) of
         true ->
             _ = Whose =:= own andalso epmesh_session:hurry(),
             timer:sleep(?POLL_MS),
@@ -65,7 +65,7 @@ without(own, direct, Node, _Family) ->
 without(target, Way, Node, Family) ->
     %% The peer allows a direct connection only to a caller whose rules it can check.
     Request = {route, Node, Family},
-    case epmesh_resume:is_on() andalso epmesh_exchange:ask_as_node(Request, ?ASK_MS) of
+    case epmesh_roster:is_on() andalso epmesh_exchange:ask_as_node(Request, ?ASK_MS) of
         {ok, {outage, direct, _}} -> direct;
         {ok, {outage, relay, Address}} -> {last, Address};
         {ok, {stream_route, Address}} -> {last, Address};

@@ -8,7 +8,7 @@
 -behaviour(gen_server).
 
 -export([start_link/0, request/2, request_async/2, announce/0, retry/0, reconnect/0, info/0]).
--export([subscribe/1, unsubscribe/1, own_name/0, has_joined/0, hurry/0]).
+-export([subscribe/1, unsubscribe/1, has_joined/0, hurry/0]).
 -export([init/1, handle_continue/2, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
 -export_type([link/0, failure/0]).
@@ -193,7 +193,7 @@ handle_info({tcp, Socket, Data}, #state{link = {_, Socket}, received = Before} =
 handle_info({tcp_closed, Socket}, #state{link = {greeting, Socket}, received = <<>>} = State) ->
     %% A forwarded port closes like a C epmd while the peer behind it restarts. So may a peer
     %% that stops, and streams cannot wait for the slow way back.
-    case epmesh_via:is_set() orelse epmesh_streams:exist() of
+    case epmesh_own:is_forwarded() orelse epmesh_roster:exist() of
         true -> {noreply, fail(closed, State)};
         false -> {noreply, fail(plain_epmd, State)}
     end;
@@ -245,20 +245,12 @@ greet(Socket, State) ->
     Greeting = start_timer(?WELCOME_MS, no_welcome, State#state{
         link = {greeting, Socket}, received = <<>>
     }),
-    send(epmesh_codec:hello(own_name(), <<>>), Greeting).
-
-%% The name for a hello; empty if this VM has none yet.
--spec own_name() -> binary().
-own_name() ->
-    case is_alive() of
-        true -> atom_to_binary(node(), utf8);
-        false -> <<>>
-    end.
+    send(epmesh_codec:hello(epmesh_own:name(), <<>>), Greeting).
 
 timer(connect, State) ->
     connect(State);
 timer(ask_plainly, State) ->
-    {_Pid, Mon} = epmesh_plain:start(own_name()),
+    {_Pid, Mon} = epmesh_plain:start(epmesh_own:name()),
     State#state{question = Mon};
 timer(no_welcome, State) ->
     fail(hangs, State);
@@ -287,7 +279,7 @@ welcome(Welcome, #state{link = {greeting, Socket}, forget = Forget} = State) ->
     ok = epmesh_names:set(ask_for_routes, maps:get(ask_for_routes, Welcome)),
     ok = epmesh_names:set(through_peer, maps:get(through_peer, Welcome)),
     ok = epmesh_names:set(replaces_plain, maps:get(replaces_plain, Welcome)),
-    ok = epmesh_names:set(stream_address, epmesh_streams:address(Welcome, Socket)),
+    ok = epmesh_names:set(stream_address, epmesh_roster:address(Welcome, Socket)),
     Up = State#state{
         link = {up, Socket},
         welcome = Welcome,

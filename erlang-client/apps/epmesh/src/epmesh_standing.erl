@@ -56,7 +56,7 @@ handle_cast(_, State) ->
 
 handle_info(check, State) ->
     _ = erlang:send_after(?CHECK_MS, self(), check),
-    case State =:= running orelse epmesh_boot:is_kernel_started() of
+    case State =:= running orelse epmesh_own:is_kernel_started() of
         true ->
             _ = check(epmesh_own:listener()),
             ok = tell_mistakes(epmesh_names:get(mistakes, [])),
@@ -109,7 +109,7 @@ judge(_, #{outage := {not_allowed, Text}}, _, _) -> {refused, not_allowed, Text}
 judge({no, duplicate_name}, _, _, Before) -> taken(Before, now_ms());
 judge({no, {Code, Text}}, #{link := up}, _, _) when is_binary(Text) -> {refused, Code, Text};
 judge(_, #{link := up}, _, Before) -> Before;
-judge(_, _, _, Before) -> without_peer(epmesh_via:is_offered(), Before).
+judge(_, _, _, Before) -> without_peer(epmesh_own:is_relayed(), Before).
 
 %% Without its relay nobody reaches the node, so a namesake may take its place.
 without_peer(_IsRelayed = true, member) -> {doubtful, now_ms()};

@@ -1,11 +1,10 @@
 %% Knows this node's streams and what they have borrowed from the epmesh_budget, and owns the port
-%% at which its peer's relay brings their cables.
+%% at which its peer's relay brings their cables. Its requests are in epmesh_roster.
 -module(epmesh_streams).
 
 -behaviour(gen_server).
 
--export([start_link/0, listen/1, accepted/0, join/0, publish/1, rejoin/1, leave/0, find/1]).
--export([address/2, ticket/0, resumed/0, exist/0, have_room/0, info/0, borrow/2]).
+-export([start_link/0]).
 -export([init/1, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
 -define(MOST_STREAMS, 1024).
@@ -26,76 +25,6 @@
 start_link() ->
     gen_server:start_link({local, ?MODULE}, ?MODULE, [], [{spawn_opt, [{priority, max}]}]).
 
-%% Where the peer of a session can bring streams. Without a relay only EPMESH_VIA makes any, which
-%% is not worth a port that the network can reach.
--spec address(epmesh_codec:welcome(), gen_tcp:socket()) -> inet:ip_address() | undefined.
-address(#{streams := KnowsStreams, through_peer := IsRelayed}, Session) ->
-    case KnowsStreams andalso inet:sockname(Session) of
-        {ok, {Address, _}} when IsRelayed -> Address;
-        {ok, {{127, _, _, _} = Loopback, _}} -> Loopback;
-        {ok, {{0, 0, 0, 0, 0, 0, 0, 1} = Loopback, _}} -> Loopback;
-        _ -> undefined
-    end.
-
-%% Opens the port at this address, or closes it. It serves only clients that show the ticket.
--spec listen(inet:ip_address() | undefined) -> {inet:port_number(), Ticket :: binary()} | undefined.
-listen(Address) ->
-    case epmesh_resume:is_on() of
-        true -> call({listen, Address}, undefined);
-        false -> call({listen, undefined}, undefined)
-    end.
-
--spec ticket() -> binary() | undefined.
-ticket() -> call(ticket, undefined).
-
-%% The acceptor has a connection, and serves it from now on.
--spec accepted() -> ok.
-accepted() -> gen_server:cast(?MODULE, {accepted, self()}).
-
-%% Counts the caller as a stream, unless there are too many, or resumption is off.
--spec join() -> boolean().
-join() -> epmesh_resume:is_on() andalso call(join, false).
-
-%% Lets find/1 return the caller, unless the id is in use.
--spec publish(epmesh_opening:key()) -> boolean().
-publish(Key) -> call({publish, Key}, false).
-
-%% For a stream that is older than this server.
--spec rejoin(epmesh_resume:ends()) -> ok.
-rejoin(#{role := target, key := Key}) -> gen_server:cast(?MODULE, {rejoin, self(), Key});
-rejoin(#{role := caller}) -> gen_server:cast(?MODULE, {rejoin, self(), none}).
-
--spec leave() -> ok.
-leave() -> gen_server:cast(?MODULE, {leave, self()}).
-
--spec find(Id :: binary()) -> {ok, pid(), epmesh_opening:key()} | error.
-find(Id) -> gen_server:call(?MODULE, {find, Id}, infinity).
-
--spec resumed() -> ok.
-resumed() -> gen_server:cast(?MODULE, resumed).
-
--spec exist() -> boolean().
-exist() -> maps:get(streams, info()) > 0.
-
--spec have_room() -> boolean().
-have_room() ->
-    epmesh_resume:is_on() andalso
-        maps:get(streams, call(info, #{streams => ?MOST_STREAMS})) < ?MOST_STREAMS.
-
--spec info() -> #{streams := non_neg_integer(), resumptions := non_neg_integer(), resume := term()}.
-info() -> (call(info, #{streams => 0, resumptions => 0}))#{resume => epmesh_resume:setting()}.
-
-%% A carrier asks for a window, and gets the message {window, Bytes}.
--spec borrow(Wish :: pos_integer(), Held :: non_neg_integer()) -> ok.
-borrow(Wish, Held) -> gen_server:cast(?MODULE, {borrow, self(), Wish, Held}).
-
-call(Request, IfDown) ->
-    try
-        gen_server:call(?MODULE, Request, infinity)
-    catch
-        exit:_ -> IfDown
-    end.
-
 init([]) ->
     self() ! check,
     %% After a crash the peer must learn the new port.
@@ -114,6 +43,8 @@ handle_call(ticket, _From, #state{listener = {_, _, Ticket}} = State) ->
     {reply, Ticket, State};
 handle_call(ticket, _From, State) ->
     {reply, undefined, State};
+handle_call(have_room, _From, #state{streams = All} = State) ->
+    {reply, map_size(All) < ?MOST_STREAMS, State};
 handle_call(join, _From, #state{streams = All} = State) when map_size(All) >= ?MOST_STREAMS ->
     {reply, false, State};
 handle_call(join, {Pid, _}, State) ->
@@ -156,7 +87,7 @@ handle_info({'DOWN', _, process, Pid, _}, State) ->
     put(loans, maps:remove(Pid, loans())),
     {noreply, remove(Pid, State)};
 handle_info(check, State) ->
-    _ = epmesh_resume:check_setting() =:= later andalso erlang:send_after(?BOOT_MS, self(), check),
+    _ = epmesh_roster:check_setting() =:= later andalso erlang:send_after(?BOOT_MS, self(), check),
     {noreply, State};
 handle_info(accept, State) ->
     {noreply, accept(State)};
@@ -216,7 +147,7 @@ open(_Address, error) ->
     {error, no_random_numbers}.
 
 accept(#state{listener = {_, Socket, Ticket}, acceptor = undefined} = State) ->
-    Acceptor = epmesh_carrier:spawn(epmesh_target, accept, [Socket, Ticket]),
+    Acceptor = epmesh_carrier:spawn(fun epmesh_target:accept/2, [Socket, Ticket]),
     _ = erlang:monitor(process, Acceptor),
     State#state{acceptor = Acceptor};
 accept(State) ->

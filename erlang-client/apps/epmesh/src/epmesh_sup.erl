@@ -18,7 +18,7 @@ start_link() ->
 
 init([]) ->
     ok = preload(),
-    true = epmesh_boot:claim_variable(),
+    true = epmesh_auto_variable:claim(),
     ok = epmesh_names:create(),
     InContainer = epmesh_container:detect(),
     ok = epmesh_names:set(in_container, InContainer),

@@ -23,7 +23,7 @@ accept(Listener, Ticket) ->
 step(accept, Listener) ->
     gen_tcp:accept(Listener);
 step({serve, Ticket}, {ok, Far}) ->
-    ok = epmesh_streams:accepted(),
+    ok = epmesh_roster:accepted(),
     serve(mode(gen_tcp:recv(Far, ?QUESTION_BYTES, ?QUESTION_MS), Ticket), Far);
 step({serve, _Ticket}, {error, _}) ->
     ok.
@@ -39,13 +39,13 @@ serve(false, _Far) ->
 serve(0, Far) ->
     answer(Far, 1);
 serve(1, Far) ->
-    case epmesh_streams:join() of
+    case epmesh_roster:join() of
         true -> offer(connect(inet:peername(Far), inet:sockname(Far), bound()), Far);
         false -> answer(Far, 2)
     end;
 serve(2, Far) ->
     answer(Far, 1),
-    case epmesh_opening:verify(Far, fun epmesh_streams:find/1) of
+    case epmesh_opening:verify(Far, fun epmesh_roster:find/1) of
         {ok, Carrier, Number, Input} -> epmesh_carrier:resume(Carrier, Far, Number, Input);
         error -> ok
     end;
@@ -64,12 +64,13 @@ answer(Far, Ok) ->
     ok.
 
 open(Near, Far, {ok, Key, #{node := Node, creation := Creation, forwarded := Forwarded}, Input}) ->
-    case epmesh_streams:publish(Key) of
+    case epmesh_roster:publish(Key) of
         true ->
+            ok = epmesh_flush:watch(self()),
             epmesh_carrier:stream(Near, Far, Input, #{
                 role => target,
                 key => Key,
-                own => epmesh_session:own_name(),
+                own => epmesh_own:name(),
                 other => Node,
                 creation => Creation,
                 forwarded => Forwarded

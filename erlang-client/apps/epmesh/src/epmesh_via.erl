@@ -6,7 +6,7 @@
 %% That never looks at the bytes, so any protocol over TCP works, including TLS.
 -module(epmesh_via).
 
--export([is_set/0, is_offered/0, carries/1, listen/2, check/1, explain/2]).
+-export([carries/1, listen/2, check/1, explain/2]).
 -export([accept/2]).
 
 %% Distribution connects at once, unless it only wanted to know whether there is an address.
@@ -15,23 +15,13 @@
 -define(JOIN_MS, epmesh_deadline:ms(join, 6500)).
 -define(AGAIN_MS, 200).
 
--spec is_set() -> boolean().
-is_set() ->
-    os:getenv("EPMESH_VIA", "") =/= "".
-
-%% Whether the peer has told this node to connect through it. That also holds while the peer is
-%% down: a direct connection would be in clear text, and might reach another container.
--spec is_offered() -> boolean().
-is_offered() ->
-    whereis(epmesh_sup) =/= undefined andalso epmesh_names:get(through_peer, false).
-
 %% Whether the connection to an entry of the mesh goes through the peer. A container dials by itself
 %% where only a static-port rule or its own resolver knows the way.
 -spec carries(epmesh:entry() | undefined) -> boolean().
 carries(#{source := Source, address := Address}) when Source =/= static, is_tuple(Address) ->
-    is_set() orelse is_offered();
+    epmesh_own:needs_peer();
 carries(_) ->
-    is_set().
+    epmesh_own:is_forwarded().
 
 %% Whether the peer reaches a node's port.
 -spec check(Node :: binary()) -> ok | {error, epmesh_session:failure()}.
@@ -49,7 +39,7 @@ listen(Node, Family) ->
     case gen_tcp:listen(0, [{inet_backend, inet}, {ip, Address}, binary, {active, false}]) of
         {ok, Listener} ->
             {ok, Port} = inet:port(Listener),
-            Acceptor = epmesh_carrier:spawn(?MODULE, accept, [Listener, Node]),
+            Acceptor = epmesh_carrier:spawn(fun ?MODULE:accept/2, [Listener, Node]),
             ok = gen_tcp:controlling_process(Listener, Acceptor),
             Acceptor ! owned,
             {ok, Address, Port};
@@ -77,18 +67,20 @@ accept(Listener, Node) ->
 
 %% This process owns both sockets, so they close when it ends.
 join(Near, Node) ->
-    Own = epmesh_session:own_name(),
-    NewKey = epmesh_streams:join() andalso epmesh_opening:new_key(),
+    Own = epmesh_own:name(),
+    NewKey = epmesh_roster:join() andalso epmesh_opening:new_key(),
     case connect(Own, Node, NewKey, epmesh_route:deadline()) of
         {stream, Far, Early, Key} ->
             Creation = erlang:system_info(creation),
-            Caller = #{node => Own, creation => Creation, forwarded => is_set()},
+            Caller = #{node => Own, creation => Creation, forwarded => epmesh_own:is_forwarded()},
             %% The carrier notices a failure.
             _ = gen_tcp:send(Far, epmesh_opening:first(Key, Caller)),
             Ends = #{role => caller, key => Key, own => Own, other => Node, forwarded => false},
+            ok = epmesh_flush:watch(self()),
             epmesh_carrier:stream(Near, Far, epmesh_chunks:read(Early, epmesh_chunks:new()), Ends);
         {ok, Far, Early} ->
-            ok = epmesh_streams:leave(),
+            ok = epmesh_roster:leave(),
+            ok = epmesh_flush:watch(self()),
             epmesh_carrier:copy(Near, Far, Early);
         {error, Reason} ->
             report(Node, Reason)
@@ -98,7 +90,7 @@ join(Near, Node) ->
 connect(Own, Node, Key, Deadline) ->
     Result = connect(Own, Node, Key),
     IsEarly = erlang:monotonic_time(millisecond) < Deadline,
-    case IsEarly andalso not (is_set() orelse is_offered()) andalso may_be_outage(Result, Node) of
+    case IsEarly andalso not epmesh_own:needs_peer() andalso may_be_outage(Result, Node) of
         true ->
             Failure = discard(Result),
             timer:sleep(?AGAIN_MS),
@@ -157,7 +149,7 @@ join_ms() ->
 %% VM before the logger has written anything. A container stays as silent as any node, since it may
 %% try again for days; epmesh:diagnose/1 has the reason.
 report(Node, Reason) ->
-    case is_set() of
+    case epmesh_own:is_forwarded() of
         true -> io:put_chars(standard_error, [explain(Node, Reason), $\n]);
         false -> ok
     end.
@@ -166,7 +158,7 @@ report(Node, Reason) ->
 -spec explain(Node :: binary(), epmesh_session:failure() | {listen, term()}) -> unicode:chardata().
 explain(Node, Reason) ->
     {Variable, Text} =
-        case is_set() of
+        case epmesh_own:is_forwarded() of
             true -> {"EPMESH_VIA", reason(Reason)};
             false -> {"EPMESH_PEER", container_reason(Reason)}
         end,

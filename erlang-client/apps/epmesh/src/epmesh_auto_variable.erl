@@ -1,0 +1,59 @@
+%% The variable EPMESH_AUTO_CONNECT.
+-module(epmesh_auto_variable).
+
+-export([applies/0, is_on/0, claim/0, skips/1, patterns/0]).
+
+%% Whether the variable takes the place of the application's setting.
+-spec applies() -> boolean().
+applies() ->
+    variable() =/= "" andalso not epmesh_own:is_forwarded() andalso
+        lists:member(net_kernel:epmd_module(), [epmesh_epmd, epmdless_client, epmdless_static]).
+
+-spec is_on() -> boolean().
+is_on() ->
+    applies() andalso variable() =/= "false".
+
+variable() ->
+    string:trim(os:getenv("EPMESH_AUTO_CONNECT", os:getenv(claimed(), ""))).
+
+%% Keeps the variable from the nodes that this one starts, as with peer:start. Its value stays in
+%% the environment, since nothing else outlasts init:restart.
+-spec claim() -> true.
+claim() ->
+    case os:getenv("EPMESH_AUTO_CONNECT") of
+        false ->
+            true;
+        Value ->
+            true = os:putenv(claimed(), Value),
+            os:unsetenv("EPMESH_AUTO_CONNECT")
+    end.
+
+claimed() ->
+    "_EPMESH_AUTO_CONNECT_" ++ os:getpid().
+
+%% Other hosts do not learn a loopback name, so no peer would notice that containers of two hosts
+%% share one. The variable leaves such nodes out.
+-spec skips(Node :: binary()) -> boolean().
+skips(Node) ->
+    epmesh_container:is_private_name(Node) andalso applies().
+
+-spec patterns() -> [string()].
+patterns() ->
+    case variable() of
+        "true" -> ["*"];
+        Text -> lists:filter(fun is_pattern/1, string:lexemes(Text, ", "))
+    end.
+
+is_pattern(Text) ->
+    HasAny = fun(Characters) -> Text -- Characters =/= Text end,
+    case HasAny("@*") andalso not HasAny("\"'[]") of
+        true ->
+            true;
+        false ->
+            logger:error(
+                "epmesh: EPMESH_AUTO_CONNECT: ~ts matches no node (expected: patterns of full "
+                "names, without quotes, such as web@*,worker@*).",
+                [Text]
+            ),
+            false
+    end.

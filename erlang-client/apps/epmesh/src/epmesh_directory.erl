@@ -1,0 +1,29 @@
+%% The entries of the mesh: from this node's table if that has the answer, otherwise from the peer.
+-module(epmesh_directory).
+
+-export([names/0, lookup/1]).
+
+-define(ASK_MS, epmesh_deadline:ms(ask, 5000)).
+
+-spec names() -> [epmesh_codec:node_info()] | {error, epmesh_session:failure()}.
+names() ->
+    case epmesh_session:info() of
+        #{watch := all} -> epmesh_names:all();
+        #{link := {down, _}, names := Known} when Known > 0 -> epmesh_names:all();
+        _ -> listed(epmesh_session:request(names, ?ASK_MS))
+    end.
+
+listed({ok, Records}) -> [epmesh_codec:node_info(Record) || {_, _, Record} <- Records];
+listed({error, _} = Error) -> Error.
+
+-spec lookup(Node :: binary()) ->
+    {ok, epmesh_codec:node_info()} | {error, not_found | epmesh_session:failure()}.
+lookup(Node) ->
+    case epmesh_names:info(Node) of
+        undefined -> found(epmesh_session:request({lookup, Node}, ?ASK_MS));
+        Entry -> {ok, Entry}
+    end.
+
+found({ok, undefined}) -> {error, not_found};
+found({ok, {_, _, Record}}) -> {ok, epmesh_codec:node_info(Record)};
+found({error, _} = Error) -> Error.

@@ -1,0 +1,20 @@
+%% The client can be read from the bottom up. This is a suite because xref needs the debug
+%% information of rebar3's build.
+-module(epmesh_layers_SUITE).
+
+-include_lib("stdlib/include/assert.hrl").
+
+-export([all/0, modules_callEachOther_inNoCircle/1]).
+
+all() ->
+    [modules_callEachOther_inNoCircle].
+
+modules_callEachOther_inNoCircle(_Config) ->
+    {ok, Xref} = xref:start([{xref_mode, functions}]),
+    [
+        {ok, [_ | _]} = xref:add_directory(Xref, filename:join(code:lib_dir(App), "ebin"))
+     || App <- [epmesh, epmdless]
+    ],
+    Circles = xref:q(Xref, "components strict ME"),
+    xref:stop(Xref),
+    ?assertEqual({ok, []}, Circles).
