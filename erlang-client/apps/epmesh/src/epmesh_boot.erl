@@ -6,7 +6,7 @@
 %% kernel application starts in other processes, and goes on.
 -module(epmesh_boot).
 
--export([connect/0, resume/0]).
+-export([connect/0, ensure_connecting/0]).
 
 -define(POLL_MS, 5).
 
@@ -16,9 +16,9 @@ connect() ->
     _ = (is_wanted() orelse displaced() =/= []) andalso start_holding(self()),
     ok.
 
-%% Called by the application, whose last run may have taken the client's processes with it.
--spec resume() -> {ok, pid()} | ignore.
-resume() ->
+%% Starts to connect, unless that has begun. The application waits for the result too.
+-spec ensure_connecting() -> {ok, pid()} | ignore.
+ensure_connecting() ->
     case is_wanted() of
         true -> start_child();
         false -> ignore
@@ -47,7 +47,7 @@ hold(Kernel) ->
 
 before_applications() ->
     lists:foreach(fun report_displaced/1, displaced()),
-    epmesh_autoconnect:await(resume()).
+    epmesh_autoconnect:await(ensure_connecting()).
 
 %% Erlang takes the first -epmd_module, which is that of ERL_AFLAGS, and ignores the others.
 displaced() ->

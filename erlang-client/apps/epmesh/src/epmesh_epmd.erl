@@ -14,7 +14,7 @@
 -spec start_link() -> {ok, pid()} | ignore | {error, term()}.
 start_link() ->
     case init:get_argument(epmesh_preload) =:= error orelse is_loadable() of
-        true -> epmesh_sup:start_link();
+        true -> epmesh_attachment:start_link(distribution);
         false -> halt_unfit()
     end.
 
@@ -32,22 +32,11 @@ halt_unfit() ->
 
 -spec start() -> {ok, pid()} | ignore | {error, term()}.
 start() ->
-    unlinked(start_link()).
-
-unlinked({ok, Pid} = Started) ->
-    true = unlink(Pid),
-    Started;
-unlinked(Other) ->
-    Other.
+    epmesh_owner:attach(by_hand).
 
 -spec stop() -> ok.
 stop() ->
-    case whereis(epmesh_sup) of
-        undefined ->
-            ok;
-        Pid ->
-            gen_server:stop(Pid, shutdown, infinity)
-    end.
+    epmesh_owner:stop().
 
 %% Opens a connection to an epmd, as erl_epmd does.
 -spec open() -> {ok, gen_tcp:socket()} | {error, inet:posix()}.

@@ -1,8 +1,8 @@
 %% Holds up init:stop/0 until the carriers have delivered what the node has sent. On a direct
 %% connection the system's kernel does that after the node's end.
 %%
-%% It is a child of kernel_safe_sup, which stops after all applications. Under epmesh_sup it would
-%% have only two seconds.
+%% It is a child of kernel_safe_sup, which stops after all applications. Distribution's own stop
+%% leaves only two seconds.
 %%
 %% Elixir's scripts and Mix tasks end by halt(), so they wait in a hook of System.at_exit/1.
 -module(epmesh_flush).

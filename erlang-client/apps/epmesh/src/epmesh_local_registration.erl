@@ -44,9 +44,6 @@ handle_info({tcp_closed, Socket}, #state{socket = Socket}) ->
     {noreply, retry_after(?SOON_MS)};
 handle_info({timeout, Timer, retry}, #state{retry = Timer}) ->
     {noreply, attempt(epmesh_own:listener())};
-handle_info({'DOWN', _, process, {net_kernel, _}, _}, #state{socket = Socket}) ->
-    _ = Socket =:= undefined orelse gen_tcp:close(Socket),
-    {noreply, #state{}};
 handle_info(_, State) ->
     {noreply, State}.
 
@@ -63,7 +60,6 @@ begin_registration(#state{socket = undefined, retry = undefined} = State) ->
                     ok = epmesh_names:set(in_container, false),
                     State;
                 false ->
-                    _ = erlang:monitor(process, net_kernel),
                     attempt(Listener)
             end
     end;

@@ -1,12 +1,12 @@
 %% The table of names, filled by the watch. Lookups read it in their own process, without a socket.
-%% Rows: {FullName, {Address, Port, Version}, Record, Generation}. epmesh_sup owns it, so that it
+%% Rows: {FullName, {Address, Port, Version}, Record, Generation}. epmesh_owner owns it, so that it
 %% outlives the session; only the session writes to it.
 %%
 %% A generation is one snapshot and all changes to it. sweep/1 removes earlier generations.
 -module(epmesh_names).
 
--export([create/0, put/2, remove/1, sweep/1, clear/0, endpoint/1, info/1, all/0, size/0]).
--export([set/2, unset/1, get/2, kept/0]).
+-export([put/2, remove/1, sweep/1, clear/0, endpoint/1, info/1, all/0, size/0]).
+-export([create/0, delete/0, set/2, unset/1, get/2, kept/0]).
 
 -export_type([endpoint/0]).
 
@@ -22,6 +22,10 @@ create() ->
     ?NAMES = ets:new(?NAMES, [named_table, public, {read_concurrency, true}]),
     ?KEPT = ets:new(?KEPT, [named_table, public]),
     ok.
+
+-spec delete() -> ok.
+delete() ->
+    lists:foreach(fun ets:delete/1, [?NAMES, ?KEPT]).
 
 %% Returns what happened to the name.
 -spec put(epmesh_codec:node_record(), non_neg_integer()) -> up | changed | same.

@@ -25,8 +25,7 @@ name() ->
         false -> <<>>
     end.
 
-%% Called by net_kernel, which tells its port only once. The client's processes and tables may end
-%% before it, if they belong to the application.
+%% Called by net_kernel, which tells its port only once.
 -spec remember(listener()) -> ok.
 remember(Listener) ->
     persistent_term:put(?MODULE, {self(), Listener}).

@@ -87,16 +87,8 @@ info() ->
 init([]) ->
     ok = epmesh_session:announce(),
     %% From an earlier process.
-    {Own, Family} = epmesh_names:get(registration, running(epmesh_own:listener())),
-    _ = Own =/= undefined andalso monitor_distribution(),
+    {Own, Family} = epmesh_names:get(registration, {undefined, inet}),
     {ok, monitor_session(#state{own = Own, family = Family})}.
-
-%% The application has restarted under a running distribution, with new tables.
-running(#{node := Node, port := Port, family := Family}) -> {own(Node, Port), Family};
-running(undefined) -> {undefined, inet}.
-
-monitor_distribution() ->
-    is_pid(whereis(net_kernel)) andalso erlang:monitor(process, net_kernel).
 
 monitor_session(#state{session = undefined} = State) ->
     State#state{session = erlang:monitor(process, epmesh_session)};
@@ -106,7 +98,6 @@ monitor_session(State) ->
 handle_call({register, Own, Family, Mode}, From, #state{way = none, from = undefined} = State) ->
     ok = epmesh_names:set(registration, {Own, Family}),
     _ = erlang:start_timer(boot_ms(Mode), self(), {boot, From}),
-    _ = monitor_distribution(),
     Wanted = State#state{own = Own, family = Family, from = From, mode = Mode, is_second = false},
     {noreply, try_now(Wanted)};
 handle_call({register, _, _, _}, _From, State) ->
@@ -155,8 +146,6 @@ handle_info({'DOWN', Mon, process, _, _}, #state{session = Mon, way = Way} = Sta
         _ when Way =:= session; Way =:= none -> {noreply, try_now(Now#state{way = none})};
         _ -> {noreply, Now}
     end;
-handle_info({'DOWN', _, process, {net_kernel, _}, _}, State) ->
-    {noreply, withdraw(State)};
 handle_info({tcp, Socket, Data}, #state{way = {sent, Socket, Before, Timer}} = State) ->
     Received = <<Before/binary, Data/binary>>,
     {noreply, epmd_says(epmesh_alive:reply(Received), Socket, Received, Timer, State)};
@@ -304,22 +293,6 @@ taken(#state{from = From, mode = fail} = State) when From =/= undefined ->
     answer({error, duplicate_name}, State#state{own = undefined, refusal = duplicate_name});
 taken(State) ->
     retry_later(duplicate_name, answer({ok, -1}, State)).
-
-%% Distribution has stopped, but not this process, since the application started it.
-withdraw(#state{way = Way} = State) ->
-    case Way of
-        session -> ok = epmesh_session:reconnect();
-        {asking, _} -> ok = epmesh_session:reconnect();
-        {replacing, _, Socket} ->
-            ok = gen_tcp:close(Socket),
-            ok = epmesh_session:reconnect();
-        {epmd, Socket} -> ok = gen_tcp:close(Socket);
-        {sent, Socket, _, _} -> ok = gen_tcp:close(Socket);
-        _ -> ok
-    end,
-    undefined = epmesh_roster:listen(undefined),
-    ok = epmesh_names:unset(registration),
-    State#state{own = undefined, way = none, refusal = undefined}.
 
 retry_later(Reason, State) ->
     retry_after(?RETRY_MS, Reason, State).

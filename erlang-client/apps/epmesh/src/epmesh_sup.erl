@@ -1,7 +1,7 @@
-%% Started with distribution: owns the table of names, and supervises the processes behind it.
+%% Supervises the client's servers for epmesh_owner.
 %%
-%% net_sup stops distribution if one of its children ends, so this one never does: each process
-%% runs under an epmesh_restarter, which ends only if it is killed.
+%% Its crash would stop distribution, so it never gives up: each server runs under an
+%% epmesh_restarter, which ends only if it is killed.
 -module(epmesh_sup).
 
 -behaviour(supervisor).
@@ -10,16 +10,10 @@
 
 -spec start_link() -> {ok, pid()} | ignore | {error, term()}.
 start_link() ->
-    case whereis(?MODULE) of
-        undefined -> supervisor:start_link({local, ?MODULE}, ?MODULE, []);
-        %% The application was started before distribution.
-        _ -> ignore
-    end.
+    supervisor:start_link({local, ?MODULE}, ?MODULE, []).
 
 init([]) ->
     ok = preload(),
-    true = epmesh_auto_variable:claim(),
-    ok = epmesh_names:create(),
     InContainer = epmesh_container:detect(),
     ok = epmesh_names:set(in_container, InContainer),
     Servers =

@@ -6,7 +6,7 @@
 -module(epmesh_watch).
 
 -export([new/0, kind/1, begin_all/1, begun/2, watched/3, failed/3, found/2, sweep/2, forget/1]).
--export([subscribe/1, unsubscribe/1, subscriber_down/1]).
+-export([subscribe/1, unsubscribe/1, subscriber_down/1, has_subscribers/0]).
 
 -export_type([watch/0]).
 
@@ -165,7 +165,7 @@ enter({_, _, Record} = Node, Generation) ->
 take(Node) ->
     lists:foreach(fun(Record) -> tell(down, Record) end, epmesh_names:remove(Node)).
 
-%% Subscribers, kept where they survive a crash of the session.
+%% Subscribers, kept where they outlive the session's process.
 
 -spec subscribe(pid()) -> reference().
 subscribe(Pid) ->
@@ -181,6 +181,10 @@ unsubscribe(Ref) ->
 -spec subscriber_down(tuple()) -> ok.
 subscriber_down({'DOWN', _, process, Pid, _}) ->
     lists:foreach(fun unsubscribe/1, [Ref || {Ref, P} <- subscribers(), P =:= Pid]).
+
+-spec has_subscribers() -> boolean().
+has_subscribers() ->
+    lists:any(fun({_, Pid}) -> is_process_alive(Pid) end, subscribers()).
 
 subscribers() ->
     [{Ref, Pid} || {{subscriber, Ref}, Pid} <- epmesh_names:kept()].

@@ -21,10 +21,7 @@ watch_test_() ->
     ],
     {foreach,
         fun epmesh_names:create/0,
-        fun(ok) ->
-            true = ets:delete(epmesh_names),
-            true = ets:delete(epmesh_kept)
-        end,
+        fun(ok) -> epmesh_names:delete() end,
         [{Title, Case} || {Title, Case} <- Cases]}.
 
 fills() ->

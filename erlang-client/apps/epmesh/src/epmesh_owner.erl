@@ -1,0 +1,107 @@
+%% Owns the client's tables and its tree of processes, epmesh_sup. There is one for each VM, and it
+%% belongs to no application. Distribution and the application only attach (epmesh_attachment).
+%%
+%% The tree starts with the first attachment. It ends with the last, unless that is distribution's
+%% and a process is still subscribed.
+-module(epmesh_owner).
+
+-behaviour(gen_server).
+
+-export([attach/1, detach/0, stop/0]).
+-export([init/1, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
+
+-export_type([role/0]).
+
+-type role() :: distribution | application | by_hand.
+
+-record(state, {tree :: pid() | undefined, attached = #{} :: #{pid() => role()}}).
+
+%% ignore: this code was loaded into a node that has the tree and the tables of 0.4.0.
+-spec attach(role()) -> {ok, Owner :: pid()} | ignore.
+attach(Role) ->
+    case gen_server:start({local, ?MODULE}, ?MODULE, [], []) of
+        {ok, Owner} -> gen_server:call(Owner, {attach, Role}, infinity);
+        {error, {already_started, Owner}} -> gen_server:call(Owner, {attach, Role}, infinity);
+        ignore -> ignore
+    end.
+
+-spec detach() -> ok.
+detach() ->
+    gen_server:call(?MODULE, detach, infinity).
+
+%% Also ends all attachments.
+-spec stop() -> ok.
+stop() ->
+    case whereis(?MODULE) of
+        undefined -> ok;
+        Owner -> gen_server:stop(Owner, shutdown, infinity)
+    end.
+
+init([]) ->
+    %% An application that stops kills all processes that have its group leader.
+    true = group_leader(whereis(init), self()),
+    process_flag(trap_exit, true),
+    case ets:whereis(epmesh_names) of
+        undefined -> {ok, #state{}};
+        _ -> ignore
+    end.
+
+handle_call({attach, Role}, {Pid, _}, #state{attached = Attached} = State) ->
+    Running = ensure_tree(State),
+    true = epmesh_auto_variable:claim(),
+    {reply, {ok, self()}, Running#state{attached = Attached#{Pid => Role}}};
+handle_call(detach, {Pid, _}, State) ->
+    {reply, ok, detach(Pid, State)}.
+
+handle_cast(_, State) ->
+    {noreply, State}.
+
+handle_info({'EXIT', Tree, Reason}, #state{tree = Tree} = State) ->
+    {stop, {shutdown, Reason}, State#state{tree = undefined}};
+handle_info({'EXIT', Pid, _}, State) ->
+    {noreply, detach(Pid, State)};
+handle_info(_, State) ->
+    {noreply, State}.
+
+terminate(_Reason, #state{tree = undefined}) -> ok;
+terminate(_Reason, State) -> stop_tree(State).
+
+ensure_tree(#state{tree = undefined} = State) ->
+    ok = epmesh_names:create(),
+    start_tree(State);
+ensure_tree(State) ->
+    %% A node that starts must not miss a peer that has come since the last attempt.
+    ok = epmesh_session:retry(),
+    State.
+
+detach(Pid, #state{attached = Attached} = State) ->
+    case maps:take(Pid, Attached) of
+        {distribution, Others} -> forget_node(stop_tree(State#state{attached = Others}));
+        {_, Others} when Others =:= #{} -> forget_all(stop_tree(State));
+        {_, Others} -> State#state{attached = Others};
+        error -> State
+    end.
+
+%% Every socket, timer and request in the node's name has ended with the tree. A new tree finds the
+%% names and the subscribers in the tables.
+forget_node(#state{attached = Attached} = State) ->
+    IsNeeded = Attached =/= #{} orelse epmesh_watch:has_subscribers(),
+    case IsNeeded andalso not epmesh_own:is_stopping() of
+        true ->
+            ok = epmesh_names:unset(registration),
+            start_tree(State);
+        false ->
+            forget_all(State)
+    end.
+
+forget_all(#state{tree = undefined}) ->
+    ok = epmesh_names:delete(),
+    #state{}.
+
+start_tree(State) ->
+    {ok, Tree} = epmesh_sup:start_link(),
+    State#state{tree = Tree}.
+
+stop_tree(#state{tree = Tree} = State) ->
+    ok = gen_server:stop(Tree, shutdown, infinity),
+    State#state{tree = undefined}.
