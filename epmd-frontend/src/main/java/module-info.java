@@ -1,7 +1,7 @@
 /// The EPMD protocol, its server, and a client for tests and tools. Independent of the mesh.
 ///
-/// The API exposes Netty's transport and buffers on purpose: an [io.epmesh.epmd.Extension] takes
-/// over a channel.
+/// The API exposes Netty's transport and buffers on purpose: an [io.epmesh.epmd.requests.Extension]
+/// takes over a channel.
 module io.epmesh.epmd {
     requires static transitive org.jspecify;
     requires io.epmesh.base;
@@ -14,4 +14,10 @@ module io.epmesh.epmd {
     requires io.netty.transport.unix.common;
 
     exports io.epmesh.epmd;
+    exports io.epmesh.epmd.admission;
+    exports io.epmesh.epmd.client;
+    exports io.epmesh.epmd.nodes;
+    exports io.epmesh.epmd.protocol;
+    exports io.epmesh.epmd.requests;
+    exports io.epmesh.epmd.sockets;
 }

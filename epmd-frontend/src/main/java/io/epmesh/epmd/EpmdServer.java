@@ -1,6 +1,36 @@
 package io.epmesh.epmd;
 
 import io.epmesh.base.threads.IoThread;
+import io.epmesh.epmd.admission.AcceptFaultHandler;
+import io.epmesh.epmd.admission.Admission;
+import io.epmesh.epmd.admission.EpmdLimits;
+import io.epmesh.epmd.admission.EpmdStatistics;
+import io.epmesh.epmd.admission.PendingConnections;
+import io.epmesh.epmd.admission.ReplyDelay;
+import io.epmesh.epmd.admission.RequestCounters;
+import io.epmesh.epmd.nodes.RegistrationHolder;
+import io.epmesh.epmd.nodes.Registrations;
+import io.epmesh.epmd.nodes.SourceShares;
+import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.epmd.protocol.Registration;
+import io.epmesh.epmd.protocol.RequestCodec;
+import io.epmesh.epmd.protocol.Unsigned;
+import io.epmesh.epmd.requests.AdoptedOwner;
+import io.epmesh.epmd.requests.Adoptions;
+import io.epmesh.epmd.requests.Claims;
+import io.epmesh.epmd.requests.ConnectionSetup;
+import io.epmesh.epmd.requests.Directory;
+import io.epmesh.epmd.requests.Extension;
+import io.epmesh.epmd.requests.FastLookupHandler;
+import io.epmesh.epmd.requests.HalfOpen;
+import io.epmesh.epmd.requests.ListenerPipeline;
+import io.epmesh.epmd.requests.RequestHandler;
+import io.epmesh.epmd.requests.RequestReads;
+import io.epmesh.epmd.sockets.InheritedSockets;
+import io.epmesh.epmd.sockets.Locality;
+import io.epmesh.epmd.sockets.OpenFiles;
+import io.epmesh.epmd.sockets.ServiceManager;
+import io.epmesh.epmd.sockets.Transport;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
@@ -114,7 +144,7 @@ public final class EpmdServer implements AutoCloseable {
                 settings, directory, extensions, adoptions, Transport.best(), manager, Timing.REAL);
     }
 
-    static StartResult start(
+    public static StartResult start(
             EpmdSettings settings,
             Directory directory,
             Map<Integer, Extension> extensions,

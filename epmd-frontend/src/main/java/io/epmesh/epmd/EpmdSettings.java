@@ -1,5 +1,8 @@
 package io.epmesh.epmd;
 
+import io.epmesh.epmd.admission.Access;
+import io.epmesh.epmd.admission.EpmdLimits;
+import io.epmesh.epmd.protocol.Unsigned;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;

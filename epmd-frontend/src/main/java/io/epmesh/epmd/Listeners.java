@@ -1,6 +1,9 @@
 package io.epmesh.epmd;
 
-import io.epmesh.epmd.ListenPlan.Need;
+import io.epmesh.epmd.sockets.InheritedSockets;
+import io.epmesh.epmd.sockets.ListenPlan;
+import io.epmesh.epmd.sockets.ListenPlan.Need;
+import io.epmesh.epmd.sockets.Transport;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;

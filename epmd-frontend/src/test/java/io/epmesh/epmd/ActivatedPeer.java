@@ -2,6 +2,7 @@ package io.epmesh.epmd;
 
 import static io.epmesh.base.Waits.HANG;
 
+import io.epmesh.epmd.admission.EpmdLimits;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 

@@ -2,6 +2,8 @@ package io.epmesh.epmd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.epmd.sockets.ServiceManager;
+import io.epmesh.epmd.sockets.Transport;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -4,6 +4,9 @@ import static io.epmesh.base.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.epmesh.epmd.admission.EpmdLimits;
+import io.epmesh.epmd.protocol.NamedPort;
+import io.epmesh.epmd.protocol.NodeName;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -2,6 +2,8 @@ package io.epmesh.epmd;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.epmd.protocol.RequestCodec;
 import java.util.HexFormat;
 
 /// Deliberate differences between the answers of epmesh and of the C program: the rows of the table

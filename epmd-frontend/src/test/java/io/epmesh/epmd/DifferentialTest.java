@@ -2,6 +2,7 @@ package io.epmesh.epmd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.epmd.admission.EpmdLimits;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

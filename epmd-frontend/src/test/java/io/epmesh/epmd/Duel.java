@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.epmd.protocol.NodeName;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

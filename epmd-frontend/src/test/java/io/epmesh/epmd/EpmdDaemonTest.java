@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.epmd.CommandLine.Result;
+import io.epmesh.epmd.admission.EpmdLimits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

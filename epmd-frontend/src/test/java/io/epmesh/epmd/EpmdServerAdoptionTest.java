@@ -2,6 +2,10 @@ package io.epmesh.epmd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.epmd.protocol.PortInfo;
+import io.epmesh.epmd.protocol.Registration;
+import io.epmesh.epmd.requests.Adoptions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Instant;

@@ -5,6 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.epmesh.epmd.admission.EpmdLimits;
+import io.epmesh.epmd.protocol.Extra;
+import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.epmd.protocol.PortInfo;
+import io.epmesh.epmd.requests.Extension;
+import io.epmesh.epmd.requests.Registrar;
+import io.epmesh.epmd.sockets.ServiceManager;
+import io.epmesh.epmd.sockets.Transport;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;

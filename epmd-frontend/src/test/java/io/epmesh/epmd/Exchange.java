@@ -1,5 +1,6 @@
 package io.epmesh.epmd;
 
+import io.epmesh.epmd.protocol.Golden;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Arrays;

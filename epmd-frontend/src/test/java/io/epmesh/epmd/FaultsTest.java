@@ -2,6 +2,14 @@ package io.epmesh.epmd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.epmd.admission.AcceptFaultHandler;
+import io.epmesh.epmd.admission.EpmdLimits;
+import io.epmesh.epmd.admission.PendingConnections;
+import io.epmesh.epmd.admission.RequestCounters;
+import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.epmd.protocol.PortInfo;
+import io.epmesh.epmd.protocol.Registration;
+import io.epmesh.epmd.requests.Directory;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.net.InetAddress;

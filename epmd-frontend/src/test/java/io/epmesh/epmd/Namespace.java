@@ -14,7 +14,7 @@ import java.util.concurrent.FutureTask;
 
 /// Runs a trial in its own network namespace, whose only interface is loopback. A new thread enters
 /// it; threads, sockets and programs that the trial starts are there too.
-final class Namespace {
+public final class Namespace {
     private static final int CLONE_NEWNET = 0x4000_0000;
 
     private Namespace() {}
@@ -22,7 +22,7 @@ final class Namespace {
     /// Runs a trial; skips the test where namespaces cannot be created.
     ///
     /// @param setup shell commands to run there first
-    static void run(String setup, Callable<?> trial) throws Exception {
+    public static void run(String setup, Callable<?> trial) throws Exception {
         FutureTask<?> task =
                 new FutureTask<>(() -> {
                     leave();

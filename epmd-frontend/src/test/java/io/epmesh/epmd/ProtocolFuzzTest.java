@@ -3,6 +3,12 @@ package io.epmesh.epmd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.epmesh.epmd.protocol.EpmdRequest;
+import io.epmesh.epmd.protocol.FrameDecoder;
+import io.epmesh.epmd.protocol.ProtocolViolation;
+import io.epmesh.epmd.protocol.RequestCodec;
+import io.epmesh.epmd.protocol.ResponseCodec;
+import io.epmesh.epmd.requests.EmbeddedFrontend;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 

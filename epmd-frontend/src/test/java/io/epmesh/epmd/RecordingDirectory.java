@@ -2,6 +2,11 @@ package io.epmesh.epmd;
 
 import static io.epmesh.base.Waits.HANG_MILLIS;
 
+import io.epmesh.epmd.protocol.NamedPort;
+import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.epmd.protocol.PortInfo;
+import io.epmesh.epmd.protocol.Registration;
+import io.epmesh.epmd.requests.Directory;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
@@ -14,8 +19,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /// Records each call from the server as a line, and answers with what a test has put in.
-final class RecordingDirectory implements Directory {
-    final BlockingQueue<String> events = new LinkedBlockingQueue<>();
+public final class RecordingDirectory implements Directory {
+    public final BlockingQueue<String> events = new LinkedBlockingQueue<>();
     final Map<NodeName, PortInfo> known = new ConcurrentHashMap<>();
     final Map<InetAddress, List<NamedPort>> namesAt = new ConcurrentHashMap<>();
     volatile Optional<CompletionStage<List<NamedPort>>> moreNames = Optional.empty();
@@ -85,7 +90,7 @@ final class RecordingDirectory implements Directory {
     }
 
     /// Waits for the next event.
-    String next() throws InterruptedException {
+    public String next() throws InterruptedException {
         String event = events.poll(HANG_MILLIS, TimeUnit.MILLISECONDS);
         return event == null ? "nothing happened" : event;
     }

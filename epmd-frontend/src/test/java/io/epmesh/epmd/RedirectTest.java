@@ -3,6 +3,11 @@ package io.epmesh.epmd;
 import static io.epmesh.base.Waits.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.epmd.client.EpmdClient;
+import io.epmesh.epmd.client.EpmdResult;
+import io.epmesh.epmd.protocol.NamedPort;
+import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.epmd.protocol.PortInfo;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;

@@ -2,23 +2,28 @@ package io.epmesh.epmd;
 
 import static io.epmesh.base.Waits.HANG;
 
+import io.epmesh.epmd.requests.Adoptions;
+import io.epmesh.epmd.requests.Directory;
+import io.epmesh.epmd.requests.Extension;
+import io.epmesh.epmd.sockets.ServiceManager;
+import io.epmesh.epmd.sockets.Transport;
 import java.time.Duration;
 import java.util.Map;
 
 /// Starts servers whose clock stands still, so that no connection times out unless a test says so.
-final class Servers {
-    static final EpmdSettings ANY_PORT = EpmdSettings.DEFAULTS.withPort(0);
+public final class Servers {
+    public static final EpmdSettings ANY_PORT = EpmdSettings.DEFAULTS.withPort(0);
 
     /// A test that ends with connections open does not wait for their answers.
     static final Timing STILL = new Timing(() -> 0, Duration.ZERO, HANG);
 
     private Servers() {}
 
-    static EpmdServer start(EpmdSettings settings, Directory directory) {
+    public static EpmdServer start(EpmdSettings settings, Directory directory) {
         return start(settings, directory, Map.of(), Transport.best());
     }
 
-    static EpmdServer start(
+    public static EpmdServer start(
             EpmdSettings settings,
             Directory directory,
             Map<Integer, Extension> extensions,
@@ -26,7 +31,7 @@ final class Servers {
         return started(attempt(settings, directory, extensions, transport, ServiceManager.NONE));
     }
 
-    static StartResult attempt(
+    public static StartResult attempt(
             EpmdSettings settings,
             Directory directory,
             Map<Integer, Extension> extensions,

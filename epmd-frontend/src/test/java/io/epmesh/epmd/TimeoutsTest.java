@@ -4,6 +4,11 @@ import static io.epmesh.base.Waits.HANG;
 import static io.epmesh.base.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.epmd.admission.EpmdLimits;
+import io.epmesh.epmd.nodes.ManualClock;
+import io.epmesh.epmd.requests.Adoptions;
+import io.epmesh.epmd.sockets.ServiceManager;
+import io.epmesh.epmd.sockets.Transport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;

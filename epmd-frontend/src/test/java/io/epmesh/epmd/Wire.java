@@ -3,6 +3,7 @@ package io.epmesh.epmd;
 import static io.epmesh.base.Waits.HANG_MILLIS;
 import static io.epmesh.base.Waits.await;
 
+import io.epmesh.epmd.protocol.Golden;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -15,17 +16,17 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// A raw connection to a server, whose reads give up when they hang.
-final class Wire implements AutoCloseable {
+public final class Wire implements AutoCloseable {
     private static final int QUIET_MILLIS = 100;
 
     private final Socket socket = new Socket();
 
-    Wire(InetAddress address, int port) throws IOException {
+    public Wire(InetAddress address, int port) throws IOException {
         this(null, address, port);
     }
 
     /// @param source address to connect from; null lets the system choose
-    Wire(@Nullable InetAddress source, InetAddress address, int port) throws IOException {
+    public Wire(@Nullable InetAddress source, InetAddress address, int port) throws IOException {
         socket.setTcpNoDelay(true);
         socket.setSoTimeout(HANG_MILLIS);
         if (source != null) {
@@ -34,27 +35,27 @@ final class Wire implements AutoCloseable {
         socket.connect(new InetSocketAddress(address, port), HANG_MILLIS);
     }
 
-    static Wire to(EpmdServer server) throws IOException {
+    public static Wire to(EpmdServer server) throws IOException {
         return new Wire(InetAddress.getLoopbackAddress(), server.port());
     }
 
     /// Waits until the server has accepted this many connections, and has set them up.
-    static void awaitAccepted(EpmdServer server, int count) {
+    public static void awaitAccepted(EpmdServer server, int count) {
         await().until(() -> server.statistics().connections() >= count);
         CompletableFuture.runAsync(() -> {}, server.executor()).join();
     }
 
-    Wire send(String hex) throws IOException {
+    public Wire send(String hex) throws IOException {
         return send(Golden.hex(hex));
     }
 
-    Wire send(byte[] bytes) throws IOException {
+    public Wire send(byte[] bytes) throws IOException {
         socket.getOutputStream().write(bytes);
         return this;
     }
 
     /// Writes, unless the server has already closed.
-    void sendIfOpen(byte[] bytes) throws IOException {
+    public void sendIfOpen(byte[] bytes) throws IOException {
         try {
             send(bytes);
         } catch (SocketException closed) {
@@ -83,23 +84,23 @@ final class Wire implements AutoCloseable {
     }
 
     /// Closes the connection normally.
-    void hangUp() throws IOException {
+    public void hangUp() throws IOException {
         socket.close();
     }
 
     /// Resets the connection.
-    void reset() throws IOException {
+    public void reset() throws IOException {
         socket.setSoLinger(true, 0);
         socket.close();
     }
 
     /// Reads this many bytes, as hex; fewer if the stream ends.
-    String read(int length) throws IOException {
+    public String read(int length) throws IOException {
         return HexFormat.of().formatHex(socket.getInputStream().readNBytes(length));
     }
 
     /// Reads all bytes until the server closes, as hex.
-    String readAll() throws IOException {
+    public String readAll() throws IOException {
         return HexFormat.of().formatHex(socket.getInputStream().readAllBytes());
     }
 
@@ -116,7 +117,7 @@ final class Wire implements AutoCloseable {
     }
 
     /// Reads at most this many bytes, as hex; fewer if the connection ends or is reset.
-    String readUntilEnd(int most) throws IOException {
+    public String readUntilEnd(int most) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
             while (bytes.size() < most) {

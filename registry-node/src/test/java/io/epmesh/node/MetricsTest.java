@@ -4,7 +4,8 @@ import static io.epmesh.base.Waits.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.epmesh.epmd.NodeName;
+import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.node.daemon.RunningPeer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

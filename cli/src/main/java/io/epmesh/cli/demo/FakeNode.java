@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.HostsLine;
-import io.epmesh.epmd.AliveConnection;
-import io.epmesh.epmd.EpmdClient;
-import io.epmesh.epmd.EpmdResult;
-import io.epmesh.epmd.NodeName;
-import io.epmesh.epmd.PortInfo;
+import io.epmesh.epmd.client.AliveConnection;
+import io.epmesh.epmd.client.EpmdClient;
+import io.epmesh.epmd.client.EpmdResult;
+import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.node.hosts.Inetrc;
 import java.io.EOFException;
 import java.io.IOException;

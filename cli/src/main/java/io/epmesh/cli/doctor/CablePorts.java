@@ -1,8 +1,8 @@
 package io.epmesh.cli.doctor;
 
 import io.epmesh.base.network.Addresses;
-import io.epmesh.epmd.EpmdResult;
-import io.epmesh.epmd.NamedPort;
+import io.epmesh.epmd.client.EpmdResult;
+import io.epmesh.epmd.protocol.NamedPort;
 import io.epmesh.names.NaturalOrder;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.RelayMode;

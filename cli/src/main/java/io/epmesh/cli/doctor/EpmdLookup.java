@@ -1,7 +1,7 @@
 package io.epmesh.cli.doctor;
 
-import io.epmesh.epmd.EpmdResult;
-import io.epmesh.epmd.NamedPort;
+import io.epmesh.epmd.client.EpmdResult;
+import io.epmesh.epmd.protocol.NamedPort;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NaturalOrder;
 import io.epmesh.node.local.HostAliases;

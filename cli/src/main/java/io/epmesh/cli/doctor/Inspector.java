@@ -1,6 +1,6 @@
 package io.epmesh.cli.doctor;
 
-import io.epmesh.epmd.EpmdResult;
+import io.epmesh.epmd.client.EpmdResult;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;

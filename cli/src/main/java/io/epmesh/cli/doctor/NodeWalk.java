@@ -2,7 +2,7 @@ package io.epmesh.cli.doctor;
 
 import io.epmesh.base.network.Addresses;
 import io.epmesh.cli.doctor.NodeRoute.Encryption;
-import io.epmesh.epmd.EpmdResult;
+import io.epmesh.epmd.client.EpmdResult;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.node.handshake.Cookie;

@@ -5,8 +5,8 @@ import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.base.system.SocketHolders;
 import io.epmesh.base.threads.Deadlines;
-import io.epmesh.epmd.EpmdClient;
-import io.epmesh.epmd.EpmdResult;
+import io.epmesh.epmd.client.EpmdClient;
+import io.epmesh.epmd.client.EpmdResult;
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.NaturalOrder;
@@ -326,7 +326,8 @@ final class SystemInspector implements Inspector, AutoCloseable {
 
     @Override
     public EpmdResult.OfLookup port(InetSocketAddress epmd, String name) {
-        return switch (new EpmdClient(epmd, timeout).lookup(new io.epmesh.epmd.NodeName(name))) {
+        return switch (new EpmdClient(epmd, timeout)
+                .lookup(new io.epmesh.epmd.protocol.NodeName(name))) {
             case EpmdResult.Unavailable(String reason) ->
                     new EpmdResult.Unavailable(withoutAddress(reason));
             case EpmdResult.OfLookup answer -> answer;

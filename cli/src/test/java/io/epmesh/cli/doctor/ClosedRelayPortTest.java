@@ -2,9 +2,9 @@ package io.epmesh.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.epmd.EpmdResult;
-import io.epmesh.epmd.NodeName;
-import io.epmesh.epmd.PortInfo;
+import io.epmesh.epmd.client.EpmdResult;
+import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;

@@ -2,8 +2,8 @@ package io.epmesh.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.epmd.NamedPort;
-import io.epmesh.epmd.NodeName;
+import io.epmesh.epmd.protocol.NamedPort;
+import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.names.PeerEntry;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.epmesh.base.network.Effect;
-import io.epmesh.epmd.EpmdResult;
-import io.epmesh.epmd.NamedPort;
-import io.epmesh.epmd.PortInfo;
+import io.epmesh.epmd.client.EpmdResult;
+import io.epmesh.epmd.protocol.NamedPort;
+import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodePattern;
@@ -105,8 +105,8 @@ class NodeCheckTest {
         inspector.names.put(
                 EPMD,
                 List.of(
-                        new NamedPort(new io.epmesh.epmd.NodeName("mq10"), 25672),
-                        new NamedPort(new io.epmesh.epmd.NodeName("mq9"), 25673)));
+                        new NamedPort(new io.epmesh.epmd.protocol.NodeName("mq10"), 25672),
+                        new NamedPort(new io.epmesh.epmd.protocol.NodeName("mq9"), 25673)));
         assertThat(wrong())
                 .containsExactly(
                         "mesh: no peer knows b@h2",
@@ -446,7 +446,8 @@ class NodeCheckTest {
     }
 
     private static EpmdResult.Found found(int port) {
-        return new EpmdResult.Found(new io.epmesh.epmd.NodeName("b"), PortInfo.ofErlangNode(port));
+        return new EpmdResult.Found(
+                new io.epmesh.epmd.protocol.NodeName("b"), PortInfo.ofErlangNode(port));
     }
 
     private static NodeEntry entry(int port, NodeEntry.State state) {

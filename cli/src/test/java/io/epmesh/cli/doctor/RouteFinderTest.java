@@ -4,9 +4,9 @@ import static io.epmesh.cli.doctor.FakeInspector.at;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.cli.doctor.NodeRoute.Encryption;
-import io.epmesh.epmd.EpmdResult;
-import io.epmesh.epmd.NodeName;
-import io.epmesh.epmd.PortInfo;
+import io.epmesh.epmd.client.EpmdResult;
+import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.node.Samples;

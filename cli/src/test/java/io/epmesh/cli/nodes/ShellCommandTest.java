@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.cli.Epmesh;
 import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.cli.terminal.Timings;
-import io.epmesh.node.RunningPeer;
+import io.epmesh.node.daemon.RunningPeer;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;

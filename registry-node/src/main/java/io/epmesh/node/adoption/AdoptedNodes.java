@@ -1,8 +1,8 @@
 package io.epmesh.node.adoption;
 
-import io.epmesh.epmd.Adoptions;
-import io.epmesh.epmd.PortInfo;
-import io.epmesh.epmd.Registration;
+import io.epmesh.epmd.protocol.PortInfo;
+import io.epmesh.epmd.protocol.Registration;
+import io.epmesh.epmd.requests.Adoptions;
 import io.epmesh.node.local.SelfDescription;
 import java.net.InetAddress;
 import java.time.Duration;

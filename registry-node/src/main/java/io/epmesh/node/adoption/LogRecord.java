@@ -1,6 +1,6 @@
 package io.epmesh.node.adoption;
 
-import io.epmesh.epmd.NodeName;
+import io.epmesh.epmd.protocol.NodeName;
 
 /// A record of the registration log, see [LogCodec].
 sealed interface LogRecord {

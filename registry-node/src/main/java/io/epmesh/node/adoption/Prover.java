@@ -2,7 +2,7 @@ package io.epmesh.node.adoption;
 
 import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.base.system.ListeningSockets.Listener;
-import io.epmesh.epmd.PortInfo;
+import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.handshake.HandshakeResult;
 import io.epmesh.node.local.SelfDescription;

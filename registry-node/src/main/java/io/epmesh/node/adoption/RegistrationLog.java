@@ -1,7 +1,7 @@
 package io.epmesh.node.adoption;
 
 import io.epmesh.base.system.KernelBoot;
-import io.epmesh.epmd.NodeName;
+import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.gossip.journal.Journal;
 import io.epmesh.node.disk.UnwrittenFile;
 import java.io.IOException;

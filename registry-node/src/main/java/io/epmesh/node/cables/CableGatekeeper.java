@@ -2,8 +2,8 @@ package io.epmesh.node.cables;
 
 import io.epmesh.base.system.ClientProcess;
 import io.epmesh.base.system.OwnAddresses;
-import io.epmesh.epmd.NodeName;
-import io.epmesh.epmd.RegistrationHolder.Connection;
+import io.epmesh.epmd.nodes.RegistrationHolder.Connection;
+import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NameTable;
 import io.epmesh.names.NodeEntry;

@@ -1,6 +1,6 @@
 package io.epmesh.node.config;
 
-import io.epmesh.epmd.PortInfo;
+import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.gossip.discovery.JoinTarget;
 import io.epmesh.gossip.stack.StackSettings;
 import io.epmesh.gossip.transport.KeySource;

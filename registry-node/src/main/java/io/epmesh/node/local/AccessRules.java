@@ -2,7 +2,7 @@ package io.epmesh.node.local;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.epmesh.epmd.Access;
+import io.epmesh.epmd.admission.Access;
 import io.epmesh.node.config.Allowed;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationKey;

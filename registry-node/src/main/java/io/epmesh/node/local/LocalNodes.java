@@ -2,8 +2,8 @@ package io.epmesh.node.local;
 
 import io.epmesh.base.bytes.Bytes;
 import io.epmesh.base.system.OwnAddresses;
-import io.epmesh.epmd.PortInfo;
-import io.epmesh.epmd.Registration;
+import io.epmesh.epmd.protocol.PortInfo;
+import io.epmesh.epmd.protocol.Registration;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.OwnerEntries;
 import io.epmesh.gossip.PeerId;

@@ -1,8 +1,8 @@
 package io.epmesh.node.local;
 
 import io.epmesh.base.threads.Deadlines;
-import io.epmesh.epmd.PortInfo;
-import io.epmesh.epmd.Registration;
+import io.epmesh.epmd.protocol.PortInfo;
+import io.epmesh.epmd.protocol.Registration;
 import io.epmesh.names.FullName;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.handshake.HandshakeResult;

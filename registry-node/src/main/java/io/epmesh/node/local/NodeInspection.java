@@ -5,7 +5,7 @@ import io.epmesh.base.system.ListeningSockets.Listener;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.base.system.SocketHolders;
 import io.epmesh.base.threads.PacedTask;
-import io.epmesh.epmd.Registration;
+import io.epmesh.epmd.protocol.Registration;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.List;

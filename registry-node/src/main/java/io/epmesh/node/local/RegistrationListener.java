@@ -1,6 +1,6 @@
 package io.epmesh.node.local;
 
-import io.epmesh.epmd.Registration;
+import io.epmesh.epmd.protocol.Registration;
 
 /// Notified of the registrations that this host's EPMD server has accepted, on its event loop.
 public interface RegistrationListener {

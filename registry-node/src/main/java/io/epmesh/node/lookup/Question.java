@@ -1,7 +1,7 @@
 package io.epmesh.node.lookup;
 
-import io.epmesh.epmd.NodeName;
-import io.epmesh.epmd.PortInfo;
+import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.epmd.protocol.PortInfo;
 import java.net.InetAddress;
 import java.util.Optional;
 

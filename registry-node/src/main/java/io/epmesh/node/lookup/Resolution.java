@@ -1,6 +1,6 @@
 package io.epmesh.node.lookup;
 
-import io.epmesh.epmd.PortInfo;
+import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.relay.Place;

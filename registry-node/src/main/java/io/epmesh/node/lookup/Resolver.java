@@ -1,8 +1,8 @@
 package io.epmesh.node.lookup;
 
 import io.epmesh.base.network.Addresses;
-import io.epmesh.epmd.Extra;
-import io.epmesh.epmd.PortInfo;
+import io.epmesh.epmd.protocol.Extra;
+import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NameLookup;
 import io.epmesh.names.NameTable;

@@ -1,6 +1,6 @@
 package io.epmesh.node.metrics;
 
-import io.epmesh.epmd.EpmdStatistics;
+import io.epmesh.epmd.admission.EpmdStatistics;
 import io.epmesh.gossip.MembershipStatistics;
 import io.epmesh.gossip.discovery.MeshNetwork;
 import io.epmesh.gossip.runtime.GossipStatistics;

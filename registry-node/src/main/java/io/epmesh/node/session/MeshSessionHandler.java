@@ -7,8 +7,8 @@ import static io.epmesh.node.session.Answers.one;
 import static io.epmesh.node.session.Answers.parts;
 
 import io.epmesh.base.bytes.MalformedException;
-import io.epmesh.epmd.Registrar;
-import io.epmesh.epmd.RegistrationHolder;
+import io.epmesh.epmd.nodes.RegistrationHolder;
+import io.epmesh.epmd.requests.Registrar;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.FullName;
 import io.epmesh.names.Glob;

@@ -2,8 +2,8 @@ package io.epmesh.node.session;
 
 import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.base.threads.Deadlines;
-import io.epmesh.epmd.Registrar;
-import io.epmesh.epmd.SourceShares;
+import io.epmesh.epmd.nodes.SourceShares;
+import io.epmesh.epmd.requests.Registrar;
 import io.epmesh.names.FullName;
 import io.epmesh.node.cables.PeerRelay;
 import io.epmesh.node.cables.Rules;

@@ -1,13 +1,13 @@
 package io.epmesh.node.session;
 
-import io.epmesh.epmd.EpmdRequest.Alive2;
-import io.epmesh.epmd.Extra;
-import io.epmesh.epmd.NodeName;
-import io.epmesh.epmd.PortInfo;
-import io.epmesh.epmd.Refusal;
-import io.epmesh.epmd.Registrar;
-import io.epmesh.epmd.Registration;
-import io.epmesh.epmd.RegistrationHolder;
+import io.epmesh.epmd.nodes.Refusal;
+import io.epmesh.epmd.nodes.RegistrationHolder;
+import io.epmesh.epmd.protocol.EpmdRequest.Alive2;
+import io.epmesh.epmd.protocol.Extra;
+import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.epmd.protocol.PortInfo;
+import io.epmesh.epmd.protocol.Registration;
+import io.epmesh.epmd.requests.Registrar;
 import io.epmesh.relay.StreamPort;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

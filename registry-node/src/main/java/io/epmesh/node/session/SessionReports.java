@@ -1,6 +1,6 @@
 package io.epmesh.node.session;
 
-import io.epmesh.epmd.Registrar;
+import io.epmesh.epmd.requests.Registrar;
 import io.epmesh.node.mesh.Mistake;
 import io.netty.channel.Channel;
 import java.util.List;

@@ -5,11 +5,11 @@ import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.epmesh.epmd.AliveConnection;
-import io.epmesh.epmd.EpmdClient;
-import io.epmesh.epmd.EpmdResult;
-import io.epmesh.epmd.NodeName;
-import io.epmesh.epmd.PortInfo;
+import io.epmesh.epmd.client.AliveConnection;
+import io.epmesh.epmd.client.EpmdClient;
+import io.epmesh.epmd.client.EpmdResult;
+import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.HostFacts;

@@ -1,7 +1,7 @@
 package io.epmesh.node.adoption;
 
-import io.epmesh.epmd.NodeName;
-import io.epmesh.epmd.PortInfo;
+import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.node.local.SelfDescription;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -2,9 +2,9 @@ package io.epmesh.node.adoption;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.epmd.Extra;
-import io.epmesh.epmd.NodeName;
-import io.epmesh.epmd.PortInfo;
+import io.epmesh.epmd.protocol.Extra;
+import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.node.local.SelfDescription;
 import java.net.InetAddress;
 import java.time.Instant;

@@ -4,12 +4,12 @@ import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.system.KernelBoot;
-import io.epmesh.epmd.AliveConnection;
-import io.epmesh.epmd.EpmdResult;
-import io.epmesh.epmd.NodeName;
-import io.epmesh.epmd.PortInfo;
-import io.epmesh.node.RunningPeer;
+import io.epmesh.epmd.client.AliveConnection;
+import io.epmesh.epmd.client.EpmdResult;
+import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.node.config.ConfigurationKey;
+import io.epmesh.node.daemon.RunningPeer;
 import io.epmesh.node.local.SelfDescription;
 import java.io.IOException;
 import java.net.ServerSocket;

@@ -4,7 +4,7 @@ import static io.epmesh.base.Waits.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.system.ListeningSockets;
-import io.epmesh.epmd.PortInfo;
+import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.node.adoption.Prover.Contest;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.handshake.Handshakes;

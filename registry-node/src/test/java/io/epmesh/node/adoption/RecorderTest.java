@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.base.threads.Deadlines;
-import io.epmesh.epmd.NodeName;
-import io.epmesh.epmd.PortInfo;
-import io.epmesh.epmd.Registration;
+import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.epmd.protocol.PortInfo;
+import io.epmesh.epmd.protocol.Registration;
 import io.epmesh.gossip.journal.Journal;
 import io.epmesh.node.local.SelfDescription;
 import java.io.IOException;

@@ -3,9 +3,9 @@ package io.epmesh.node.adoption;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.system.KernelBoot;
-import io.epmesh.epmd.Extra;
-import io.epmesh.epmd.NodeName;
-import io.epmesh.epmd.PortInfo;
+import io.epmesh.epmd.protocol.Extra;
+import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.epmd.protocol.PortInfo;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
-import io.epmesh.node.RunningPeer;
+import io.epmesh.node.daemon.RunningPeer;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.epmesh.node.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.node.RunningPeer;
+import io.epmesh.node.daemon.RunningPeer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -3,8 +3,8 @@ package io.epmesh.node.dashboard;
 import static io.epmesh.base.Waits.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.node.RunningPeer;
 import io.epmesh.node.config.ConfigurationKey;
+import io.epmesh.node.daemon.RunningPeer;
 import io.epmesh.node.session.MeshClient;
 import java.net.InetAddress;
 import java.net.ServerSocket;

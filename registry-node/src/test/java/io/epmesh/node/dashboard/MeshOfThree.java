@@ -4,12 +4,12 @@ import static io.epmesh.base.Waits.HANG;
 import static io.epmesh.base.Waits.HANG_MILLIS;
 import static io.epmesh.node.Polling.await;
 
-import io.epmesh.epmd.AliveConnection;
-import io.epmesh.epmd.EpmdResult;
-import io.epmesh.epmd.NodeName;
-import io.epmesh.epmd.PortInfo;
-import io.epmesh.node.RunningPeer;
+import io.epmesh.epmd.client.AliveConnection;
+import io.epmesh.epmd.client.EpmdResult;
+import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.node.config.ConfigurationKey;
+import io.epmesh.node.daemon.RunningPeer;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.session.RegisteringClient;
 import java.io.Closeable;

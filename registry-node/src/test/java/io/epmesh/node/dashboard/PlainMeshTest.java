@@ -3,11 +3,11 @@ package io.epmesh.node.dashboard;
 import static io.epmesh.base.Waits.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.epmd.EpmdResult;
-import io.epmesh.epmd.NodeName;
-import io.epmesh.epmd.PortInfo;
-import io.epmesh.node.RunningPeer;
+import io.epmesh.epmd.client.EpmdResult;
+import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.node.config.ConfigurationKey;
+import io.epmesh.node.daemon.RunningPeer;
 import io.epmesh.node.session.MeshClient;
 import java.nio.file.Files;
 import java.nio.file.Path;

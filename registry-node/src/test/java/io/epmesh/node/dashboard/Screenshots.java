@@ -2,10 +2,10 @@ package io.epmesh.node.dashboard;
 
 import static io.epmesh.node.Polling.await;
 
-import io.epmesh.epmd.EpmdResult;
-import io.epmesh.epmd.NodeName;
-import io.epmesh.epmd.PortInfo;
-import io.epmesh.node.RunningPeer;
+import io.epmesh.epmd.client.EpmdResult;
+import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.epmd.protocol.PortInfo;
+import io.epmesh.node.daemon.RunningPeer;
 import io.epmesh.node.session.MeshClient;
 import java.awt.image.BufferedImage;
 import java.awt.image.DataBuffer;

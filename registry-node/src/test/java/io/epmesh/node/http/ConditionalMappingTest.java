@@ -2,7 +2,7 @@ package io.epmesh.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.node.RunningPeer;
+import io.epmesh.node.daemon.RunningPeer;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

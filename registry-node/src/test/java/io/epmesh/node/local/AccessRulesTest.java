@@ -2,7 +2,7 @@ package io.epmesh.node.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.epmd.Access.Wish;
+import io.epmesh.epmd.admission.Access.Wish;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.NameTable;

@@ -2,7 +2,7 @@ package io.epmesh.node.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.epmd.Registration;
+import io.epmesh.epmd.protocol.Registration;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.PeerDescription;
 import java.util.List;

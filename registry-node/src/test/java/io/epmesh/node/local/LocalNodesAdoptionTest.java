@@ -2,9 +2,9 @@ package io.epmesh.node.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.epmd.NodeName;
-import io.epmesh.epmd.PortInfo;
-import io.epmesh.epmd.Registration;
+import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.epmd.protocol.PortInfo;
+import io.epmesh.epmd.protocol.Registration;
 import io.epmesh.gossip.Key;
 import io.epmesh.names.NodeEntry.HostIs;
 import io.epmesh.names.NodeRegistration;

@@ -4,10 +4,10 @@ import static io.epmesh.node.local.Nodes.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.system.OwnAddresses;
-import io.epmesh.epmd.Extra;
-import io.epmesh.epmd.NodeName;
-import io.epmesh.epmd.PortInfo;
-import io.epmesh.epmd.Registration;
+import io.epmesh.epmd.protocol.Extra;
+import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.epmd.protocol.PortInfo;
+import io.epmesh.epmd.protocol.Registration;
 import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.OwnerEntries;
 import io.epmesh.gossip.PeerId;

@@ -7,7 +7,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.epmesh.epmd.Registration;
+import io.epmesh.epmd.protocol.Registration;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.handshake.FakeNode;

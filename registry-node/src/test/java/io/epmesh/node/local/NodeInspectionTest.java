@@ -5,12 +5,12 @@ import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.epmesh.epmd.EpmdResult;
-import io.epmesh.epmd.NodeName;
-import io.epmesh.epmd.Registration;
+import io.epmesh.epmd.client.EpmdResult;
+import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.epmd.protocol.Registration;
 import io.epmesh.names.PeerDescription;
-import io.epmesh.node.RunningPeer;
 import io.epmesh.node.adoption.ListeningNode;
+import io.epmesh.node.daemon.RunningPeer;
 import io.epmesh.node.handshake.DistributionHandshake;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

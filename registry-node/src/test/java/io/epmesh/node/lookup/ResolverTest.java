@@ -5,8 +5,8 @@ import static io.epmesh.names.MeshState.verified;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.network.Addresses;
-import io.epmesh.epmd.NodeName;
-import io.epmesh.epmd.PortInfo;
+import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.FullName;
 import io.epmesh.names.Glob;

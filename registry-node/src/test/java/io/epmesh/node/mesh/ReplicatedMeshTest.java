@@ -6,7 +6,7 @@ import static io.epmesh.node.local.Nodes.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.epmesh.epmd.Registration;
+import io.epmesh.epmd.protocol.Registration;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.gossip.discovery.NetworkReport;

@@ -3,7 +3,7 @@ package io.epmesh.node.metrics;
 import static io.epmesh.base.Waits.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.epmd.EpmdStatistics;
+import io.epmesh.epmd.admission.EpmdStatistics;
 import io.epmesh.gossip.MembershipStatistics;
 import io.epmesh.gossip.runtime.GossipStatistics;
 import io.epmesh.node.cables.MeshRules;

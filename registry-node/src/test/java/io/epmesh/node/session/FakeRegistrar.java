@@ -1,11 +1,11 @@
 package io.epmesh.node.session;
 
-import io.epmesh.epmd.EpmdRequest.Alive2;
-import io.epmesh.epmd.NodeName;
-import io.epmesh.epmd.Refusal;
-import io.epmesh.epmd.Registrar;
-import io.epmesh.epmd.Registration;
-import io.epmesh.epmd.RegistrationHolder;
+import io.epmesh.epmd.nodes.Refusal;
+import io.epmesh.epmd.nodes.RegistrationHolder;
+import io.epmesh.epmd.protocol.EpmdRequest.Alive2;
+import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.epmd.protocol.Registration;
+import io.epmesh.epmd.requests.Registrar;
 import java.net.InetAddress;
 import java.time.Instant;
 import java.util.ArrayList;

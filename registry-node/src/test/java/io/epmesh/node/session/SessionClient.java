@@ -2,7 +2,7 @@ package io.epmesh.node.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.epmd.Registrar;
+import io.epmesh.epmd.requests.Registrar;
 import io.epmesh.names.NameUpdate;
 import io.epmesh.node.Samples;
 import io.epmesh.node.config.Operator;

@@ -2,7 +2,7 @@ package io.epmesh.node.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.epmd.Refusal;
+import io.epmesh.epmd.nodes.Refusal;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.node.Samples;
 import io.epmesh.node.config.Operator;

@@ -3,9 +3,9 @@ package io.epmesh.node.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.names.NodeEntry;
-import io.epmesh.node.RunningPeer;
 import io.epmesh.node.cables.Endpoint;
 import io.epmesh.node.config.ConfigurationKey;
+import io.epmesh.node.daemon.RunningPeer;
 import io.epmesh.node.local.Nodes;
 import io.epmesh.node.session.Request.Connect.Mode;
 import java.io.IOException;

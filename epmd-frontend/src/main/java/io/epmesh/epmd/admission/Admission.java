@@ -1,0 +1,83 @@
+package io.epmesh.epmd.admission;
+
+import io.epmesh.epmd.admission.Access.Wish;
+import io.epmesh.epmd.sockets.Locality;
+import io.netty.channel.Channel;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+
+/// Who may do what: this host everything, others what [Access] allows. Owned by the event loop.
+public final class Admission {
+    private final Locality locality;
+    private final List<InetAddress> addresses;
+    private final Access access;
+    private final RequestCounters counters;
+
+    /// @param addresses where to serve besides loopback; none means everywhere
+    public Admission(
+            Locality locality,
+            List<InetAddress> addresses,
+            Access access,
+            RequestCounters counters) {
+        this.locality = locality;
+        this.addresses = addresses;
+        this.access = access;
+        this.counters = counters;
+    }
+
+    public boolean isLocal(Channel channel) {
+        return locality.isLocal(remote(channel), local(channel));
+    }
+
+    /// Whether to serve a connection at all. Checked before anything is read from it or set up for
+    /// it, so a refusal costs only an accept and a close.
+    public boolean mayAsk(Channel channel) {
+        if (!isServed(local(channel))) {
+            counters.count(RequestCounters.Event.NOT_ALLOWED);
+            return false;
+        }
+        return may(Wish.ASK, channel);
+    }
+
+    /// An inherited socket may listen on more addresses than the settings name.
+    private boolean isServed(InetAddress local) {
+        return addresses.isEmpty()
+                || local.isLoopbackAddress()
+                || addresses.contains(local)
+                || addresses.stream()
+                        .anyMatch(
+                                it -> it.isAnyLocalAddress() && it.getClass() == local.getClass());
+    }
+
+    public boolean mayRegister(Channel channel) {
+        return may(Wish.REGISTER, channel);
+    }
+
+    /// Like [#mayRegister], but a refusal is neither counted nor reported.
+    public boolean wouldRegister(Channel channel) {
+        return allows(Wish.REGISTER, channel);
+    }
+
+    private boolean may(Wish wish, Channel channel) {
+        if (allows(wish, channel)) {
+            return true;
+        }
+        counters.count(RequestCounters.Event.NOT_ALLOWED);
+        access.refused(wish, remote(channel));
+        return false;
+    }
+
+    private boolean allows(Wish wish, Channel channel) {
+        InetAddress remote = remote(channel);
+        return access.allows(wish, remote) || locality.isLocal(remote, local(channel));
+    }
+
+    private static InetAddress remote(Channel channel) {
+        return ((InetSocketAddress) channel.remoteAddress()).getAddress();
+    }
+
+    private static InetAddress local(Channel channel) {
+        return ((InetSocketAddress) channel.localAddress()).getAddress();
+    }
+}

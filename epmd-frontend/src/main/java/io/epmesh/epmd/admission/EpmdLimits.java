@@ -1,0 +1,93 @@
+package io.epmesh.epmd.admission;
+
+import java.time.Duration;
+
+/// What the server tolerates before it closes or refuses.
+///
+/// @param packetTimeout longest silence while waiting for a request, like epmd's `-packet_timeout`;
+///   each byte restarts it. A lower value frees slots sooner and cuts off slow links. Default 60 s
+/// @param requestDeadline longest time from accept to the end of the reply, even if bytes keep
+///   coming: it stops clients that send a byte a minute. Default 240 s
+/// @param takenNameGrace how long a newcomer waits for the end of a taken name's connection, which
+///   may be in flight. Zero refuses at once. Default 200 ms
+/// @param registrations most names registered at a time; further ones are refused. Other hosts may
+///   have half of them in all. Default 65,536
+/// @param registrationsPerSource most of them from one address (IPv6: one /64) of another host.
+///   Default 1,024
+/// @param unidentified most connections that have not registered; further ones are closed. Other
+///   hosts may have half of them in all. Default 32,768; the usual limit on open files is lower,
+///   and applies first
+/// @param unidentifiedPerSource most of them from one address (IPv6: one /64) of another host.
+///   Default 512
+public record EpmdLimits(
+        Duration packetTimeout,
+        Duration requestDeadline,
+        Duration takenNameGrace,
+        int registrations,
+        int registrationsPerSource,
+        int unidentified,
+        int unidentifiedPerSource) {
+    /// The defaults.
+    public static final EpmdLimits DEFAULTS =
+            new EpmdLimits(
+                    Duration.ofSeconds(60),
+                    Duration.ofSeconds(240),
+                    Duration.ofMillis(200),
+                    65_536,
+                    1_024,
+                    32_768,
+                    512);
+
+    /// @throws IllegalArgumentException if a limit is not positive (the grace: negative)
+    public EpmdLimits {
+        positive("packetTimeout", packetTimeout.toNanos());
+        positive("requestDeadline", requestDeadline.toNanos());
+        positive("takenNameGrace", takenNameGrace.toNanos() + 1);
+        positive("registrations", registrations);
+        positive("registrationsPerSource", registrationsPerSource);
+        positive("unidentified", unidentified);
+        positive("unidentifiedPerSource", unidentifiedPerSource);
+    }
+
+    private static void positive(String name, long value) {
+        if (value <= 0) {
+            throw new IllegalArgumentException(name + ": " + value + " (expected: positive)");
+        }
+    }
+
+    /// The same limits with another packet timeout.
+    public EpmdLimits withPacketTimeout(Duration timeout) {
+        return new EpmdLimits(
+                timeout,
+                requestDeadline,
+                takenNameGrace,
+                registrations,
+                registrationsPerSource,
+                unidentified,
+                unidentifiedPerSource);
+    }
+
+    /// The same limits with other bounds on registrations.
+    public EpmdLimits withRegistrations(int most, int perSource) {
+        return new EpmdLimits(
+                packetTimeout,
+                requestDeadline,
+                takenNameGrace,
+                most,
+                perSource,
+                unidentified,
+                unidentifiedPerSource);
+    }
+
+    /// The same limits with other bounds on connections that have not registered.
+    public EpmdLimits withUnidentified(int inAll, int perSource) {
+        return new EpmdLimits(
+                packetTimeout,
+                requestDeadline,
+                takenNameGrace,
+                registrations,
+                registrationsPerSource,
+                inAll,
+                perSource);
+    }
+}

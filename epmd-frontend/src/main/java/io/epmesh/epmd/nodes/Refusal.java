@@ -1,0 +1,25 @@
+package io.epmesh.epmd.nodes;
+
+/// Why a claim of a name was refused.
+public enum Refusal {
+    /// Another node has the name, and kept it for the whole grace.
+    TAKEN("taken"),
+    /// The server has as many names as it allows.
+    FULL("too many registrations"),
+    /// The claim comes from another host, which has used up its share.
+    OVER_SHARE("too many registrations from there"),
+    /// The claim comes from another host, which may not register here.
+    NOT_ALLOWED("not allowed from there");
+
+    private final String text;
+
+    Refusal(String text) {
+        this.text = text;
+    }
+
+    /// For the log.
+    @Override
+    public String toString() {
+        return text;
+    }
+}

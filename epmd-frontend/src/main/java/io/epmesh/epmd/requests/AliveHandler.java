@@ -1,0 +1,181 @@
+package io.epmesh.epmd.requests;
+
+import io.epmesh.epmd.admission.RequestCounters;
+import io.epmesh.epmd.nodes.Refusal;
+import io.epmesh.epmd.nodes.RegistrationHolder;
+import io.epmesh.epmd.protocol.EpmdRequest.Alive2;
+import io.epmesh.epmd.protocol.EpmdResponse.Alive2Result;
+import io.epmesh.epmd.protocol.Extra;
+import io.epmesh.epmd.protocol.Registration;
+import io.epmesh.epmd.protocol.ResponseCodec;
+import io.epmesh.epmd.sockets.Transport;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.util.ReferenceCountUtil;
+import java.lang.System.Logger.Level;
+import java.net.InetAddress;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// The connection of a node that registers, and then the owner of its registration. One for each
+/// connection.
+///
+/// Anything after the request ends the registration at once: a byte, the end of the stream or a
+/// reset. Silence does not: the connection has no timeout, and is never written to again. For nodes
+/// on other hosts, TCP keep-alive detects a host that has vanished.
+final class AliveHandler extends ChannelInboundHandlerAdapter implements RegistrationHolder {
+    private static final System.Logger LOG = System.getLogger(AliveHandler.class.getName());
+
+    private final ChannelHandlerContext request;
+    private final Alive2 alive;
+    private final Optional<ResumeSecret> secret;
+    private final Optional<String> host;
+    private final Claims claims;
+    private final RequestCounters counters;
+
+    /// Null until the name is granted.
+    private @Nullable Registration registration;
+
+    private boolean ended;
+
+    private AliveHandler(
+            ChannelHandlerContext request,
+            Alive2 alive,
+            Optional<String> host,
+            Claims claims,
+            RequestCounters counters) {
+        this.request = request;
+        this.secret = ResumeSecret.in(alive.info().extra());
+        this.alive =
+                secret.isEmpty()
+                        ? alive
+                        : new Alive2(alive.name(), alive.info().withExtra(Extra.NONE));
+        this.host = host;
+        this.claims = claims;
+        this.counters = counters;
+    }
+
+    /// Replaces the caller's handler and claims the name.
+    ///
+    /// @param host the host part of the node's name, if known
+    static void claim(
+            ChannelHandlerContext caller,
+            Alive2 alive,
+            InetAddress source,
+            Optional<String> host,
+            Claims claims,
+            RequestCounters counters) {
+        AliveHandler handler = new AliveHandler(caller, alive, host, claims, counters);
+        caller.pipeline().replace(caller.handler(), null, handler);
+        claims.claim(handler.alive, source, handler);
+        // Last, so that bytes after the request come after its reply.
+        Pipelines.removeFrameDecoder(caller.pipeline());
+    }
+
+    @Override
+    public void granted(Registration granted) {
+        registration = granted;
+        Pipelines.leaveLobby(request.pipeline());
+        if (!granted.source().isLoopbackAddress()) {
+            Transport.probeWhenSilent(request.channel());
+        }
+        ByteBuf bytes = request.alloc().ioBuffer(6);
+        int highestVersion = granted.info().highestVersion();
+        ResponseCodec.encode(new Alive2Result(highestVersion, 0, granted.creation()), bytes);
+        counters.count(RequestCounters.Event.REPLY);
+        request.channel().writeAndFlush(bytes).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+    }
+
+    @Override
+    public void refused(Refusal reason) {
+        refuse(reason.toString());
+    }
+
+    private void refuse(String reason) {
+        LOG.log(Level.DEBUG, "registration refused, name={0} reason={1}", alive.name(), reason);
+        ended = true;
+        ChannelHandlerContext own = request.pipeline().context(this);
+        if (own != null) {
+            int highestVersion = alive.info().highestVersion();
+            FinalReply.send(own, Alive2Result.refused(highestVersion), counters);
+        }
+    }
+
+    @Override
+    public void stopped() {
+        end();
+    }
+
+    @Override
+    public Optional<RegistrationHolder.Connection> connection() {
+        return RegistrationHolder.Connection.of(request.channel());
+    }
+
+    @Override
+    public Optional<String> host() {
+        return host;
+    }
+
+    @Override
+    public boolean hasHungUp() {
+        return Transport.hasHungUp(request.channel());
+    }
+
+    @Override
+    public void contested(Alive2 claim, InetAddress source, RegistrationHolder newcomer) {
+        if (registration != null && secret.filter(it -> it.isKnownTo(newcomer)).isPresent()) {
+            claims.replace(registration, claim, source, newcomer);
+            end();
+        }
+    }
+
+    @Override
+    public void ended() {
+        end();
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        ReferenceCountUtil.release(message);
+        spoil();
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            spoil();
+        }
+    }
+
+    /// The client ended its registration. One that still waits for its name gets a reply.
+    private void spoil() {
+        if (registration == null && !ended) {
+            claims.withdraw(alive.name(), this);
+            refuse("the client sent more or closed while it waited");
+        } else {
+            end();
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        end();
+    }
+
+    private void end() {
+        if (ended) {
+            return;
+        }
+        ended = true;
+        ChannelFuture _ = request.channel().close();
+        if (registration == null) {
+            claims.withdraw(alive.name(), this);
+        } else {
+            claims.release(registration);
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package io.epmesh.epmd.sockets;
+
+import java.io.IOException;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandle;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/// Sets the flags of a descriptor that this process inherited, on Linux.
+///
+/// systemd passes blocking sockets unless the unit says `NonBlocking=yes`, and accepting on one
+/// blocks the event loop. Neither Java nor Netty can change that, so this calls `fcntl`.
+final class DescriptorFlags {
+    private static final int F_GETFL = 3;
+    private static final int F_SETFL = 4;
+    private static final int O_NONBLOCK = 04000;
+    private static final String FLAGS = "flags:";
+
+    private DescriptorFlags() {}
+
+    /// Makes a descriptor non-blocking.
+    ///
+    /// @return whether it is; false if it is not open
+    static boolean prepareForEventLoop(int descriptor) {
+        // Look first: a first native call takes longer than all else that a socket needs.
+        // FD_CLOEXEC need not be set: the JDK passes no descriptor on to a child.
+        return isNonBlocking(descriptor) || makeNonBlocking(descriptor);
+    }
+
+    /// The kernel shows them in a line with "flags:" and an octal number.
+    private static boolean isNonBlocking(int descriptor) {
+        try {
+            for (String line : Files.readAllLines(Path.of("/proc/self/fdinfo/" + descriptor))) {
+                if (line.startsWith(FLAGS)) {
+                    int flags = Integer.parseInt(line.substring(FLAGS.length()).strip(), 8);
+                    return (flags & O_NONBLOCK) != 0;
+                }
+            }
+            return false;
+        } catch (IOException notShown) {
+            return false;
+        }
+    }
+
+    private static boolean makeNonBlocking(int descriptor) {
+        int flags = fcntl(descriptor, F_GETFL, 0);
+        return flags >= 0 && fcntl(descriptor, F_SETFL, flags | O_NONBLOCK) == 0;
+    }
+
+    // Restricted, since a wrong signature would crash the virtual machine. This is that of fcntl.
+    @SuppressWarnings("restricted")
+    private static int fcntl(int descriptor, int command, int argument) {
+        Linker linker = Linker.nativeLinker();
+        MemorySegment function = linker.defaultLookup().findOrThrow("fcntl");
+        MethodHandle call =
+                linker.downcallHandle(
+                        function,
+                        FunctionDescriptor.of(
+                                ValueLayout.JAVA_INT,
+                                ValueLayout.JAVA_INT,
+                                ValueLayout.JAVA_INT,
+                                ValueLayout.JAVA_INT),
+                        Linker.Option.firstVariadicArg(2));
+        try {
+            return (int) call.invokeExact(descriptor, command, argument);
+        } catch (Throwable bug) {
+            throw new AssertionError("fcntl does not throw", bug);
+        }
+    }
+}

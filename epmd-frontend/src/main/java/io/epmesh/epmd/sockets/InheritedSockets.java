@@ -1,0 +1,44 @@
+package io.epmesh.epmd.sockets;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/// The listening sockets that a service manager opened for this process, by systemd's protocol:
+/// `LISTEN_FDS` of them, as descriptors 3 and up, for the process `LISTEN_PID`.
+public sealed interface InheritedSockets {
+    /// systemd's SD_LISTEN_FDS_START.
+    int FIRST_DESCRIPTOR = 3;
+
+    /// The C program's limit.
+    int MOST = 16;
+
+    /// There are none: the server opens its own.
+    record None() implements InheritedSockets {}
+
+    /// They are used instead of the settings' port and addresses.
+    ///
+    /// @param descriptors 1 to [#MOST]
+    record Descriptors(List<Integer> descriptors) implements InheritedSockets {}
+
+    /// They cannot be used. Opening others would leave the manager's without a server.
+    record Broken(String reason) implements InheritedSockets {}
+
+    /// The sockets for the process with this id, from its environment. Variables for another
+    /// process, such as an ancestor that passed them on, are ignored.
+    static InheritedSockets of(Map<String, String> environment, long pid) {
+        String count = environment.get("LISTEN_FDS");
+        if (count == null || !Long.toString(pid).equals(environment.get("LISTEN_PID"))) {
+            return new None();
+        }
+        if (!count.matches("\\d{1,2}") || Integer.parseInt(count) > MOST) {
+            return new Broken("LISTEN_FDS: %s (expected: 1..%d)".formatted(count, MOST));
+        }
+        return count.matches("0+")
+                ? new Broken("LISTEN_FDS: 0 (expected: 1..%d)".formatted(MOST))
+                : new Descriptors(
+                        IntStream.range(0, Integer.parseInt(count))
+                                .mapToObj(each -> FIRST_DESCRIPTOR + each)
+                                .toList());
+    }
+}

@@ -1,0 +1,87 @@
+package io.epmesh.epmd.sockets;
+
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/// The sockets to open for a list of addresses, in the order of binding.
+///
+/// An empty list means one socket for all addresses of both families, and so do `0.0.0.0` and `::`
+/// together. `0.0.0.0` is all of IPv4, with `::1`; `::` is all of IPv6, with `127.0.0.1`. For any
+/// other list, both loopbacks are bound first, so that this host's nodes can register. A missing
+/// loopback, as on hosts without IPv6, is not an error.
+public final class ListenPlan {
+    /// What a failed binding means.
+    public enum Need {
+        /// The server cannot start.
+        REQUIRED,
+        /// Nothing.
+        OPTIONAL,
+        /// The server cannot start. Tried only if nothing was bound before it.
+        INSTEAD
+    }
+
+    /// Which connections a socket accepts.
+    enum Family {
+        IPV4,
+        IPV6,
+        /// All that the host has.
+        BOTH
+    }
+
+    public record Binding(InetAddress address, Family family, Need need) {
+        static Binding of(InetAddress address, Need need) {
+            return new Binding(
+                    address, address instanceof Inet6Address ? Family.IPV6 : Family.IPV4, need);
+        }
+    }
+
+    private static final InetAddress ANY_V4 = literal(new byte[4]);
+    private static final InetAddress ANY_V6 = literal(new byte[16]);
+    private static final InetAddress LOOPBACK_V4 = literal(new byte[] {127, 0, 0, 1});
+    private static final InetAddress LOOPBACK_V6 =
+            literal(new byte[] {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1});
+
+    private ListenPlan() {}
+
+    /// @param familiesPart whether an IPv6 socket can leave IPv4 to another; otherwise `::` covers
+    ///   both
+    public static List<Binding> of(List<InetAddress> addresses, boolean familiesPart) {
+        Set<InetAddress> asked = new LinkedHashSet<>(addresses);
+        boolean allOfV4 = asked.contains(ANY_V4);
+        boolean allOfV6 = asked.contains(ANY_V6);
+        if (asked.isEmpty() || (allOfV6 && (allOfV4 || !familiesPart))) {
+            return List.of(
+                    new Binding(ANY_V6, Family.BOTH, Need.OPTIONAL),
+                    Binding.of(ANY_V4, Need.INSTEAD));
+        }
+        List<Binding> plan = new ArrayList<>();
+        plan.add(
+                allOfV4
+                        ? Binding.of(ANY_V4, Need.REQUIRED)
+                        : Binding.of(LOOPBACK_V4, Need.OPTIONAL));
+        plan.add(Binding.of(allOfV6 ? ANY_V6 : LOOPBACK_V6, Need.OPTIONAL));
+        for (InetAddress address : asked) {
+            boolean covered =
+                    address.equals(LOOPBACK_V4)
+                            || address.equals(LOOPBACK_V6)
+                            || (address instanceof Inet6Address ? allOfV6 : allOfV4);
+            if (!covered) {
+                plan.add(Binding.of(address, Need.REQUIRED));
+            }
+        }
+        return List.copyOf(plan);
+    }
+
+    private static InetAddress literal(byte[] bytes) {
+        try {
+            return InetAddress.getByAddress(bytes);
+        } catch (UnknownHostException e) {
+            throw new AssertionError("4 or 16 bytes are an address", e);
+        }
+    }
+}

@@ -1,0 +1,172 @@
+package io.epmesh.epmd.sockets;
+
+import io.epmesh.base.system.SocketError;
+import io.epmesh.base.threads.IoThread;
+import io.epmesh.base.threads.IoThread.Poller;
+import io.epmesh.epmd.sockets.ListenPlan.Family;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.epoll.EpollChannelOption;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.epoll.EpollTcpInfo;
+import io.netty.channel.socket.SocketProtocolFamily;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.unix.Errors.NativeIoException;
+import io.netty.channel.unix.IntegerUnixChannelOption;
+import io.netty.util.concurrent.FastThreadLocalThread;
+import java.net.BindException;
+import java.nio.channels.spi.SelectorProvider;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/// The listeners of the EPMD port, and what the system can tell about its connections: with epoll
+/// on Linux, with NIO elsewhere.
+public enum Transport {
+    EPOLL(Poller.EPOLL) {
+        @Override
+        public ServerChannel listener(Family family) {
+            if (family == Family.IPV4) {
+                return new EpollServerSocketChannel(SocketProtocolFamily.INET);
+            }
+            EpollServerSocketChannel channel = new EpollServerSocketChannel();
+            if (family == Family.IPV6) {
+                channel.config().setOption(IPV6_V6ONLY, 1);
+            }
+            return channel;
+        }
+
+        @Override
+        public boolean familiesPart() {
+            return true;
+        }
+
+        @Override
+        public Optional<ServerChannel> inherited(int descriptor) {
+            try {
+                EpollServerSocketChannel channel = new EpollServerSocketChannel(descriptor);
+                boolean listens =
+                        channel.localAddress() != null
+                                && Objects.equals(channel.config().getOption(SO_ACCEPTCONN), 1);
+                return listens && DescriptorFlags.prepareForEventLoop(descriptor)
+                        ? Optional.of(channel)
+                        : Optional.empty();
+            } catch (ChannelException notASocket) {
+                return Optional.empty();
+            }
+        }
+    },
+    NIO(Poller.NIO) {
+        @Override
+        public ServerChannel listener(Family family) {
+            return family == Family.IPV4
+                    ? new NioServerSocketChannel(
+                            SelectorProvider.provider(), SocketProtocolFamily.INET)
+                    : new NioServerSocketChannel();
+        }
+
+        // The JDK has no option for it.
+        @Override
+        public boolean familiesPart() {
+            return false;
+        }
+
+        // The JDK cannot adopt a descriptor.
+        @Override
+        public Optional<ServerChannel> inherited(int descriptor) {
+            return Optional.empty();
+        }
+    };
+
+    /// Linux's SOL_SOCKET and SO_ACCEPTCONN: 1 on a socket that listens.
+    private static final IntegerUnixChannelOption SO_ACCEPTCONN =
+            new IntegerUnixChannelOption("SO_ACCEPTCONN", 1, 30);
+
+    /// Linux's IPPROTO_IPV6 and IPV6_V6ONLY.
+    private static final IntegerUnixChannelOption IPV6_V6ONLY =
+            new IntegerUnixChannelOption("IPV6_V6ONLY", 41, 26);
+
+    /// Linux's number for this state. In any other, an accepted connection is ending.
+    private static final int TCP_ESTABLISHED = 1;
+
+    private static final int LINUX_EADDRINUSE = -98;
+
+    private static final int PROBE_AFTER_SECONDS = 15;
+    private static final int PROBE_EVERY_SECONDS = 5;
+    private static final int PROBES = 3;
+    private static final int SILENT_SECONDS = PROBE_AFTER_SECONDS + PROBES * PROBE_EVERY_SECONDS;
+
+    private final Poller poller;
+
+    Transport(Poller poller) {
+        this.poller = poller;
+    }
+
+    public static Transport best() {
+        return Poller.best() == Poller.EPOLL ? EPOLL : NIO;
+    }
+
+    /// The thread `epmd`. It is no daemon, so it keeps the process alive.
+    public IoThread newThread() {
+        return new IoThread(task -> new FastThreadLocalThread(task, "epmd"), poller);
+    }
+
+    /// A new, unbound listener.
+    public abstract ServerChannel listener(Family family);
+
+    /// Whether an IPv6 listener can leave IPv4 to another one.
+    public abstract boolean familiesPart();
+
+    /// A listener for an inherited socket, which must be bound and listening already; empty if the
+    /// descriptor is not one.
+    public abstract Optional<ServerChannel> inherited(int descriptor);
+
+    /// Ends a connection half a minute after the other host has silently vanished.
+    public static void probeWhenSilent(Channel channel) {
+        channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
+        if (channel instanceof EpollSocketChannel socket) { // elsewhere the defaults apply
+            channel.config().setOption(EpollChannelOption.TCP_KEEPIDLE, PROBE_AFTER_SECONDS);
+            channel.config().setOption(EpollChannelOption.TCP_KEEPINTVL, PROBE_EVERY_SECONDS);
+            channel.config().setOption(EpollChannelOption.TCP_KEEPCNT, PROBES);
+            var checks =
+                    socket.eventLoop()
+                            .scheduleWithFixedDelay(
+                                    () -> closeIfUnanswered(socket),
+                                    SILENT_SECONDS,
+                                    PROBE_EVERY_SECONDS,
+                                    TimeUnit.SECONDS);
+            var _ = socket.closeFuture().addListener(_ -> checks.cancel(false));
+        }
+    }
+
+    /// Linux sends no probes while it retransmits data, which it does for a quarter of an hour.
+    /// `TCP_USER_TIMEOUT` would also end the connections of a node that only does not read.
+    private static void closeIfUnanswered(EpollSocketChannel socket) {
+        EpollTcpInfo tcp = socket.tcpInfo();
+        if (tcp.retransmits() > 0
+                && tcp.lastAckRecv() >= TimeUnit.SECONDS.toMillis(SILENT_SECONDS)) {
+            var _ = socket.close();
+        }
+    }
+
+    /// Whether the other end of a connection has closed it, even if that was not read yet. Asks the
+    /// system, if possible.
+    public static boolean hasHungUp(Channel channel) {
+        return channel instanceof EpollSocketChannel socket
+                && socket.isOpen()
+                && socket.tcpInfo().state() != TCP_ESTABLISHED;
+    }
+
+    /// Whether a bind failed because another socket has the port.
+    public static boolean isAddressInUse(Throwable bindFailure) {
+        return switch (bindFailure) {
+            case NativeIoException e -> e.expectedErr() == LINUX_EADDRINUSE;
+            // The JDK throws the same class for an address that is not the host's.
+            case BindException e -> SocketError.ADDRESS_IN_USE.isIn(String.valueOf(e.getMessage()));
+            case Throwable _ -> false;
+        };
+    }
+}

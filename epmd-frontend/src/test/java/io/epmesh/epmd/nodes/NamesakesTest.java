@@ -1,0 +1,79 @@
+package io.epmesh.epmd.nodes;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.epmd.protocol.EpmdRequest;
+import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.epmd.protocol.PortInfo;
+import io.epmesh.epmd.protocol.Registration;
+import io.epmesh.epmd.requests.NamesReply;
+import java.net.InetAddress;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Pods of one machine register `app@POD_IP` with the same server. The second one was refused.
+class NamesakesTest {
+    private static final NodeName APP = new NodeName("app");
+
+    private final Registrations table =
+            new Registrations(
+                    new ManualClock(1),
+                    10,
+                    0,
+                    new SourceShares(5, 5),
+                    it -> !it.isLoopbackAddress());
+
+    @ParameterizedTest
+    @CsvSource({
+        "192.0.2.1, p1, 192.0.2.2, p2, app@p2",
+        "192.0.2.1, p1, 192.0.2.2, p1, app",
+        "192.0.2.1, p1, 127.0.0.1, h1, app",
+        "192.0.2.1, '', 192.0.2.2, p2, app@p2",
+        "192.0.2.1, '', 192.0.2.1, p1, app",
+        "127.0.0.1, '', 192.0.2.2, h1, app",
+        "127.0.0.1, '', 192.0.2.2, 192.0.2.2, app@192.0.2.2"
+    })
+    void secondNode_getsItsFullName_ifItIsAnotherContainers(
+            String firstSource, String firstHost, String source, String host, String expected) {
+        assertThat(register(firstHost, firstSource).name()).isEqualTo(APP);
+        assertThat(nameFor(host, source).value()).isEqualTo(expected);
+    }
+
+    @Test
+    void namesake_keepsItsNameWhenTheFirstEnds_andIsNotListed() {
+        Registration first = register("p1", "192.0.2.1");
+        Registration second = register("p2", "192.0.2.2");
+        assertThat(new NamesReply(table).at(4369).skipBytes(4).toString(UTF_8))
+                .isEqualTo("name app at port 9\n");
+        table.release(first);
+
+        assertThat(nameFor("p2", "192.0.2.2")).isEqualTo(second.name());
+        assertThat(nameFor("p3", "192.0.2.3")).isEqualTo(APP);
+    }
+
+    @Test
+    void namesakeOfTheLastRun_backUnderTheShortName_isNotAdoptedToo() {
+        Registration back = register("p2", "192.0.2.2");
+        Registration last =
+                new Registration(
+                        2, new NodeName("app@p2"), back.info(), 5, back.since(), back.source());
+
+        assertThat(table.adoptLate(_ -> last, _ -> new RecordingOwner())).isEmpty();
+    }
+
+    private NodeName nameFor(String host, String source) {
+        return table.nameFor(APP, host, InetAddress.ofLiteral(source));
+    }
+
+    private Registration register(String host, String source) {
+        RecordingOwner owner = new RecordingOwner();
+        owner.host = Optional.of(host).filter(it -> !it.isEmpty());
+        return table.claimFreed(
+                new EpmdRequest.Alive2(nameFor(host, source), PortInfo.ofErlangNode(9)),
+                InetAddress.ofLiteral(source),
+                owner);
+    }
+}

@@ -1,0 +1,74 @@
+package io.epmesh.epmd.nodes;
+
+import io.epmesh.epmd.protocol.Registration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/// Records what an owner is told.
+public final class RecordingOwner implements RegistrationHolder {
+    public final List<Registration> granted = new ArrayList<>();
+    public final List<String> refusals = new ArrayList<>();
+    int stops;
+    Optional<String> host = Optional.empty();
+    public Optional<String> resume = Optional.empty();
+    public OptionalLong creation = OptionalLong.empty();
+
+    /// Whether its client has closed the connection, even if that has not been read yet.
+    public boolean hungUp;
+
+    /// The connection that it reports.
+    public Optional<RegistrationHolder.Connection> connection = Optional.empty();
+
+    /// Runs when the system says that the client has closed the connection.
+    public Runnable atEnd =
+            () -> {
+                throw new AssertionError("taken for ended");
+            };
+
+    @Override
+    public void granted(Registration registration) {
+        granted.add(registration);
+    }
+
+    @Override
+    public void refused(Refusal reason) {
+        refusals.add(reason.toString());
+    }
+
+    @Override
+    public Optional<String> host() {
+        return host;
+    }
+
+    @Override
+    public Optional<String> resume() {
+        return resume;
+    }
+
+    @Override
+    public OptionalLong creation() {
+        return creation;
+    }
+
+    @Override
+    public void stopped() {
+        stops++;
+    }
+
+    @Override
+    public Optional<RegistrationHolder.Connection> connection() {
+        return connection;
+    }
+
+    @Override
+    public boolean hasHungUp() {
+        return hungUp;
+    }
+
+    @Override
+    public void ended() {
+        atEnd.run();
+    }
+}

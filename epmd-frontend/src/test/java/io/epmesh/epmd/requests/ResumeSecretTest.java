@@ -1,0 +1,77 @@
+package io.epmesh.epmd.requests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.epmd.nodes.RecordingOwner;
+import io.epmesh.epmd.protocol.EpmdRequest.Alive2;
+import io.epmesh.epmd.protocol.Extra;
+import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.epmd.protocol.PortInfo;
+import io.epmesh.epmd.protocol.Registration;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// A client that had registered over plain EPMD, because its peer was slow, once stayed so. Its
+/// connections then ended with the peer.
+class ResumeSecretTest {
+    private static final String SECRET = "0123456789abcdef".repeat(2);
+    private static final Alive2 A = new Alive2(new NodeName("a"), PortInfo.ofErlangNode(1));
+
+    private final EmbeddedFrontend server = new EmbeddedFrontend();
+
+    @AfterEach
+    void close() {
+        server.close();
+    }
+
+    @Test
+    void claim_withTheSecret_passesThoseThatWait_andLeavesNoGap() {
+        Registration plain = register("epmesh-resume:" + SECRET);
+        assertThat(plain.info().extra()).isEqualTo(Extra.NONE);
+        List<RecordingOwner> strangers =
+                List.of(claim(Optional.empty()), claim(Optional.of("0".repeat(32))));
+
+        Registration successor = claim(Optional.of(SECRET)).granted.getFirst();
+
+        assertThat(server.registrations.active()).containsExactly(successor);
+        assertThat(successor.since()).isEqualTo(plain.since());
+        assertThat(server.directory.events).hasSize(2).allMatch(it -> it.startsWith("registered"));
+        assertThat(strangers).allMatch(it -> it.granted.isEmpty());
+        strangers.forEach(it -> server.claims.withdraw(A.name(), it));
+        server.claims.release(successor);
+    }
+
+    @Test
+    void claim_ofAnOrdinaryNodesName_waits() {
+        register("");
+        RecordingOwner stranger = claim(Optional.of(""));
+
+        assertThat(stranger.granted).isEmpty();
+        server.claims.withdraw(A.name(), stranger);
+    }
+
+    private Registration register(String extra) {
+        byte[] request =
+                ByteBuffer.allocate(16 + extra.length())
+                        .putShort((short) (14 + extra.length()))
+                        .put(HexFormat.of().parseHex("7800014d0000060005000161"))
+                        .putShort((short) extra.length())
+                        .put(extra.getBytes(StandardCharsets.UTF_8))
+                        .array();
+        server.send(0, request, 0, request.length);
+        return server.registrations.active().getFirst();
+    }
+
+    private RecordingOwner claim(Optional<String> secret) {
+        RecordingOwner owner = new RecordingOwner();
+        owner.resume = secret;
+        server.claims.claim(A, InetAddress.getLoopbackAddress(), owner);
+        return owner;
+    }
+}

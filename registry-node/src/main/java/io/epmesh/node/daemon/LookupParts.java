@@ -1,0 +1,47 @@
+package io.epmesh.node.daemon;
+
+import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.base.threads.Deadlines;
+import io.epmesh.node.config.Configuration;
+import io.epmesh.node.epmd.UnmappedNodes;
+import io.epmesh.node.local.AccessRules;
+import io.epmesh.node.local.HostAliases;
+import io.epmesh.node.local.LocalNodes;
+import io.epmesh.node.local.PeerAddresses;
+import io.epmesh.node.lookup.Resolver;
+import io.epmesh.node.lookup.ThisHost;
+
+/// The parts of a peer that decide who may ask, and where a lookup leads.
+record LookupParts(
+        PeerAddresses peers,
+        AccessRules access,
+        HostAliases aliases,
+        Resolver resolver,
+        UnmappedNodes unmapped) {
+    static LookupParts of(
+            Configuration configuration, RegistryParts registry, Deadlines deadlines) {
+        LocalNodes nodes = registry.nodes();
+        PeerAddresses peers = new PeerAddresses(registry.replication()::table);
+        AccessRules access =
+                new AccessRules(configuration.epmd(), peers::contains, System::nanoTime);
+        HostAliases aliases = new HostAliases();
+        Resolver resolver =
+                new Resolver(
+                        () -> nodes.hosts().getFirst(),
+                        configuration.staticPorts(),
+                        configuration.relay(),
+                        ThisHost.of(
+                                nodes,
+                                aliases,
+                                it ->
+                                        (peers.contains(it) || access.mayRegister(it))
+                                                && access.mayReadMesh(it)));
+        UnmappedNodes unmapped =
+                new UnmappedNodes(
+                        deadlines.of(UnmappedNodes.EPMD_TIMEOUT),
+                        it -> peers.contains(it) || OwnAddresses.contains(it),
+                        configuration.epmd()::mayAsk,
+                        registry.handshake()::ask);
+        return new LookupParts(peers, access, aliases, resolver, unmapped);
+    }
+}

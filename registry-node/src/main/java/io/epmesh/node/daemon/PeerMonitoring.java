@@ -1,0 +1,73 @@
+package io.epmesh.node.daemon;
+
+import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.base.threads.Deadlines;
+import io.epmesh.node.http.Monitoring;
+import io.epmesh.node.metrics.PeerMetrics;
+import io.epmesh.node.session.MeshClient;
+import io.epmesh.node.session.MeshClientException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+
+/// Checks this peer from outside, as a node would reach it. Thread-safe.
+final class PeerMonitoring implements Monitoring {
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+    private final int epmdPort;
+    private final Duration timeout;
+    private final PeerMetrics metrics;
+    private final Optional<String> dns;
+
+    /// Callers share the check that is under way, so they cannot use up the port's connections.
+    private final AtomicReference<CompletableFuture<Boolean>> check =
+            new AtomicReference<>(CompletableFuture.completedFuture(false));
+
+    /// @param replyDelay how long the port waits before it reads a connection
+    PeerMonitoring(
+            int epmdPort,
+            Duration replyDelay,
+            PeerMetrics metrics,
+            Optional<String> dns,
+            Deadlines deadlines) {
+        this.epmdPort = epmdPort;
+        this.timeout = deadlines.of(TIMEOUT).plus(replyDelay);
+        this.metrics = metrics;
+        this.dns = dns;
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // the caller whose future was stored runs the check
+    public CompletionStage<Boolean> isReady() {
+        CompletableFuture<Boolean> fresh = new CompletableFuture<>();
+        CompletableFuture<Boolean> current = check.updateAndGet(it -> it.isDone() ? fresh : it);
+        if (current == fresh) {
+            var _ =
+                    fresh.completeAsync(
+                            this::acceptsSession, Thread.ofVirtual().name("ready")::start);
+        }
+        return current.minimalCompletionStage();
+    }
+
+    /// Opens a session, since an EPMD request would count in the metrics of lookups.
+    private boolean acceptsSession() {
+        try (MeshClient _ =
+                MeshClient.connect(OwnAddresses.loopback().getHostAddress(), epmdPort, timeout)) {
+            return true;
+        } catch (MeshClientException e) {
+            return e instanceof MeshClientException.Refused; // too many sessions, but it answers
+        }
+    }
+
+    @Override
+    public CompletionStage<String> metrics() {
+        return metrics.text();
+    }
+
+    @Override
+    public Optional<String> dns() {
+        return dns;
+    }
+}

@@ -1,0 +1,128 @@
+package io.epmesh.node.daemon;
+
+import io.epmesh.base.threads.Deadlines;
+import io.epmesh.base.threads.TaskThread;
+import io.epmesh.gossip.transport.MeshKey;
+import io.epmesh.names.NameTable;
+import io.epmesh.node.adoption.RestartRecovery;
+import io.epmesh.node.cables.TunnelKey;
+import io.epmesh.node.config.Configuration;
+import io.epmesh.node.disk.UnwrittenFile;
+import io.epmesh.node.dns.PeerDns;
+import io.epmesh.node.handshake.DistributionHandshake;
+import io.epmesh.node.local.LocalNodes;
+import io.epmesh.node.local.NameLearner;
+import io.epmesh.node.mesh.DataDirectory;
+import io.epmesh.node.mesh.Introduction;
+import io.epmesh.node.mesh.Readiness;
+import io.epmesh.node.mesh.Replication;
+import io.epmesh.node.network.PeerNetwork;
+import io.epmesh.node.tls.CertificateKeeper;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/// The parts of a peer that know this host's nodes and replicate them, with the keys that they use.
+record RegistryParts(
+        TunnelKey tunnelKey,
+        LocalNodes nodes,
+        PeerNetwork network,
+        Optional<CertificateKeeper> certificates,
+        DistributionHandshake handshake,
+        NameLearner learner,
+        Replication replication,
+        RestartRecovery adoption) {
+    /// Opens the data directory, but no port.
+    static RegistryParts of(
+            Configuration configuration,
+            Optional<MeshKey> meshKey,
+            TaskThread scheduler,
+            Consumer<Throwable> onBug,
+            Deadlines deadlines)
+            throws DataDirectory.InUseException, IOException {
+        Configuration.Epmd epmd = configuration.epmd();
+        TunnelKey tunnelKey = TunnelKey.of(meshKey);
+        LocalNodes nodes = new LocalNodes(PeerNetwork.description(configuration));
+        PeerNetwork network = new PeerNetwork(configuration, nodes);
+        Optional<CertificateKeeper> certificates =
+                configuration.nodeTls()
+                        ? Optional.of(
+                                new CertificateKeeper(
+                                        configuration.dataDir(),
+                                        network::effective,
+                                        meshKey.orElseThrow(),
+                                        onBug))
+                        : Optional.empty();
+        DistributionHandshake handshake =
+                new DistributionHandshake(
+                        deadlines.of(DistributionHandshake.DEFAULT_DEADLINE),
+                        () -> certificates.flatMap(it -> it.client()));
+        NameLearner learner = new NameLearner(handshake, scheduler, nodes, epmd::mayAsk, deadlines);
+        Consumer<MeshKey> onNewKey =
+                fresh -> {
+                    tunnelKey.use(fresh);
+                    certificates.ifPresent(it -> it.use(fresh));
+                };
+        Replication replication =
+                new Replication(
+                        configuration.dataDir(),
+                        configuration.gossip().meshName(),
+                        nodes,
+                        identity -> network.create(identity, onNewKey),
+                        onBug,
+                        deadlines);
+        RestartRecovery adoption =
+                new RestartRecovery(
+                        configuration,
+                        nodes,
+                        handshake,
+                        epmd.registrations()::contains,
+                        onBug,
+                        deadlines);
+        return new RegistryParts(
+                tunnelKey, nodes, network, certificates, handshake, learner, replication, adoption);
+    }
+
+    /// Call it once, before gossip starts.
+    Introduction introduction(PeerDns dns, LongSupplier clock) {
+        return new Introduction(
+                replication.acquaintances(),
+                () -> {
+                    boolean hasJoined =
+                            replication.hasJoined(); // first: the table must not be older
+                    NameTable table = replication.table();
+                    return new Introduction.Facts(
+                            hasJoined,
+                            table.descriptions().minus(table.snapshot().self()).keySet(),
+                            dns.isPending(Optional.empty()));
+                },
+                clock);
+    }
+
+    /// What keeps this peer from being ready.
+    ///
+    /// @param host see [PeerDns#isPending]
+    Readiness readiness(PeerDns dns, Introduction introduction, Optional<String> host) {
+        boolean hasJoined = replication.hasJoined();
+        Readiness own =
+                new Readiness(
+                        hasJoined,
+                        network.report().problems(),
+                        dns.isPending(host),
+                        dns.omittedHosts(),
+                        unwritten(dns));
+        return hasJoined && !introduction.isOver() ? own.onNewHost() : own;
+    }
+
+    private List<UnwrittenFile> unwritten(PeerDns dns) {
+        List<UnwrittenFile> files = new ArrayList<>(dns.unwritten());
+        certificates.flatMap(it -> it.unwritten()).ifPresent(files::add);
+        files.addAll(replication.unwritten());
+        adoption.unwritten().ifPresent(files::add);
+        network.unwritten().ifPresent(files::add);
+        return files;
+    }
+}

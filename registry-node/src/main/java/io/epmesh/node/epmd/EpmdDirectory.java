@@ -1,0 +1,162 @@
+package io.epmesh.node.epmd;
+
+import io.epmesh.epmd.protocol.NamedPort;
+import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.epmd.protocol.PortInfo;
+import io.epmesh.epmd.protocol.Registration;
+import io.epmesh.epmd.requests.Directory;
+import io.epmesh.names.NameTable;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.node.local.LocalNodes;
+import io.epmesh.node.local.RegistrationListener;
+import io.epmesh.node.lookup.Question;
+import io.epmesh.node.lookup.Resolution;
+import io.epmesh.node.lookup.Resolver;
+import java.net.InetAddress;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/// Connects the EPMD server to this peer: lookups go to the [Resolver], registrations to
+/// [LocalNodes] and a listener. Called on the EPMD event loop, never blocks.
+///
+/// @param table supplies the current name table
+/// @param relay opens a listener at an address, and returns its port
+/// @param learnName asks a new node of this host for its full name, and completes when it has
+///   answered or failed to
+/// @param pendingName see [io.epmesh.node.mesh.Mesh#pendingName]
+/// @param onStop run when an epmd client stops this peer
+public record EpmdDirectory(
+        Resolver resolver,
+        Supplier<NameTable> table,
+        BiFunction<Resolution.ViaRelay, InetAddress, CompletionStage<Optional<Integer>>> relay,
+        UnmappedNodes unmapped,
+        LocalNodes nodes,
+        Function<String, CompletionStage<Void>> learnName,
+        Function<String, Optional<CompletionStage<Void>>> pendingName,
+        RegistrationListener listener,
+        Runnable onStop)
+        implements Directory {
+    @Override
+    public boolean registered(Registration registration) {
+        if (nodes.registered(registration) == LocalNodes.Admission.NO_ROOM) {
+            return false;
+        }
+        listener.registered(registration);
+        return true;
+    }
+
+    @Override
+    public void unregistered(Registration registration) {
+        nodes.unregistered(registration);
+        listener.unregistered(registration);
+    }
+
+    @Override
+    public Optional<PortInfo> lookup(NodeName name, InetAddress remote, InetAddress local) {
+        return answer(
+                resolver.resolve(
+                        new Question.Epmd(name, Optional.empty(), remote, local), table.get()));
+    }
+
+    @Override
+    public boolean redirects(InetAddress remote, InetAddress local) {
+        return resolver.mayRedirect(remote, local, table.get());
+    }
+
+    @Override
+    public boolean defers(NodeName name, InetAddress remote) {
+        return pending(name, remote).isPresent();
+    }
+
+    private Optional<CompletionStage<Void>> pending(NodeName name, InetAddress remote) {
+        return name.isFull() && resolver.answersFullNames(remote)
+                ? pendingName.apply(name.value())
+                : Optional.empty();
+    }
+
+    /// If no listener can be opened, the node is not found: its own port would evade the cuts.
+    @Override
+    public CompletionStage<Optional<PortInfo>> redirect(
+            NodeName name,
+            Optional<Registration> registered,
+            InetAddress remote,
+            InetAddress local) {
+        Question.Epmd question =
+                new Question.Epmd(name, registered.map(Registration::info), remote, local);
+        return pending(name, remote)
+                .orElseGet(() -> learnName.apply(name.value()))
+                .thenCompose(_ -> resolve(question))
+                .thenCompose(it -> redirect(it, local));
+    }
+
+    /// At an alias, a node that the mesh does not know may be registered with the host's own epmd.
+    private CompletionStage<Resolution> resolve(Question.Epmd question) {
+        NameTable now = table.get();
+        Resolution known = resolver.resolve(question, now);
+        return resolver.aliasedHost(question.local())
+                .filter(_ -> known instanceof Resolution.Unknown && !question.name().isFull())
+                .map(host -> unmapped.lookup(question.name(), host, now))
+                .orElseGet(() -> CompletableFuture.completedFuture(known));
+    }
+
+    private CompletionStage<Optional<PortInfo>> redirect(Resolution resolution, InetAddress local) {
+        return resolution instanceof Resolution.ViaRelay via
+                ? relay.apply(via, local).thenApply(port -> port.map(via.info()::withPort))
+                : CompletableFuture.completedFuture(answer(resolution));
+    }
+
+    /// Converts a result to an EPMD answer; empty if it would need a relay listener.
+    private static Optional<PortInfo> answer(Resolution resolution) {
+        return switch (resolution) {
+            case Resolution.Direct(NodeEntry entry) -> Optional.of(Resolver.portInfo(entry));
+            case Resolution.SameHost(PortInfo info) -> Optional.of(info);
+            case Resolution.ViaRelay _, Resolution.Unknown _ -> Optional.empty();
+        };
+    }
+
+    /// An alias lists the nodes of its host. An address of the mesh host lists the registered nodes
+    /// of that host, each short name once.
+    @Override
+    public Optional<List<NamedPort>> namesAt(InetAddress local) {
+        Optional<String> aliased = resolver.aliasedHost(local);
+        List<String> hosts = aliased.map(List::of).orElseGet(() -> resolver.meshHostsAt(local));
+        if (hosts.isEmpty()) {
+            return Optional.empty();
+        }
+        Set<String> listed = new HashSet<>();
+        return Optional.of(
+                hosts.stream()
+                        .sorted()
+                        .flatMap(table.get()::winnersOf)
+                        .filter(it ->
+                                aliased.isPresent() || it.source() != NodeEntry.Source.MAPPING)
+                        .filter(it -> listed.add(it.node().name()))
+                        .map(it -> new NamedPort(new NodeName(it.node().name()), it.port()))
+                        .toList());
+    }
+
+    @Override
+    public Optional<CompletionStage<List<NamedPort>>> moreNamesAt(InetAddress local) {
+        return resolver.aliasedHost(local).flatMap(host -> unmapped.names(host, table.get()));
+    }
+
+    /// Empty if the address stands for both names of the mesh host. The host part is then learned
+    /// from the node.
+    @Override
+    public Optional<String> hostAt(InetAddress local) {
+        List<String> hosts = resolver.meshHostsAt(local);
+        return hosts.size() == 1 ? Optional.of(hosts.getFirst()) : Optional.empty();
+    }
+
+    @Override
+    public void stopRequested() {
+        onStop.run();
+    }
+}

@@ -1,0 +1,82 @@
+package io.epmesh.node.network;
+
+import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.base.system.ReachableAddress;
+import io.epmesh.gossip.discovery.JoinTarget;
+import io.epmesh.gossip.discovery.MeshNetwork;
+import io.epmesh.node.config.Configuration;
+import io.epmesh.node.config.Subnet;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/// Finds the default of `gossip-address`, which is usually the address that leads to the hosts of
+/// `join`. One thread at a time may use it.
+///
+/// The host that all others join has no such route, and may know its own name only as loopback. It
+/// listens on its other addresses too, and takes the one to which the first peer connects.
+final class DefaultGossipAddress {
+    /// Each one costs a route lookup every few seconds.
+    private static final int MAX_REMEMBERED_HOSTS = 3;
+
+    private final ReachableAddress reachable;
+    private List<InetAddress> seeds = List.of();
+
+    /// At most one address of each family, in the order of the first calls.
+    private final List<InetAddress> calledAt = new ArrayList<>();
+
+    DefaultGossipAddress(InetAddress initial) {
+        reachable = new ReachableAddress(initial, () -> seeds);
+    }
+
+    /// Returns the current address, and tells the network where else to listen.
+    InetAddress follow(Configuration configuration, MeshNetwork network) {
+        seeds = network.search().namedHosts();
+        if (waitsForCallers(configuration)) {
+            boolean hasKey = configuration.gossip().key().isPresent();
+            List<InetAddress> own = OwnAddresses.nonLoopback();
+            network.alsoListenOn(
+                    own.stream().filter(it -> hasKey || Subnet.isPrivate(it)).toList());
+            calledAt.retainAll(own);
+            for (InetAddress address : network.firstCalledAt()) {
+                if (own.contains(address)
+                        && calledAt.stream().noneMatch(address.getClass()::isInstance)) {
+                    calledAt.add(address);
+                }
+            }
+            // After a restart, the route to former peers usually saves a move.
+            seeds =
+                    calledAt.stream()
+                            .findFirst()
+                            .map(List::of)
+                            .orElseGet(() ->
+                                    network.search().rememberedHosts().stream()
+                                            .limit(MAX_REMEMBERED_HOSTS)
+                                            .toList());
+        } else {
+            calledAt.clear();
+            network.alsoListenOn(List.of());
+        }
+        return reachable.find();
+    }
+
+    /// The default of `advertise`. A node listens on one family only, so a host that is called over
+    /// both must name both.
+    List<InetAddress> forNodes(InetAddress gossip) {
+        return calledAt.contains(gossip)
+                ? calledAt.stream()
+                        .sorted(Comparator.comparing(Inet6Address.class::isInstance))
+                        .toList()
+                : List.of(gossip);
+    }
+
+    private boolean waitsForCallers(Configuration configuration) {
+        List<JoinTarget> join = configuration.gossip().join();
+        if (!seeds.isEmpty()) {
+            return seeds.stream().allMatch(InetAddress::isLoopbackAddress);
+        }
+        return join.stream().allMatch(it -> configuration.host().names().contains(it.label()));
+    }
+}

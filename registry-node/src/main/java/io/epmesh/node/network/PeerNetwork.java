@@ -1,0 +1,228 @@
+package io.epmesh.node.network;
+
+import io.epmesh.base.network.Addresses;
+import io.epmesh.base.network.HostPort;
+import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.gossip.Changes;
+import io.epmesh.gossip.Key;
+import io.epmesh.gossip.Network;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.Snapshot;
+import io.epmesh.gossip.Snapshot.OwnerView;
+import io.epmesh.gossip.discovery.AddressBook;
+import io.epmesh.gossip.discovery.JoinProblem;
+import io.epmesh.gossip.discovery.MeshNetwork;
+import io.epmesh.gossip.discovery.NetworkReport;
+import io.epmesh.gossip.discovery.NetworkSettings;
+import io.epmesh.gossip.journal.Identity;
+import io.epmesh.gossip.stack.Networks;
+import io.epmesh.gossip.transport.MeshKey;
+import io.epmesh.names.PeerDescription;
+import io.epmesh.node.config.Configuration;
+import io.epmesh.node.config.ConfigurationKey;
+import io.epmesh.node.config.Setting;
+import io.epmesh.node.config.SoftwareVersion;
+import io.epmesh.node.disk.UnwrittenFile;
+import io.epmesh.node.local.LocalNodes;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/// Creates the gossip network of each identity of this peer, and follows this host's address as it
+/// changes. Thread-safe.
+public final class PeerNetwork {
+    private static final Logger LOG = System.getLogger(PeerNetwork.class.getName());
+
+    private final Configuration configuration;
+    private final LocalNodes nodes;
+    private final DefaultGossipAddress byDefault;
+    private final SelectedAddresses forGossip;
+    private final SelectedAddresses forNodes;
+    private final List<Consumer<InetAddress>> listeners = new CopyOnWriteArrayList<>();
+
+    /// The configuration, with defaults that follow this host's names and addresses.
+    private final AtomicReference<Configuration> effective;
+
+    /// The address of the last [#place].
+    private volatile InetAddress chosen;
+
+    /// The network of the current identity; empty before the first.
+    private volatile Optional<MeshNetwork> network = Optional.empty();
+
+    public PeerNetwork(Configuration configuration, LocalNodes nodes) {
+        this.configuration = configuration;
+        this.effective = new AtomicReference<>(configuration);
+        this.nodes = nodes;
+        this.chosen = configuration.gossip().address();
+        this.byDefault = new DefaultGossipAddress(chosen);
+        this.forGossip = new SelectedAddresses(configuration, ConfigurationKey.GOSSIP_ADDRESS);
+        this.forNodes = new SelectedAddresses(configuration, ConfigurationKey.ADVERTISE);
+    }
+
+    /// Calls `listener` with this host's address whenever the gossip port is bound.
+    public void onBound(Consumer<InetAddress> listener) {
+        listeners.add(listener);
+    }
+
+    public Optional<MeshNetwork> current() {
+        return network;
+    }
+
+    public NetworkReport report() {
+        List<JoinProblem> missing =
+                Stream.of(forGossip, forNodes).flatMap(it -> it.problem().stream()).toList();
+        return missing.isEmpty()
+                ? network.map(MeshNetwork::report).orElse(NetworkReport.EMPTY)
+                : NetworkReport.of(missing);
+    }
+
+    /// {@return the file with the addresses of other peers, if it cannot be written}
+    public Optional<UnwrittenFile> unwritten() {
+        return network.flatMap(it -> it.search().rememberFailure())
+                .map(it -> UnwrittenFile.Kind.PEERS.failed(peersFile(), it));
+    }
+
+    private Path peersFile() {
+        return configuration.dataDir().resolve("peers");
+    }
+
+    public List<Setting> settings() {
+        return effective().settings();
+    }
+
+    public Configuration effective() {
+        return effective.get();
+    }
+
+    /// Publishes new names of this host.
+    public void renamed(List<String> names) {
+        effective.updateAndGet(it -> it.renamed(names));
+        nodes.describe(this::withEffectiveHost);
+    }
+
+    private PeerDescription withEffectiveHost(PeerDescription description) {
+        Configuration now = effective();
+        return description.withHost(now.host().names(), advertised(now));
+    }
+
+    /// @param onNewKey called when the key file has changed
+    public Network create(Identity identity, Consumer<MeshKey> onNewKey) {
+        Configuration.Gossip gossip = configuration.gossip();
+        NetworkSettings settings =
+                new NetworkSettings(
+                        gossip.meshName(),
+                        identity.peer(),
+                        identity.incarnation(),
+                        () -> place(identity.peer()),
+                        new NetworkSettings.Join(gossip.join(), Optional.of(peersFile())),
+                        gossip.key());
+        MeshNetwork created =
+                Networks.create(gossip.stack(), settings, this::gossipBound, onNewKey);
+        network = Optional.of(created);
+        return created;
+    }
+
+    private NetworkSettings.Place place(PeerId self) {
+        Configuration.Gossip gossip = configuration.gossip();
+        forGossip.follow(self, network.orElseThrow());
+        forNodes.follow(self, network.orElseThrow());
+        forNodes.current().ifPresent(this::advertise);
+        chosen = chooseAddress();
+        if (gossip.follows() && configuration.isDefault(ConfigurationKey.ADVERTISE)) {
+            advertise(byDefault.forNodes(effective().gossip().address()));
+        }
+        return new NetworkSettings.Place(chosen, gossip.port(), gossip.advertised());
+    }
+
+    /// A peer that waits for an address stays on loopback, so that no other host learns a wrong
+    /// one.
+    private InetAddress chooseAddress() {
+        if (forGossip.awaitsFirstMatch() || forNodes.awaitsFirstMatch()) {
+            return OwnAddresses.loopback();
+        }
+        return configuration.gossip().follows()
+                ? byDefault.follow(effective(), network.orElseThrow())
+                : forGossip.current().map(List::getFirst).orElse(configuration.gossip().address());
+    }
+
+    private void advertise(List<InetAddress> addresses) {
+        if (!addresses.equals(effective().host().advertise())) {
+            List<InetAddress> own = OwnAddresses.nonLoopback();
+            effective.updateAndGet(
+                    it -> it.movedTo(it.gossip().address(), own).advertising(addresses));
+            nodes.describe(this::withEffectiveHost);
+            LOG.log(
+                    Level.INFO,
+                    "advertise: other hosts now reach the nodes at {0}",
+                    String.join(", ", advertised(effective())));
+        }
+    }
+
+    /// Publishes the bound address. The port may have been chosen by the system, and the address
+    /// may have changed since the start.
+    private void gossipBound(InetSocketAddress listens) {
+        InetAddress address = chosen;
+        if (!address.isLoopbackAddress() && !address.equals(effective().gossip().address())) {
+            LOG.log(
+                    Level.INFO,
+                    "other hosts reach this one at {0}, not at {1}",
+                    Addresses.text(address),
+                    Addresses.text(effective().gossip().address()));
+        }
+        effective.updateAndGet(it -> it.movedTo(address, OwnAddresses.nonLoopback()));
+        nodes.describe(it -> withEffectiveHost(it.withGossipAddress(Addresses.text(listens))));
+        listeners.forEach(listener -> listener.accept(address));
+    }
+
+    /// This peer's description before its ports are bound.
+    public static PeerDescription description(Configuration configuration) {
+        return new PeerDescription(
+                        configuration.epmd().port(),
+                        SoftwareVersion.text(),
+                        gossipAddress(configuration),
+                        configuration.host().names(),
+                        advertised(configuration))
+                .withAsksNodes(configuration.epmd().asksNodes());
+    }
+
+    private static List<String> advertised(Configuration configuration) {
+        return configuration.host().advertise().stream().map(InetAddress::getHostAddress).toList();
+    }
+
+    public static String gossipAddress(Configuration configuration) {
+        Configuration.Gossip gossip = configuration.gossip();
+        return Addresses.text(
+                gossip.advertised()
+                        .orElseGet(() -> new InetSocketAddress(gossip.address(), gossip.port())));
+    }
+
+    /// Passes the changed gossip addresses of other peers to the network. A peer talks to few
+    /// others, but must be able to reach any.
+    public void published(Snapshot snapshot, Changes changes) {
+        network.ifPresent(it -> learnAddresses(snapshot, changes, it.search().book()));
+    }
+
+    private static void learnAddresses(Snapshot snapshot, Changes changes, AddressBook to) {
+        for (Map.Entry<PeerId, Set<Key>> changed : changes.entries().entrySet()) {
+            OwnerView owner = snapshot.owners().get(changed.getKey());
+            if (owner != null
+                    && !owner.id().equals(snapshot.self())
+                    && changed.getValue().contains(PeerDescription.KEY)) {
+                Optional.ofNullable(owner.entries().get(PeerDescription.KEY))
+                        .flatMap(PeerDescription::decode)
+                        .flatMap(it -> HostPort.parseAddress(it.gossipAddress()))
+                        .ifPresent(it -> to.learn(owner.id(), owner.stamp().incarnation(), it));
+            }
+        }
+    }
+}

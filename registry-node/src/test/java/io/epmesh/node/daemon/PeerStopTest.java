@@ -1,0 +1,60 @@
+package io.epmesh.node.daemon;
+
+import static io.epmesh.base.Waits.HANG_MILLIS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.epmesh.epmd.client.EpmdResult;
+import io.epmesh.node.config.ConfigurationKey;
+import io.epmesh.node.local.Nodes;
+import io.epmesh.node.session.RegisteringClient;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketException;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A stopping peer once closed the cables that had come through its EPMD port long before the
+/// others. Its nodes reported the loss over those, and `global` then parted the nodes of other
+/// hosts from each other.
+class PeerStopTest {
+    private static final byte[] SEND_NAME = HexFormat.of().parseHex("000a6e000500000004614068");
+
+    @Test
+    void stop_onceACableHasEnded_noOtherCarriesAByte(@TempDir Path data) throws Exception {
+        RunningPeer peer = RunningPeer.start(data, Map.of(ConfigurationKey.RELAY, "module"));
+        try (ServerSocket node = new ServerSocket(0, 2, Nodes.LOOPBACK);
+                RegisteringClient owner = new RegisteringClient(peer.epmdPort(), "b@here");
+                RegisteringClient container = new RegisteringClient(peer.epmdPort(), "a@here")) {
+            node.setSoTimeout(HANG_MILLIS);
+            owner.register("b@here", node.getLocalPort(), Optional.empty(), Optional.empty());
+            assertThat(container.becomesCableTo("b@here")).isTrue();
+            try (Socket first = node.accept();
+                    Socket source = owner.connectTo("b@here");
+                    Socket second = node.accept()) {
+                assertThat(peer.epmd().kill()).isEqualTo(new EpmdResult.Killed());
+                assertReset(first);
+                assertThatThrownBy(
+                                () -> {
+                                    source.getOutputStream().write(SEND_NAME);
+                                    second.setSoTimeout(HANG_MILLIS);
+                                    var _ = second.getInputStream().read();
+                                })
+                        .isInstanceOf(SocketException.class);
+                assertReset(container.socket());
+            }
+        }
+        peer.awaitEnd();
+    }
+
+    private static void assertReset(Socket socket) throws IOException {
+        socket.setSoTimeout(HANG_MILLIS);
+        assertThatThrownBy(() -> socket.getInputStream().read())
+                .isInstanceOf(SocketException.class);
+    }
+}
