@@ -4,10 +4,9 @@
 /// takes over a channel.
 module io.epmesh.epmd {
     requires static transitive org.jspecify;
-    requires io.epmesh.base;
+    requires transitive io.epmesh.base;
     requires transitive io.netty.buffer;
     requires transitive io.netty.transport;
-    requires com.github.benmanes.caffeine;
     requires io.netty.codec;
     requires io.netty.common;
     requires io.netty.transport.classes.epoll;
@@ -18,6 +17,7 @@ module io.epmesh.epmd {
     exports io.epmesh.epmd.client;
     exports io.epmesh.epmd.nodes;
     exports io.epmesh.epmd.protocol;
+    exports io.epmesh.epmd.registry;
     exports io.epmesh.epmd.requests;
     exports io.epmesh.epmd.sockets;
 }

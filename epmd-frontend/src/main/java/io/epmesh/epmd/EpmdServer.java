@@ -9,20 +9,17 @@ import io.epmesh.epmd.admission.PendingConnections;
 import io.epmesh.epmd.admission.ReplyDelay;
 import io.epmesh.epmd.admission.RequestCounters;
 import io.epmesh.epmd.nodes.RegistrationHolder;
-import io.epmesh.epmd.nodes.Registrations;
-import io.epmesh.epmd.nodes.SourceShares;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.Registration;
 import io.epmesh.epmd.protocol.RequestCodec;
 import io.epmesh.epmd.protocol.Unsigned;
-import io.epmesh.epmd.requests.AdoptedOwner;
-import io.epmesh.epmd.requests.Adoptions;
-import io.epmesh.epmd.requests.Claims;
+import io.epmesh.epmd.registry.EpmdThread;
+import io.epmesh.epmd.registry.NodeHost;
+import io.epmesh.epmd.registry.Registry;
 import io.epmesh.epmd.requests.ConnectionSetup;
 import io.epmesh.epmd.requests.Directory;
 import io.epmesh.epmd.requests.Extension;
 import io.epmesh.epmd.requests.FastLookupHandler;
-import io.epmesh.epmd.requests.HalfOpen;
 import io.epmesh.epmd.requests.ListenerPipeline;
 import io.epmesh.epmd.requests.RequestHandler;
 import io.epmesh.epmd.requests.RequestReads;
@@ -41,7 +38,6 @@ import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,8 +45,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
 /// Serves EPMD. One thread, the event loop `epmd`, owns the connections and the table of
@@ -69,8 +63,7 @@ public final class EpmdServer implements AutoCloseable {
     private final List<Channel> listeners;
     private final List<InetSocketAddress> addresses;
     private final PendingConnections pending;
-    private final Registrations registrations;
-    private final Claims claims;
+    private final Registry registry;
     private final RequestCounters counters;
     private final ServiceManager manager;
     private final Timing timing;
@@ -80,8 +73,7 @@ public final class EpmdServer implements AutoCloseable {
             ChannelGroup channels,
             List<Channel> listeners,
             PendingConnections pending,
-            Registrations registrations,
-            Claims claims,
+            Registry registry,
             RequestCounters counters,
             ServiceManager manager,
             Timing timing) {
@@ -90,14 +82,13 @@ public final class EpmdServer implements AutoCloseable {
         this.listeners = listeners;
         this.addresses = listeners.stream().map(c -> (InetSocketAddress) c.localAddress()).toList();
         this.pending = pending;
-        this.registrations = registrations;
-        this.claims = claims;
+        this.registry = registry;
         this.counters = counters;
         this.manager = manager;
         this.timing = timing;
     }
 
-    /// Starts a server. It listens when this returns [StartResult.Started].
+    /// Starts a plain epmd. It listens when this returns [StartResult.Started].
     ///
     /// If a service manager such as systemd has opened sockets for this process (`LISTEN_FDS` and
     /// `LISTEN_PID` in the environment), the server uses them unless the port in the settings is 0.
@@ -106,21 +97,27 @@ public final class EpmdServer implements AutoCloseable {
     /// `STOPPING=1`.
     ///
     /// @param settings how to listen and what to allow
-    /// @param directory answers lookups and keeps registrations
+    /// @param directory answers lookups of names that are not registered
     /// @param extensions take over connections by their first opcode, 0..255, which is not EPMD's
     /// @return the server, or why there is none
     /// @throws IllegalArgumentException if an opcode is EPMD's own or out of range
     public static StartResult start(
             EpmdSettings settings, Directory directory, Map<Integer, Extension> extensions) {
-        return start(settings, directory, extensions, Adoptions.NONE, List.of());
+        checkOpcodes(extensions);
+        EpmdThread thread = EpmdThread.of(Transport.best(), settings.limits(), 0, NodeHost.PLAIN);
+        StartResult result = start(settings, directory, extensions, thread, List.of());
+        if (!(result instanceof StartResult.Started)) {
+            thread.stop(Timing.REAL.closing());
+        }
+        return result;
     }
 
-    /// Starts a server that continues the registrations of an earlier one.
+    /// Starts a server for a table of nodes that exists already.
     ///
     /// @param settings how to listen and what to allow
-    /// @param directory answers lookups and keeps registrations
+    /// @param directory answers lookups of names that are not registered
     /// @param extensions take over connections by their first opcode, 0..255, which is not EPMD's
-    /// @param adoptions the registrations, answered from the first request on
+    /// @param thread ends with the server; if none starts, it is free for another attempt
     /// @param sockets descriptors of listening sockets in this process, to use instead of the
     ///   settings' port and addresses; none if the server is to open its own. It may close them
     ///   even if it does not start
@@ -130,7 +127,7 @@ public final class EpmdServer implements AutoCloseable {
             EpmdSettings settings,
             Directory directory,
             Map<Integer, Extension> extensions,
-            Adoptions adoptions,
+            EpmdThread thread,
             List<Integer> sockets) {
         // Port 0 asks for any free port, not for the sockets that were passed in.
         ServiceManager started =
@@ -140,25 +137,19 @@ public final class EpmdServer implements AutoCloseable {
                         ? started
                         : new ServiceManager(
                                 new InheritedSockets.Descriptors(sockets), started.notifySocket());
-        return start(
-                settings, directory, extensions, adoptions, Transport.best(), manager, Timing.REAL);
+        return start(settings, directory, extensions, thread, manager, Timing.REAL);
     }
 
     public static StartResult start(
             EpmdSettings settings,
             Directory directory,
             Map<Integer, Extension> extensions,
-            Adoptions adoptions,
-            Transport transport,
+            EpmdThread thread,
             ServiceManager manager,
             Timing timing) {
-        for (int opcode : extensions.keySet()) {
-            if (RequestCodec.isOpcode(Unsigned.u8("opcode", opcode))) {
-                throw new IllegalArgumentException("opcode: " + opcode + " (expected: not EPMD's)");
-            }
-        }
+        checkOpcodes(extensions);
         LongSupplier nanoTime = timing.nanoTime();
-        IoThread group = transport.newThread();
+        IoThread group = thread.group();
         EventLoop loop = group.next();
         EpmdLimits limits = settings.limits();
         RequestCounters counters = new RequestCounters();
@@ -168,29 +159,9 @@ public final class EpmdServer implements AutoCloseable {
         boolean bindsItself = manager.sockets() instanceof InheritedSockets.None;
         List<InetAddress> served = bindsItself ? List.of() : settings.addresses();
         Admission admission = new Admission(locality, served, settings.access(), counters);
-        Registrations registrations =
-                new Registrations(
-                        InstantSource.system(),
-                        limits.registrations(),
-                        settings.creationFloor(),
-                        new SourceShares(
-                                Math.max(1, limits.registrations() / 2),
-                                limits.registrationsPerSource()),
-                        source -> !locality.isLocal(source, InetAddress.getLoopbackAddress()));
-        Claims claims =
-                new Claims(
-                        registrations,
-                        directory,
-                        loop,
-                        limits.takenNameGrace(),
-                        HalfOpen.ofThisSystem(loop));
-        for (Registration each : adoptions.registrations()) {
-            registrations.adopt(each, new AdoptedOwner(each, adoptions, claims, loop));
-        }
         RequestHandler requests =
                 new RequestHandler(
-                        registrations,
-                        claims,
+                        thread.registry(),
                         directory,
                         admission,
                         counters,
@@ -221,11 +192,8 @@ public final class EpmdServer implements AutoCloseable {
                                         counters,
                                         requests,
                                         extensions.keySet()));
-        return switch (Listeners.bind(bootstrap, transport, settings, manager.sockets())) {
-            case Listeners.Bound.Failed(StartResult result) -> {
-                group.stop(timing.closing());
-                yield result;
-            }
+        return switch (Listeners.bind(bootstrap, thread.transport(), settings, manager.sockets())) {
+            case Listeners.Bound.Failed(StartResult result) -> result;
             case Listeners.Bound.All(List<Channel> listeners) -> {
                 channels.addAll(listeners);
                 listeners.forEach(listener -> listener.config().setAutoRead(true));
@@ -238,13 +206,20 @@ public final class EpmdServer implements AutoCloseable {
                                 channels,
                                 listeners,
                                 pending,
-                                registrations,
-                                claims,
+                                thread.registry(),
                                 counters,
                                 manager,
                                 timing));
             }
         };
+    }
+
+    private static void checkOpcodes(Map<Integer, Extension> extensions) {
+        for (int opcode : extensions.keySet()) {
+            if (RequestCodec.isOpcode(Unsigned.u8("opcode", opcode))) {
+                throw new IllegalArgumentException("opcode: " + opcode + " (expected: not EPMD's)");
+            }
+        }
     }
 
     /// {@return whether this process was started with listening sockets}
@@ -283,7 +258,7 @@ public final class EpmdServer implements AutoCloseable {
     /// @return completes on the event loop, newest first
     /// @throws RejectedExecutionException if the server is closed
     public CompletableFuture<List<Registration>> registrations() {
-        return CompletableFuture.supplyAsync(registrations::active, executor());
+        return CompletableFuture.supplyAsync(registry.table()::active, executor());
     }
 
     /// The connection that holds a registration.
@@ -293,38 +268,8 @@ public final class EpmdServer implements AutoCloseable {
     /// @throws RejectedExecutionException if the server is closed
     public CompletableFuture<Optional<RegistrationHolder.Connection>> connectionOf(NodeName name) {
         return CompletableFuture.supplyAsync(
-                () -> registrations.owner(name).flatMap(RegistrationHolder::connection),
+                () -> registry.table().holder(name).flatMap(RegistrationHolder::connection),
                 executor());
-    }
-
-    /// Adopts a registration whose node has proved only now to be alive. Does nothing if its name
-    /// was claimed since the start, if there is no room, or if the server is closed.
-    ///
-    /// @param late creates the registration with the id that it gets
-    /// @param adoptions the same as at the start; handles this one too
-    /// @param told called on the event loop at the time of the adoption: with the registration,
-    ///   answered from now on, or with nothing
-    public void adopt(
-            LongFunction<Registration> late,
-            Adoptions adoptions,
-            Consumer<Optional<Registration>> told) {
-        try {
-            executor().execute(() -> claims.adopt(late, adoptions, told));
-        } catch (RejectedExecutionException closed) {
-            // the next run asks the node again
-        }
-    }
-
-    /// Ends an adopted registration whose node does not prove to be alive. Does nothing if the node
-    /// has registered again, or the server is closed.
-    ///
-    /// @param adopted as it was passed in
-    public void drop(Registration adopted) {
-        try {
-            executor().execute(() -> claims.release(adopted));
-        } catch (RejectedExecutionException closed) {
-            // the server is closed, and its registrations with it
-        }
     }
 
     /// The counts so far.
@@ -337,7 +282,7 @@ public final class EpmdServer implements AutoCloseable {
     /// Stops accepting, and gives accepted connections up to half a second to get their answers.
     /// Then closes all sockets, including those of extensions, and ends the event loop. Takes at
     /// most eleven seconds. If a service manager holds the socket, it keeps connections that are
-    /// not yet accepted for the next process. The directory is not notified of the registrations
+    /// not yet accepted for the next process. The [NodeHost] is not notified of the registrations
     /// that end here. Must not be called on the event loop.
     @Override
     public void close() {
@@ -346,7 +291,7 @@ public final class EpmdServer implements AutoCloseable {
         }
         manager.stopping(group);
         awaitLastAnswers();
-        group.next().execute(claims::close);
+        group.next().execute(registry::close);
         channels.close().awaitUninterruptibly(timing.closing().toMillis());
         group.stop(timing.closing());
     }

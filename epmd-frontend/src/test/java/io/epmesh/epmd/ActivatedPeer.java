@@ -11,9 +11,10 @@ final class ActivatedPeer {
     private ActivatedPeer() {}
 
     public static void main(String[] arguments) throws InterruptedException {
-        EpmdSettings settings =
-                EpmdSettings.DEFAULTS.withLimits(EpmdLimits.DEFAULTS.withPacketTimeout(HANG));
-        StartResult result = EpmdServer.start(settings, new RecordingDirectory(), Map.of());
+        Settings settings =
+                new Settings(EpmdSettings.DEFAULTS)
+                        .withLimits(EpmdLimits.DEFAULTS.withPacketTimeout(HANG));
+        StartResult result = EpmdServer.start(settings.value(), new RecordingDirectory(), Map.of());
         if (result instanceof StartResult.Started(EpmdServer server)) {
             server.ready();
             Runtime.getRuntime().addShutdownHook(new Thread(server::close, "shutdown"));

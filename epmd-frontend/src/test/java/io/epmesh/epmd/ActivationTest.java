@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(240)
 class ActivationTest {
     private static final String ALIVE_X = "000e 78 9999 4d 00 0006 0005 0001 78 0000";
-    private static final EpmdSettings SETTINGS = EpmdSettings.DEFAULTS.withPort(0);
+    private static final Settings SETTINGS = Servers.ANY_PORT;
 
     @BeforeEach
     void assumeEpoll() {

@@ -56,7 +56,7 @@ class AddressFamiliesTest {
                         .map(InetAddress::ofLiteral)
                         .toList();
         return Servers.attempt(
-                EpmdSettings.DEFAULTS.withPort(port).withAddresses(list),
+                Servers.ANY_PORT.withPort(port).withAddresses(list),
                 new RecordingDirectory(),
                 Map.of(),
                 transport,

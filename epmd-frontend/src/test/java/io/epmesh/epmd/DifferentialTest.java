@@ -45,7 +45,7 @@ class DifferentialTest {
                         1_024,
                         32_768,
                         512);
-        EpmdSettings settings = EpmdSettings.DEFAULTS.withPort(0).withLimits(limits);
+        Settings settings = Servers.ANY_PORT.withLimits(limits);
         return Servers.start(relaxed ? settings.relaxed() : settings, new RecordingDirectory());
     }
 

@@ -9,6 +9,7 @@ import io.epmesh.epmd.admission.EpmdLimits;
 import io.epmesh.epmd.protocol.Extra;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.PortInfo;
+import io.epmesh.epmd.registry.EpmdThread;
 import io.epmesh.epmd.requests.Extension;
 import io.epmesh.epmd.requests.Registrar;
 import io.epmesh.epmd.sockets.ServiceManager;
@@ -69,15 +70,15 @@ class EpmdServerTest {
         return OS.LINUX.isCurrentOs() ? EnumSet.allOf(Transport.class) : EnumSet.of(Transport.NIO);
     }
 
-    private EpmdServer start(EpmdSettings settings, Transport transport) {
+    private EpmdServer start(Settings settings, Transport transport) {
         return Servers.start(settings, directory, Map.of(ECHO, EpmdServerTest::echo), transport);
     }
 
-    private void restart(EpmdSettings settings) {
+    private void restart(Settings settings) {
         restart(settings, Transport.best());
     }
 
-    private void restart(EpmdSettings settings, Transport transport) {
+    private void restart(Settings settings, Transport transport) {
         server.close();
         server = start(settings, transport);
     }
@@ -215,7 +216,7 @@ class EpmdServerTest {
 
     @Test
     void alive_beyondTheBound_isRefused() throws Exception {
-        restart(ANY_PORT.withLimits(EpmdLimits.DEFAULTS.withRegistrations(1, 1)));
+        restart(ANY_PORT.withLimits(Settings.registrations(1, 1)));
         try (Wire node = wire()) {
             node.send(ALIVE_X).read(6);
             assertThat(ask("000e 78 9999 4d 00 0006 0005 0001 79 0000")).isEqualTo("760100000063");
@@ -234,7 +235,12 @@ class EpmdServerTest {
 
     @Test
     void alive_creationFloor_isExceeded() throws Exception {
-        restart(ANY_PORT.withCreationFloor(0xF000_0000L));
+        server.close();
+        EpmdThread thread =
+                EpmdThread.of(Transport.best(), EpmdLimits.DEFAULTS, 0xF000_0000L, directory);
+        server =
+                Servers.started(
+                        EpmdServer.start(ANY_PORT.value(), directory, Map.of(), thread, List.of()));
         try (Wire node = wire()) {
             assertThat(node.send(ALIVE_X).read(6)).isEqualTo("7600f0000001");
         }
@@ -337,7 +343,7 @@ class EpmdServerTest {
 
     @Test
     void connections_beyondTheBound_areTurnedAway() throws Exception {
-        restart(ANY_PORT.withLimits(EpmdLimits.DEFAULTS.withUnidentified(1, 1)));
+        restart(ANY_PORT.withLimits(Settings.unidentified(1, 1)));
         try (Wire first = wire()) {
             first.send("00");
             try (Wire second = wire()) {
@@ -350,7 +356,7 @@ class EpmdServerTest {
     @Test
     void extension_epmdsOwnOpcode_isRefused() {
         Map<Integer, Extension> extensions = Map.of(110, EpmdServerTest::echo);
-        assertThatThrownBy(() -> EpmdServer.start(ANY_PORT, directory, extensions))
+        assertThatThrownBy(() -> EpmdServer.start(ANY_PORT.value(), directory, extensions))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("110");
     }
@@ -358,7 +364,7 @@ class EpmdServerTest {
     @ParameterizedTest
     @MethodSource("transports")
     void start_portInUse_saysSo(Transport transport) {
-        EpmdSettings same = ANY_PORT.withPort(server.port());
+        Settings same = ANY_PORT.withPort(server.port());
         assertThat(Servers.attempt(same, directory, Map.of(), transport, ServiceManager.NONE))
                 .isEqualTo(
                         new StartResult.AddressInUse(
@@ -368,7 +374,7 @@ class EpmdServerTest {
     @ParameterizedTest
     @MethodSource("transports")
     void start_addressThatIsNotOurs_cannotListen(Transport transport) {
-        EpmdSettings settings = ANY_PORT.withAddresses(List.of(literal("198.51.100.1")));
+        Settings settings = ANY_PORT.withAddresses(List.of(literal("198.51.100.1")));
         assertThat(Servers.attempt(settings, directory, Map.of(), transport, ServiceManager.NONE))
                 .isInstanceOf(StartResult.CannotListen.class);
     }
@@ -410,7 +416,7 @@ class EpmdServerTest {
         EpmdServer formerly = server;
         // The port must always be free again: the event loop must not end before its sockets.
         for (int i = 0; i < 20; i++) {
-            restart(EpmdSettings.DEFAULTS.withPort(formerly.port()));
+            restart(Servers.ANY_PORT.withPort(formerly.port()));
         }
     }
 

@@ -6,9 +6,10 @@ import io.epmesh.epmd.admission.AcceptFaultHandler;
 import io.epmesh.epmd.admission.EpmdLimits;
 import io.epmesh.epmd.admission.PendingConnections;
 import io.epmesh.epmd.admission.RequestCounters;
+import io.epmesh.epmd.nodes.NodeRecord;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.PortInfo;
-import io.epmesh.epmd.protocol.Registration;
+import io.epmesh.epmd.registry.NodeHost;
 import io.epmesh.epmd.requests.Directory;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
@@ -25,14 +26,14 @@ class FaultsTest {
     private static final String ALIVE_X = "000e 78 9999 4d 00 0006 0005 0001 78 0000";
 
     /// A directory with a bug in each method.
-    private static final class BrokenDirectory implements Directory {
+    private static final class BrokenDirectory implements Directory, NodeHost {
         @Override
-        public boolean registered(Registration registration) {
+        public boolean put(NodeRecord node) {
             throw new IllegalStateException("a bug, meant by the test");
         }
 
         @Override
-        public void unregistered(Registration registration) {
+        public void remove(NodeRecord node) {
             throw new IllegalStateException("a bug, meant by the test");
         }
 

@@ -8,12 +8,10 @@ import io.epmesh.epmd.admission.Admission;
 import io.epmesh.epmd.admission.EpmdLimits;
 import io.epmesh.epmd.admission.PendingConnections;
 import io.epmesh.epmd.admission.RequestCounters;
-import io.epmesh.epmd.nodes.Registrations;
-import io.epmesh.epmd.nodes.Tables;
-import io.epmesh.epmd.requests.Claims;
+import io.epmesh.epmd.registry.NodeHost;
+import io.epmesh.epmd.registry.Registry;
 import io.epmesh.epmd.requests.Directory;
 import io.epmesh.epmd.requests.FastLookupHandler;
-import io.epmesh.epmd.requests.HalfOpen;
 import io.epmesh.epmd.requests.RequestHandler;
 import io.epmesh.epmd.sockets.Locality;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -23,9 +21,6 @@ import io.netty.channel.unix.Socket;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
@@ -50,8 +45,7 @@ class FloodTest {
 
     private final RequestCounters counters = new RequestCounters();
     private final PendingConnections pending =
-            new PendingConnections(
-                    EpmdLimits.DEFAULTS.withUnidentified(100, 1), counters, System::nanoTime);
+            new PendingConnections(Settings.unidentified(100, 1), counters, System::nanoTime);
 
     @BeforeAll
     static void needsEpoll() {
@@ -60,16 +54,13 @@ class FloodTest {
 
     private EmbeddedChannel listener() {
         EmbeddedChannel listener = new EmbeddedChannel();
-        Registrations registrations = Tables.local(InstantSource.system(), 10, 0);
         Directory directory = new RecordingDirectory();
-        HalfOpen halfOpen = new HalfOpen(Runnable::run, Runnable::run, Path.of("/nonexistent"));
-        Claims claims =
-                new Claims(registrations, directory, listener.eventLoop(), Duration.ZERO, halfOpen);
+        Registry registry =
+                new Registry(listener.eventLoop(), EpmdLimits.DEFAULTS, 0, NodeHost.PLAIN);
         Admission admission =
                 new Admission(new Locality(System::nanoTime), List.of(), Access.AS_EPMD, counters);
         RequestHandler requests =
-                new RequestHandler(
-                        registrations, claims, directory, admission, counters, Map.of(), false);
+                new RequestHandler(registry, directory, admission, counters, Map.of(), false);
         listener.pipeline().addLast(new FastLookupHandler(admission, pending, requests, counters));
         return listener;
     }

@@ -2,10 +2,12 @@ package io.epmesh.epmd;
 
 import static io.epmesh.base.Waits.HANG_MILLIS;
 
+import io.epmesh.epmd.nodes.NodeRecord;
 import io.epmesh.epmd.protocol.NamedPort;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.epmd.protocol.Registration;
+import io.epmesh.epmd.registry.NodeHost;
 import io.epmesh.epmd.requests.Directory;
 import java.net.InetAddress;
 import java.util.List;
@@ -19,7 +21,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /// Records each call from the server as a line, and answers with what a test has put in.
-public final class RecordingDirectory implements Directory {
+public final class RecordingDirectory implements Directory, NodeHost {
     public final BlockingQueue<String> events = new LinkedBlockingQueue<>();
     final Map<NodeName, PortInfo> known = new ConcurrentHashMap<>();
     final Map<InetAddress, List<NamedPort>> namesAt = new ConcurrentHashMap<>();
@@ -31,7 +33,8 @@ public final class RecordingDirectory implements Directory {
     volatile Optional<CompletableFuture<Optional<PortInfo>>> redirect = Optional.empty();
 
     @Override
-    public boolean registered(Registration registration) {
+    public boolean put(NodeRecord node) {
+        Registration registration = node.registration();
         events.add(
                 "registered "
                         + registration.name()
@@ -42,8 +45,10 @@ public final class RecordingDirectory implements Directory {
     }
 
     @Override
-    public void unregistered(Registration registration) {
-        events.add("unregistered " + registration.name());
+    public void remove(NodeRecord node) {
+        if (!full) {
+            events.add("unregistered " + node.name());
+        }
     }
 
     @Override

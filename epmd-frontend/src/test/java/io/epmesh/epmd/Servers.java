@@ -2,7 +2,8 @@ package io.epmesh.epmd;
 
 import static io.epmesh.base.Waits.HANG;
 
-import io.epmesh.epmd.requests.Adoptions;
+import io.epmesh.epmd.registry.EpmdThread;
+import io.epmesh.epmd.registry.NodeHost;
 import io.epmesh.epmd.requests.Directory;
 import io.epmesh.epmd.requests.Extension;
 import io.epmesh.epmd.sockets.ServiceManager;
@@ -12,19 +13,19 @@ import java.util.Map;
 
 /// Starts servers whose clock stands still, so that no connection times out unless a test says so.
 public final class Servers {
-    public static final EpmdSettings ANY_PORT = EpmdSettings.DEFAULTS.withPort(0);
+    public static final Settings ANY_PORT = new Settings(EpmdSettings.DEFAULTS.withPort(0));
 
     /// A test that ends with connections open does not wait for their answers.
     static final Timing STILL = new Timing(() -> 0, Duration.ZERO, HANG);
 
     private Servers() {}
 
-    public static EpmdServer start(EpmdSettings settings, Directory directory) {
+    public static EpmdServer start(Settings settings, Directory directory) {
         return start(settings, directory, Map.of(), Transport.best());
     }
 
     public static EpmdServer start(
-            EpmdSettings settings,
+            Settings settings,
             Directory directory,
             Map<Integer, Extension> extensions,
             Transport transport) {
@@ -32,13 +33,19 @@ public final class Servers {
     }
 
     public static StartResult attempt(
-            EpmdSettings settings,
+            Settings settings,
             Directory directory,
             Map<Integer, Extension> extensions,
             Transport transport,
             ServiceManager manager) {
-        return EpmdServer.start(
-                settings, directory, extensions, Adoptions.NONE, transport, manager, STILL);
+        NodeHost host = directory instanceof NodeHost both ? both : NodeHost.PLAIN;
+        EpmdThread thread = EpmdThread.of(transport, settings.value().limits(), 0, host);
+        StartResult result =
+                EpmdServer.start(settings.value(), directory, extensions, thread, manager, STILL);
+        if (!(result instanceof StartResult.Started)) {
+            thread.stop(HANG);
+        }
+        return result;
     }
 
     static EpmdServer started(StartResult result) {

@@ -6,7 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.epmd.admission.EpmdLimits;
 import io.epmesh.epmd.nodes.ManualClock;
-import io.epmesh.epmd.requests.Adoptions;
+import io.epmesh.epmd.registry.EpmdThread;
+import io.epmesh.epmd.registry.NodeHost;
 import io.epmesh.epmd.sockets.ServiceManager;
 import io.epmesh.epmd.sockets.Transport;
 import java.io.IOException;
@@ -32,11 +33,10 @@ class TimeoutsTest {
     private EpmdServer start(EpmdLimits limits, Transport transport, Duration lastAnswers) {
         return Servers.started(
                 EpmdServer.start(
-                        Servers.ANY_PORT.withLimits(limits),
+                        Servers.ANY_PORT.withLimits(limits).value(),
                         new RecordingDirectory(),
                         Map.of(0xe0, EpmdServerTest::echo),
-                        Adoptions.NONE,
-                        transport,
+                        EpmdThread.of(transport, limits, 0, NodeHost.PLAIN),
                         ServiceManager.NONE,
                         new Timing(clock, lastAnswers, HANG)));
     }
@@ -61,7 +61,11 @@ class TimeoutsTest {
     @ParameterizedTest
     @MethodSource(TRANSPORTS)
     void extension_opcodeOfItsOwn_getsTheConnection(Transport transport) throws Exception {
-        try (EpmdServer server = start(LIMITS.withUnidentified(1, 1), transport, Duration.ZERO);
+        try (EpmdServer server =
+                        start(
+                                Settings.unidentified(1, 1).withPacketTimeout(PACKET_TIMEOUT),
+                                transport,
+                                Duration.ZERO);
                 Wire wire = Wire.to(server)) {
             assertThat(wire.send("0002 e001 aabbcc").read(5)).isEqualTo("e001aabbcc");
 

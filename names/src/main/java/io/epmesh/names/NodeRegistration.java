@@ -172,25 +172,6 @@ public record NodeRegistration(
                 takesStreams);
     }
 
-    /// {@return a copy for a node that has refused to give its name, unless that is known}
-    public NodeRegistration asDeclined() {
-        return new NodeRegistration(
-                name,
-                host,
-                hostIs,
-                address,
-                port,
-                nodeType,
-                protocol,
-                creation,
-                creationVerified,
-                since,
-                extra,
-                adopted,
-                hostIs == HostIs.ASSUMED,
-                takesStreams);
-    }
-
     /// Whether peers may connect to the node by themselves.
     ///
     /// @param owner the description of its peer

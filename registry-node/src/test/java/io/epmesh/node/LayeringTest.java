@@ -11,6 +11,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.epmesh.relay.Relay;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -42,8 +43,36 @@ class LayeringTest {
         mayKnow("adoption", "config", "disk", "handshake", "local", "mesh", "session", "tls");
         mayKnow("session", "cables", "config", "disk", "mesh");
         mayKnow("http", "cables", "config", "disk", "mesh", "session");
+        mayKnow("network", "config", "disk", "local", "session");
+        mayKnow("epmd", "adoption", "config", "handshake", "local", "lookup", "mesh", "session");
         mayKnow("log", "config", "http");
         mayKnow("metrics", "cables", "config", "disk", "dns", "log", "mesh");
+    }
+
+    @Test
+    void frontEnd_hasNoCycles_andItsTableOfNodesIsPure() {
+        JavaClasses frontEnd =
+                new ClassFileImporter()
+                        .withImportOption(new ImportOption.DoNotIncludeTests())
+                        .importPackages("io.epmesh.epmd");
+
+        slices().matching("io.epmesh.(**)").should().beFreeOfCycles().check(frontEnd);
+        noClasses()
+                .that()
+                .resideInAPackage("io.epmesh.epmd.nodes")
+                .should()
+                .dependOnClassesThat(
+                        resideInAnyPackage(
+                                        "io.netty..",
+                                        "java.io..",
+                                        "java.nio.channels..",
+                                        "java.nio.file..",
+                                        "java.util.concurrent..")
+                                .or(type(System.class))
+                                .or(type(Thread.class)))
+                .orShould()
+                .callMethod(Instant.class, "now")
+                .check(frontEnd);
     }
 
     @Test

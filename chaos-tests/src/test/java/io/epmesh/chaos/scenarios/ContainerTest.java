@@ -4,6 +4,7 @@ import static io.epmesh.chaos.hosts.Polling.HANG_MILLIS;
 import static io.epmesh.chaos.hosts.Polling.eventually;
 import static io.epmesh.chaos.hosts.Timing.promised;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.epmesh.chaos.hosts.EpmdClient;
@@ -140,6 +141,39 @@ final class ContainerTest {
                 assertThat(peer.log()).contains("adopted late");
                 refuseEpmd("-D", container, h1);
                 eventually().untilAsserted(() -> checkAddress(h1, "c@h2", "10.213.77.2", "live"));
+            }
+        }
+    }
+
+    /// Such a node got a new age at each restart, and a namesake could take its name.
+    @Test
+    void node_withAnAllowList_keepsItsAge_andItsNameWhilePaused() throws Exception {
+        try (Hosts hosts = Hosts.start(2)) {
+            Host h1 = hosts.host(1);
+            Host container = hosts.host(2);
+            Peer peer = startPeer(h1, container, "register-allow = 10.213.77.2/32");
+            try (ErlangNode node = ErlangNode.start(container, "c", PORT)) {
+                eventually().untilAsserted(() -> checkAddress(h1, "c@h2", "10.213.77.2", "live"));
+                String since = h1.api("nodes/c@h2").path("since").asText();
+                SavedNodes.awaitFullName(h1, node);
+                assertThat(node.eval("net_kernel:allow([friend@h9]).")).isEqualTo("ok");
+
+                for (boolean isPaused : List.of(false, true)) {
+                    if (isPaused) {
+                        container.signal("STOP", node.process());
+                    }
+                    peer.kill();
+                    peer.restart();
+                    peer.awaitEpmd();
+                    if (isPaused) {
+                        assertThatThrownBy(() -> ErlangNode.start(h1, "c", PORT).close())
+                                .hasMessageContaining("in use");
+                        container.signal("CONT", node.process());
+                    }
+                    eventually()
+                            .untilAsserted(() -> checkAddress(h1, "c@h2", "10.213.77.2", "live"));
+                    assertThat(h1.api("nodes/c@h2").path("since").asText()).isEqualTo(since);
+                }
             }
         }
     }

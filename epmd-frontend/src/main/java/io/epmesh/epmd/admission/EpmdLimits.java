@@ -1,5 +1,6 @@
 package io.epmesh.epmd.admission;
 
+import io.epmesh.epmd.nodes.NodeTimes;
 import java.time.Duration;
 
 /// What the server tolerates before it closes or refuses.
@@ -32,7 +33,7 @@ public record EpmdLimits(
             new EpmdLimits(
                     Duration.ofSeconds(60),
                     Duration.ofSeconds(240),
-                    Duration.ofMillis(200),
+                    NodeTimes.GRACE,
                     65_536,
                     1_024,
                     32_768,
@@ -65,29 +66,5 @@ public record EpmdLimits(
                 registrationsPerSource,
                 unidentified,
                 unidentifiedPerSource);
-    }
-
-    /// The same limits with other bounds on registrations.
-    public EpmdLimits withRegistrations(int most, int perSource) {
-        return new EpmdLimits(
-                packetTimeout,
-                requestDeadline,
-                takenNameGrace,
-                most,
-                perSource,
-                unidentified,
-                unidentifiedPerSource);
-    }
-
-    /// The same limits with other bounds on connections that have not registered.
-    public EpmdLimits withUnidentified(int inAll, int perSource) {
-        return new EpmdLimits(
-                packetTimeout,
-                requestDeadline,
-                takenNameGrace,
-                registrations,
-                registrationsPerSource,
-                inAll,
-                perSource);
     }
 }

@@ -1,25 +1,22 @@
 package io.epmesh.epmd.nodes;
 
-import io.epmesh.epmd.protocol.EpmdRequest.Alive2;
 import io.epmesh.epmd.protocol.Registration;
-import io.netty.channel.Channel;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// What keeps a registration alive: a connection, or an adopted node's proofs of life. Called on
-/// the event loop.
+/// The connection that claims a name, and then keeps it. Called on the event loop.
 public interface RegistrationHolder {
-    /// The name was granted to this owner.
+    /// The name was granted to this holder.
     ///
-    /// @param registration belongs to this owner from now on
+    /// @param registration belongs to this holder from now on
     void granted(Registration registration);
 
     /// The name was refused.
     void refused(Refusal reason);
 
-    /// The registration must end, because of a STOP_REQ.
+    /// The registration must end, because of a STOP_REQ, or because its connection is stale.
     void stopped();
 
     /// The two ends of an accepted connection.
@@ -27,13 +24,10 @@ public interface RegistrationHolder {
     /// @param client the other end
     /// @param server this end
     record Connection(InetSocketAddress client, InetSocketAddress server) {
-        /// The ends of a channel.
-        ///
-        /// @param channel an accepted one
-        /// @return empty if it is not a TCP connection
-        public static Optional<Connection> of(Channel channel) {
-            return channel.remoteAddress() instanceof InetSocketAddress client
-                            && channel.localAddress() instanceof InetSocketAddress server
+        /// {@return empty unless these are the ends of a TCP connection}
+        public static Optional<Connection> of(SocketAddress remote, SocketAddress local) {
+            return remote instanceof InetSocketAddress client
+                            && local instanceof InetSocketAddress server
                     ? Optional.of(new Connection(client, server))
                     : Optional.empty();
         }
@@ -53,19 +47,9 @@ public interface RegistrationHolder {
         return false;
     }
 
-    /// The client has closed the connection, although no FIN arrived.
-    default void ended() {}
-
-    /// Another node claims the name, and waits. An open connection need not do anything: it is
-    /// itself the proof of life.
-    ///
-    /// @param source where the claim comes from
-    /// @param newcomer the owner that waits
-    default void contested(Alive2 claim, InetAddress source, RegistrationHolder newcomer) {}
-
-    /// The grace of a claim is over. An owner without a connection may put off its refusal.
-    default void outwaited(Runnable refusal) {
-        refusal.run();
+    /// {@return the secret with which another connection can continue this registration, if any}
+    default Optional<String> secret() {
+        return Optional.empty();
     }
 
     /// The host part of the node's full name, if known. EPMD's request does not have it.
@@ -75,7 +59,7 @@ public interface RegistrationHolder {
         return Optional.empty();
     }
 
-    /// {@return the secret of the registration that this owner wants to continue, if any}
+    /// {@return the secret of the registration that this holder wants to continue, if any}
     default Optional<String> resume() {
         return Optional.empty();
     }

@@ -1,4 +1,4 @@
-/// The table of this host's nodes.
+/// The state machine that knows this host's nodes. Start with [io.epmesh.epmd.nodes.NodeTable].
 @NullMarked
 package io.epmesh.epmd.nodes;
 

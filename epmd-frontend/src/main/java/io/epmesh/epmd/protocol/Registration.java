@@ -5,13 +5,13 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// A live node's entry. It lasts as long as the connection over which it came.
+/// A node's entry, as EPMD's requests show it.
 ///
-/// @param id unique during one run of this server, rising from 1
+/// @param id identifies the node during one run of this server, whoever holds its name
 /// @param name the short name, or the full name of a namesake, see `Registrar.nameFor`
 /// @param info port, type, versions and Extra, as the node sent them
 /// @param creation Creation as sent to the node: 4..2³²−1, or 1..3 if HighestVersion is below 6
-/// @param since when it was accepted, by the wall clock; kept by the successor of an adopted one
+/// @param since when the node first registered, by the wall clock
 /// @param source the address from which the node registered
 /// @param host the host part of its full name, if known, see `RegistrationHolder.host`
 /// @param ownCreation the one that the node had before and keeps, see `RegistrationHolder.creation`
@@ -56,5 +56,11 @@ public record Registration(
     /// @throws IllegalArgumentException if the creation is not an unsigned 32-bit number
     public Registration {
         Unsigned.u32("Creation", creation);
+    }
+
+    /// The same entry for another life of its name.
+    public Registration asNode(long newId, Instant newSince) {
+        return new Registration(
+                newId, name, info, creation, newSince, source, host, ownCreation, takesStreams);
     }
 }

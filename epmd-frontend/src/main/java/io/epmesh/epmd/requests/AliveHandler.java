@@ -1,6 +1,7 @@
 package io.epmesh.epmd.requests;
 
 import io.epmesh.epmd.admission.RequestCounters;
+import io.epmesh.epmd.nodes.Event;
 import io.epmesh.epmd.nodes.Refusal;
 import io.epmesh.epmd.nodes.RegistrationHolder;
 import io.epmesh.epmd.protocol.EpmdRequest.Alive2;
@@ -8,6 +9,7 @@ import io.epmesh.epmd.protocol.EpmdResponse.Alive2Result;
 import io.epmesh.epmd.protocol.Extra;
 import io.epmesh.epmd.protocol.Registration;
 import io.epmesh.epmd.protocol.ResponseCodec;
+import io.epmesh.epmd.registry.Registry;
 import io.epmesh.epmd.sockets.Transport;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
@@ -19,7 +21,6 @@ import io.netty.util.ReferenceCountUtil;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /// The connection of a node that registers, and then the owner of its registration. One for each
 /// connection.
@@ -32,13 +33,12 @@ final class AliveHandler extends ChannelInboundHandlerAdapter implements Registr
 
     private final ChannelHandlerContext request;
     private final Alive2 alive;
-    private final Optional<ResumeSecret> secret;
+    private final Optional<String> secret;
     private final Optional<String> host;
-    private final Claims claims;
+    private final Registry registry;
     private final RequestCounters counters;
 
-    /// Null until the name is granted.
-    private @Nullable Registration registration;
+    private boolean isGranted;
 
     private boolean ended;
 
@@ -46,7 +46,7 @@ final class AliveHandler extends ChannelInboundHandlerAdapter implements Registr
             ChannelHandlerContext request,
             Alive2 alive,
             Optional<String> host,
-            Claims claims,
+            Registry registry,
             RequestCounters counters) {
         this.request = request;
         this.secret = ResumeSecret.in(alive.info().extra());
@@ -55,7 +55,7 @@ final class AliveHandler extends ChannelInboundHandlerAdapter implements Registr
                         ? alive
                         : new Alive2(alive.name(), alive.info().withExtra(Extra.NONE));
         this.host = host;
-        this.claims = claims;
+        this.registry = registry;
         this.counters = counters;
     }
 
@@ -67,18 +67,18 @@ final class AliveHandler extends ChannelInboundHandlerAdapter implements Registr
             Alive2 alive,
             InetAddress source,
             Optional<String> host,
-            Claims claims,
+            Registry registry,
             RequestCounters counters) {
-        AliveHandler handler = new AliveHandler(caller, alive, host, claims, counters);
+        AliveHandler handler = new AliveHandler(caller, alive, host, registry, counters);
         caller.pipeline().replace(caller.handler(), null, handler);
-        claims.claim(handler.alive, source, handler);
+        registry.claim(handler.alive, source, handler);
         // Last, so that bytes after the request come after its reply.
         Pipelines.removeFrameDecoder(caller.pipeline());
     }
 
     @Override
     public void granted(Registration granted) {
-        registration = granted;
+        isGranted = true;
         Pipelines.leaveLobby(request.pipeline());
         if (!granted.source().isLoopbackAddress()) {
             Transport.probeWhenSilent(request.channel());
@@ -112,7 +112,8 @@ final class AliveHandler extends ChannelInboundHandlerAdapter implements Registr
 
     @Override
     public Optional<RegistrationHolder.Connection> connection() {
-        return RegistrationHolder.Connection.of(request.channel());
+        return RegistrationHolder.Connection.of(
+                request.channel().remoteAddress(), request.channel().localAddress());
     }
 
     @Override
@@ -126,16 +127,8 @@ final class AliveHandler extends ChannelInboundHandlerAdapter implements Registr
     }
 
     @Override
-    public void contested(Alive2 claim, InetAddress source, RegistrationHolder newcomer) {
-        if (registration != null && secret.filter(it -> it.isKnownTo(newcomer)).isPresent()) {
-            claims.replace(registration, claim, source, newcomer);
-            end();
-        }
-    }
-
-    @Override
-    public void ended() {
-        end();
+    public Optional<String> secret() {
+        return secret;
     }
 
     @Override
@@ -153,8 +146,8 @@ final class AliveHandler extends ChannelInboundHandlerAdapter implements Registr
 
     /// The client ended its registration. One that still waits for its name gets a reply.
     private void spoil() {
-        if (registration == null && !ended) {
-            claims.withdraw(alive.name(), this);
+        if (!isGranted && !ended) {
+            registry.handle(new Event.Left(alive.name(), this));
             refuse("the client sent more or closed while it waited");
         } else {
             end();
@@ -172,10 +165,6 @@ final class AliveHandler extends ChannelInboundHandlerAdapter implements Registr
         }
         ended = true;
         ChannelFuture _ = request.channel().close();
-        if (registration == null) {
-            claims.withdraw(alive.name(), this);
-        } else {
-            claims.release(registration);
-        }
+        registry.handle(new Event.Left(alive.name(), this));
     }
 }

@@ -1,17 +1,18 @@
 package io.epmesh.epmd.requests;
 
 import io.epmesh.epmd.admission.Admission;
+import io.epmesh.epmd.nodes.Event;
 import io.epmesh.epmd.nodes.Refusal;
 import io.epmesh.epmd.nodes.RegistrationHolder;
 import io.epmesh.epmd.protocol.EpmdRequest.Alive2;
 import io.epmesh.epmd.protocol.NodeName;
-import io.epmesh.epmd.protocol.Registration;
+import io.epmesh.epmd.registry.Registry;
 import io.netty.channel.Channel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
 /// The [Registrar] of a connection that was handed over.
-record ConnectionRegistrar(Channel channel, Admission admission, Claims claims)
+record ConnectionRegistrar(Channel channel, Admission admission, Registry registry)
         implements Registrar {
     @Override
     public boolean mayRegister() {
@@ -20,26 +21,21 @@ record ConnectionRegistrar(Channel channel, Admission admission, Claims claims)
 
     @Override
     public NodeName nameFor(NodeName name, String host) {
-        return claims.nameFor(name, host, source());
+        return registry.nameFor(name, host, source());
     }
 
     @Override
     public void claim(Alive2 request, RegistrationHolder owner) {
         if (admission.mayRegister(channel)) {
-            claims.claim(request, source(), owner);
+            registry.claim(request, source(), owner);
         } else {
             owner.refused(Refusal.NOT_ALLOWED);
         }
     }
 
     @Override
-    public void withdraw(NodeName name, RegistrationHolder owner) {
-        claims.withdraw(name, owner);
-    }
-
-    @Override
-    public void release(Registration registration) {
-        claims.release(registration);
+    public void release(NodeName name, RegistrationHolder owner) {
+        registry.handle(new Event.Left(name, owner));
     }
 
     private InetAddress source() {

@@ -10,19 +10,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/// The peer behind the server, which answers lookups and keeps registrations. Every method is
+/// The peer behind the server, which answers lookups of other names than its own. Every method is
 /// called on the event loop `epmd`, must not block, and answers from memory. An exception is a bug:
 /// it is logged, and the connection is closed.
 public interface Directory {
-    /// A node has registered. Called before the node gets its reply. If the name is registered
-    /// already, this registration replaces that one, which gets no [#unregistered].
-    ///
-    /// @return false if there is no room for it: the node is refused, and nothing was stored
-    boolean registered(Registration registration);
-
-    /// A registration has ended. Not called for those that exist when the server closes: their
-    /// nodes live on.
-    void unregistered(Registration registration);
 
     /// Looks up a name that is not registered here: any full name, or a short one without a
     /// registration.

@@ -1,6 +1,6 @@
 package io.epmesh.epmd.requests;
 
-import io.epmesh.epmd.nodes.Registrations;
+import io.epmesh.epmd.nodes.NodeTable;
 import io.epmesh.epmd.protocol.EpmdResponse.NamesListing;
 import io.epmesh.epmd.protocol.NamedPort;
 import io.epmesh.epmd.protocol.ResponseCodec;
@@ -15,20 +15,20 @@ import java.util.List;
 /// Mappings are not listed: a program that is about to start, like RabbitMQ, assumes that a listed
 /// name is taken.
 public final class NamesReply {
-    private final Registrations registrations;
+    private final NodeTable table;
     private byte[] bytes = {};
     private int port;
     private long changes = -1;
 
-    public NamesReply(Registrations registrations) {
-        this.registrations = registrations;
+    public NamesReply(NodeTable table) {
+        this.table = table;
     }
 
     /// The reply of a server at this port.
     public ByteBuf at(int epmdPort) {
-        if (changes != registrations.changes() || port != epmdPort) {
+        if (changes != table.changes() || port != epmdPort) {
             List<NamedPort> names =
-                    registrations.active().stream()
+                    table.active().stream()
                             .filter(each -> !each.name().isFull())
                             .map(each -> new NamedPort(each.name(), each.info().port()))
                             .toList();
@@ -36,7 +36,7 @@ public final class NamesReply {
             ResponseCodec.encode(new NamesListing(epmdPort, names), encoded);
             bytes = ByteBufUtil.getBytes(encoded);
             port = epmdPort;
-            changes = registrations.changes();
+            changes = table.changes();
         }
         return Unpooled.wrappedBuffer(bytes);
     }

@@ -3,7 +3,6 @@ package io.epmesh.epmd.requests;
 import io.epmesh.epmd.nodes.RegistrationHolder;
 import io.epmesh.epmd.protocol.EpmdRequest.Alive2;
 import io.epmesh.epmd.protocol.NodeName;
-import io.epmesh.epmd.protocol.Registration;
 
 /// Registers the nodes of one [Extension] connection, by the rules of ALIVE2_REQ and in the same
 /// table. Called on the event loop.
@@ -28,13 +27,6 @@ public interface Registrar {
     /// @param owner the registration ends when it does
     void claim(Alive2 request, RegistrationHolder owner);
 
-    /// Withdraws a claim whose owner ended before it was notified.
-    ///
-    /// @param owner as it was passed in
-    void withdraw(NodeName name, RegistrationHolder owner);
-
-    /// Ends a registration whose owner has ended. Does nothing if another one has the name.
-    ///
-    /// @param registration as it was granted
-    void release(Registration registration);
+    /// Ends the registration of a holder, or its wait for one. Does nothing if it has neither.
+    void release(NodeName name, RegistrationHolder owner);
 }

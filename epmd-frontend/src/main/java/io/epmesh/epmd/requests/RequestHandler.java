@@ -3,8 +3,8 @@ package io.epmesh.epmd.requests;
 import io.epmesh.epmd.admission.Admission;
 import io.epmesh.epmd.admission.RequestCounters;
 import io.epmesh.epmd.admission.Unread;
-import io.epmesh.epmd.nodes.RegistrationHolder;
-import io.epmesh.epmd.nodes.Registrations;
+import io.epmesh.epmd.nodes.Event;
+import io.epmesh.epmd.nodes.NodeTable;
 import io.epmesh.epmd.protocol.EpmdRequest;
 import io.epmesh.epmd.protocol.EpmdRequest.Alive2;
 import io.epmesh.epmd.protocol.EpmdRequest.Dump;
@@ -26,6 +26,7 @@ import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.epmd.protocol.Registration;
 import io.epmesh.epmd.protocol.RequestCodec;
+import io.epmesh.epmd.registry.Registry;
 import io.epmesh.epmd.sockets.Transport;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -51,8 +52,8 @@ public final class RequestHandler extends ChannelInboundHandlerAdapter {
     private static final System.Logger LOG = System.getLogger(RequestHandler.class.getName());
     private static final long MOST_UNREAD_BYTES = 8 << 20;
 
-    private final Registrations registrations;
-    private final Claims claims;
+    private final NodeTable table;
+    private final Registry registry;
     private final Directory directory;
     private final Admission admission;
     private final RequestCounters counters;
@@ -62,21 +63,20 @@ public final class RequestHandler extends ChannelInboundHandlerAdapter {
     private final Unread unread;
 
     public RequestHandler(
-            Registrations registrations,
-            Claims claims,
+            Registry registry,
             Directory directory,
             Admission admission,
             RequestCounters counters,
             Map<Integer, Extension> extensions,
             boolean relaxed) {
-        this.registrations = registrations;
-        this.claims = claims;
+        this.table = registry.table();
+        this.registry = registry;
         this.directory = directory;
         this.admission = admission;
         this.counters = counters;
         this.extensions = extensions;
         this.relaxed = relaxed;
-        this.names = new NamesReply(registrations);
+        this.names = new NamesReply(table);
         this.unread = new Unread(MOST_UNREAD_BYTES, counters);
     }
 
@@ -112,7 +112,7 @@ public final class RequestHandler extends ChannelInboundHandlerAdapter {
                             alive,
                             remote(ctx.channel()),
                             directory.hostAt(local(ctx.channel()).getAddress()),
-                            claims,
+                            registry,
                             counters);
             case RefusedAlive2 refused when admission.mayRegister(ctx.channel()) ->
                     refuse(ctx, refused);
@@ -149,7 +149,7 @@ public final class RequestHandler extends ChannelInboundHandlerAdapter {
                 ctx,
                 directory.redirect(
                         name,
-                        name.isFull() ? Optional.empty() : registrations.find(name),
+                        name.isFull() ? Optional.empty() : table.find(name),
                         remote(channel),
                         local(channel).getAddress()),
                 found -> portOf(name, found));
@@ -178,7 +178,7 @@ public final class RequestHandler extends ChannelInboundHandlerAdapter {
     /// The reply to a lookup. The channel need not be registered yet.
     EpmdResponse lookup(Channel channel, NodeName name) {
         Optional<PortInfo> own =
-                name.isFull() ? Optional.empty() : registrations.find(name).map(Registration::info);
+                name.isFull() ? Optional.empty() : table.find(name).map(Registration::info);
         return portOf(
                 name,
                 own.or(() -> directory.lookup(name, remote(channel), local(channel).getAddress())));
@@ -215,8 +215,7 @@ public final class RequestHandler extends ChannelInboundHandlerAdapter {
     }
 
     private EpmdResponse dump(Channel channel) {
-        return new DumpListing(
-                local(channel).getPort(), registrations.active(), registrations.unused());
+        return new DumpListing(local(channel).getPort(), table.active(), table.unused());
     }
 
     private void refuse(ChannelHandlerContext ctx, RefusedAlive2 refused) {
@@ -225,7 +224,7 @@ public final class RequestHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void kill(ChannelHandlerContext ctx) {
-        if (registrations.isEmpty() || relaxed) {
+        if (table.isEmpty() || relaxed) {
             ctx.channel().closeFuture().addListener(_ -> directory.stopRequested());
             reply(ctx, Word.OK);
         } else {
@@ -234,9 +233,9 @@ public final class RequestHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void stop(ChannelHandlerContext ctx, NodeName name) {
-        Optional<RegistrationHolder> owner = registrations.owner(name);
-        owner.ifPresent(RegistrationHolder::stopped);
-        reply(ctx, owner.isPresent() ? Word.STOPPED : Word.NOEXIST);
+        boolean exists = table.node(name).isPresent();
+        registry.handle(new Event.Stopped(name));
+        reply(ctx, exists ? Word.STOPPED : Word.NOEXIST);
     }
 
     private void reply(ChannelHandlerContext ctx, EpmdResponse response) {
@@ -258,7 +257,8 @@ public final class RequestHandler extends ChannelInboundHandlerAdapter {
             Transport.probeWhenSilent(channel);
         }
         try {
-            extension.accepted(channel, body, new ConnectionRegistrar(channel, admission, claims));
+            extension.accepted(
+                    channel, body, new ConnectionRegistrar(channel, admission, registry));
         } catch (RuntimeException bug) {
             LOG.log(Level.ERROR, "bug while handing a connection to an extension", bug);
             ChannelFuture _ = channel.close();

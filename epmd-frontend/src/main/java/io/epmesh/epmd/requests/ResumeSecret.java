@@ -1,36 +1,24 @@
 package io.epmesh.epmd.requests;
 
-import io.epmesh.epmd.nodes.RegistrationHolder;
 import io.epmesh.epmd.protocol.Extra;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// The secret with which an Erlang client later moves a plain registration into its session. It
-/// comes as the Extra of ALIVE2_REQ: `epmesh-resume:` and 32 hexadecimal digits. Immutable.
+/// comes as the Extra of ALIVE2_REQ: `epmesh-resume:` and 32 hexadecimal digits.
 ///
 /// This server never shows that Extra. Others do, but a secret counts only for the connection that
 /// has brought it.
 final class ResumeSecret {
     private static final Pattern FORM = Pattern.compile("epmesh-resume:([0-9a-f]{32})");
 
-    private final byte[] digits;
-
-    private ResumeSecret(String digits) {
-        this.digits = digits.getBytes(StandardCharsets.UTF_8);
-    }
+    private ResumeSecret() {}
 
     /// Empty for any other Extra.
-    static Optional<ResumeSecret> in(Extra extra) {
+    static Optional<String> in(Extra extra) {
         Matcher form = FORM.matcher(new String(extra.toBytes(), StandardCharsets.ISO_8859_1));
-        return form.matches() ? Optional.of(new ResumeSecret(form.group(1))) : Optional.empty();
-    }
-
-    boolean isKnownTo(RegistrationHolder newcomer) {
-        return newcomer.resume()
-                .filter(it -> MessageDigest.isEqual(digits, it.getBytes(StandardCharsets.UTF_8)))
-                .isPresent();
+        return form.matches() ? Optional.of(form.group(1)) : Optional.empty();
     }
 }

@@ -3,10 +3,10 @@ package io.epmesh.epmd.admission;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.epmd.EpmdServer;
-import io.epmesh.epmd.EpmdSettings;
 import io.epmesh.epmd.Namespace;
 import io.epmesh.epmd.RecordingDirectory;
 import io.epmesh.epmd.Servers;
+import io.epmesh.epmd.Settings;
 import io.epmesh.epmd.Wire;
 import io.epmesh.epmd.protocol.Golden;
 import io.epmesh.epmd.requests.Extension;
@@ -64,7 +64,7 @@ class AccessTest {
                 (channel, body, _) -> {
                     ChannelFuture _ = channel.writeAndFlush(body.retain());
                 };
-        EpmdSettings settings = EpmdSettings.DEFAULTS.withPort(0).withAccess(access);
+        Settings settings = Servers.ANY_PORT.withAccess(access);
         return Servers.start(settings, directory, Map.of(ECHO, echo), transport);
     }
 

@@ -2,6 +2,7 @@ package io.epmesh.epmd.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.epmd.Settings;
 import io.epmesh.epmd.nodes.ManualClock;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetAddress;
@@ -16,7 +17,7 @@ class PendingConnectionsTest {
     private final ManualClock clock = new ManualClock(1);
     private final RequestCounters counters = new RequestCounters();
     private final PendingConnections pending =
-            new PendingConnections(EpmdLimits.DEFAULTS.withUnidentified(6, 2), counters, clock);
+            new PendingConnections(Settings.unidentified(6, 2), counters, clock);
     private final EmbeddedChannel channel = new EmbeddedChannel();
 
     private Optional<PendingConnections.Pending> stranger(String address)

@@ -3,9 +3,9 @@ package io.epmesh.epmd.admission;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.epmd.EpmdServer;
-import io.epmesh.epmd.EpmdSettings;
 import io.epmesh.epmd.RecordingDirectory;
 import io.epmesh.epmd.Servers;
+import io.epmesh.epmd.Settings;
 import io.epmesh.epmd.Wire;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
@@ -36,7 +36,7 @@ class ReplyDelayTest {
 
     @Test
     void lookup_isAnsweredNoSoonerThanTheDelay() throws Exception {
-        EpmdSettings settings = Servers.ANY_PORT.withReplyDelay(DELAY);
+        Settings settings = Servers.ANY_PORT.withReplyDelay(DELAY);
         try (EpmdServer server = Servers.start(settings, new RecordingDirectory())) {
             long asked = System.nanoTime();
             try (Wire wire = Wire.to(server)) {

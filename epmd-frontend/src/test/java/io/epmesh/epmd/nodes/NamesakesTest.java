@@ -3,13 +3,13 @@ package io.epmesh.epmd.nodes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.epmd.protocol.EpmdRequest;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.epmd.protocol.Registration;
 import io.epmesh.epmd.requests.NamesReply;
 import java.net.InetAddress;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,13 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class NamesakesTest {
     private static final NodeName APP = new NodeName("app");
 
-    private final Registrations table =
-            new Registrations(
-                    new ManualClock(1),
-                    10,
-                    0,
-                    new SourceShares(5, 5),
-                    it -> !it.isLoopbackAddress());
+    private final SteppedTable nodes = new SteppedTable();
 
     @ParameterizedTest
     @CsvSource({
@@ -46,9 +40,9 @@ class NamesakesTest {
     void namesake_keepsItsNameWhenTheFirstEnds_andIsNotListed() {
         Registration first = register("p1", "192.0.2.1");
         Registration second = register("p2", "192.0.2.2");
-        assertThat(new NamesReply(table).at(4369).skipBytes(4).toString(UTF_8))
+        assertThat(new NamesReply(nodes.table).at(4369).skipBytes(4).toString(UTF_8))
                 .isEqualTo("name app at port 9\n");
-        table.release(first);
+        nodes.release(first);
 
         assertThat(nameFor("p2", "192.0.2.2")).isEqualTo(second.name());
         assertThat(nameFor("p3", "192.0.2.3")).isEqualTo(APP);
@@ -56,24 +50,31 @@ class NamesakesTest {
 
     @Test
     void namesakeOfTheLastRun_backUnderTheShortName_isNotAdoptedToo() {
-        Registration back = register("p2", "192.0.2.2");
-        Registration last =
-                new Registration(
-                        2, new NodeName("app@p2"), back.info(), 5, back.since(), back.source());
+        nodes.recover(SteppedTable.earlier("app@h", "192.0.2.2"));
+        nodes.claim("app", 1, "192.0.2.2");
+        nodes.reply(new Reply.Named("app", "h", OptionalLong.of(77)));
 
-        assertThat(table.adoptLate(_ -> last, _ -> new RecordingOwner())).isEmpty();
+        assertThat(nodes.table.active()).extracting(Registration::name).containsExactly(APP);
+    }
+
+    /// The peer once listed both, as a conflict.
+    @Test
+    void twinOfANodeOfTheLastRun_inAnotherContainer_isNoNamesake() {
+        nodes.recover(SteppedTable.earlier("app", "192.0.2.1"));
+
+        assertThat(nameFor("h", "192.0.2.2")).isEqualTo(APP);
     }
 
     private NodeName nameFor(String host, String source) {
-        return table.nameFor(APP, host, InetAddress.ofLiteral(source));
+        return nodes.table.nameFor(
+                APP, host, InetAddress.ofLiteral(source), !source.equals(SteppedTable.HERE));
     }
 
     private Registration register(String host, String source) {
         RecordingOwner owner = new RecordingOwner();
         owner.host = Optional.of(host).filter(it -> !it.isEmpty());
-        return table.claimFreed(
-                new EpmdRequest.Alive2(nameFor(host, source), PortInfo.ofErlangNode(9)),
-                InetAddress.ofLiteral(source),
-                owner);
+        return nodes.claim(nameFor(host, source).value(), PortInfo.ofErlangNode(9), source, owner)
+                .granted
+                .getFirst();
     }
 }

@@ -10,7 +10,7 @@ import java.util.OptionalLong;
 public final class RecordingOwner implements RegistrationHolder {
     public final List<Registration> granted = new ArrayList<>();
     public final List<String> refusals = new ArrayList<>();
-    int stops;
+    public Optional<String> secret = Optional.empty();
     Optional<String> host = Optional.empty();
     public Optional<String> resume = Optional.empty();
     public OptionalLong creation = OptionalLong.empty();
@@ -21,7 +21,7 @@ public final class RecordingOwner implements RegistrationHolder {
     /// The connection that it reports.
     public Optional<RegistrationHolder.Connection> connection = Optional.empty();
 
-    /// Runs when the system says that the client has closed the connection.
+    /// Runs when it is told to stop.
     public Runnable atEnd =
             () -> {
                 throw new AssertionError("taken for ended");
@@ -54,7 +54,7 @@ public final class RecordingOwner implements RegistrationHolder {
 
     @Override
     public void stopped() {
-        stops++;
+        atEnd.run();
     }
 
     @Override
@@ -68,7 +68,7 @@ public final class RecordingOwner implements RegistrationHolder {
     }
 
     @Override
-    public void ended() {
-        atEnd.run();
+    public Optional<String> secret() {
+        return secret;
     }
 }

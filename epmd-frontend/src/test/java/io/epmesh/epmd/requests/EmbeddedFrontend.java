@@ -3,16 +3,17 @@ package io.epmesh.epmd.requests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.epmd.RecordingDirectory;
+import io.epmesh.epmd.Settings;
 import io.epmesh.epmd.admission.Access;
 import io.epmesh.epmd.admission.Admission;
 import io.epmesh.epmd.admission.EpmdLimits;
 import io.epmesh.epmd.admission.PendingConnectionHandler;
 import io.epmesh.epmd.admission.PendingConnections;
 import io.epmesh.epmd.admission.RequestCounters;
-import io.epmesh.epmd.nodes.Registrations;
-import io.epmesh.epmd.nodes.Tables;
 import io.epmesh.epmd.protocol.FrameDecoder;
 import io.epmesh.epmd.protocol.ProtocolViolation;
+import io.epmesh.epmd.registry.HalfOpen;
+import io.epmesh.epmd.registry.Registry;
 import io.epmesh.epmd.sockets.Locality;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -24,8 +25,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -66,21 +65,19 @@ public final class EmbeddedFrontend implements AutoCloseable {
     private final PendingConnections pending =
             new PendingConnections(EpmdLimits.DEFAULTS, counters, System::nanoTime);
     final RecordingDirectory directory = new RecordingDirectory();
-    final Claims claims;
-    final Registrations registrations = Tables.local(InstantSource.system(), 10, 0);
+    final Registry registry =
+            new Registry(
+                    channels.getFirst().eventLoop(),
+                    Settings.registrations(10, 1),
+                    0,
+                    directory,
+                    new HalfOpen(Runnable::run, Runnable::run, Path.of("/nonexistent")));
 
     public EmbeddedFrontend() {
-        claims =
-                new Claims(
-                        registrations,
-                        directory,
-                        channels.getFirst().eventLoop(),
-                        Duration.ZERO,
-                        new HalfOpen(Runnable::run, Runnable::run, Path.of("/nonexistent")));
+
         RequestHandler requests =
                 new RequestHandler(
-                        registrations,
-                        claims,
+                        registry,
                         directory,
                         new Admission(
                                 new Locality(System::nanoTime),
@@ -152,7 +149,7 @@ public final class EmbeddedFrontend implements AutoCloseable {
             assertThat(channel.finish()).isFalse();
         }
         assertThat(bugs).isEmpty();
-        assertThat(registrations.isEmpty()).isTrue();
+        assertThat(registry.table().isEmpty()).isTrue();
         assertThat(pending.size()).isZero();
         assertThat(sent).allMatch(piece -> piece.refCnt() == 0);
     }

@@ -2,6 +2,7 @@ package io.epmesh.epmd.requests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.epmd.nodes.Event;
 import io.epmesh.epmd.nodes.RecordingOwner;
 import io.epmesh.epmd.protocol.EpmdRequest.Alive2;
 import io.epmesh.epmd.protocol.Extra;
@@ -37,14 +38,16 @@ class ResumeSecretTest {
         List<RecordingOwner> strangers =
                 List.of(claim(Optional.empty()), claim(Optional.of("0".repeat(32))));
 
-        Registration successor = claim(Optional.of(SECRET)).granted.getFirst();
+        RecordingOwner session = claim(Optional.of(SECRET));
+        Registration successor = session.granted.getFirst();
 
-        assertThat(server.registrations.active()).containsExactly(successor);
+        assertThat(server.registry.table().active()).containsExactly(successor);
+        assertThat(successor.id()).isEqualTo(plain.id());
         assertThat(successor.since()).isEqualTo(plain.since());
         assertThat(server.directory.events).hasSize(2).allMatch(it -> it.startsWith("registered"));
         assertThat(strangers).allMatch(it -> it.granted.isEmpty());
-        strangers.forEach(it -> server.claims.withdraw(A.name(), it));
-        server.claims.release(successor);
+        strangers.forEach(it -> server.registry.handle(new Event.Left(A.name(), it)));
+        server.registry.handle(new Event.Left(A.name(), session));
     }
 
     @Test
@@ -53,7 +56,7 @@ class ResumeSecretTest {
         RecordingOwner stranger = claim(Optional.of(""));
 
         assertThat(stranger.granted).isEmpty();
-        server.claims.withdraw(A.name(), stranger);
+        server.registry.handle(new Event.Left(A.name(), stranger));
     }
 
     private Registration register(String extra) {
@@ -65,13 +68,13 @@ class ResumeSecretTest {
                         .put(extra.getBytes(StandardCharsets.UTF_8))
                         .array();
         server.send(0, request, 0, request.length);
-        return server.registrations.active().getFirst();
+        return server.registry.table().active().getFirst();
     }
 
     private RecordingOwner claim(Optional<String> secret) {
         RecordingOwner owner = new RecordingOwner();
         owner.resume = secret;
-        server.claims.claim(A, InetAddress.getLoopbackAddress(), owner);
+        server.registry.claim(A, InetAddress.getLoopbackAddress(), owner);
         return owner;
     }
 }

@@ -5,9 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.epmd.RecordingDirectory;
 import io.epmesh.epmd.admission.Access;
 import io.epmesh.epmd.admission.Admission;
+import io.epmesh.epmd.admission.EpmdLimits;
 import io.epmesh.epmd.admission.RequestCounters;
-import io.epmesh.epmd.nodes.Registrations;
-import io.epmesh.epmd.nodes.Tables;
 import io.epmesh.epmd.protocol.EpmdRequest;
 import io.epmesh.epmd.protocol.EpmdRequest.Alive2;
 import io.epmesh.epmd.protocol.EpmdRequest.Dump;
@@ -19,9 +18,8 @@ import io.epmesh.epmd.protocol.FrameDecoder;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.epmd.protocol.RequestCodec;
-import io.epmesh.epmd.requests.Claims;
+import io.epmesh.epmd.registry.Registry;
 import io.epmesh.epmd.requests.FaultHandler;
-import io.epmesh.epmd.requests.HalfOpen;
 import io.epmesh.epmd.requests.RequestHandler;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -31,8 +29,6 @@ import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketAddress;
 import java.net.UnknownHostException;
-import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -80,18 +76,10 @@ class LocalityTest {
 
     private FarChannel ask(InetAddress from, EpmdRequest request) throws Exception {
         FarChannel channel = new FarChannel(from);
-        Registrations registrations = Tables.local(InstantSource.system(), 10, 0);
         RecordingDirectory directory = new RecordingDirectory();
-        Claims claims =
-                new Claims(
-                        registrations,
-                        directory,
-                        channel.eventLoop(),
-                        Duration.ofMillis(200),
-                        HalfOpen.ofThisSystem(channel.eventLoop()));
+        Registry registry = new Registry(channel.eventLoop(), EpmdLimits.DEFAULTS, 0, directory);
         RequestHandler requests =
-                new RequestHandler(
-                        registrations, claims, directory, admission, counters, Map.of(), true);
+                new RequestHandler(registry, directory, admission, counters, Map.of(), true);
         channel.pipeline()
                 .addLast(new FrameDecoder(_ -> false), requests, new FaultHandler(counters));
         ByteBuf bytes = Unpooled.buffer();

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.epmd.EpmdServer;
-import io.epmesh.epmd.EpmdSettings;
 import io.epmesh.epmd.RecordingDirectory;
 import io.epmesh.epmd.Servers;
+import io.epmesh.epmd.Settings;
 import io.epmesh.epmd.StartResult;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelHandlerContext;
@@ -75,7 +75,7 @@ class ServiceManagerTest {
     /// @param all whether the rest of the process gets ready too
     private void startAndClose(String notifySocket, boolean all) {
         ServiceManager manager = ServiceManager.of(Map.of("NOTIFY_SOCKET", notifySocket), pid);
-        EpmdSettings settings = EpmdSettings.DEFAULTS.withPort(0);
+        Settings settings = Servers.ANY_PORT;
         StartResult result =
                 Servers.attempt(
                         settings, new RecordingDirectory(), Map.of(), Transport.best(), manager);

@@ -1,5 +1,9 @@
 package io.epmesh.node.adoption;
 
+import io.epmesh.epmd.nodes.Identity;
+import io.epmesh.epmd.nodes.NodeRecord;
+import io.epmesh.epmd.nodes.NodeRecord.Naming;
+import io.epmesh.epmd.nodes.NodeRecord.Tenure;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.epmd.protocol.Registration;
@@ -29,17 +33,21 @@ public record RecordedNode(
         OptionalLong socket,
         Optional<SelfDescription> description,
         boolean declined) {
-    /// A record with neither socket nor description, which proves nothing yet.
-    static RecordedNode of(Registration registration) {
+    public static RecordedNode of(NodeRecord node) {
+        Registration registration = node.registration();
+        Identity identity = node.identity();
+        String shortName = node.name().withoutHost().value();
         return new RecordedNode(
-                registration.name(),
+                node.name(),
                 registration.info(),
                 registration.creation(),
                 registration.since(),
                 registration.source(),
-                OptionalLong.empty(),
-                Optional.empty(),
-                false);
+                node.socket(),
+                identity.host()
+                        .filter(_ -> identity.isVerified())
+                        .map(host -> new SelfDescription(shortName, host, identity.creation())),
+                node.naming() == Naming.DECLINED);
     }
 
     RecordedNode withSocket(OptionalLong inode) {
@@ -51,14 +59,18 @@ public record RecordedNode(
                 name, info, creation, since, source, socket, Optional.of(self), false);
     }
 
-    RecordedNode asDeclined() {
-        return new RecordedNode(name, info, creation, since, source, socket, description, true);
-    }
-
-    /// {@return the registration, under a new id}
-    ///
-    /// @param id 1 or more
-    public Registration registration(long id) {
-        return new Registration(id, name, info, creation, since, source);
+    /// The record with which the next run begins.
+    public NodeRecord undecided(boolean isFar) {
+        Naming naming = description.isPresent() ? Naming.NAMED : Naming.UNASKED;
+        return new NodeRecord(
+                new Registration(0, name, info, creation, since, source),
+                isFar,
+                Tenure.UNDECIDED,
+                declined ? Naming.DECLINED : naming,
+                description
+                        .map(it -> Identity.verified(it.host(), it.creation()))
+                        .orElse(Identity.assumed(creation)),
+                socket,
+                Optional.empty());
     }
 }

@@ -28,7 +28,7 @@ record CableParts(
         ConnectionSources sources =
                 new ConnectionSources(
                         registry.nodes()::all,
-                        registry.learner()::hurry,
+                        registry.waits()::needed,
                         configuration.relay().meshAddresses(),
                         replication::table);
         PeerRelay relay =

@@ -15,11 +15,9 @@ import io.epmesh.node.config.SoftwareVersion;
 import io.epmesh.node.dns.PeerDns;
 import io.epmesh.node.epmd.EpmdDirectory;
 import io.epmesh.node.epmd.EpmdStarter;
-import io.epmesh.node.epmd.PortWarning;
 import io.epmesh.node.http.HttpPorts;
 import io.epmesh.node.http.Monitoring;
 import io.epmesh.node.local.DefaultHostNames;
-import io.epmesh.node.local.NodeInspection;
 import io.epmesh.node.mesh.Convergence;
 import io.epmesh.node.mesh.DataDirectory;
 import io.epmesh.node.mesh.Introduction;
@@ -43,6 +41,7 @@ import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.security.Security;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
@@ -62,6 +61,9 @@ public final class Daemon {
 
     /// How often the peer checks whether it has joined, until its [Introduction] is over.
     private static final long INTRODUCTION_MILLIS = 200;
+
+    /// How long the thread `epmd` may take to end, if no server has started on it.
+    private static final Duration EPMD_STOP = Duration.ofSeconds(5);
 
     static {
         // otherwise Netty tries three other libraries first
@@ -162,6 +164,7 @@ public final class Daemon {
                         registry.handshake(),
                         registry.adoption(),
                         registry.replication(),
+                        registry.epmd(),
                         sessions,
                         directory(registry, lookups, cables, mesh, lifetime::killRequested),
                         lookups.access());
@@ -177,7 +180,7 @@ public final class Daemon {
         Replication replication = registry.replication();
         PendingNames pending =
                 new PendingNames(
-                        replication.published(), registry.nodes(), registry.learner(), deadlines);
+                        replication.published(), registry.nodes(), registry.waits(), deadlines);
         return new ReplicatedMesh(
                 replication.published(),
                 lookups.resolver(),
@@ -231,27 +234,15 @@ public final class Daemon {
                 registry.replication()::table,
                 cables.relay()::open,
                 lookups.unmapped(),
-                registry.nodes(),
-                registry.learner()::hurry,
+                registry.waits()::needed,
                 mesh::pendingName,
-                registry.adoption().recorder(),
                 onKill);
     }
 
     /// Subscribes the parts to the changes of those that were built before them.
     private void addListeners() {
         Replication replication = registry.replication();
-        NodeInspection inspection =
-                new NodeInspection(
-                        scheduler, registry.nodes(), registry.learner(), configuration.nodeTls());
-        registry.nodes()
-                .setListener(
-                        new LocalNodesListener(
-                                replication,
-                                registry.learner(),
-                                inspection,
-                                new PortWarning(configuration, scheduler),
-                                registry.adoption()));
+        registry.nodes().onChange(replication::ownChanged);
         registry.network().onBound(cables.relay()::moveTo);
         replication.onPublished(cables.rules()::published);
         replication.onPublished((_, _) -> dns.changed());
@@ -312,7 +303,6 @@ public final class Daemon {
         epmd.ready();
 
         replication.start();
-        registry.adoption().start(epmd, scheduler);
         followIntroduction();
         followHostName();
         verifyOrphans();
@@ -436,6 +426,7 @@ public final class Daemon {
                 LOG.log(Level.WARNING, "error while shutting down: {0}", e.toString());
             }
         }
+        registry.epmd().stop(deadlines.of(EPMD_STOP));
         dns.close();
         cables.sources().close();
         scheduler.shutdownNow();

@@ -2,6 +2,9 @@ package io.epmesh.node.daemon;
 
 import io.epmesh.base.threads.Deadlines;
 import io.epmesh.base.threads.TaskThread;
+import io.epmesh.epmd.admission.EpmdLimits;
+import io.epmesh.epmd.registry.EpmdThread;
+import io.epmesh.epmd.sockets.Transport;
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.names.NameTable;
 import io.epmesh.node.adoption.RestartRecovery;
@@ -9,9 +12,10 @@ import io.epmesh.node.cables.TunnelKey;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.dns.PeerDns;
+import io.epmesh.node.epmd.NodeEffects;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.local.LocalNodes;
-import io.epmesh.node.local.NameLearner;
+import io.epmesh.node.local.NameWaits;
 import io.epmesh.node.mesh.DataDirectory;
 import io.epmesh.node.mesh.Introduction;
 import io.epmesh.node.mesh.Readiness;
@@ -32,7 +36,8 @@ record RegistryParts(
         PeerNetwork network,
         Optional<CertificateKeeper> certificates,
         DistributionHandshake handshake,
-        NameLearner learner,
+        EpmdThread epmd,
+        NameWaits waits,
         Replication replication,
         RestartRecovery adoption) {
     /// Opens the data directory, but no port.
@@ -43,7 +48,6 @@ record RegistryParts(
             Consumer<Throwable> onBug,
             Deadlines deadlines)
             throws DataDirectory.InUseException, IOException {
-        Configuration.Epmd epmd = configuration.epmd();
         TunnelKey tunnelKey = TunnelKey.of(meshKey);
         LocalNodes nodes = new LocalNodes(PeerNetwork.description(configuration));
         PeerNetwork network = new PeerNetwork(configuration, nodes);
@@ -60,7 +64,6 @@ record RegistryParts(
                 new DistributionHandshake(
                         deadlines.of(DistributionHandshake.DEFAULT_DEADLINE),
                         () -> certificates.flatMap(it -> it.client()));
-        NameLearner learner = new NameLearner(handshake, scheduler, nodes, epmd::mayAsk, deadlines);
         Consumer<MeshKey> onNewKey =
                 fresh -> {
                     tunnelKey.use(fresh);
@@ -74,16 +77,24 @@ record RegistryParts(
                         identity -> network.create(identity, onNewKey),
                         onBug,
                         deadlines);
-        RestartRecovery adoption =
-                new RestartRecovery(
-                        configuration,
-                        nodes,
-                        handshake,
-                        epmd.registrations()::contains,
-                        onBug,
-                        deadlines);
+        RestartRecovery adoption = new RestartRecovery(configuration, onBug, deadlines);
+        NodeEffects effects =
+                new NodeEffects(
+                        configuration, nodes, adoption.recorder(), handshake, scheduler, onBug);
+        EpmdThread epmd =
+                EpmdThread.of(
+                        Transport.best(), EpmdLimits.DEFAULTS, adoption.creationFloor(), effects);
+        NameWaits waits = new NameWaits(nodes, epmd.registry()::post, deadlines);
         return new RegistryParts(
-                tunnelKey, nodes, network, certificates, handshake, learner, replication, adoption);
+                tunnelKey,
+                nodes,
+                network,
+                certificates,
+                handshake,
+                epmd,
+                waits,
+                replication,
+                adoption);
     }
 
     /// Call it once, before gossip starts.

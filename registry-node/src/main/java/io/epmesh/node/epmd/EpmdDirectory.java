@@ -7,8 +7,6 @@ import io.epmesh.epmd.protocol.Registration;
 import io.epmesh.epmd.requests.Directory;
 import io.epmesh.names.NameTable;
 import io.epmesh.names.NodeEntry;
-import io.epmesh.node.local.LocalNodes;
-import io.epmesh.node.local.RegistrationListener;
 import io.epmesh.node.lookup.Question;
 import io.epmesh.node.lookup.Resolution;
 import io.epmesh.node.lookup.Resolver;
@@ -23,8 +21,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Connects the EPMD server to this peer: lookups go to the [Resolver], registrations to
-/// [LocalNodes] and a listener. Called on the EPMD event loop, never blocks.
+/// Gives the EPMD server's lookups to the [Resolver]. Called on the EPMD event loop, never blocks.
 ///
 /// @param table supplies the current name table
 /// @param relay opens a listener at an address, and returns its port
@@ -37,26 +34,10 @@ public record EpmdDirectory(
         Supplier<NameTable> table,
         BiFunction<Resolution.ViaRelay, InetAddress, CompletionStage<Optional<Integer>>> relay,
         UnmappedNodes unmapped,
-        LocalNodes nodes,
         Function<String, CompletionStage<Void>> learnName,
         Function<String, Optional<CompletionStage<Void>>> pendingName,
-        RegistrationListener listener,
         Runnable onStop)
         implements Directory {
-    @Override
-    public boolean registered(Registration registration) {
-        if (nodes.registered(registration) == LocalNodes.Admission.NO_ROOM) {
-            return false;
-        }
-        listener.registered(registration);
-        return true;
-    }
-
-    @Override
-    public void unregistered(Registration registration) {
-        nodes.unregistered(registration);
-        listener.unregistered(registration);
-    }
 
     @Override
     public Optional<PortInfo> lookup(NodeName name, InetAddress remote, InetAddress local) {

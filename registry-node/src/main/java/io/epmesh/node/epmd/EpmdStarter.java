@@ -12,7 +12,7 @@ import io.epmesh.epmd.admission.EpmdLimits;
 import io.epmesh.epmd.client.EpmdClient;
 import io.epmesh.epmd.client.EpmdResult;
 import io.epmesh.epmd.protocol.NodeName;
-import io.epmesh.epmd.requests.Adoptions;
+import io.epmesh.epmd.registry.EpmdThread;
 import io.epmesh.epmd.requests.Directory;
 import io.epmesh.epmd.requests.Extension;
 import io.epmesh.node.adoption.RecordedNode;
@@ -50,6 +50,7 @@ public final class EpmdStarter {
 
     private final RestartRecovery adoption;
     private final Replication replication;
+    private final EpmdThread thread;
     private final MeshSessions sessions;
     private final Directory directory;
     private final Access access;
@@ -61,6 +62,7 @@ public final class EpmdStarter {
             DistributionHandshake handshake,
             RestartRecovery adoption,
             Replication replication,
+            EpmdThread thread,
             MeshSessions sessions,
             Directory directory,
             Access access) {
@@ -69,6 +71,7 @@ public final class EpmdStarter {
 
         this.adoption = adoption;
         this.replication = replication;
+        this.thread = thread;
         this.sessions = sessions;
         this.directory = directory;
         this.access = access;
@@ -78,7 +81,7 @@ public final class EpmdStarter {
     /// Returns the running server; empty if it could not start, which is logged.
     public Optional<EpmdServer> start() throws InterruptedException, IOException {
         Optional<EpmdServer> server =
-                configuration.takeover() || hasLostPort() ? takeOver() : bind(adopt(List.of()));
+                configuration.takeover() || hasLostPort() ? takeOver() : startAlone();
         server.ifPresent(it -> keptPort.served(it.port()));
         return server;
     }
@@ -105,16 +108,21 @@ public final class EpmdStarter {
         return true;
     }
 
+    private Optional<EpmdServer> startAlone() throws InterruptedException, IOException {
+        adopt(List.of());
+        return bind();
+    }
+
     /// Opens the port. An epmd that has just taken it is ended, and its nodes register again.
-    private Optional<EpmdServer> bind(Adoptions adoptions) throws InterruptedException {
+    private Optional<EpmdServer> bind() throws InterruptedException {
         int port = configuration.epmd().port();
-        StartResult result = listen(port, adoptions, List.of());
+        StartResult result = listen(port, List.of());
         for (int i = 0;
                 i < MAX_COMPETING_EPMDS
                         && result instanceof StartResult.AddressInUse
                         && endCompetingEpmd(port);
                 i++) {
-            result = listen(port, adoptions, List.of());
+            result = listen(port, List.of());
         }
         return started(result);
     }
@@ -151,7 +159,7 @@ public final class EpmdStarter {
 
     private Optional<EpmdServer> replaceEpmd(TakeoverCheck.Ready ready)
             throws InterruptedException, IOException {
-        Adoptions adoptions = adopt(ready.imported());
+        adopt(ready.imported());
         if (ready.found() && !selfTest()) {
             return Optional.empty();
         }
@@ -159,7 +167,7 @@ public final class EpmdStarter {
         keptPort.saveAddresses();
         List<Integer> sockets = ready.sockets(addresses());
         Optional<EpmdServer> onSharedSockets =
-                sockets.isEmpty() ? Optional.empty() : started(listen(port, adoptions, sockets));
+                sockets.isEmpty() ? Optional.empty() : started(listen(port, sockets));
         if (!sockets.isEmpty() && onSharedSockets.isEmpty()) {
             return Optional.empty();
         }
@@ -170,13 +178,13 @@ public final class EpmdStarter {
             return Optional.empty();
         }
         hasEndedEpmd = ready.found();
-        return onSharedSockets.isPresent() ? onSharedSockets : bind(adoptions);
+        return onSharedSockets.isPresent() ? onSharedSockets : bind();
     }
 
     /// Serves on a free port for a moment. Problems show before the other epmd is ended, and all
     /// classes are loaded, so the port is without an epmd for only milliseconds.
     private boolean selfTest() {
-        Optional<EpmdServer> started = started(listen(0, Adoptions.NONE, List.of()));
+        Optional<EpmdServer> started = started(EpmdServer.start(settings(0), directory, Map.of()));
         if (started.isEmpty()) {
             return false;
         }
@@ -195,10 +203,9 @@ public final class EpmdStarter {
         }
     }
 
-    private Adoptions adopt(List<RecordedNode> imported) throws InterruptedException, IOException {
-        Adoptions adoptions = adoption.adopt(imported);
+    private void adopt(List<RecordedNode> imported) throws InterruptedException, IOException {
+        adoption.adopt(thread.registry(), imported);
         replication.publish();
-        return adoptions;
     }
 
     /// The addresses to listen on, including those of the mesh host.
@@ -210,21 +217,20 @@ public final class EpmdStarter {
         return List.copyOf(all);
     }
 
-    private StartResult listen(int port, Adoptions adoptions, List<Integer> sockets) {
+    private StartResult listen(int port, List<Integer> sockets) {
         Map<Integer, Extension> extensions = Map.of(MeshSessions.OPCODE, sessions::accepted);
+        return EpmdServer.start(settings(port), directory, extensions, thread, sockets);
+    }
+
+    private EpmdSettings settings(int port) {
         Configuration.Epmd wanted = configuration.epmd();
-
-        EpmdSettings settings =
-                new EpmdSettings(
-                        port,
-                        addresses(),
-                        wanted.relaxedCommandCheck(),
-                        adoption.creationFloor(),
-                        access,
-                        wanted.replyDelay(),
-                        EpmdLimits.DEFAULTS.withPacketTimeout(wanted.packetTimeout()));
-
-        return EpmdServer.start(settings, directory, extensions, adoptions, sockets);
+        return new EpmdSettings(
+                port,
+                addresses(),
+                wanted.relaxedCommandCheck(),
+                access,
+                wanted.replyDelay(),
+                EpmdLimits.DEFAULTS.withPacketTimeout(wanted.packetTimeout()));
     }
 
     private static Optional<EpmdServer> started(StartResult result) {

@@ -11,7 +11,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 
 /// Logs the first node that competes with this peer for ports. Thread-safe.
-public final class PortWarning {
+final class PortWarning {
     private static final System.Logger LOG = System.getLogger(PortWarning.class.getName());
 
     /// Only a node this close to the gossip port is worth a search through all processes.
@@ -22,12 +22,12 @@ public final class PortWarning {
     private volatile Optional<PortConflict> byPort = Optional.empty();
     private volatile boolean isLogged;
 
-    public PortWarning(Configuration configuration, ScheduledExecutorService scheduler) {
+    PortWarning(Configuration configuration, ScheduledExecutorService scheduler) {
         this.configuration = configuration;
         this.checks = new PacedTask(scheduler, this::check);
     }
 
-    public void appeared(Registration node) {
+    void appeared(Registration node) {
         int port = node.info().port();
         if (isLogged
                 || Math.abs(port - configuration.gossip().port()) > NEARBY_PORTS

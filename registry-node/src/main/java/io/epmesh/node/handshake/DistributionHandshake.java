@@ -230,6 +230,18 @@ public final class DistributionHandshake implements AutoCloseable {
                 });
     }
 
+    /// Like [#reach], but waits until the other side has closed too. A running node does that at
+    /// once, and a paused one lets the deadline pass.
+    public CompletionStage<HandshakeResult> knock(InetSocketAddress address) {
+        CompletableFuture<HandshakeResult> result = new CompletableFuture<>();
+        return connect(address, begin(address), result, new KnockHandler(result));
+    }
+
+    /// {@return the time that a silent node takes at least}
+    public Duration deadline() {
+        return deadline;
+    }
+
     /// Checks a request, and returns a future that completes at its deadline.
     private CompletableFuture<?> begin(InetSocketAddress address) {
         if (address.isUnresolved()) {

@@ -2,24 +2,28 @@ package io.epmesh.node.local;
 
 import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.base.system.ListeningSockets.Listener;
-import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.base.system.SocketHolders;
 import io.epmesh.base.threads.PacedTask;
+import io.epmesh.epmd.nodes.Effect;
+import io.epmesh.epmd.nodes.Event;
+import io.epmesh.epmd.nodes.FirstQuestion;
+import io.epmesh.epmd.nodes.NodeRecord;
 import io.epmesh.epmd.protocol.Registration;
-import java.net.InetAddress;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.pcollections.ConsPStack;
 import org.pcollections.PStack;
 
-/// Finds out what the kernel knows about new nodes of this host, for the [NameLearner].
-/// Thread-safe.
+/// Reads what the kernel knows about nodes of this host. That takes milliseconds, so requests that
+/// come in a burst share one read. Thread-safe.
 ///
 /// A node that listens on one address only (`inet_dist_use_interface`) registers over loopback like
 /// all others, so only the socket table shows the address. The flags of its process decide the
@@ -28,97 +32,93 @@ public final class NodeInspection {
     /// A new node has few descriptors, but a broker next to it may have hundreds of thousands.
     private static final int DESCRIPTORS = 256;
 
+    private record Inspection(NodeRecord node, Consumer<Event> result) {}
+
+    private record Look(Effect.Look look, Consumer<Event> result) {}
+
+    private final ScheduledExecutorService thread;
     private final LocalNodes nodes;
-    private final NameLearner learner;
 
     /// For a node whose process this peer may not see.
     private final FirstQuestion ifHidden;
 
-    /// Reading the kernel's tables takes milliseconds, so nodes that come in a burst share one
-    /// read.
     private final PacedTask batches;
-
-    private final AtomicReference<PStack<Registration>> waiting =
+    private final AtomicReference<PStack<Inspection>> inspections =
             new AtomicReference<>(ConsPStack.empty());
+    private final AtomicReference<PStack<Look>> looks = new AtomicReference<>(ConsPStack.empty());
 
     /// @param nodesUseTls whether this peer issues certificates for its nodes
-    public NodeInspection(
-            ScheduledExecutorService scheduler,
-            LocalNodes nodes,
-            NameLearner learner,
-            boolean nodesUseTls) {
+    public NodeInspection(ScheduledExecutorService thread, LocalNodes nodes, boolean nodesUseTls) {
+        this.thread = thread;
         this.nodes = nodes;
-        this.learner = learner;
         this.ifHidden = nodesUseTls ? FirstQuestion.AFTER_BOOT : FirstQuestion.ON_DEMAND;
-        this.batches = new PacedTask(scheduler, this::inspectAll);
+        this.batches = new PacedTask(thread, this::inspectAll);
     }
 
-    /// Inspects a node soon. A bound node is then published and identified at its address.
-    public void request(Registration registration) {
-        waiting.updateAndGet(all -> all.plus(registration));
-        try {
-            batches.request();
-        } catch (RejectedExecutionException e) {
-            // the peer is stopping and needs no answer
+    /// Reads the sockets of some nodes now. Those of a node are empty if they cannot be seen.
+    public static Function<NodeRecord, Optional<List<Listener>>> listeners(
+            Stream<NodeRecord> some) {
+        Set<Integer> ports =
+                some.filter(it -> !it.isFar()).map(NodeRecord::port).collect(Collectors.toSet());
+        Optional<ListeningSockets> sockets =
+                ports.isEmpty() ? Optional.empty() : ListeningSockets.read(ports);
+        return node -> sockets.filter(_ -> !node.isFar()).map(it -> it.at(node.port()));
+    }
+
+    /// Carries out an [Effect.Look] as soon as it can, since a claim may wait for it.
+    public void look(Effect.Look look, Consumer<Event> result) {
+        if (looks.getAndUpdate(all -> all.plus(new Look(look, result))).isEmpty()) {
+            thread.execute(this::lookAtAll);
         }
+    }
+
+    private void lookAtAll() {
+        List<Look> batch = looks.getAndSet(ConsPStack.empty());
+        var listeners = listeners(batch.stream().map(it -> it.look().node()));
+        for (Look each : batch) {
+            NodeRecord node = each.look().node();
+            each.result()
+                    .accept(
+                            new Event.Looked(
+                                    node.name(), each.look().question(), listeners.apply(node)));
+        }
+    }
+
+    /// Carries out an [Effect.Inspect], in a bounded share of the thread's time.
+    public void inspect(NodeRecord node, Consumer<Event> result) {
+        inspections.updateAndGet(all -> all.plus(new Inspection(node, result)));
+        batches.request();
     }
 
     private void inspectAll() {
         long start = System.nanoTime();
-        List<Registration> batch = waiting.getAndSet(ConsPStack.empty());
-        Map<Registration, List<Listener>> listeners = listeners(batch);
-        Map<Long, List<String>> commandLines = commandLines(listeners);
-        for (Registration node : batch) {
-            List<Listener> atPort = listeners.getOrDefault(node, List.of());
-            List<String> arguments =
-                    atPort.size() == 1 ? commandLines.get(atPort.getFirst().inode()) : null;
-            learner.inspected(
-                    node,
-                    locate(node, atPort),
-                    arguments == null ? ifHidden : FirstQuestion.of(arguments, nodes.hosts()));
-        }
-        batches.workedSince(start);
-    }
-
-    /// The sockets at the ports of those nodes that still run in this peer's network.
-    private Map<Registration, List<Listener>> listeners(List<Registration> batch) {
-        List<Registration> here =
-                batch.stream()
-                        .filter(it -> nodes.holds(it) && OwnAddresses.contains(it.source()))
+        List<Inspection> batch =
+                inspections.getAndSet(ConsPStack.empty()).stream()
+                        .filter(it -> nodes.holds(it.node().registration()))
                         .toList();
-        Map<Registration, List<Listener>> found = new HashMap<>();
-        if (!here.isEmpty()) {
-            ListeningSockets.read(
-                            here.stream().map(it -> it.info().port()).collect(Collectors.toSet()))
-                    .ifPresent(sockets ->
-                            here.forEach(it -> found.put(it, sockets.at(it.info().port()))));
-        }
-        return found;
-    }
-
-    private Map<Long, List<String>> commandLines(Map<Registration, List<Listener>> listeners) {
+        var listeners =
+                listeners(batch.stream().map(Inspection::node)).andThen(it -> it.orElse(List.of()));
         Set<Long> inodes =
-                listeners.entrySet().stream()
-                        .filter(it -> learner.isPending(it.getKey().name().value()))
-                        .flatMap(it -> it.getValue().stream())
+                batch.stream()
+                        .map(Inspection::node)
+                        .filter(NodeRecord::isPending)
+                        .flatMap(it -> listeners.apply(it).stream())
                         .map(Listener::inode)
                         .collect(Collectors.toSet());
-        return inodes.isEmpty()
-                ? Map.of()
-                : SocketHolders.commandLines(inodes, it -> it.startsWith("beam"), DESCRIPTORS);
-    }
-
-    /// Publishes the address of a bound node, and returns the addresses at which to ask it. Several
-    /// nodes may share a port on different addresses. Then only their names distinguish them.
-    private List<InetAddress> locate(Registration registration, List<Listener> listeners) {
-        List<InetAddress> bound =
-                listeners.stream()
-                        .map(Listener::address)
-                        .filter(it -> !it.isAnyLocalAddress() && !it.equals(registration.source()))
-                        .toList();
-        if (listeners.size() == 1) {
-            bound.forEach(address -> nodes.boundTo(registration, address));
+        Map<Long, List<String>> commandLines =
+                inodes.isEmpty()
+                        ? Map.of()
+                        : SocketHolders.commandLines(
+                                inodes, it -> it.startsWith("beam"), DESCRIPTORS);
+        for (Inspection each : batch) {
+            Registration node = each.node().registration();
+            List<Listener> atPort = listeners.apply(each.node());
+            List<String> arguments =
+                    atPort.size() == 1 ? commandLines.get(atPort.getFirst().inode()) : null;
+            FirstQuestion when =
+                    arguments == null ? ifHidden : FirstQuestion.of(arguments, nodes.hosts());
+            each.result().accept(new Event.Inspected(node.name(), node.id(), atPort, when));
         }
-        return listeners.size() > 1 || nodes.identityOf(registration).isEmpty() ? bound : List.of();
+        batches.workedSince(start);
     }
 }

@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.threads.Deadlines;
 import io.epmesh.epmd.client.EpmdClient;
+import io.epmesh.epmd.nodes.NodeTimes;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.FullName;
@@ -12,10 +13,9 @@ import io.epmesh.names.NameLookup;
 import io.epmesh.names.NameTable;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.node.local.LocalNodes;
-import io.epmesh.node.local.NameLearner;
+import io.epmesh.node.local.NameWaits;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -30,12 +30,10 @@ import java.util.stream.Stream;
 /// Holds back the lookup of a full name that may belong to a new node, whose host part is still
 /// assumed. Thread-safe.
 ///
-/// A node of this host is asked by the [NameLearner]. For a node of another host, the same lookup
+/// A node of this host is asked through [NameWaits]. For a node of another host, the same lookup
 /// goes to that host's EPMD port, which makes its peer ask. The answer is taken only from gossip.
 /// So the node is also found, a little later, if that port is closed or that peer is older.
 public final class PendingNames {
-    /// Longer than the second after which every peer asks by itself.
-    private static final Duration MAX_WAIT = Duration.ofMillis(1_500);
 
     /// If more hosts start a node of one name at once, the rest of them ask after their second.
     private static final int MAX_PROMPTS = 8;
@@ -57,18 +55,20 @@ public final class PendingNames {
     public PendingNames(
             ReplicatedMesh.Published published,
             LocalNodes nodes,
-            NameLearner learner,
+            NameWaits here,
             Deadlines deadlines) {
         this(
                 published,
                 nodes::entry,
-                learner::missed,
+                here::missed,
                 wait ->
                         wait.completeOnTimeout(
-                                null, deadlines.of(MAX_WAIT).toMillis(), TimeUnit.MILLISECONDS));
+                                null,
+                                deadlines.of(NodeTimes.LOOKUP).toMillis(),
+                                TimeUnit.MILLISECONDS));
     }
 
-    /// @param askHere see [NameLearner#missed]
+    /// @param askHere see [NameWaits#missed]
     /// @param limit completes a wait when its time is over
     PendingNames(
             ReplicatedMesh.Published published,
@@ -151,7 +151,7 @@ public final class PendingNames {
                 .name("prompt")
                 .start(() -> {
                     try {
-                        var _ = new EpmdClient(server, MAX_WAIT).lookup(new NodeName(name));
+                        var _ = new EpmdClient(server, NodeTimes.LOOKUP).lookup(new NodeName(name));
                     } finally {
                         prompts.release();
                     }

@@ -147,6 +147,7 @@ public final class Replication implements Gossip.Listener, MeshView, AutoCloseab
     /// it when this peer's entries are complete.
     public void publish() throws IOException {
         gossip = gossip();
+        ownChanged(); // a node may have been adopted meanwhile
     }
 
     /// Notifies gossip that this host's nodes or this peer's description have changed.

@@ -396,7 +396,9 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
 
                             @Override
                             public Optional<RegistrationHolder.Connection> connection() {
-                                return RegistrationHolder.Connection.of(ctx.channel());
+                                return RegistrationHolder.Connection.of(
+                                        ctx.channel().remoteAddress(),
+                                        ctx.channel().localAddress());
                             }
                         });
         registration = claim;

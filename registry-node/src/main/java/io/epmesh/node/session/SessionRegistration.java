@@ -9,15 +9,11 @@ import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.epmd.protocol.Registration;
 import io.epmesh.epmd.requests.Registrar;
 import io.epmesh.relay.StreamPort;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.jspecify.annotations.Nullable;
 
 /// The registration of a session's client, which ends with the session. Owned by the session's
 /// event loop.
@@ -34,10 +30,7 @@ final class SessionRegistration implements RegistrationHolder {
     private final Client client;
     private final NodeAccess nodes;
     private final Optional<StreamPort> streamPort;
-    private final String secret = secret();
-
-    /// Null until the name is granted.
-    private @Nullable Registration registration;
+    private final String secret = newSecret();
 
     private Runnable removeStreamPort = () -> {};
     private boolean ended;
@@ -85,7 +78,7 @@ final class SessionRegistration implements RegistrationHolder {
                                 Extra.NONE));
     }
 
-    private static String secret() {
+    private static String newSecret() {
         byte[] bytes = new byte[16];
         RANDOM.nextBytes(bytes);
         return HexFormat.of().formatHex(bytes);
@@ -117,7 +110,6 @@ final class SessionRegistration implements RegistrationHolder {
 
     @Override
     public void granted(Registration granted) {
-        registration = granted;
         if (streamPort.isPresent() && nodes.relay().isPresent()) {
             removeStreamPort =
                     nodes.relay()
@@ -162,22 +154,8 @@ final class SessionRegistration implements RegistrationHolder {
     }
 
     @Override
-    public void ended() {
-        stopped();
-    }
-
-    @Override
-    public void contested(Alive2 claim, InetAddress source, RegistrationHolder newcomer) {
-        if (newcomer instanceof SessionRegistration other && other.resumes(secret)) {
-            stopped();
-        }
-    }
-
-    private boolean resumes(String holderSecret) {
-        return request.resume().isPresent()
-                && MessageDigest.isEqual(
-                        request.resume().get().getBytes(StandardCharsets.UTF_8),
-                        holderSecret.getBytes(StandardCharsets.UTF_8));
+    public Optional<String> secret() {
+        return Optional.of(secret);
     }
 
     /// Gives up the name.
@@ -186,11 +164,7 @@ final class SessionRegistration implements RegistrationHolder {
             return;
         }
         ended = true;
-        if (registration == null) {
-            registrar.withdraw(alive.name(), this);
-        } else {
-            removeStreamPort.run();
-            registrar.release(registration);
-        }
+        removeStreamPort.run();
+        registrar.release(alive.name(), this);
     }
 }

@@ -62,7 +62,16 @@ class LogCodecTest {
     @Test
     void held_declined_hasGoldenBytes() {
         check(
-                new LogRecord.Held(BARE.asDeclined()),
+                new LogRecord.Held(
+                        new RecordedNode(
+                                BARE.name(),
+                                BARE.info(),
+                                BARE.creation(),
+                                BARE.since(),
+                                BARE.source(),
+                                BARE.socket(),
+                                BARE.description(),
+                                true)),
                 "02 04 0001 4d 00 0006 0005 00000004 0000000000000000 0000000000000000 00000000"
                         + " 0001 61 0010 00000000000000000000000000000001 0000 0000 0000");
     }

@@ -14,14 +14,16 @@ import io.epmesh.base.threads.Deadlines;
 import io.epmesh.epmd.EpmdServer;
 import io.epmesh.epmd.EpmdSettings;
 import io.epmesh.epmd.StartResult;
+import io.epmesh.epmd.admission.EpmdLimits;
 import io.epmesh.epmd.client.AliveConnection;
 import io.epmesh.epmd.client.EpmdClient;
 import io.epmesh.epmd.client.EpmdResult;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.PortInfo;
-import io.epmesh.epmd.protocol.Registration;
-import io.epmesh.epmd.requests.Adoptions;
+import io.epmesh.epmd.registry.EpmdThread;
+import io.epmesh.epmd.registry.NodeHost;
 import io.epmesh.epmd.requests.Directory;
+import io.epmesh.epmd.sockets.Transport;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.local.SelfDescription;
 import java.io.File;
@@ -196,7 +198,7 @@ class TakeoverTest {
                             EpmdSettings.DEFAULTS.withPort(port),
                             new NobodyKnown(),
                             Map.of(),
-                            Adoptions.NONE,
+                            EpmdThread.of(Transport.best(), EpmdLimits.DEFAULTS, 0, NodeHost.PLAIN),
                             sockets);
             try (EpmdServer server = ((StartResult.Started) started).server()) {
                 assertThat(server.port()).isEqualTo(port);
@@ -398,8 +400,7 @@ class TakeoverTest {
 
     @Test
     void end_holderIsNotCalledEpmd_isLeftAlone() throws Exception {
-        EpmdSettings settings =
-                EpmdSettings.DEFAULTS.withPort(0).withAddresses(List.of(ListeningNode.LOOPBACK));
+        EpmdSettings settings = EpmdSettings.DEFAULTS.withPort(0);
         try (EpmdServer server =
                 ((StartResult.Started) EpmdServer.start(settings, new NobodyKnown(), Map.of()))
                         .server()) {
@@ -432,13 +433,6 @@ class TakeoverTest {
     }
 
     private static final class NobodyKnown implements Directory {
-        @Override
-        public boolean registered(Registration registration) {
-            return true;
-        }
-
-        @Override
-        public void unregistered(Registration registration) {}
 
         @Override
         public Optional<PortInfo> lookup(NodeName name, InetAddress remote, InetAddress local) {

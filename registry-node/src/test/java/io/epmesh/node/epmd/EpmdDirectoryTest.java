@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.PortInfo;
-import io.epmesh.epmd.protocol.Registration;
 import io.epmesh.names.Glob;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.node.config.StaticPort;
 import io.epmesh.node.local.HostAliases;
 import io.epmesh.node.local.LocalNodes;
+import io.epmesh.node.local.Nodes;
 import io.epmesh.node.local.PeerAddresses;
 import io.epmesh.node.lookup.Resolver;
 import io.epmesh.node.lookup.Resolvers;
@@ -38,7 +38,7 @@ class EpmdDirectoryTest {
             new LocalNodes(
                     new PeerDescription(
                             4369, "1", "", List.of("h1", "h1.test"), List.of("127.0.0.1")));
-    private final FakeRegistrationListener listener = new FakeRegistrationListener();
+
     private final EpmdDirectory directory = directory(List.of());
 
     EpmdDirectoryTest() {
@@ -95,7 +95,7 @@ class EpmdDirectoryTest {
     /// Under load the table was once 80 ms behind, and a lookup right after a registration failed.
     @Test
     void fullName_ofANodeHere_isAnsweredAsItWasRegistered_whateverTheTableShows() {
-        directory.registered(node(1, "b", 9001));
+        nodes.put(Nodes.held(node(1, "b", 9001)));
         PortInfo answer = lookup("b@h1", LOOPBACK).orElseThrow();
         assertThat(answer.port()).isEqualTo(9001);
         assertThat(new String(answer.extra().toBytes(), StandardCharsets.UTF_8))
@@ -113,15 +113,15 @@ class EpmdDirectoryTest {
         mesh.map("b@h1.test", "10.0.0.2", 8001);
         assertThat(lookup("b@h1.test", LOOPBACK).map(PortInfo::port)).hasValue(8001);
 
-        directory.unregistered(node(1, "b", 9001));
+        nodes.remove(node(1, "b", 9001).name());
         assertThat(lookup("b@h1", LOOPBACK)).as("the table shows one that has ended").isEmpty();
     }
 
     @Test
     void fullName_thatAnotherPeerHoldsToo_isTheWinnersAsTheTableShows() {
         mesh.register(2, MeshState.verified("b@mesh", 9002));
-        directory.registered(node(1, "b", 9001));
-        nodes.verified(node(1, "b", 9001), "mesh", Optional.of(5L));
+        nodes.put(Nodes.held(node(1, "b", 9001)));
+        nodes.put(Nodes.named(node(1, "b", 9001), "mesh", Optional.of(5L)));
 
         assertThat(lookup("b@mesh", LOOPBACK).map(PortInfo::port)).hasValue(9002);
     }
@@ -130,7 +130,7 @@ class EpmdDirectoryTest {
     @ValueSource(strings = {"b@localhost", "b@127.0.0.1"})
     void fullName_loopback_isNotAnsweredToAnotherHost(String node) {
         mesh.register(1, MeshState.assumed("b@h1", 9001));
-        directory.registered(node(1, "b", 9001));
+        nodes.put(Nodes.held(node(1, "b", 9001)));
 
         assertThat(lookup(node, LOOPBACK)).isPresent();
         assertThat(lookup(node, PEER)).isEmpty();
@@ -159,17 +159,10 @@ class EpmdDirectoryTest {
     }
 
     @Test
-    void registered_isTold_butNotWhatNoNodeCanBeCalled() {
-        Registration a = node(1, "a", 9001);
-
-        directory.registered(a);
-        directory.registered(node(2, "a b", 9002));
-        directory.unregistered(a);
+    void stop_isPassedOn() {
         directory.stopRequested();
 
         assertThat(heard).containsExactly("stop");
-        assertThat(nodes.entries()).hasSize(1);
-        assertThat(listener.calls).containsExactly("+a", "+a b", "-a");
     }
 
     private EpmdDirectory directory(List<StaticPort> rules) {
@@ -188,10 +181,8 @@ class EpmdDirectoryTest {
                         _ -> true,
                         _ -> false,
                         (_, _) -> new CompletableFuture<>()),
-                nodes,
                 _ -> CompletableFuture.completedStage(null),
                 _ -> Optional.empty(),
-                listener,
                 () -> heard.add("stop"));
     }
 

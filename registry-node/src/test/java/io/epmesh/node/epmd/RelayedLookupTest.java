@@ -20,6 +20,7 @@ import io.epmesh.node.config.HostFacts;
 import io.epmesh.node.config.Sources;
 import io.epmesh.node.local.HostAliases;
 import io.epmesh.node.local.LocalNodes;
+import io.epmesh.node.local.Nodes;
 import io.epmesh.node.lookup.Resolver;
 import io.epmesh.node.lookup.Resolvers;
 import io.epmesh.node.lookup.ThisHost;
@@ -71,7 +72,7 @@ class RelayedLookupTest {
         mesh.describe(2, "10.0.0.2", "h2");
         mesh.register(2, MeshState.verified("y@mesh", 9_002));
         x = node(1, "x", listening.getLocalPort());
-        assertThat(nodes.registered(x)).isEqualTo(LocalNodes.Admission.PUBLISHED);
+        assertThat(nodes.put(Nodes.held(x))).isTrue();
     }
 
     @AfterEach
@@ -162,7 +163,7 @@ class RelayedLookupTest {
         assertThat(directory.redirects(LOOPBACK, MESH)).isTrue();
         assertThat(lookup("y", Optional.empty(), MESH).orElseThrow().port()).isNotEqualTo(9_002);
         assertThat(lookup("rabbit", Optional.empty(), MESH)).isEmpty();
-        assertThat(nodes.verified(x, "h1", Optional.of(5L))).isTrue();
+        assertThat(nodes.put(Nodes.named(x, "h1", Optional.of(5L)))).isTrue();
         assertThat(lookup("x", Optional.of(x), MESH)).isEmpty();
         mesh.map("mapped@mesh", "127.0.0.1", 8_005);
         assertThat(directory.namesAt(MESH))
@@ -186,11 +187,11 @@ class RelayedLookupTest {
         start(Map.of(ConfigurationKey.RELAY, "all", ConfigurationKey.MESH_HOST, "mesh"));
         assertThat(lookup("x@h1", Optional.empty(), LOOPBACK)).isPresent();
         assertThat(lookup("x@mesh", Optional.empty(), LOOPBACK)).as("under TLS").isPresent();
-        assertThat(nodes.verified(x, "mesh", Optional.of(5L))).isTrue();
+        assertThat(nodes.put(Nodes.named(x, "mesh", Optional.of(5L)))).isTrue();
         assertThat(lookup("x", Optional.of(x), MESH)).isPresent();
         assertThat(lookup("x@mesh", Optional.empty(), LOOPBACK)).isPresent();
 
-        nodes.unregistered(x);
+        nodes.remove(x.name());
         assertThat(lookup("x", Optional.empty(), MESH)).isEmpty();
     }
 
@@ -249,10 +250,8 @@ class RelayedLookupTest {
                         relay::open,
                         new UnmappedNodes(
                                 HANG, _ -> true, _ -> false, (_, _) -> new CompletableFuture<>()),
-                        nodes,
                         _ -> CompletableFuture.completedStage(null),
                         _ -> Optional.empty(),
-                        new FakeRegistrationListener(),
                         () -> {});
     }
 }

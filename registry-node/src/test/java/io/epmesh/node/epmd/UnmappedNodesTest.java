@@ -13,7 +13,6 @@ import io.epmesh.epmd.client.EpmdResult;
 import io.epmesh.epmd.protocol.NamedPort;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.PortInfo;
-import io.epmesh.epmd.protocol.Registration;
 import io.epmesh.epmd.requests.Directory;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MeshState;
@@ -173,13 +172,6 @@ class UnmappedNodesTest {
     }
 
     private static final class OnlyRegistrations implements Directory {
-        @Override
-        public boolean registered(Registration registration) {
-            return true;
-        }
-
-        @Override
-        public void unregistered(Registration registration) {}
 
         @Override
         public Optional<PortInfo> lookup(NodeName name, InetAddress remote, InetAddress local) {

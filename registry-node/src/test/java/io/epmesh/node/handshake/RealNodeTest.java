@@ -109,6 +109,16 @@ final class RealNodeTest {
     }
 
     @Test
+    void knock_runningNode_disconnectsAndLogsNothing() throws Exception {
+        assertThat(handshake.knock(address))
+                .succeedsWithin(HANG.dividedBy(2))
+                .isEqualTo(new Accepts());
+
+        running().outputWriter().append("\n").flush();
+        assertThat(nextLine(running())).isEqualTo("forgot all callers");
+    }
+
+    @Test
     void ask_stoppedNode_accepts() throws Exception {
         signal("STOP");
         await("the node has stopped").until(this::isStopped);

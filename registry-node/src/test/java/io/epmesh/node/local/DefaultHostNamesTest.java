@@ -26,17 +26,17 @@ class DefaultHostNamesTest {
     void newName_replacesTheOldOnes_andIsAssumedForNewNodes() {
         assertThat(renamed("new")).containsExactly("new");
 
-        var _ = nodes.registered(Nodes.node(1, "a", 1));
+        var _ = nodes.put(Nodes.held(Nodes.node(1, "a", 1)));
         assertThat(nodes.find("a").orElseThrow().node().host()).isEqualTo("new");
     }
 
     @Test
     void formerNames_thatANodeMayHave_stay() {
         Registration node = Nodes.node(1, "a", 1);
-        var _ = nodes.registered(node);
+        var _ = nodes.put(Nodes.held(node));
         assertThat(renamed("new")).containsExactly("new", "h1", "h1.lan");
 
-        var _ = nodes.verified(node, "h1.lan", Optional.empty());
+        var _ = nodes.put(Nodes.named(node, "h1.lan", Optional.empty()));
         assertThat(renamed("new")).containsExactly("new", "h1.lan");
     }
 

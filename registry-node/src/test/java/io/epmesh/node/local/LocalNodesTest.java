@@ -4,6 +4,9 @@ import static io.epmesh.node.local.Nodes.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.epmd.nodes.Identity;
+import io.epmesh.epmd.nodes.NodeRecord.Naming;
+import io.epmesh.epmd.nodes.NodeRecord.Tenure;
 import io.epmesh.epmd.protocol.Extra;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.PortInfo;
@@ -21,10 +24,11 @@ import io.epmesh.node.Samples;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
@@ -42,7 +46,7 @@ class LocalNodesTest {
 
     @Test
     void registered_isPublishedUnderTheCanonicalHost() {
-        assertThat(nodes.registered(node(1, "a", 9001))).isEqualTo(LocalNodes.Admission.PUBLISHED);
+        assertThat(nodes.put(Nodes.held(node(1, "a", 9001)))).isTrue();
 
         NodeRegistration published = published("a").orElseThrow();
         assertThat(published.host()).isEqualTo("h1");
@@ -54,74 +58,47 @@ class LocalNodesTest {
     }
 
     @Test
-    void declined_whileTheNodeRegistersAgain_isKept() {
-        for (int round = 0; round < 200; round++) {
-            Registration adopted = node(1, "a", 9001);
-            nodes.adopted(adopted, Optional.empty());
-            Thread refusal = Thread.ofPlatform().start(() -> nodes.declined(adopted));
-            for (Registration last = adopted; refusal.isAlive(); last = Nodes.successor(last)) {
-                nodes.handedOver(last, Nodes.successor(last));
-            }
-            assertThat(published("a").orElseThrow().declined()).isTrue();
-        }
+    void put_announcesOnlyWhatOthersSee_andEndsTheWaitForTheName() {
+        AtomicInteger changes = new AtomicInteger();
+        nodes.onChange(changes::incrementAndGet);
+        Registration a = node(1, "a", 9001);
+        nodes.put(Nodes.held(a));
+        CompletableFuture<Void> asked = nodes.whenAsked("a");
+
+        nodes.put(Nodes.with(a, Tenure.HELD, Naming.BEING_ASKED, Identity.of(a)));
+        assertThat(changes).hasValue(1);
+        assertThat(asked).isNotDone();
+
+        nodes.put(Nodes.with(a, Tenure.HELD, Naming.DECLINED, Identity.of(a)));
+        assertThat(changes).hasValue(2);
+        assertThat(asked).isDone();
+        assertThat(published("a").orElseThrow().declined()).isTrue();
     }
 
     @Test
-    void declined_afterANewNodeTookNameAndPort_doesNotCount() {
-        nodes.registered(node(2, "a", 9001));
+    void adoptedNode_hasFlagTwo_andAnUndecidedOneIsNotShown() {
+        Registration a = node(1, "a", 9001);
+        int flags = 2 + 1 + 1 + 2 + 2 + 8 + 8;
 
-        nodes.declined(node(1, "a", 9001));
+        nodes.put(Nodes.with(a, Tenure.ADOPTED, Naming.UNASKED, Identity.of(a)));
+        assertThat(published("a").orElseThrow().encode().toArray()[flags]).isEqualTo((byte) 2);
 
-        assertThat(published("a").orElseThrow().declined()).isFalse();
+        nodes.put(Nodes.with(a, Tenure.UNDECIDED, Naming.UNASKED, Identity.of(a)));
+        assertThat(published("a")).isEmpty();
     }
 
     @Test
     void namesake_isPublishedAndFoundNextToTheFirst() {
         Registration namesake = node(2, "a@pod", 9002);
-        nodes.registered(node(1, "a", 9001));
-        nodes.registered(namesake);
-        nodes.verified(namesake, "pod", Optional.of(7L));
+        nodes.put(Nodes.held(node(1, "a", 9001)));
+        nodes.put(Nodes.held(namesake));
+        nodes.put(Nodes.named(namesake, "pod", Optional.of(7L)));
         NameTable table = NameTable.empty(PeerId.parse(Samples.ID_1));
         NameLookup lookup = new NameLookup(table, nodes::entry);
 
         assertThat(published("a@pod").orElseThrow().shortName()).isEqualTo("a");
-        assertThat(nodes.identityOf(namesake)).contains(new SelfDescription("a", "pod", 7));
         assertThat(lookup.full(FullName.parse("a@pod")).orElseThrow().port()).isEqualTo(9002);
         assertThat(lookup.full(FullName.parse("a@h1")).orElseThrow().port()).isEqualTo(9001);
-    }
-
-    @Test
-    void changes_areAnnounced() {
-        List<String> told = new ArrayList<>();
-        nodes.setListener(
-                new LocalNodes.Listener() {
-                    @Override
-                    public void changed() {
-                        told.add("changed");
-                    }
-
-                    @Override
-                    public void unidentified(Registration registration) {
-                        told.add("who is " + registration.name().value());
-                    }
-
-                    @Override
-                    public void identified() {
-                        told.add("identified");
-                    }
-                });
-        Registration a = node(1, "a", 9001);
-        nodes.registered(a);
-        assertThat(told).containsExactly("changed", "who is a");
-        told.clear();
-        nodes.verified(a, "h1", Optional.of(5L));
-        assertThat(told).containsExactly("changed", "identified");
-        told.clear();
-        nodes.announce(a);
-        nodes.unregistered(a);
-        nodes.verified(a, "h1", Optional.of(5L));
-        nodes.describe(it -> it.withEpmdPort(4370));
-        assertThat(told).containsExactly("changed", "changed", "changed");
     }
 
     @Test
@@ -138,26 +115,25 @@ class LocalNodesTest {
                         Optional.of("h9"),
                         OptionalLong.of(77),
                         false);
-        nodes.registered(full);
+        nodes.put(Nodes.held(full));
 
         NodeRegistration published = published("a").orElseThrow();
         assertThat(published.host()).isEqualTo("h9");
         assertThat(published.hostIs()).isEqualTo(HostIs.VERIFIED);
         assertThat(published.creation()).isEqualTo(77);
-        assertThat(nodes.identityOf(full)).contains(new SelfDescription("a", "h9", 77));
     }
 
     @Test
     void registered_fromAnotherAddress_keepsIt() {
-        nodes.registered(node(1, "a", 9001, InetAddress.ofLiteral("172.17.0.2")));
+        nodes.put(Nodes.held(node(1, "a", 9001, InetAddress.ofLiteral("172.17.0.2"))));
 
         assertThat(published("a").orElseThrow().address()).hasValue("172.17.0.2");
     }
 
     @Test
     void registered_fromAnotherOfThisHostsAddresses_isDialledWhereThisHostIs() {
-        nodes.registered(node(1, "a", 9001, InetAddress.ofLiteral("127.0.0.2")));
-        nodes.registered(node(2, "b", 9002, InetAddress.ofLiteral("::1")));
+        nodes.put(Nodes.held(node(1, "a", 9001, InetAddress.ofLiteral("127.0.0.2"))));
+        nodes.put(Nodes.held(node(2, "b", 9002, InetAddress.ofLiteral("::1"))));
 
         assertThat(published("a").orElseThrow().address()).isEmpty();
         assertThat(published("b").orElseThrow().address()).isEmpty();
@@ -165,24 +141,23 @@ class LocalNodesTest {
 
     @Test
     void registered_nameThatNoNodeCanHave_staysBetweenThisHostAndEpmd() {
-        assertThat(nodes.registered(node(1, "a b", 9001)))
-                .isEqualTo(LocalNodes.Admission.LOCAL_ONLY);
+        assertThat(nodes.put(Nodes.held(node(1, "a b", 9001)))).isTrue();
         assertThat(nodes.entries()).hasSize(1);
-        nodes.unregistered(node(1, "a b", 9001));
+        nodes.remove(node(1, "a b", 9001).name());
     }
 
     /// Other peers show no names of a peer that exceeds the limits.
     @Test
     void registered_beyondTheLimits_isRefusedAndChangesNothing() {
         int fit = 0;
-        while (nodes.registered(large(fit + 1)) == LocalNodes.Admission.PUBLISHED) {
+        while (nodes.put(Nodes.held(large(fit + 1)))) {
             fit++;
         }
-        assertThat(nodes.registered(large(fit + 1))).isEqualTo(LocalNodes.Admission.NO_ROOM);
+        assertThat(nodes.put(Nodes.held(large(fit + 1)))).isFalse();
         assertThat(nodes.entries()).hasSize(fit + 1);
         assertThat(OwnerEntries.of(nodes.entries()).areWithinLimits()).isTrue();
-        nodes.unregistered(large(1));
-        assertThat(nodes.registered(large(fit + 1))).isEqualTo(LocalNodes.Admission.PUBLISHED);
+        nodes.remove(large(1).name());
+        assertThat(nodes.put(Nodes.held(large(fit + 1)))).isTrue();
     }
 
     private static Registration large(int number) {
@@ -197,27 +172,11 @@ class LocalNodesTest {
     }
 
     @Test
-    void unregistered_byAnEarlierRegistration_changesNothing() {
-        Registration first = node(1, "a", 9001);
-        Registration second = node(2, "a", 9002);
-        nodes.registered(first);
-        nodes.registered(second);
-
-        nodes.unregistered(first);
-        assertThat(published("a").map(NodeRegistration::port)).hasValue(9002);
-        assertThat(nodes.holds(first)).isFalse();
-        assertThat(nodes.holds(second)).isTrue();
-
-        nodes.unregistered(second);
-        assertThat(published("a")).isEmpty();
-    }
-
-    @Test
     void verified_isPublishedWhileItIsRegistered() {
         Registration first = node(1, "a", 9001);
-        nodes.registered(first);
+        nodes.put(Nodes.held(first));
 
-        assertThat(nodes.verified(first, "h1.test", Optional.of(7L))).isTrue();
+        assertThat(nodes.put(Nodes.named(first, "h1.test", Optional.of(7L)))).isTrue();
         NodeRegistration published = published("a").orElseThrow();
         assertThat(published.host()).isEqualTo("h1.test");
         assertThat(published.hostIs()).isEqualTo(HostIs.VERIFIED);
@@ -228,24 +187,11 @@ class LocalNodesTest {
     @Test
     void verified_withoutCreation_keepsTheOneGivenOut() {
         Registration first = node(1, "a", 9001);
-        nodes.registered(first);
-        nodes.verified(first, "h1", Optional.empty());
+        nodes.put(Nodes.held(first));
+        nodes.put(Nodes.named(first, "h1", Optional.empty()));
 
         assertThat(published("a").map(NodeRegistration::creation)).hasValue(101L);
         assertThat(published("a").map(NodeRegistration::creationVerified)).hasValue(false);
-    }
-
-    @Test
-    void verified_afterItsEndOrItsSuccessor_changesNothing() {
-        Registration first = node(1, "a", 9001);
-        nodes.registered(first);
-        nodes.unregistered(first);
-        assertThat(nodes.verified(first, "h1", Optional.of(7L))).isFalse();
-        assertThat(published("a")).isEmpty();
-
-        nodes.registered(node(2, "a", 9002));
-        assertThat(nodes.verified(first, "h1", Optional.of(7L))).isFalse();
-        assertThat(published("a").map(NodeRegistration::hostIs)).hasValue(HostIs.ASSUMED);
     }
 
     @Test
@@ -256,11 +202,11 @@ class LocalNodesTest {
         named(3, "203.0.113.77");
         assertThat(publishedHosts()).containsExactly("h1", "h1.test", own);
 
-        nodes.unregistered(first);
+        nodes.remove(first.name());
         nodes.describe(it -> it.withRelayPort(4372));
         assertThat(publishedHosts()).containsExactly("h1", "h1.test", own);
 
-        nodes.unregistered(second);
+        nodes.remove(second.name());
         assertThat(publishedHosts()).containsExactly("h1", "h1.test");
     }
 
@@ -285,8 +231,8 @@ class LocalNodesTest {
 
     private Registration named(int id, String host) {
         Registration node = node(id, "n" + id, 9000 + id);
-        nodes.registered(node);
-        nodes.verified(node, host, Optional.of(7L));
+        nodes.put(Nodes.held(node));
+        nodes.put(Nodes.named(node, host, Optional.of(7L)));
         return node;
     }
 

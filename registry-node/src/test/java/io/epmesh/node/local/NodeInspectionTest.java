@@ -6,19 +6,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.epmd.client.EpmdResult;
+import io.epmesh.epmd.nodes.Event;
+import io.epmesh.epmd.nodes.FirstQuestion;
+import io.epmesh.epmd.nodes.NodeRecord;
 import io.epmesh.epmd.protocol.NodeName;
-import io.epmesh.epmd.protocol.Registration;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.node.adoption.ListeningNode;
 import io.epmesh.node.daemon.RunningPeer;
-import io.epmesh.node.handshake.DistributionHandshake;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -29,30 +30,17 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The second after which every node is asked never ends here.
+/// Reads the flags of real processes.
 @Tag("integration")
 @EnabledOnOs(OS.LINUX)
 class NodeInspectionTest {
-    private final ScheduledExecutorService scheduler =
-            new ScheduledThreadPoolExecutor(1) {
-                @Override
-                public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
-                    return super.schedule(
-                            unit == TimeUnit.MILLISECONDS && delay == 1_000 ? () -> {} : task,
-                            delay,
-                            unit);
-                }
-            };
-    private final DistributionHandshake handshake = new DistributionHandshake(HANG);
+    private final ScheduledExecutorService scheduler = new ScheduledThreadPoolExecutor(1);
     private final LocalNodes nodes =
             new LocalNodes(new PeerDescription(1, "1", "", List.of("h1"), List.of("127.0.0.1")));
-    private final NameLearner learner =
-            new NameLearner(handshake, scheduler, nodes, _ -> true, _ -> HANG);
 
     @AfterEach
     void close() {
         scheduler.shutdownNow();
-        handshake.close();
     }
 
     @Test
@@ -72,9 +60,8 @@ class NodeInspectionTest {
                 await("it registers")
                         .until(() -> epmd.epmd().lookup(name) instanceof EpmdResult.Found);
 
-                register(((EpmdResult.Found) epmd.epmd().lookup(name)).info().port());
-
-                awaitRealName();
+                assertThat(inspect(((EpmdResult.Found) epmd.epmd().lookup(name)).info().port()))
+                        .isEqualTo(FirstQuestion.AT_ONCE);
             } finally {
                 erl.destroyForcibly();
             }
@@ -87,22 +74,15 @@ class NodeInspectionTest {
                 ListeningNode.at(
                         new InetSocketAddress(Nodes.LOOPBACK, 0),
                         new SelfDescription("a", "box", 7))) {
-            register(node.address().getPort());
-
-            var _ = learner.missed("a");
-
-            awaitRealName();
+            assertThat(inspect(node.address().getPort())).isEqualTo(FirstQuestion.ON_DEMAND);
         }
     }
 
-    private void register(int port) {
-        Registration node = Nodes.node(1, "a", port);
-        assertThat(nodes.registered(node)).isEqualTo(LocalNodes.Admission.PUBLISHED);
-        learner.learn(node);
-        new NodeInspection(scheduler, nodes, learner, false).request(node);
-    }
-
-    private void awaitRealName() {
-        await("it is a@box").until(() -> nodes.find("a").orElseThrow().node().host().equals("box"));
+    private FirstQuestion inspect(int port) throws Exception {
+        NodeRecord node = Nodes.held(Nodes.node(1, "a", port));
+        nodes.put(node);
+        CompletableFuture<Event> result = new CompletableFuture<>();
+        new NodeInspection(scheduler, nodes, false).inspect(node, result::complete);
+        return ((Event.Inspected) result.get(HANG.toSeconds(), TimeUnit.SECONDS)).when();
     }
 }

@@ -1,10 +1,16 @@
 package io.epmesh.node.local;
 
+import io.epmesh.epmd.nodes.Identity;
+import io.epmesh.epmd.nodes.NodeRecord;
+import io.epmesh.epmd.nodes.NodeRecord.Naming;
+import io.epmesh.epmd.nodes.NodeRecord.Tenure;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.epmd.protocol.Registration;
 import java.net.InetAddress;
 import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalLong;
 
 /// Registrations as the EPMD server reports them.
 public final class Nodes {
@@ -16,15 +22,31 @@ public final class Nodes {
         return node(id, name, port, LOOPBACK);
     }
 
-    /// The registration of an adopted node that has registered again.
-    static Registration successor(Registration adopted) {
-        return new Registration(
-                adopted.id() + 1,
-                adopted.name(),
-                adopted.info(),
-                adopted.creation() + 1,
-                adopted.since(),
-                adopted.source());
+    /// The record of a node that has just registered.
+    public static NodeRecord held(Registration node) {
+        return with(node, Tenure.HELD, Naming.UNASKED, Identity.of(node));
+    }
+
+    /// The record of a node that has given its name.
+    public static NodeRecord named(Registration node, String host, Optional<Long> creation) {
+        return with(
+                node,
+                Tenure.HELD,
+                Naming.NAMED,
+                new Identity(
+                        Optional.of(host), creation.orElse(node.creation()), creation.isPresent()));
+    }
+
+    public static NodeRecord with(
+            Registration node, Tenure tenure, Naming naming, Identity identity) {
+        return new NodeRecord(
+                node,
+                !node.source().isLoopbackAddress(),
+                tenure,
+                naming,
+                identity,
+                OptionalLong.empty(),
+                Optional.empty());
     }
 
     public static Registration node(long id, String name, int port, InetAddress source) {

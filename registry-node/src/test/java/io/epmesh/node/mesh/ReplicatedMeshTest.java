@@ -25,6 +25,7 @@ import io.epmesh.names.PeerEntry;
 import io.epmesh.names.Scope;
 import io.epmesh.node.config.StaticPort;
 import io.epmesh.node.local.LocalNodes;
+import io.epmesh.node.local.Nodes;
 import io.epmesh.node.lookup.Resolver;
 import io.epmesh.node.lookup.Resolvers;
 import java.nio.file.Path;
@@ -107,14 +108,14 @@ class ReplicatedMeshTest {
     void lookup_ofANodeHere_isAsItWasRegistered_whateverTheTableShows() {
         view = view(List.of(), nodes::entry);
         Registration a = node(1, "a", 9_001);
-        nodes.registered(a);
+        nodes.put(Nodes.held(a));
         assertThat(port("a")).hasValue(9_001);
         assertThat(port("a@h1")).hasValue(9_001);
 
         mesh.register(1, MeshState.assumed("a@h1", 9_000));
         assertThat(port("a@h1")).as("the table shows its former port").hasValue(9_001);
 
-        nodes.unregistered(a);
+        nodes.remove(a.name());
         assertThat(port("a")).as("the table shows one that has ended").isEmpty();
         assertThat(port("a@h1")).isEmpty();
     }

@@ -12,6 +12,7 @@ import io.epmesh.names.FullName;
 import io.epmesh.names.NodeMapping;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.node.local.LocalNodes;
+import io.epmesh.node.local.Nodes;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,7 +65,7 @@ class ReplicationTest {
     void ownChanged_isInTheTable() throws Exception {
         Replication replication = open(temp);
         replication.start();
-        nodes.registered(node(1, "a", 9001));
+        nodes.put(Nodes.held(node(1, "a", 9001)));
         replication.running().ownChanged();
 
         await("a is published").until(() -> isKnown(replication, "a@h1"));
@@ -108,7 +109,7 @@ class ReplicationTest {
     void mapping_directoryBecomesUsable_isWrittenWithoutARestart() throws Exception {
         Path directory = Files.writeString(temp.resolve("data"), "in the way");
         Replication replication = open(directory);
-        nodes.registered(node(1, "a", 9001));
+        nodes.put(Nodes.held(node(1, "a", 9001)));
         replication.start();
         List<Boolean> known = new CopyOnWriteArrayList<>();
         replication.onPublished((_, _) -> known.add(isKnown(replication, "a@h1")));
@@ -129,7 +130,7 @@ class ReplicationTest {
         FakeNetwork firstNetwork = network(replication);
 
         replication.identityTaken();
-        nodes.registered(node(1, "a", 9001)); // during the change
+        nodes.put(Nodes.held(node(1, "a", 9001))); // during the change
         replication.running().ownChanged();
 
         await("a new identity").until(() -> !replication.identity().peer().equals(first.peer()));
@@ -196,7 +197,7 @@ class ReplicationTest {
         open = Optional.of(replication);
         replication.start();
         put(replication);
-        nodes.registered(node(1, "a", 9001));
+        nodes.put(Nodes.held(node(1, "a", 9001)));
         Identity first = replication.identity();
         hangs.set(true);
 

@@ -46,7 +46,9 @@ final class FakeRegistrar implements Registrar {
         NodeName name = request.name();
         if (owners.containsKey(name)) {
             waiting.put(name, new Waiting(request, source, owner));
-            owners.get(name).contested(request, source, owner);
+            if (owner.resume().equals(owners.get(name).secret())) {
+                owners.get(name).stopped();
+            }
             return;
         }
         owners.put(name, owner);
@@ -65,14 +67,12 @@ final class FakeRegistrar implements Registrar {
     }
 
     @Override
-    public void withdraw(NodeName name, RegistrationHolder owner) {
-        waiting.remove(name);
-        events.add("withdrawn " + name);
-    }
-
-    @Override
-    public void release(Registration registration) {
-        NodeName name = registration.name();
+    public void release(NodeName name, RegistrationHolder owner) {
+        if (!owner.equals(owners.get(name))) {
+            waiting.remove(name);
+            events.add("withdrawn " + name);
+            return;
+        }
         owners.remove(name);
         events.add("released " + name);
         Waiting next = waiting.remove(name);

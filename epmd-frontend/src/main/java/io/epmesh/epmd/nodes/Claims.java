@@ -1,0 +1,257 @@
+package io.epmesh.epmd.nodes;
+
+import io.epmesh.epmd.nodes.NodeRecord.Naming;
+import io.epmesh.epmd.nodes.NodeRecord.Tenure;
+import io.epmesh.epmd.protocol.Registration;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/// The rules for who has a name.
+///
+/// An open connection always keeps its name, whatever the node's port does: EPMD has no other proof
+/// of life. A node without one keeps its name until a check finds it gone.
+///
+/// A claim at the place of such a node is its own, or that of a successor at a fixed port. Both
+/// must get the name. If no socket tells them apart, waiting cannot either: the successor is silent
+/// until it has registered, just like a slow node. So the claim takes over the record *in doubt*,
+/// and its first answer settles whether id and age were its own.
+final class Claims {
+    private final Slots slots;
+    private final Creations creations;
+    private final Questions questions;
+    private final Duration grace;
+
+    Claims(Slots slots, Creations creations, Questions questions, Duration grace) {
+        this.slots = slots;
+        this.creations = creations;
+        this.questions = questions;
+        this.grace = grace;
+    }
+
+    void claimed(Claim claim, Now now) {
+        Slot slot = slots.get(claim.name());
+        if (slot == null) {
+            boolean _ = admit(claim, new Rivals(), now);
+        } else if (slot.holder != null && claim.resumes(slot.holder)) {
+            slots.emit(new Effect.Dismiss(slot.holder));
+            if (claim.isAtPlaceOf(slot.node)) {
+                handOver(slot, claim, now);
+            } else {
+                replace(slot, claim, now);
+            }
+        } else if (!slot.isHeld() && claim.identifies(slot.node)) {
+            handOver(slot, claim, now);
+        } else if (!slot.isHeld() && claim.isFar() && claim.isAtPlaceOf(slot.node)) {
+            handOverInDoubt(slot, claim, now);
+        } else {
+            slot.rivals.add(claim, now.plus(grace));
+        }
+    }
+
+    /// Grants a free name, and returns whether there was room.
+    private boolean admit(Claim claim, Rivals rivals, Now now) {
+        Optional<Refusal> obstacle = slots.obstacle(claim);
+        if (obstacle.isPresent()) {
+            slots.emit(new Effect.Refuse(claim.holder(), obstacle.get()));
+            return false;
+        }
+        Optional<Creations.Freed> freed = creations.recall(claim.name());
+        long counter =
+                Creations.after(freed.isPresent() ? freed.get().counter() : creations.unknown(now));
+        // A client whose connection broke, or that a check could not reach, is still the same node.
+        Optional<NodeRecord> same = freed.map(Creations.Freed::node).filter(claim::identifies);
+        Registration registration =
+                same.map(NodeRecord::registration)
+                        .map(it -> claim.registration(it.id(), counter, it.since()))
+                        .orElseGet(() -> claim.registration(slots.nextId(), counter, now.wall()));
+        Naming naming =
+                same.map(NodeRecord::naming)
+                        .filter(Naming.DECLINED::equals)
+                        .orElse(registration.host().isPresent() ? Naming.NAMED : Naming.UNASKED);
+        NodeRecord node =
+                new NodeRecord(
+                        registration,
+                        claim.isFar(),
+                        Tenure.HELD,
+                        naming,
+                        Identity.of(registration),
+                        OptionalLong.empty(),
+                        Optional.empty());
+        Slot slot = new Slot(node, counter, rivals);
+        slots.add(slot);
+        grant(slot, claim, now);
+        return true;
+    }
+
+    /// Changes who holds a node's name. Its id, its age and what it has told us stay.
+    private void handOver(Slot slot, Claim claim, Now now) {
+        Registration before = slot.node.registration();
+        slot.counter = Creations.after(slot.counter);
+        Registration after = claim.registration(before.id(), slot.counter, before.since());
+        NodeRecord node = slot.node.with(after).with(Tenure.HELD);
+        if (claim.describesItself()) {
+            node = node.with(Identity.of(after));
+            node = node.naming() == Naming.DECLINED ? node : node.with(Naming.NAMED);
+            slot.doubtedSince = null;
+        } else if (!node.identity().isVerified()) {
+            Identity known = node.identity();
+            long creation = known.creation() == 0 ? after.creation() : known.creation();
+            node = node.with(new Identity(known.host().or(after::host), creation, false));
+        }
+        slot.node = node;
+        slot.checkAt = Now.NEVER;
+        questions.cancelQueued(slot);
+        slots.moveToFront(slot);
+        grant(slot, claim, now);
+    }
+
+    private void handOverInDoubt(Slot slot, Claim claim, Now now) {
+        if (claim.contradicts(slot.node) || !slot.node.canReturn()) {
+            replace(slot, claim, now);
+            return;
+        }
+        Naming naming = slot.node.naming() == Naming.DECLINED ? Naming.DECLINED : Naming.UNASKED;
+        slot.node = slot.node.with(naming).withSocket(OptionalLong.empty());
+        slot.doubtedSince = now.wall();
+        slot.firstQuestion = FirstQuestion.AFTER_BOOT;
+        handOver(slot, claim, now);
+    }
+
+    private void grant(Slot slot, Claim claim, Now now) {
+        slot.holder = claim.holder();
+        slot.rivals.remove(claim.holder());
+        slot.rivals.reopen();
+        questions.plan(slot, now);
+        slots.emit(new Effect.Grant(claim.holder(), slot.node));
+        slots.emit(new Effect.Inspect(slot.node));
+    }
+
+    /// Ends a node, and gives its name to the first claim that waits.
+    void end(Slot slot, Now now) {
+        free(slot);
+        passOn(slot.rivals, now);
+    }
+
+    private void replace(Slot slot, Claim claim, Now now) {
+        free(slot);
+        slot.rivals.remove(claim.holder());
+        if (!admit(claim, slot.rivals, now)) {
+            passOn(slot.rivals, now);
+        }
+    }
+
+    private void free(Slot slot) {
+        questions.cancelQueued(slot);
+        slots.remove(slot);
+        creations.remember(slot.node, slot.counter);
+    }
+
+    private void passOn(Rivals rivals, Now now) {
+        Optional<Claim> next = rivals.takeFirst();
+        while (next.isPresent() && !admit(next.get(), rivals, now)) {
+            next = rivals.takeFirst();
+        }
+    }
+
+    void checkConnectionIfDue(Slot slot, Now now) {
+        while (slot.holder != null && slot.rivals.nextEndOfGrace() <= now.nanos()) {
+            RegistrationHolder rival = slot.rivals.hearNext().holder();
+            slots.emit(new Effect.CheckConnection(slot.node.name(), slot.holder, rival));
+        }
+    }
+
+    void refuse(Slot slot, RegistrationHolder rival) {
+        slot.rivals.remove(rival);
+        slots.emit(new Effect.Refuse(rival, Refusal.TAKEN));
+    }
+
+    /// Acts on the check of a node without a connection.
+    void decide(Slot slot, Question check, Now now) {
+        Finding finding = check.finding();
+        List<Claim> heard = slot.rivals.heard();
+        Optional<Claim> own =
+                heard.reversed().stream()
+                        .filter(it -> it.isAtPlaceOf(slot.node) && !check.isAmbiguous())
+                        .findFirst();
+        if (own.isPresent() && finding == Finding.PROVEN) {
+            handOver(slot, own.get(), now);
+        } else if (own.isPresent() && finding != Finding.GONE) {
+            handOverInDoubt(slot, own.get(), now);
+        } else if (isGone(slot, check) || isBackUnderShortName(slot.node)) {
+            log(
+                    slot,
+                    slot.node.isListed() ? "dropped, no proof that" : "not adopted, no proof that");
+            end(slot, now);
+        } else {
+            keep(slot, finding, now);
+            heard.forEach(it -> refuse(slot, it.holder()));
+        }
+    }
+
+    private boolean isGone(Slot slot, Question check) {
+        boolean isContested = !slot.rivals.heard().isEmpty();
+        boolean isOverdue =
+                !slot.node.isListed()
+                        && check.begunAt - slot.unclearSince >= NodeTimes.RESERVED.toNanos();
+        return switch (check.finding()) {
+            case PROVEN -> false;
+            case SILENT -> isContested && slot.node.isFar() && hasLostPlace(slot.node);
+            case UNCHECKED -> isOverdue;
+            case PLAUSIBLE -> isOverdue || (isContested && hasLostPlace(slot.node));
+            case UNKNOWN -> isOverdue || isContested;
+            case GONE -> true;
+        };
+    }
+
+    /// Whether the sign of life was another node's. New containers get the addresses of old ones.
+    private boolean hasLostPlace(NodeRecord node) {
+        return slots.nodes()
+                .anyMatch(it ->
+                        it.isListed()
+                                && !it.name().equals(node.name())
+                                && it.port() == node.port()
+                                && haveOneSource(it, node));
+    }
+
+    /// A namesake may have found the short name free when it registered again.
+    private boolean isBackUnderShortName(NodeRecord node) {
+        Slot first = node.name().isFull() ? slots.get(node.name().withoutHost()) : null;
+        return !node.isListed()
+                && first != null
+                && first.isHeld()
+                && haveOneSource(first.node, node);
+    }
+
+    private static boolean haveOneSource(NodeRecord a, NodeRecord b) {
+        return a.registration().source().equals(b.registration().source());
+    }
+
+    private void keep(Slot slot, Finding finding, Now now) {
+        boolean isClear = finding == Finding.PROVEN || finding == Finding.SILENT;
+        slot.unclearSince = isClear ? Now.NEVER : Math.min(slot.unclearSince, now.nanos());
+        if (finding == Finding.PROVEN) {
+            slot.provenAt = now.nanos();
+            if (!slot.node.isListed()) {
+                questions.plan(slot, now);
+                slots.update(slot, slot.node.with(Tenure.ADOPTED));
+                slots.emit(new Effect.Inspect(slot.node));
+                log(slot, "adopted late,");
+            }
+        } else if (slot.node.isListed()
+                && finding != Finding.UNCHECKED
+                && now.nanos() - slot.provenAt > NodeTimes.LISTED.toNanos()) {
+            slots.update(slot, slot.node.with(Tenure.UNDECIDED));
+            log(slot, "not listed until there is proof that");
+        }
+        slot.checkAt =
+                slot.node.isListed()
+                        ? NodeTimes.nextCheck(now.nanos())
+                        : NodeTimes.nextCheck(now.nanos(), slot.provenAt);
+    }
+
+    private void log(Slot slot, String verdict) {
+        slots.emit(new Effect.Log(verdict + " its node is alive: " + slot.node.name()));
+    }
+}

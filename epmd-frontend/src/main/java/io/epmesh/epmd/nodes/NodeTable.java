@@ -1,0 +1,202 @@
+package io.epmesh.epmd.nodes;
+
+import io.epmesh.base.network.Addresses;
+import io.epmesh.epmd.nodes.NodeRecord.Tenure;
+import io.epmesh.epmd.protocol.FreedName;
+import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.epmd.protocol.Registration;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/// The state machine that knows this host's nodes. An [Event] and the time go in, and [Effect]s
+/// come out. It has no I/O, clock, randomness or thread; one thread owns it.
+///
+/// Each name has one [Slot]. [Claims] has the rules for who gets it, [Questions] those for asking
+/// its node, and [NodeTimes] the deadlines.
+public final class NodeTable {
+    private final Slots slots;
+    private final Creations creations;
+    private final Questions questions;
+    private final Claims claims;
+
+    /// The recovered nodes whose first check has not ended.
+    private final Set<NodeName> recovering = new HashSet<>();
+
+    /// @param capacity most names at a time, of which other hosts may have half
+    /// @param perSource most names from one address of another host
+    /// @param grace usually [NodeTimes#GRACE]
+    /// @param creationFloor 32 bits; creations of names unknown here start above it
+    /// @param mayAsk whether this peer may connect to a node
+    public NodeTable(
+            int capacity,
+            int perSource,
+            Duration grace,
+            long creationFloor,
+            Predicate<Registration> mayAsk) {
+        slots = new Slots(capacity, perSource);
+        creations = new Creations(creationFloor);
+        questions = new Questions(slots, mayAsk);
+        claims = new Claims(slots, creations, questions, grace);
+    }
+
+    public List<Effect> step(Event event, Now now) {
+        Optional<Slot> slot = slot(event.name());
+        switch (event) {
+            case Event.Claimed(Claim claim) -> claims.claimed(claim, now);
+            case Event.Left(_, var holder) -> slot.ifPresent(it -> left(it, holder, now));
+            case Event.Stopped _ -> slot.ifPresent(it -> stopped(it, now));
+            case Event.Recovered recovered -> recovered(recovered, now);
+            case Event.Missed _ -> slot.ifPresent(it -> questions.missed(it, now));
+            case Event.Needed _ -> slot.ifPresent(it -> questions.hurry(it, now));
+            case Event.StillHeld(_, var holder, var rival) ->
+                    slot.filter(it -> holder.equals(it.holder) && it.rivals.isHeard(rival))
+                            .ifPresent(it -> claims.refuse(it, rival));
+            case Event.Inspected result ->
+                    slot.filter(it -> it.node.registration().id() == result.id())
+                            .ifPresent(it -> questions.inspected(it, result, now));
+            case Event.Looked(_, long number, var listeners) ->
+                    slot.ifPresent(it -> checked(it, questions.looked(it, number, listeners), now));
+            case Event.Replied(_, long number, Reply reply) -> {
+                slot.ifPresent(it -> checked(it, questions.replied(it, number, reply, now), now));
+                questions.dialEnded();
+            }
+        }
+        slot(event.name()).ifPresent(it -> advance(it, now));
+        return slots.takeEffects();
+    }
+
+    /// Does what is due. Call it at [#nextDeadline], or as soon after as possible.
+    public List<Effect> tick(Now now) {
+        while (slots.nextDeadline() <= now.nanos()) {
+            advance(slots.earliest(), now);
+        }
+        return slots.takeEffects();
+    }
+
+    /// {@return a time like [Now#nanos], or [Now#NEVER]}
+    public long nextDeadline() {
+        return slots.nextDeadline();
+    }
+
+    private void advance(Slot slot, Now now) {
+        claims.checkConnectionIfDue(slot, now);
+        questions.beginIfDue(slot, now);
+        slots.schedule(slot);
+    }
+
+    private void left(Slot slot, RegistrationHolder holder, Now now) {
+        if (holder.equals(slot.holder)) {
+            claims.end(slot, now);
+        } else {
+            slot.rivals.remove(holder);
+        }
+    }
+
+    private void stopped(Slot slot, Now now) {
+        if (slot.holder != null) {
+            slots.emit(new Effect.Dismiss(slot.holder));
+        }
+        claims.end(slot, now);
+    }
+
+    private void recovered(Event.Recovered event, Now now) {
+        if (slots.get(event.name()) != null) {
+            throw new IllegalStateException("recovered a name that is in use: " + event.name());
+        }
+        Registration earlier = event.node().registration();
+        NodeRecord node = event.node().with(earlier.asNode(slots.nextId(), earlier.since()));
+        Slot slot = new Slot(node, creations.recovered(earlier, now), new Rivals());
+        slot.provenAt = now.nanos();
+        slots.add(slot);
+        slots.emit(new Effect.Put(node));
+        recovering.add(node.name());
+        long number = questions.open(slot, Question.Purpose.CHECK, now);
+        checked(slot, questions.looked(slot, number, event.listeners()), now);
+    }
+
+    private void checked(Slot slot, Optional<Question> check, Now now) {
+        if (check.isPresent()) {
+            recovering.remove(slot.node.name());
+            claims.decide(slot, check.get(), now);
+        }
+    }
+
+    /// Whether a recovered node has not been checked yet. Meaningful only before the first claim.
+    public boolean isRecovering() {
+        return !recovering.isEmpty();
+    }
+
+    /// The name that a node should claim: its short one, or its full one if it is in a container
+    /// and another host's node has the short one.
+    public NodeName nameFor(NodeName name, String host, InetAddress source, boolean isFar) {
+        boolean isNamesake = node(name).filter(it -> isOfAnotherHost(it, host, source)).isPresent();
+        return name.at(host)
+                .filter(full -> isFar && (isNamesake || slots.get(full) != null))
+                .orElse(name);
+    }
+
+    /// Ordinary nodes register no host part, so their addresses decide. A container may use this
+    /// host's name, unless it is named after its own address.
+    private static boolean isOfAnotherHost(NodeRecord node, String host, InetAddress source) {
+        Registration first = node.registration();
+        if (first.host().isPresent()) {
+            return !first.host().get().equals(host);
+        }
+        if (node.tenure() != Tenure.HELD && node.identity().host().equals(Optional.of(host))) {
+            return false;
+        }
+        return node.isFar()
+                ? !first.source().equals(source)
+                : Addresses.parse(host).equals(Optional.of(source));
+    }
+
+    private Optional<Slot> slot(NodeName name) {
+        return Optional.ofNullable(slots.get(name));
+    }
+
+    /// The record of a name, listed or not.
+    public Optional<NodeRecord> node(NodeName name) {
+        return slot(name).map(it -> it.node);
+    }
+
+    /// What a lookup finds.
+    public Optional<Registration> find(NodeName name) {
+        Slot slot = slots.get(name);
+        return slot != null && slot.node.isListed()
+                ? Optional.of(slot.node.registration())
+                : Optional.empty();
+    }
+
+    public Optional<RegistrationHolder> holder(NodeName name) {
+        return slot(name).map(it -> it.holder);
+    }
+
+    /// The claims that the open check of a name will decide.
+    public List<Claim> heard(NodeName name) {
+        return slot(name).map(it -> it.rivals.heard()).orElse(List.of());
+    }
+
+    /// The listed nodes, the latest registration first.
+    public List<Registration> active() {
+        return slots.nodes().filter(NodeRecord::isListed).map(NodeRecord::registration).toList();
+    }
+
+    /// Rises whenever the names or ports in [#active] change.
+    public long changes() {
+        return slots.changes();
+    }
+
+    /// The remembered names that are not registered, in the order in which they were freed.
+    public List<FreedName> unused() {
+        return creations.unused();
+    }
+
+    public boolean isEmpty() {
+        return slots.nodes().noneMatch(NodeRecord::isListed);
+    }
+}

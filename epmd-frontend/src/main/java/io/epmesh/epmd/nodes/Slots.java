@@ -1,0 +1,115 @@
+package io.epmesh.epmd.nodes;
+
+import io.epmesh.epmd.protocol.NodeName;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The slots of a [NodeTable] by name and by deadline, and the effects of the current step.
+final class Slots {
+    /// The latest registration comes first.
+    private final LinkedHashMap<NodeName, Slot> byName = new LinkedHashMap<>();
+
+    private final TreeSet<Slot> agenda =
+            new TreeSet<>((a, b) ->
+                    a.wakeAt != b.wakeAt
+                            ? Long.compare(a.wakeAt, b.wakeAt)
+                            : a.node.name().value().compareTo(b.node.name().value()));
+
+    private final int capacity;
+    private final SourceShares shares;
+    private List<Effect> effects = new ArrayList<>();
+    private long lastId;
+    private long changes;
+
+    Slots(int capacity, int perSource) {
+        this.capacity = capacity;
+        this.shares = new SourceShares(Math.max(1, capacity / 2), perSource);
+    }
+
+    @Nullable Slot get(NodeName name) {
+        return byName.get(name);
+    }
+
+    Stream<NodeRecord> nodes() {
+        return byName.values().stream().map(it -> it.node);
+    }
+
+    long nextId() {
+        return ++lastId;
+    }
+
+    long changes() {
+        return changes;
+    }
+
+    /// Why there is no room for a claim.
+    Optional<Refusal> obstacle(Claim claim) {
+        if (byName.size() >= capacity) {
+            return Optional.of(Refusal.FULL);
+        }
+        return claim.isFar() && !shares.hasRoom(claim.source())
+                ? Optional.of(Refusal.OVER_SHARE)
+                : Optional.empty();
+    }
+
+    void add(Slot slot) {
+        if (slot.node.isFar()) {
+            shares.take(slot.node.registration().source());
+        }
+        moveToFront(slot);
+    }
+
+    void moveToFront(Slot slot) {
+        byName.putFirst(slot.node.name(), slot);
+        changes++;
+    }
+
+    void update(Slot slot, NodeRecord node) {
+        if (node.isListed() != slot.node.isListed()) {
+            changes++;
+        }
+        slot.node = node;
+        emit(new Effect.Put(node));
+    }
+
+    void remove(Slot slot) {
+        byName.remove(slot.node.name());
+        agenda.remove(slot);
+        changes++;
+        if (slot.node.isFar()) {
+            shares.giveBack(slot.node.registration().source());
+        }
+        emit(new Effect.Remove(slot.node));
+    }
+
+    void schedule(Slot slot) {
+        agenda.remove(slot);
+        slot.wakeAt = slot.nextDeadline();
+        if (slot.wakeAt != Now.NEVER) {
+            agenda.add(slot);
+        }
+    }
+
+    long nextDeadline() {
+        return agenda.isEmpty() ? Now.NEVER : agenda.first().wakeAt;
+    }
+
+    Slot earliest() {
+        return agenda.first();
+    }
+
+    void emit(Effect effect) {
+        effects.add(effect);
+    }
+
+    List<Effect> takeEffects() {
+        List<Effect> taken = effects;
+        effects = new ArrayList<>();
+        return taken;
+    }
+}

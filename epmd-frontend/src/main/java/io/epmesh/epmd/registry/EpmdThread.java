@@ -1,0 +1,28 @@
+package io.epmesh.epmd.registry;
+
+import io.epmesh.base.threads.IoThread;
+import io.epmesh.epmd.admission.EpmdLimits;
+import io.epmesh.epmd.sockets.Transport;
+import java.time.Duration;
+
+/// The event loop `epmd`, with the table of nodes that it owns. It exists before a server listens
+/// on it, so that no lookup misses a node of the last run.
+public record EpmdThread(Transport transport, IoThread group, Registry registry) {
+    /// The thread starts with its first task.
+    ///
+    /// @param creationFloor 32 bits: creations of names that this run has not seen start above it.
+    ///   To make creations rise across restarts, pass the highest one assigned before
+    public static EpmdThread of(
+            Transport transport, EpmdLimits limits, long creationFloor, NodeHost host) {
+        IoThread group = transport.newThread();
+        return new EpmdThread(
+                transport, group, new Registry(group.next(), limits, creationFloor, host));
+    }
+
+    /// Ends the thread, unless a server that ran on it has done so.
+    public void stop(Duration timeout) {
+        if (!group.isShuttingDown()) {
+            group.stop(registry::close, timeout);
+        }
+    }
+}

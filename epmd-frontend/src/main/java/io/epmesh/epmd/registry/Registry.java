@@ -1,0 +1,258 @@
+package io.epmesh.epmd.registry;
+
+import io.epmesh.epmd.admission.EpmdLimits;
+import io.epmesh.epmd.nodes.Claim;
+import io.epmesh.epmd.nodes.Effect;
+import io.epmesh.epmd.nodes.Event;
+import io.epmesh.epmd.nodes.NodeRecord;
+import io.epmesh.epmd.nodes.NodeRecord.Tenure;
+import io.epmesh.epmd.nodes.NodeTable;
+import io.epmesh.epmd.nodes.Now;
+import io.epmesh.epmd.nodes.Refusal;
+import io.epmesh.epmd.nodes.RegistrationHolder;
+import io.epmesh.epmd.protocol.EpmdRequest.Alive2;
+import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.epmd.protocol.Unsigned;
+import io.epmesh.epmd.sockets.Locality;
+import io.netty.util.concurrent.EventExecutor;
+import java.lang.System.Logger.Level;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Gives the [NodeTable] its events and the time, and carries out its effects. Owned by the event
+/// loop; only [#post] and [#recover] are for other threads.
+public final class Registry {
+    private static final System.Logger LOG = System.getLogger(Registry.class.getName());
+
+    private final NodeTable table;
+    private final NodeHost host;
+    private final EventExecutor loop;
+    private final HalfOpen halfOpen;
+    private final Locality locality = new Locality(System::nanoTime);
+    private final long start;
+
+    /// An effect may cause an event, which must wait for the other effects of its step.
+    private final Deque<Function<Now, List<Effect>>> steps = new ArrayDeque<>();
+
+    private boolean isStepping;
+    private boolean isClosed;
+
+    /// The only timer. It may be earlier than the table's next deadline, but never later.
+    private @Nullable Future<?> timer;
+
+    private long timerAt = Now.NEVER;
+
+    /// Set while [#recover] waits, whose caller logs one line for all nodes.
+    private @Nullable CountDownLatch recovery;
+
+    /// @param creationFloor 32 bits: the highest creation of earlier runs
+    public Registry(EventExecutor loop, EpmdLimits limits, long creationFloor, NodeHost host) {
+        this(loop, limits, creationFloor, host, HalfOpen.ofThisSystem(loop));
+    }
+
+    public Registry(
+            EventExecutor loop,
+            EpmdLimits limits,
+            long creationFloor,
+            NodeHost host,
+            HalfOpen halfOpen) {
+        this.table =
+                new NodeTable(
+                        limits.registrations(),
+                        limits.registrationsPerSource(),
+                        limits.takenNameGrace(),
+                        Unsigned.u32("creationFloor", creationFloor),
+                        host::mayAsk);
+        this.host = host;
+        this.loop = loop;
+        this.halfOpen = halfOpen;
+        this.start = loop.ticker().nanoTime();
+    }
+
+    /// {@return the table, to read from}
+    public NodeTable table() {
+        return table;
+    }
+
+    /// See [NodeTable#nameFor].
+    public NodeName nameFor(NodeName name, String hostPart, InetAddress source) {
+        return table.nameFor(name, hostPart, source, isFar(source));
+    }
+
+    public void claim(Alive2 request, InetAddress source, RegistrationHolder holder) {
+        if (!hasGivenUp(request.name(), holder)) {
+            handle(new Event.Claimed(new Claim(request, source, isFar(source), holder)));
+        }
+    }
+
+    /// A node gives up a claim after ten seconds, and makes another. If the first one took over the
+    /// node's record, the end of its connection would end that record.
+    private boolean hasGivenUp(NodeName name, RegistrationHolder claimant) {
+        return table.node(name).filter(it -> it.tenure() != Tenure.HELD).isPresent()
+                && claimant.hasHungUp();
+    }
+
+    private boolean isFar(InetAddress source) {
+        return !locality.isLocal(source, InetAddress.getLoopbackAddress());
+    }
+
+    public void handle(Event event) {
+        run(now -> table.step(event, now));
+    }
+
+    /// Handles an event soon. Any thread.
+    public void post(Event event) {
+        try {
+            loop.execute(() -> {
+                for (Claim claim : table.heard(event.name())) {
+                    if (hasGivenUp(claim.name(), claim.holder())) {
+                        handle(new Event.Left(claim.name(), claim.holder()));
+                    }
+                }
+                handle(event);
+            });
+        } catch (RejectedExecutionException closed) {
+            // the next run checks the node again
+        }
+    }
+
+    /// Enters the nodes of an earlier run, and blocks until each has been checked once. Call it
+    /// before the server listens, and not on the event loop.
+    ///
+    /// @param nodes oldest first, with distinct names
+    /// @param timeout for nodes that must answer; those that a socket proves never miss it
+    /// @return the nodes that were not dropped
+    public List<NodeRecord> recover(List<Event.Recovered> nodes, Duration timeout)
+            throws InterruptedException {
+        CountDownLatch checked = new CountDownLatch(1);
+        loop.execute(() -> {
+            recovery = checked;
+            run(now -> nodes.stream().flatMap(it -> table.step(it, now).stream()).toList());
+        });
+        boolean _ = checked.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        return loop.submit(
+                        () -> {
+                            recovery = null;
+                            return nodes.stream()
+                                    .flatMap(it -> table.node(it.name()).stream())
+                                    .toList();
+                        })
+                .sync()
+                .getNow();
+    }
+
+    private void run(Function<Now, List<Effect>> step) {
+        if (isClosed) {
+            return;
+        }
+        steps.add(step);
+        if (isStepping) {
+            return;
+        }
+        isStepping = true;
+        while (!steps.isEmpty()) {
+            try {
+                steps.remove().apply(new Now(nanos(), Instant.now())).forEach(this::perform);
+            } catch (RuntimeException bug) {
+                host.failed(bug);
+            }
+        }
+        isStepping = false;
+        setTimer();
+        if (recovery != null && !table.isRecovering()) {
+            recovery.countDown();
+        }
+    }
+
+    private long nanos() {
+        return loop.ticker().nanoTime() - start;
+    }
+
+    private void setTimer() {
+        if (table.nextDeadline() < timerAt) {
+            if (timer != null) {
+                timer.cancel(false);
+            }
+            timerAt = table.nextDeadline();
+            timer = loop.schedule(this::tick, timerAt - nanos(), TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private void tick() {
+        timer = null;
+        timerAt = Now.NEVER;
+        run(table::tick);
+    }
+
+    private void perform(Effect effect) {
+        switch (effect) {
+            case Effect.Grant(var holder, var node) -> tell(holder, () -> grant(holder, node));
+            case Effect.Refuse(var holder, var reason) ->
+                    tell(holder, () -> holder.refused(reason));
+            case Effect.Dismiss(var holder) -> holder.stopped();
+            case Effect.Put(var node) -> {
+                if (!host.put(node)) {
+                    LOG.log(
+                            Level.WARNING,
+                            "too many nodes on this host to publish {0}",
+                            node.name());
+                }
+            }
+            case Effect.Remove(var node) -> host.remove(node);
+            case Effect.Log(String message) ->
+                    LOG.log(recovery == null ? Level.INFO : Level.DEBUG, message);
+            case Effect.CheckConnection check ->
+                    check.holder()
+                            .connection()
+                            .ifPresentOrElse(
+                                    it ->
+                                            halfOpen.check(
+                                                    it, isHalfOpen -> checked(check, isHalfOpen)),
+                                    () -> checked(check, false));
+            case Effect.Inspect(var node) -> host.inspect(node, this::post);
+            case Effect.Look look -> host.look(look, this::post);
+            case Effect.Dial dial -> host.dial(dial, this::post);
+        }
+    }
+
+    /// A fault in answering one claim costs only that connection.
+    private static void tell(RegistrationHolder holder, Runnable answer) {
+        try {
+            answer.run();
+        } catch (RuntimeException bug) {
+            LOG.log(Level.ERROR, "bug while answering a registration", bug);
+            holder.stopped();
+        }
+    }
+
+    private void grant(RegistrationHolder holder, NodeRecord node) {
+        if (host.put(node)) {
+            holder.granted(node.registration());
+        } else {
+            handle(new Event.Left(node.name(), holder));
+            holder.refused(Refusal.FULL);
+        }
+    }
+
+    private void checked(Effect.CheckConnection check, boolean isHalfOpen) {
+        if (isHalfOpen) {
+            check.holder().stopped();
+        }
+        handle(new Event.StillHeld(check.name(), check.holder(), check.rival()));
+    }
+
+    /// From now on this process itself ends connections, which says nothing about their nodes.
+    public void close() {
+        isClosed = true;
+    }
+}

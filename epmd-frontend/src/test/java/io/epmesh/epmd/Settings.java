@@ -1,0 +1,93 @@
+package io.epmesh.epmd;
+
+import io.epmesh.epmd.admission.Access;
+import io.epmesh.epmd.admission.EpmdLimits;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.List;
+
+/// Builds the settings of a test's server.
+public record Settings(EpmdSettings value) {
+    public Settings withPort(int port) {
+        return new Settings(value.withPort(port));
+    }
+
+    public Settings withAddresses(List<InetAddress> addresses) {
+        return new Settings(
+                new EpmdSettings(
+                        value.port(),
+                        addresses,
+                        value.relaxedCommandCheck(),
+                        value.access(),
+                        value.replyDelay(),
+                        value.limits()));
+    }
+
+    public Settings relaxed() {
+        return new Settings(
+                new EpmdSettings(
+                        value.port(),
+                        value.addresses(),
+                        true,
+                        value.access(),
+                        value.replyDelay(),
+                        value.limits()));
+    }
+
+    public Settings withAccess(Access access) {
+        return new Settings(
+                new EpmdSettings(
+                        value.port(),
+                        value.addresses(),
+                        value.relaxedCommandCheck(),
+                        access,
+                        value.replyDelay(),
+                        value.limits()));
+    }
+
+    public Settings withReplyDelay(Duration delay) {
+        return new Settings(
+                new EpmdSettings(
+                        value.port(),
+                        value.addresses(),
+                        value.relaxedCommandCheck(),
+                        value.access(),
+                        delay,
+                        value.limits()));
+    }
+
+    public Settings withLimits(EpmdLimits limits) {
+        return new Settings(
+                new EpmdSettings(
+                        value.port(),
+                        value.addresses(),
+                        value.relaxedCommandCheck(),
+                        value.access(),
+                        value.replyDelay(),
+                        limits));
+    }
+
+    public static EpmdLimits registrations(int most, int perSource) {
+        EpmdLimits usual = EpmdLimits.DEFAULTS;
+        return new EpmdLimits(
+                usual.packetTimeout(),
+                usual.requestDeadline(),
+                Duration.ZERO,
+                most,
+                perSource,
+                usual.unidentified(),
+                usual.unidentifiedPerSource());
+    }
+
+    public static EpmdLimits unidentified(int inAll, int perSource) {
+        EpmdLimits usual = EpmdLimits.DEFAULTS;
+        return new EpmdLimits(
+                usual.packetTimeout(),
+                usual.requestDeadline(),
+                usual.takenNameGrace(),
+                usual.registrations(),
+                usual.registrationsPerSource(),
+                inAll,
+                perSource);
+    }
+}

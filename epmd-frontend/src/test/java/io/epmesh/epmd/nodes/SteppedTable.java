@@ -1,0 +1,129 @@
+package io.epmesh.epmd.nodes;
+
+import io.epmesh.base.system.ListeningSockets.Listener;
+import io.epmesh.epmd.nodes.NodeRecord.Naming;
+import io.epmesh.epmd.nodes.NodeRecord.Tenure;
+import io.epmesh.epmd.protocol.EpmdRequest.Alive2;
+import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.epmd.protocol.PortInfo;
+import io.epmesh.epmd.protocol.Registration;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/// A table of nodes with a manual clock, whose questions a test answers.
+public final class SteppedTable {
+    static final long SECONDS = 1_800_000_000;
+    static final String HERE = "127.0.0.1";
+
+    public final NodeTable table;
+    final Deque<Effect.Look> looks = new ArrayDeque<>();
+    final Deque<Effect.Dial> dials = new ArrayDeque<>();
+    boolean mayAsk = true;
+    Instant wall = Instant.ofEpochSecond(SECONDS);
+    private long nanos;
+
+    public SteppedTable() {
+        this(10_000, 1_000, 0);
+    }
+
+    SteppedTable(int capacity, int perSource, long floor) {
+        table = new NodeTable(capacity, perSource, NodeTimes.GRACE, floor, _ -> mayAsk);
+    }
+
+    void step(Event event) {
+        perform(table.step(event, new Now(nanos, wall)));
+    }
+
+    void pass(Duration time) {
+        nanos += time.toNanos();
+        wall = wall.plus(time);
+        perform(table.tick(new Now(nanos, wall)));
+    }
+
+    private void perform(List<Effect> effects) {
+        for (Effect effect : effects) {
+            switch (effect) {
+                case Effect.Grant(var holder, var node) -> holder.granted(node.registration());
+                case Effect.Refuse(var holder, var reason) -> holder.refused(reason);
+                case Effect.Dismiss(var holder) -> holder.stopped();
+                case Effect.Look look -> looks.add(look);
+                case Effect.Dial dial -> dials.add(dial);
+                case Effect.Put _,
+                        Effect.Remove _,
+                        Effect.Log _,
+                        Effect.Inspect _,
+                        Effect.CheckConnection _ -> {}
+            }
+        }
+    }
+
+    RecordingOwner claim(String name, PortInfo info, String source, RecordingOwner holder) {
+        step(
+                new Event.Claimed(
+                        new Claim(
+                                new Alive2(new NodeName(name), info),
+                                InetAddress.ofLiteral(source),
+                                !source.equals(HERE),
+                                holder)));
+        return holder;
+    }
+
+    RecordingOwner claim(String name, int port, String source) {
+        return claim(name, PortInfo.ofErlangNode(port), source, new RecordingOwner());
+    }
+
+    public Registration register(String name) {
+        return claim(name, 1, HERE).granted.getFirst();
+    }
+
+    public void release(Registration node) {
+        step(new Event.Left(node.name(), table.holder(node.name()).orElseThrow()));
+    }
+
+    /// A node `NAME@h` of the last run at port 1, with the creation 77, and without a socket.
+    static NodeRecord earlier(String name, String source) {
+        Registration old =
+                new Registration(
+                        0,
+                        new NodeName(name),
+                        PortInfo.ofErlangNode(1),
+                        80,
+                        Instant.EPOCH,
+                        InetAddress.ofLiteral(source));
+        return new NodeRecord(
+                old,
+                !source.equals(HERE),
+                Tenure.UNDECIDED,
+                Naming.NAMED,
+                Identity.verified("h", 77),
+                OptionalLong.empty(),
+                Optional.empty());
+    }
+
+    /// @param listeners none if they cannot be seen
+    void recover(NodeRecord node, Listener... listeners) {
+        step(new Event.Recovered(node, seen(listeners)));
+    }
+
+    /// Answers the oldest look.
+    void see(Listener... listeners) {
+        Effect.Look look = looks.remove();
+        step(new Event.Looked(look.node().name(), look.question(), seen(listeners)));
+    }
+
+    private static Optional<List<Listener>> seen(Listener... listeners) {
+        return Optional.of(List.of(listeners)).filter(it -> !it.isEmpty());
+    }
+
+    /// Answers the oldest dial.
+    void reply(Reply reply) {
+        Effect.Dial dial = dials.remove();
+        step(new Event.Replied(dial.node().name(), dial.question(), reply));
+    }
+}

@@ -1,0 +1,121 @@
+package io.epmesh.node.epmd;
+
+import io.epmesh.epmd.nodes.Effect;
+import io.epmesh.epmd.nodes.Event;
+import io.epmesh.epmd.nodes.NodeRecord;
+import io.epmesh.epmd.nodes.NodeTimes;
+import io.epmesh.epmd.nodes.Reply;
+import io.epmesh.epmd.protocol.Registration;
+import io.epmesh.epmd.registry.NodeHost;
+import io.epmesh.names.FullName;
+import io.epmesh.node.adoption.Recorder;
+import io.epmesh.node.config.Configuration;
+import io.epmesh.node.handshake.DistributionHandshake;
+import io.epmesh.node.handshake.HandshakeResult;
+import io.epmesh.node.local.LocalNodes;
+import io.epmesh.node.local.NodeInspection;
+import java.net.InetSocketAddress;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Consumer;
+
+/// Connects the table of nodes to this peer's gossip, disk and sockets. Called on the EPMD event
+/// loop, which ends before the threads that do the work.
+public final class NodeEffects implements NodeHost {
+    private final Configuration.Epmd settings;
+    private final LocalNodes nodes;
+    private final Recorder recorder;
+    private final DistributionHandshake handshake;
+    private final NodeInspection inspection;
+    private final PortWarning ports;
+    private final Consumer<Throwable> onBug;
+
+    /// @param reader the thread that may read `/proc`
+    public NodeEffects(
+            Configuration configuration,
+            LocalNodes nodes,
+            Recorder recorder,
+            DistributionHandshake handshake,
+            ScheduledExecutorService reader,
+            Consumer<Throwable> onBug) {
+        this.settings = configuration.epmd();
+        this.nodes = nodes;
+        this.recorder = recorder;
+        this.handshake = handshake;
+        this.inspection = new NodeInspection(reader, nodes, configuration.nodeTls());
+        this.ports = new PortWarning(configuration, reader);
+        this.onBug = onBug;
+    }
+
+    @Override
+    public boolean mayAsk(Registration node) {
+        return settings.mayAsk(node.info()) && nodes.canCarry(node.name());
+    }
+
+    @Override
+    public boolean put(NodeRecord node) {
+        recorder.put(node);
+        return nodes.put(node);
+    }
+
+    @Override
+    public void remove(NodeRecord node) {
+        recorder.remove(node.name());
+        nodes.remove(node.name());
+    }
+
+    @Override
+    public void inspect(NodeRecord node, Consumer<Event> result) {
+        inspection.inspect(node, result);
+        ports.appeared(node.registration());
+    }
+
+    @Override
+    public void look(Effect.Look look, Consumer<Event> result) {
+        inspection.look(look, result);
+    }
+
+    @Override
+    public void dial(Effect.Dial dial, Consumer<Event> result) {
+        NodeRecord node = dial.node();
+        InetSocketAddress address = new InetSocketAddress(dial.address(), node.port());
+        int version = node.registration().info().highestVersion();
+        long deadline = System.nanoTime() + handshake.deadline().toNanos();
+        CompletionStage<HandshakeResult> outcome =
+                dial.asksName()
+                        ? handshake.ask(address, version, NodeTimes.LATE_ANSWER)
+                        : handshake.knock(address);
+        outcome.thenApply(it -> reply(it, deadline))
+                .whenComplete((reply, bug) -> {
+                    if (bug == null) {
+                        result.accept(new Event.Replied(node.name(), dial.question(), reply));
+                    } else {
+                        onBug.accept(bug);
+                    }
+                });
+    }
+
+    private static Reply reply(HandshakeResult result, long deadline) {
+        return switch (result) {
+            // If the mesh cannot carry the name, the assumed one is better than none.
+            case HandshakeResult.Identified(var full, var creation, _) ->
+                    FullName.read(full)
+                            .<Reply>map(it -> new Reply.Named(it.name(), it.host(), creation))
+                            .orElse(Reply.Unnamed.DISCONNECTED);
+            case HandshakeResult.Encrypted _, HandshakeResult.NotAllowed _ ->
+                    Reply.Unnamed.DECLINED;
+            case HandshakeResult.Accepts _ ->
+                    System.nanoTime() - deadline < 0
+                            ? Reply.Unnamed.DISCONNECTED
+                            : Reply.Unnamed.SILENT;
+            case HandshakeResult.Refused refused ->
+                    refused.isPortClosed() ? Reply.Unnamed.CLOSED : Reply.Unnamed.UNREACHABLE;
+            case HandshakeResult.OutOfSockets _ -> Reply.Unnamed.NOT_TRIED;
+        };
+    }
+
+    @Override
+    public void failed(RuntimeException bug) {
+        onBug.accept(bug);
+    }
+}

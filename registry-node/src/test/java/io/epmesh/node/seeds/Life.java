@@ -1,0 +1,78 @@
+package io.epmesh.node.seeds;
+
+import io.epmesh.epmd.nodes.NodeRecord;
+import io.epmesh.epmd.nodes.Reply;
+import io.epmesh.epmd.protocol.NodeName;
+import java.net.InetSocketAddress;
+import java.time.Instant;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/// One run of a simulated node.
+final class Life {
+    /// Also the inode of its socket.
+    final int number;
+
+    final NodeName name;
+
+    /// On loopback, or in a container.
+    final InetSocketAddress place;
+
+    final boolean hasClient;
+
+    /// When it first got its name.
+    Instant start = Instant.MAX;
+
+    boolean hasAllowList;
+    boolean isPaused;
+
+    /// 0 until it has registered. It listens before that, but is silent.
+    long creation;
+
+    long endedAt = Long.MAX_VALUE;
+    @Nullable Link link;
+
+    Life(int number, NodeName name, InetSocketAddress place, boolean hasClient) {
+        this.number = number;
+        this.name = name;
+        this.place = place;
+        this.hasClient = hasClient;
+    }
+
+    boolean isAlive() {
+        return endedAt == Long.MAX_VALUE;
+    }
+
+    boolean isFar() {
+        return !place.getAddress().isLoopbackAddress();
+    }
+
+    boolean isSilent() {
+        return isAlive() && (isPaused || creation == 0);
+    }
+
+    boolean isRegistered() {
+        return link != null && link.isGranted;
+    }
+
+    boolean isAt(NodeRecord node) {
+        return place.equals(new InetSocketAddress(node.registration().source(), node.port()));
+    }
+
+    Reply reply(boolean isAskedForName) {
+        if (isSilent()) {
+            return Reply.Unnamed.SILENT;
+        }
+        if (!isAlive() || !isAskedForName) {
+            return Reply.Unnamed.DISCONNECTED;
+        }
+        return hasAllowList
+                ? Reply.Unnamed.DECLINED
+                : new Reply.Named(name.value(), "h", OptionalLong.of(creation));
+    }
+
+    @Override
+    public String toString() {
+        return "%s#%d%s%s".formatted(name, number, place, hasClient ? " with the client" : "");
+    }
+}

@@ -1,0 +1,48 @@
+package io.epmesh.node.seeds;
+
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.PriorityQueue;
+import java.util.SplittableRandom;
+
+/// The clock, the agenda and the dice of one seed. Times are milliseconds.
+final class VirtualTime {
+    private record Task(long at, long order, Runnable action) {}
+
+    final SplittableRandom random;
+    private final PriorityQueue<Task> tasks =
+            new PriorityQueue<>(Comparator.comparingLong(Task::at).thenComparingLong(Task::order));
+    private long order;
+    long now;
+
+    VirtualTime(long seed) {
+        random = new SplittableRandom(seed);
+    }
+
+    Instant wall() {
+        return Instant.ofEpochSecond(1_800_000_000).plusMillis(now);
+    }
+
+    boolean oneIn(int chances) {
+        return random.nextInt(chances) == 0;
+    }
+
+    void after(long millis, Runnable action) {
+        tasks.add(new Task(now + Math.max(0, millis), ++order, action));
+    }
+
+    /// Usually in a moment, but sometimes as on a starved host.
+    void soon(Runnable action) {
+        after(1 + random.nextInt(oneIn(6) ? 700 : 20), action);
+    }
+
+    void pass(long millis) {
+        long end = now + millis;
+        while (!tasks.isEmpty() && tasks.element().at() <= end) {
+            Task next = tasks.remove();
+            now = next.at();
+            next.action().run();
+        }
+        now = end;
+    }
+}
