@@ -203,7 +203,7 @@ public final class PeerOptions {
         return connect(timing().session());
     }
 
-    /// @param timeout for the whole session
+    /// The same, with another timeout for the whole session.
     public MeshClient connect(Duration timeout) throws ConfigurationException, MeshClientException {
         return connect(sources(), timeout, "");
     }
