@@ -26,6 +26,8 @@ public final class Arguments {
                                         + " brackets)"));
     }
 
+    /// Parses a path.
+    ///
     /// @param name of the option or operand, for the message
     public static Path file(String name, String text) {
         try {

@@ -62,7 +62,7 @@ public final class Usage {
     private record Operand(
             String label, boolean required, String description, Consumer<String> consumer) {}
 
-    /// @param description of the command, one sentence
+    /// Starts with the description of the command, which is one sentence.
     public Usage(String description) {
         this.description = description;
     }
