@@ -6,11 +6,11 @@
 
 # Copies the program in directory $2 to $3, and replaces the classes whose sources patch $1 changes.
 # Prints the reason if it fails. javac copies a constant into the classes that use it, so a patch
-# that changes one must change these too.
+# that changes one must change these too. $4 may name a further jar to compile with.
 patched_app() {
     local patch=$1 from=$2 to=$3 work outcome
     work=$(mktemp -d) || return
-    patched_in "$work" "$patch" "$from" "$to"
+    patched_in "$work" "$patch" "$from" "$to" "${4:-}"
     outcome=$?
     rm -rf "$work"
     return "$outcome"
@@ -28,7 +28,7 @@ patched_in() {
         return 1
     }
     # Together, because the patched sources may need each other.
-    (cd "$work" && "$JAVA_HOME/bin/javac" -nowarn -proc:none -d classes -cp "$from/*" \
+    (cd "$work" && "$JAVA_HOME/bin/javac" -nowarn -proc:none -d classes -cp "$from/*${5:+:$5}" \
         "${sources[@]}") || {
         echo "does not compile"
         return 1
