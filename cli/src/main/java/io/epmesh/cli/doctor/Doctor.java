@@ -86,7 +86,7 @@ public final class Doctor {
             Optional<Cookie> cookie) {
         try (SystemInspector inspector = SystemInspector.withNodeCertificate(dataDir, deadlines)) {
             NodeWalk walk = new NodeWalk(node, entry, epmdPort, inspector);
-            return new RouteFinder(walk, cookie, inspector).find();
+            return new RouteFinder(walk, cookie).find();
         }
     }
 }

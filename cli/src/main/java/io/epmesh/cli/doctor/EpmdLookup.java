@@ -17,7 +17,7 @@ record EpmdLookup(NodeWalk walk, MeshKnowledge known, Inspector inspector) {
     CheckResult at(InetAddress host) {
         FullName node = walk.node;
         InetSocketAddress epmd = new InetSocketAddress(host, walk.epmdPort);
-        return switch (walk.lookup(host)) {
+        return switch (walk.ordinary.lookup(host)) {
             case EpmdResult.Found(_, var info) -> {
                 String who =
                         HostAliases.isAlias(host)

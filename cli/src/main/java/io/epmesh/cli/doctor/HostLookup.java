@@ -1,5 +1,6 @@
 package io.epmesh.cli.doctor;
 
+import io.epmesh.cli.way.OrdinaryWay;
 import io.epmesh.node.dns.DnsClient;
 import io.epmesh.node.local.HostAliases;
 import java.net.InetAddress;
@@ -18,16 +19,16 @@ record HostLookup(String host, Inspector inspector) {
     /// The result, and the address that an ordinary node would connect to.
     record Finding(CheckResult result, Optional<InetAddress> address) {}
 
-    Finding run(MeshKnowledge known) {
+    Finding run(OrdinaryWay way, MeshKnowledge known) {
         if (known.usesMeshHost()) {
-            return ofMeshHost();
+            return ofMeshHost(way.hosts());
         }
         if (DnsClient.isInMeshZone(host)) {
             return wrong(
                     "%s lists nodes for inet_res, and is not a host name".formatted(host),
                     "use the host part that 'epmesh names' shows");
         }
-        List<InetAddress> addresses = inspector.resolve(host);
+        List<InetAddress> addresses = way.hosts();
         if (addresses.isEmpty()) {
             return resolveInMesh(known.dns());
         }
@@ -47,8 +48,7 @@ record HostLookup(String host, Inspector inspector) {
         return ok(addresses.getFirst());
     }
 
-    private Finding ofMeshHost() {
-        List<InetAddress> addresses = inspector.resolve(host);
+    private Finding ofMeshHost(List<InetAddress> addresses) {
         return addresses.isEmpty()
                 ? unknown(
                         "it is a mesh host: add the line '127.77.0.1 %s' to the hosts file"

@@ -1,5 +1,6 @@
 package io.epmesh.cli.doctor;
 
+import io.epmesh.cli.way.OrdinaryWay;
 import io.epmesh.epmd.client.EpmdResult;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.NodeEntry;
@@ -20,7 +21,7 @@ import java.util.Optional;
 /// The checks' access to the network and the system, which tests replace. Each call takes a few
 /// seconds at most. Failure reasons are the system's messages, without the address. Questions to
 /// the peer throw [QueryException] if they get no answer.
-interface Inspector {
+interface Inspector extends OrdinaryWay.Probes {
     /// Identifies the program at a port of this host.
     PortOccupant atPort(int port);
 
@@ -33,9 +34,6 @@ interface Inspector {
 
     /// Asks the peer at a port of this host whether it has joined; empty if it is too old to say.
     Optional<Readiness> readiness(int port);
-
-    /// Resolves a host name or an address literal; empty if it is not known. Thread-safe.
-    List<InetAddress> resolve(String host);
 
     /// Asks a peer's name server for a host; empty if it does not know it.
     List<InetAddress> resolveAt(InetSocketAddress server, String host);
@@ -79,9 +77,6 @@ interface Inspector {
 
     /// Asks an epmd for its names.
     EpmdResult.OfNames names(InetSocketAddress epmd);
-
-    /// Asks an epmd for a node, by its short name.
-    EpmdResult.OfLookup port(InetSocketAddress epmd, String name);
 
     /// Starts a distribution handshake to learn a node's name.
     HandshakeResult identify(InetSocketAddress node);

@@ -28,8 +28,8 @@ final class NodeCheck {
         this.results = results;
         known = MeshKnowledge.ask(node, epmdPort, inspector);
         walk = new NodeWalk(node, known.entry(), epmdPort, inspector);
-        host = new HostLookup(node.host(), inspector).run(known);
-        byEpmd = host.address().flatMap(walk::byEpmd);
+        host = new HostLookup(node.host(), inspector).run(walk.ordinary, known);
+        byEpmd = host.address().flatMap(walk.ordinary::byEpmd);
     }
 
     /// @param epmdPort of this host's peer, and of all hosts

@@ -2,7 +2,7 @@ package io.epmesh.cli.doctor;
 
 import io.epmesh.base.network.Addresses;
 import io.epmesh.cli.doctor.NodeRoute.Encryption;
-import io.epmesh.epmd.client.EpmdResult;
+import io.epmesh.cli.way.OrdinaryWay;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.node.handshake.Cookie;
@@ -12,7 +12,6 @@ import io.epmesh.node.handshake.HandshakeResult.Identified;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +19,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// The facts on the way from this host to a node, which [NodeCheck] and [RouteFinder] put into
-/// words. An epmd or a port is asked only when needed, and once, since a silent one takes seconds.
-/// Not thread-safe.
+/// words. A port is asked only when needed, and once, since a silent one takes seconds. Not
+/// thread-safe.
 final class NodeWalk {
     final FullName node;
 
@@ -31,8 +30,9 @@ final class NodeWalk {
     /// Of this host's peer, and of all hosts.
     final int epmdPort;
 
+    final OrdinaryWay ordinary;
+
     private final Inspector inspector;
-    private final Map<InetAddress, EpmdResult.OfLookup> lookups = new HashMap<>();
     private final Map<InetSocketAddress, Reply> replies = new LinkedHashMap<>();
 
     /// What a port has said.
@@ -60,6 +60,7 @@ final class NodeWalk {
         this.node = node;
         this.entry = entry;
         this.epmdPort = epmdPort;
+        this.ordinary = new OrdinaryWay(node, epmdPort, inspector);
         this.inspector = inspector;
     }
 
@@ -71,29 +72,15 @@ final class NodeWalk {
                                 .map(host -> new InetSocketAddress(host, it.port())));
     }
 
-    /// Where the epmd of a host sends an ordinary node.
-    Optional<InetSocketAddress> byEpmd(InetAddress host) {
-        return lookup(host) instanceof EpmdResult.Found(_, var info)
-                ? Optional.of(new InetSocketAddress(host, info.port()))
-                : Optional.empty();
-    }
-
     /// Where this host's relay leads to the node. Throws [QueryException] without a peer.
     Optional<InetSocketAddress> byRelay() {
         return inspector.relayTo(epmdPort, node.toString());
     }
 
-    EpmdResult.OfLookup lookup(InetAddress host) {
-        InetSocketAddress epmd = new InetSocketAddress(host, epmdPort);
-        return lookups.computeIfAbsent(host, _ -> inspector.port(epmd, node.name()));
-    }
-
     /// False once the mesh or an epmd says so. Such a node may accept only one connection.
     boolean isBeam() {
         return entry.stream().allMatch(it -> it.type() == NodeEntry.Type.NORMAL)
-                && lookups.values().stream()
-                        .noneMatch(it ->
-                                it instanceof EpmdResult.Found(_, var info) && !info.isBeam());
+                && ordinary.isBeam();
     }
 
     Reply dial(InetSocketAddress at) {
@@ -106,11 +93,6 @@ final class NodeWalk {
         return handshake instanceof Identified found && found.fullName().equals(node.toString())
                 ? new Reply(at, handshake, Optional.of(found))
                 : new Reply(at, handshake, Optional.empty());
-    }
-
-    /// Whether some epmd was asked, and none has answered. For a node that was not found.
-    boolean foundNoEpmd() {
-        return !lookups.isEmpty() && !lookups.containsValue(new EpmdResult.NotFound());
     }
 
     /// The first reply with the node's name.

@@ -16,9 +16,9 @@ import java.util.Optional;
 /// to the mesh, so it also reaches mapped nodes, containers, and hosts that do not resolve.
 ///
 /// @param cookie is checked if the node allows that
-record RouteFinder(NodeWalk walk, Optional<Cookie> cookie, Inspector inspector) {
+record RouteFinder(NodeWalk walk, Optional<Cookie> cookie) {
     NodeRoute find() {
-        List<InetAddress> hosts = inspector.resolve(walk.node.host());
+        List<InetAddress> hosts = walk.ordinary.hosts();
         // A node resolves a host to one address, the first of its family.
         Optional<InetAddress> ipv4 = hosts.stream().filter(it -> !isIpv6(it)).findFirst();
         Optional<InetAddress> ipv6 = hosts.stream().filter(NodeWalk::isIpv6).findFirst();
@@ -30,7 +30,7 @@ record RouteFinder(NodeWalk walk, Optional<Cookie> cookie, Inspector inspector) 
     }
 
     private Optional<Reply> byEpmd(InetAddress host) {
-        return walk.byEpmd(host).flatMap(this::attempt);
+        return walk.ordinary.byEpmd(host).flatMap(this::attempt);
     }
 
     /// Tries the node's own port first. Then it asks the host's epmd, which may name a relay's
@@ -78,7 +78,7 @@ record RouteFinder(NodeWalk walk, Optional<Cookie> cookie, Inspector inspector) 
         if (walk.entry.isPresent() || !walk.replies().isEmpty()) {
             return "%s does not answer".formatted(walk.node);
         }
-        return walk.foundNoEpmd()
+        return walk.ordinary.foundNoEpmd()
                 ? "no epmd answers on the host of %s".formatted(walk.node)
                 : "node %s not found".formatted(walk.node);
     }

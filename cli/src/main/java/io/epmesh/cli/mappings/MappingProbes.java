@@ -1,11 +1,16 @@
 package io.epmesh.cli.mappings;
 
+import io.epmesh.epmd.client.EpmdClient;
+import io.epmesh.epmd.client.EpmdResult;
+import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
 import io.epmesh.node.hosts.MappedHosts;
 import io.epmesh.node.mesh.SystemResolver;
 import io.epmesh.node.session.MeshClient;
 import io.epmesh.node.session.MeshClientException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -20,8 +25,17 @@ record MappingProbes(MeshClient client, int epmdPort, Duration timeout)
     static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     @Override
-    public Optional<String> resolve(String host) {
-        return SystemResolver.within(timeout, SystemResolver::resolve).apply(host);
+    public List<InetAddress> resolve(String host) {
+        return SystemResolver.within(timeout, SystemResolver::resolve)
+                .apply(host)
+                .map(InetAddress::ofLiteral)
+                .stream()
+                .toList();
+    }
+
+    @Override
+    public EpmdResult.OfLookup port(InetSocketAddress epmd, String name) {
+        return new EpmdClient(epmd, timeout).lookup(new NodeName(name));
     }
 
     @Override

@@ -1,30 +1,30 @@
 package io.epmesh.cli.mappings;
 
+import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.cli.way.OrdinaryWay;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.session.MeshClientException;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Determines what a user must still do so that nodes can use a mapping. Ordinary nodes resolve the
-/// host part, ask the epmd at that address, and connect to the same address.
-///
-/// Unlike `doctor`, it predicts the way and does not walk it: the node may not run yet, and the
-/// peer may not have worked out the address of its host.
+/// Determines what a user must still do so that nodes can use a mapping. It reports the
+/// [OrdinaryWay], and does not dial the node, which may not run yet. For a host that only mappings
+/// name, it predicts the peer's choice, which may not have been made yet.
 ///
 /// @param settings of this host's peer
 record MappingReach(List<Setting> settings, List<PeerEntry> peers, Surroundings surroundings) {
     private static final String CLIENT_ONLY = "only nodes with -epmd_module epmesh_epmd can use it";
 
     /// Facts that take time to find, so they are asked for only when they decide something.
-    interface Surroundings {
-        /// The address literal of a host part, without the mesh.
-        Optional<String> resolve(String host);
+    interface Surroundings extends OrdinaryWay.Probes {
+        int epmdPort();
 
         /// The mapped nodes that have a host part.
         List<NodeEntry> mappedOn(String host) throws MeshClientException;
@@ -42,16 +42,23 @@ record MappingReach(List<Setting> settings, List<PeerEntry> peers, Surroundings 
         Optional<PeerEntry> peer = peerOf(node.host());
         List<String> notes = new ArrayList<>();
         if (!isMeshHost(node.host()) && peer.filter(it -> isAt(it, mapping.address())).isEmpty()) {
+            OrdinaryWay way = new OrdinaryWay(node, surroundings.epmdPort(), surroundings);
             Optional<String> resolved =
                     peer.flatMap(it -> it.advertise().stream().findFirst())
-                            .or(() -> surroundings.resolve(node.host()));
+                            .or(() ->
+                                    way.hosts().stream()
+                                            .findFirst()
+                                            .map(InetAddress::getHostAddress));
             if (resolved.isEmpty()) {
                 notes.add(byHostsFile(mapping));
             } else if (!resolved.get().equals(mapping.address())) {
                 notes.add(
                         "%s: for all others %s is %s"
                                 .formatted(CLIENT_ONLY, node.host(), resolved.get()));
-            } else if (!surroundings.hasEpmd(List.of(mapping))) {
+            } else if (Addresses.parseRemote(mapping.address())
+                    .flatMap(way::byEpmd)
+                    .filter(it -> it.getPort() == mapping.port())
+                    .isEmpty()) {
                 notes.add(
                         "%s: no epmd at %s lists %s at that port"
                                 .formatted(CLIENT_ONLY, mapping.address(), node.name()));

@@ -2,16 +2,22 @@ package io.epmesh.cli.mappings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.epmd.client.EpmdResult;
+import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.node.Samples;
 import io.epmesh.node.config.Setting;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -92,8 +98,20 @@ class MappingReachTest implements MappingReach.Surroundings {
     }
 
     @Override
-    public Optional<String> resolve(String host) {
-        return Optional.ofNullable(SYSTEM.get(host));
+    public List<InetAddress> resolve(String host) {
+        return Stream.ofNullable(SYSTEM.get(host)).map(InetAddress::ofLiteral).toList();
+    }
+
+    @Override
+    public int epmdPort() {
+        return 4369;
+    }
+
+    @Override
+    public EpmdResult.OfLookup port(InetSocketAddress epmd, String name) {
+        return name.equals("listed")
+                ? new EpmdResult.Found(new NodeName(name), PortInfo.ofErlangNode(9100))
+                : new EpmdResult.NotFound();
     }
 
     @Override
