@@ -7,8 +7,8 @@ module io.epmesh.epmd {
     requires transitive io.epmesh.base;
     requires transitive io.netty.buffer;
     requires transitive io.netty.transport;
-    requires io.netty.codec;
-    requires io.netty.common;
+    requires transitive io.netty.codec;
+    requires transitive io.netty.common;
     requires io.netty.transport.classes.epoll;
     requires io.netty.transport.unix.common;
 

@@ -140,7 +140,7 @@ public final class EpmdServer implements AutoCloseable {
         return start(settings, directory, extensions, thread, manager, Timing.REAL);
     }
 
-    public static StartResult start(
+    static StartResult start(
             EpmdSettings settings,
             Directory directory,
             Map<Integer, Extension> extensions,

@@ -32,6 +32,8 @@ public final class RecordingDirectory implements Directory, NodeHost {
     /// The answer that all lookups wait for, if there is one.
     volatile Optional<CompletableFuture<Optional<PortInfo>>> redirect = Optional.empty();
 
+    public RecordingDirectory() {}
+
     @Override
     public boolean put(NodeRecord node) {
         Registration registration = node.registration();

@@ -113,65 +113,6 @@ public record NodeRegistration(
         return name.endsWith("@" + host) ? name.substring(0, name.indexOf('@')) : name;
     }
 
-    /// {@return a copy with the host part and creation that the node reported}
-    public NodeRegistration verified(String verifiedHost, Optional<Long> verifiedCreation) {
-        return new NodeRegistration(
-                name,
-                verifiedHost,
-                HostIs.VERIFIED,
-                address,
-                port,
-                nodeType,
-                protocol,
-                verifiedCreation.orElse(creation),
-                verifiedCreation.isPresent(),
-                since,
-                extra,
-                adopted,
-                false,
-                takesStreams);
-    }
-
-    /// {@return a copy for a node that is reached at an address literal}
-    public NodeRegistration at(String literal) {
-        return new NodeRegistration(
-                name,
-                host,
-                hostIs,
-                Optional.of(literal),
-                port,
-                nodeType,
-                protocol,
-                creation,
-                creationVerified,
-                since,
-                extra,
-                adopted,
-                declined,
-                takesStreams);
-    }
-
-    /// {@return a copy, adopted or not}
-    ///
-    /// @param nowAdopted whether it holds no connection from now on
-    public NodeRegistration adopted(boolean nowAdopted) {
-        return new NodeRegistration(
-                name,
-                host,
-                hostIs,
-                address,
-                port,
-                nodeType,
-                protocol,
-                creation,
-                creationVerified,
-                since,
-                extra,
-                nowAdopted,
-                declined,
-                takesStreams);
-    }
-
     /// Whether peers may connect to the node by themselves.
     ///
     /// @param owner the description of its peer

@@ -50,7 +50,45 @@ public final class MeshState {
     /// @param full its name
     /// @param port its port
     public static NodeRegistration verified(String full, int port) {
-        return assumed(full, port).verified(FullName.parse(full).host(), Optional.of(7L));
+        return verified(assumed(full, port), FullName.parse(full).host(), Optional.of(7L));
+    }
+
+    /// {@return a copy with the host part and creation that the node has reported}
+    public static NodeRegistration verified(
+            NodeRegistration node, String host, Optional<Long> creation) {
+        return new NodeRegistration(
+                node.name(),
+                host,
+                NodeEntry.HostIs.VERIFIED,
+                node.address(),
+                node.port(),
+                node.nodeType(),
+                node.protocol(),
+                creation.orElse(node.creation()),
+                creation.isPresent(),
+                node.since(),
+                node.extra(),
+                node.adopted(),
+                false,
+                node.takesStreams());
+    }
+
+    public static NodeRegistration adopted(NodeRegistration node) {
+        return new NodeRegistration(
+                node.name(),
+                node.host(),
+                node.hostIs(),
+                node.address(),
+                node.port(),
+                node.nodeType(),
+                node.protocol(),
+                node.creation(),
+                node.creationVerified(),
+                node.since(),
+                node.extra(),
+                true,
+                node.declined(),
+                node.takesStreams());
     }
 
     /// {@return a registration whose host part is assumed}

@@ -24,7 +24,7 @@ class NameEventsTest {
 
     @Test
     void firstTable_isAStart_withTheNodesThatItGoesOnWith() {
-        NodeRegistration adopted = MeshState.verified("a@h1", 1).adopted(true);
+        NodeRegistration adopted = MeshState.adopted(MeshState.verified("a@h1", 1));
         mesh.register(1, adopted);
         mesh.register(1, MeshState.verified("b@h1", 2));
         mesh.map("m@h1", "10.0.0.9", 3);
@@ -133,7 +133,7 @@ class NameEventsTest {
     void node_ofAPeerThatGoesOnWithIt_isAdopted_andRegistersAgain() {
         mesh.register(1, MeshState.verified("a@h1", 1));
         events();
-        mesh.register(1, MeshState.verified("a@h1", 1).adopted(true));
+        mesh.register(1, MeshState.adopted(MeshState.verified("a@h1", 1)));
         assertThat(events()).containsExactly(node("adopted", "a@h1", 1, 1));
         mesh.register(1, MeshState.verified("a@h1", 1));
         assertThat(events()).containsExactly(node("registered", "a@h1", 1, 1));

@@ -79,7 +79,8 @@ class NameHistoryTest {
         mesh.register(2, MeshState.assumed("b@h2", 2));
         publish();
         NameVersion before = history.version();
-        mesh.register(2, MeshState.assumed("b@h2", 2).verified("h2.test", Optional.of(7L)));
+        mesh.register(
+                2, MeshState.verified(MeshState.assumed("b@h2", 2), "h2.test", Optional.of(7L)));
         publish();
 
         assertThat(changedSince(before).orElseThrow())

@@ -79,7 +79,7 @@ class NameTableSequenceTest {
     private static NodeRegistration registration(String name, String host, Random random) {
         NodeRegistration node =
                 MeshState.since(name, host, 9000 + random.nextInt(9), random.nextInt(3));
-        return random.nextBoolean() ? node : node.verified(host, Optional.of(3L));
+        return random.nextBoolean() ? node : MeshState.verified(node, host, Optional.of(3L));
     }
 
     private static String[] hosts(int peer, Random random) {

@@ -20,6 +20,8 @@ public enum FirstQuestion {
 
     private static final Set<String> CLEAR_TEXT = Set.of("inet_tcp", "inet6_tcp");
 
+    /// Decides by the flags of a node.
+    ///
     /// @param arguments of the node's emulator, into which `erl` has expanded its files and
     ///   variables
     /// @param hosts the names of this host

@@ -72,6 +72,8 @@ public final class FrameDecoder extends ByteToMessageDecoder {
         return in.getUnsignedByte(in.readerIndex() + LENGTH_BYTES);
     }
 
+    /// Checks that nothing follows a request.
+    ///
     /// @throws ProtocolViolation if the first read holds more than its whole frame
     public static void refuseSurplus(ByteBuf in) {
         int length = in.getUnsignedShort(in.readerIndex());

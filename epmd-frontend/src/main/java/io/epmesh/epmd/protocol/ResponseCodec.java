@@ -103,6 +103,8 @@ public final class ResponseCodec {
         return tag == ALIVE2_X_RESP ? 6 : 4;
     }
 
+    /// Decodes the reply to a registration.
+    ///
     /// @throws ProtocolViolation if the bytes are not an ALIVE2 reply
     public static Alive2Result decodeAlive2(ByteBuf in) {
         int size = in.readableBytes();
@@ -116,6 +118,8 @@ public final class ResponseCodec {
         throw new ProtocolViolation("ALIVE2 reply: tag %d, %d bytes".formatted(tag, size));
     }
 
+    /// Decodes the reply to a lookup.
+    ///
     /// @throws ProtocolViolation if the bytes are not a PORT2_RESP
     public static EpmdResponse.Port2 decodePort2(ByteBuf in) {
         if (in.readableBytes() < 2 || in.readUnsignedByte() != PORT2_RESP) {
@@ -148,6 +152,8 @@ public final class ResponseCodec {
         return new PortFound(name, new PortInfo(port, nodeType, protocol, highest, lowest, extra));
     }
 
+    /// Decodes the reply to NAMES_REQ.
+    ///
     /// @throws ProtocolViolation if a line does not belong to a NAMES_RESP
     public static NamesListing decodeNames(ByteBuf in) {
         if (in.readableBytes() < 4) {

@@ -26,7 +26,7 @@ public final class ListenPlan {
     }
 
     /// Which connections a socket accepts.
-    enum Family {
+    public enum Family {
         IPV4,
         IPV6,
         /// All that the host has.
@@ -48,6 +48,8 @@ public final class ListenPlan {
 
     private ListenPlan() {}
 
+    /// The sockets to open for the configured addresses.
+    ///
     /// @param familiesPart whether an IPv6 socket can leave IPv4 to another; otherwise `::` covers
     ///   both
     public static List<Binding> of(List<InetAddress> addresses, boolean familiesPart) {

@@ -34,7 +34,7 @@ public final class Locality {
                                 .collect(Collectors.toUnmodifiableSet()));
     }
 
-    public Locality(LongSupplier nanoTime, Addresses addresses) {
+    Locality(LongSupplier nanoTime, Addresses addresses) {
         this.nanoTime = nanoTime;
         this.addresses = addresses;
         read();

@@ -27,6 +27,8 @@ public final class RecordingOwner implements RegistrationHolder {
                 throw new AssertionError("taken for ended");
             };
 
+    public RecordingOwner() {}
+
     @Override
     public void granted(Registration registration) {
         granted.add(registration);

@@ -3,19 +3,14 @@ package io.epmesh.node.epmd;
 import io.epmesh.epmd.nodes.Effect;
 import io.epmesh.epmd.nodes.Event;
 import io.epmesh.epmd.nodes.NodeRecord;
-import io.epmesh.epmd.nodes.NodeTimes;
-import io.epmesh.epmd.nodes.Reply;
 import io.epmesh.epmd.protocol.Registration;
 import io.epmesh.epmd.registry.NodeHost;
-import io.epmesh.names.FullName;
 import io.epmesh.node.adoption.Recorder;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.handshake.DistributionHandshake;
-import io.epmesh.node.handshake.HandshakeResult;
 import io.epmesh.node.local.LocalNodes;
+import io.epmesh.node.local.NodeDialler;
 import io.epmesh.node.local.NodeInspection;
-import java.net.InetSocketAddress;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 
@@ -25,7 +20,7 @@ public final class NodeEffects implements NodeHost {
     private final Configuration.Epmd settings;
     private final LocalNodes nodes;
     private final Recorder recorder;
-    private final DistributionHandshake handshake;
+    private final NodeDialler dialler;
     private final NodeInspection inspection;
     private final PortWarning ports;
     private final Consumer<Throwable> onBug;
@@ -41,7 +36,7 @@ public final class NodeEffects implements NodeHost {
         this.settings = configuration.epmd();
         this.nodes = nodes;
         this.recorder = recorder;
-        this.handshake = handshake;
+        this.dialler = new NodeDialler(handshake, onBug);
         this.inspection = new NodeInspection(reader, nodes, configuration.nodeTls());
         this.ports = new PortWarning(configuration, reader);
         this.onBug = onBug;
@@ -77,41 +72,7 @@ public final class NodeEffects implements NodeHost {
 
     @Override
     public void dial(Effect.Dial dial, Consumer<Event> result) {
-        NodeRecord node = dial.node();
-        InetSocketAddress address = new InetSocketAddress(dial.address(), node.port());
-        int version = node.registration().info().highestVersion();
-        long deadline = System.nanoTime() + handshake.deadline().toNanos();
-        CompletionStage<HandshakeResult> outcome =
-                dial.asksName()
-                        ? handshake.ask(address, version, NodeTimes.LATE_ANSWER)
-                        : handshake.knock(address);
-        outcome.thenApply(it -> reply(it, deadline))
-                .whenComplete((reply, bug) -> {
-                    if (bug == null) {
-                        result.accept(new Event.Replied(node.name(), dial.question(), reply));
-                    } else {
-                        onBug.accept(bug);
-                    }
-                });
-    }
-
-    private static Reply reply(HandshakeResult result, long deadline) {
-        return switch (result) {
-            // If the mesh cannot carry the name, the assumed one is better than none.
-            case HandshakeResult.Identified(var full, var creation, _) ->
-                    FullName.read(full)
-                            .<Reply>map(it -> new Reply.Named(it.name(), it.host(), creation))
-                            .orElse(Reply.Unnamed.DISCONNECTED);
-            case HandshakeResult.Encrypted _, HandshakeResult.NotAllowed _ ->
-                    Reply.Unnamed.DECLINED;
-            case HandshakeResult.Accepts _ ->
-                    System.nanoTime() - deadline < 0
-                            ? Reply.Unnamed.DISCONNECTED
-                            : Reply.Unnamed.SILENT;
-            case HandshakeResult.Refused refused ->
-                    refused.isPortClosed() ? Reply.Unnamed.CLOSED : Reply.Unnamed.UNREACHABLE;
-            case HandshakeResult.OutOfSockets _ -> Reply.Unnamed.NOT_TRIED;
-        };
+        dialler.dial(dial, result);
     }
 
     @Override

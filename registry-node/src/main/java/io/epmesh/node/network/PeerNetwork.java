@@ -115,6 +115,8 @@ public final class PeerNetwork {
         return description.withHost(now.host().names(), advertised(now));
     }
 
+    /// Makes the network for one run of the gossip.
+    ///
     /// @param onNewKey called when the key file has changed
     public Network create(Identity identity, Consumer<MeshKey> onNewKey) {
         Configuration.Gossip gossip = configuration.gossip();

@@ -14,6 +14,7 @@ import io.epmesh.relay.Treatment;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import org.jgroups.protocols.TUNNEL;
 import org.junit.jupiter.api.Test;
 
 /// What h1 expects of a stream to `x@h2`.
@@ -66,7 +67,7 @@ class StreamProspectTest {
 
     @Test
     void outage_nodeWithoutStreams_isAwaitedOnlyWhileItIsAdopted() {
-        mesh.register(2, ORDINARY.adopted(true));
+        mesh.register(2, MeshState.adopted(ORDINARY));
         assertThat(at(TUNNEL).outage(NO_RULE)).isEqualTo(Outage.THEN_RELAY);
 
         mesh.register(2, ORDINARY);
@@ -76,7 +77,7 @@ class StreamProspectTest {
 
     @Test
     void adoptedNode_isAwaitedOnlyByItsOwnPeer() {
-        mesh.register(2, ORDINARY.adopted(true));
+        mesh.register(2, MeshState.adopted(ORDINARY));
 
         assertThat(at(OWN_PORT).isAwaitedHere()).isFalse();
         assertThat(

@@ -43,7 +43,7 @@ class OrphanVerificationTest {
     private static final NodeRegistration VERIFIED = MeshState.verified("a@h", 1); // creation 7
     private static final NodeRegistration ASSUMED = MeshState.assumed("a@h", 1);
     private static final NodeRegistration NO_CREATION =
-            ASSUMED.verified("h", Optional.<Long>empty());
+            MeshState.verified(ASSUMED, "h", Optional.<Long>empty());
 
     /// Time passes this much faster for the verification.
     private static final int SPEED = 100;

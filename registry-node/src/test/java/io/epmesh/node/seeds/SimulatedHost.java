@@ -93,12 +93,13 @@ final class SimulatedHost {
         }
         if (living.isEmpty() || time.oneIn(4)) {
             start(
-                    pick(NAMES),
+                    time.pick(NAMES),
                     new InetSocketAddress(
-                            InetAddress.ofLiteral(pick(ADDRESSES)), 1 + time.random.nextInt(2)));
+                            InetAddress.ofLiteral(time.pick(ADDRESSES)),
+                            1 + time.random.nextInt(2)));
             return;
         }
-        Life life = pick(living);
+        Life life = time.pick(living);
         switch (time.random.nextInt(12)) {
             case 0 -> end(life);
             case 1, 2 -> {
@@ -125,10 +126,6 @@ final class SimulatedHost {
                 }
             }
         }
-    }
-
-    private <T> T pick(List<T> all) {
-        return all.get(time.random.nextInt(all.size()));
     }
 
     private void start(NodeName name, InetSocketAddress place) {

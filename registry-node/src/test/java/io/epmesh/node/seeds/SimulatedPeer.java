@@ -173,8 +173,7 @@ final class SimulatedPeer {
     }
 
     private void inspect(NodeRecord node) {
-        FirstQuestion when =
-                FirstQuestion.values()[time.random.nextInt(FirstQuestion.values().length)];
+        FirstQuestion when = time.pick(List.of(FirstQuestion.values()));
         post(
                 new Event.Inspected(
                         node.name(),

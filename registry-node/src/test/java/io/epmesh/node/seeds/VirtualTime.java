@@ -2,6 +2,7 @@ package io.epmesh.node.seeds;
 
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 
@@ -25,6 +26,10 @@ final class VirtualTime {
 
     boolean oneIn(int chances) {
         return random.nextInt(chances) == 0;
+    }
+
+    <T> T pick(List<T> all) {
+        return all.get(random.nextInt(all.size()));
     }
 
     void after(long millis, Runnable action) {

@@ -1,0 +1,54 @@
+package io.epmesh.node.local;
+
+import io.epmesh.epmd.nodes.Effect;
+import io.epmesh.epmd.nodes.Event;
+import io.epmesh.epmd.nodes.NodeRecord;
+import io.epmesh.epmd.nodes.NodeTimes;
+import io.epmesh.epmd.nodes.Reply;
+import io.epmesh.names.FullName;
+import io.epmesh.node.handshake.DistributionHandshake;
+import io.epmesh.node.handshake.HandshakeResult;
+import java.net.InetSocketAddress;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/// Carries out an [Effect.Dial]. Thread-safe.
+public record NodeDialler(DistributionHandshake handshake, Consumer<Throwable> onBug) {
+    public void dial(Effect.Dial dial, Consumer<Event> result) {
+        NodeRecord node = dial.node();
+        InetSocketAddress address = new InetSocketAddress(dial.address(), node.port());
+        int version = node.registration().info().highestVersion();
+        long deadline = System.nanoTime() + handshake.deadline().toNanos();
+        CompletionStage<HandshakeResult> outcome =
+                dial.asksName()
+                        ? handshake.ask(address, version, NodeTimes.LATE_ANSWER)
+                        : handshake.knock(address);
+        outcome.thenApply(it -> reply(it, deadline))
+                .whenComplete((reply, bug) -> {
+                    if (bug == null) {
+                        result.accept(new Event.Replied(node.name(), dial.question(), reply));
+                    } else {
+                        onBug.accept(bug);
+                    }
+                });
+    }
+
+    private static Reply reply(HandshakeResult result, long deadline) {
+        return switch (result) {
+            // If the mesh cannot carry the name, the assumed one is better than none.
+            case HandshakeResult.Identified(var full, var creation, _) ->
+                    FullName.read(full)
+                            .<Reply>map(it -> new Reply.Named(it.name(), it.host(), creation))
+                            .orElse(Reply.Unnamed.DISCONNECTED);
+            case HandshakeResult.Encrypted _, HandshakeResult.NotAllowed _ ->
+                    Reply.Unnamed.DECLINED;
+            case HandshakeResult.Accepts _ ->
+                    System.nanoTime() - deadline < 0
+                            ? Reply.Unnamed.DISCONNECTED
+                            : Reply.Unnamed.SILENT;
+            case HandshakeResult.Refused refused ->
+                    refused.isPortClosed() ? Reply.Unnamed.CLOSED : Reply.Unnamed.UNREACHABLE;
+            case HandshakeResult.OutOfSockets _ -> Reply.Unnamed.NOT_TRIED;
+        };
+    }
+}
