@@ -44,7 +44,7 @@ public final class RecipeRun {
     private static final String ROUTER = " org.jgroups.stack.GossipRouter ";
 
     private static final Pattern NODE = Pattern.compile("([A-Z_]+=\\S+ )*erl( .*)?");
-    private static final Pattern EVAL = Pattern.compile("eval \"\\$\\((.*)\\)\"");
+    private static final Pattern EVAL = Pattern.compile("eval \"\\$\\((.*)\\)\"( && (erl .*))?");
     private static final Pattern NAME = Pattern.compile("-s?name ([^@ ]+)");
     private static final String SHORT_TICKS = "net_ticktime 4";
 
@@ -177,6 +177,9 @@ public final class RecipeRun {
         if (eval.matches()) {
             exported.put(
                     host, Commands.run(Workplace.of(host).shell(eval.group(1))).orFail().out());
+            if (eval.group(3) != null) {
+                start(host, exported.get(host) + eval.group(3));
+            }
             return "";
         }
         String command = exported.getOrDefault(host, "") + withAddresses(step.text());
