@@ -73,6 +73,22 @@ public final class MeshState {
                 node.takesStreams());
     }
 
+    /// {@return a copy for a node that is not at its peer's address}
+    public static NodeRegistration at(NodeRegistration node, String address) {
+        return new NodeRegistration(
+                node.name(),
+                node.host(),
+                node.hostIs(),
+                Optional.of(address),
+                node.port(),
+                node.nodeType(),
+                node.protocol(),
+                node.creation(),
+                node.creationVerified(),
+                node.since(),
+                node.extra());
+    }
+
     public static NodeRegistration adopted(NodeRegistration node) {
         return new NodeRegistration(
                 node.name(),

@@ -4,7 +4,7 @@ import io.epmesh.cli.command.Arguments;
 import io.epmesh.cli.command.Command;
 import io.epmesh.cli.command.EndpointArgument;
 import io.epmesh.cli.command.Usage;
-import io.epmesh.cli.nodes.NodeTable;
+import io.epmesh.cli.nodes.NodeRows;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Polling;
 import io.epmesh.cli.terminal.Table;
@@ -126,7 +126,7 @@ public final class AddNodeCommand implements Command {
 
     private static String registered(NodeEntry entry) {
         return "; the node is registered, so lookups return "
-                + NodeTable.endpoint(entry.address(), entry.port())
+                + NodeRows.endpoint(entry.address(), entry.port())
                 + " until it unregisters\nnote: with --override, other hosts use the mapping";
     }
 

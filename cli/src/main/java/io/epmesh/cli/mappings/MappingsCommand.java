@@ -3,7 +3,7 @@ package io.epmesh.cli.mappings;
 import io.epmesh.cli.command.Command;
 import io.epmesh.cli.command.ExitCode;
 import io.epmesh.cli.command.Usage;
-import io.epmesh.cli.nodes.NodeTable;
+import io.epmesh.cli.nodes.NodeRows;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Table;
 import io.epmesh.cli.terminal.Terminal;
@@ -40,12 +40,12 @@ public final class MappingsCommand implements Command {
             for (MappingEntry mapping : NaturalOrder.byNode(mappings, MappingEntry::node)) {
                 table.row(
                         mapping.node().toString(),
-                        NodeTable.endpoint(mapping.address(), mapping.port()),
+                        NodeRows.endpoint(mapping.address(), mapping.port()),
                         mapping.host().orElse(""),
                         mapping.writer().orElse(""),
                         mapping.when().truncatedTo(ChronoUnit.SECONDS).toString(),
                         mapping.conflicts().stream()
-                                .map(r -> NodeTable.endpoint(r.address(), r.port()))
+                                .map(r -> NodeRows.endpoint(r.address(), r.port()))
                                 .collect(Collectors.joining(" ")),
                         mapping.override() ? "yes" : "");
             }

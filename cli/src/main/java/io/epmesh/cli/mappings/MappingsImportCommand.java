@@ -8,7 +8,7 @@ import io.epmesh.cli.command.UsageException;
 import io.epmesh.cli.mappings.ImportPlan.Action;
 import io.epmesh.cli.mappings.MappingFile.Diagnostic;
 import io.epmesh.cli.mappings.MappingFile.Row;
-import io.epmesh.cli.nodes.NodeTable;
+import io.epmesh.cli.nodes.NodeRows;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Format;
 import io.epmesh.cli.terminal.Table;
@@ -152,7 +152,7 @@ public final class MappingsImportCommand implements Command {
     }
 
     private void printDryRun(String verb, MappingRequest request) {
-        String endpoint = NodeTable.endpoint(request.address().orElseThrow(), request.port());
+        String endpoint = NodeRows.endpoint(request.address().orElseThrow(), request.port());
         peer.terminal()
                 .out()
                 .println(

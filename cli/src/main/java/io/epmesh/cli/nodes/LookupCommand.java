@@ -40,7 +40,7 @@ public final class LookupCommand implements Command {
             }
             NodeEntry entry = found.get();
             peer.print(
-                    NodeTable.of(List.of(entry), client.peers()), out -> MeshJson.node(out, entry));
+                    NodeRows.of(List.of(entry), client.peers()), out -> MeshJson.node(out, entry));
             return ExitCode.OK;
         });
     }

@@ -43,7 +43,7 @@ public final class NamesCommand implements Command {
     public int run() throws IOException {
         return peer.query(client -> {
             List<NodeEntry> names = client.names(scope, Optional.ofNullable(match));
-            peer.print(NodeTable.of(names, client.peers()), out -> MeshJson.names(out, names));
+            peer.print(NodeRows.of(names, client.peers()), out -> MeshJson.names(out, names));
             return ExitCode.OK;
         });
     }

@@ -2,9 +2,13 @@ package io.epmesh.epmd.nodes;
 
 import io.epmesh.epmd.nodes.NodeRecord.Naming;
 import io.epmesh.epmd.nodes.NodeRecord.Tenure;
+import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.Registration;
+import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -23,6 +27,9 @@ final class Claims {
     private final Questions questions;
     private final Duration grace;
 
+    /// For the place of each recovered node in a container: the name last claimed from there.
+    private final Map<InetSocketAddress, NodeName> lastClaims = new HashMap<>();
+
     Claims(Slots slots, Creations creations, Questions questions, Duration grace) {
         this.slots = slots;
         this.creations = creations;
@@ -30,13 +37,22 @@ final class Claims {
         this.grace = grace;
     }
 
+    void recovered(NodeRecord node) {
+        if (node.isFar()) {
+            lastClaims.put(node.place(), node.name());
+        }
+    }
+
     void claimed(Claim claim, Now now) {
+        lastClaims.replace(
+                new InetSocketAddress(claim.source(), claim.request().info().port()), claim.name());
         Slot slot = slots.get(claim.name());
         if (slot == null) {
             boolean _ = admit(claim, new Rivals(), now);
         } else if (slot.holder != null && claim.resumes(slot.holder)) {
             slots.emit(new Effect.Dismiss(slot.holder));
-            if (claim.isAtPlaceOf(slot.node)) {
+            boolean isSuccessor = slot.doubtedSince != null && claim.contradicts(slot.node);
+            if (claim.isAtPlaceOf(slot.node) && !isSuccessor) {
                 handOver(slot, claim, now);
             } else {
                 replace(slot, claim, now);
@@ -197,9 +213,10 @@ final class Claims {
                         && check.begunAt - slot.unclearSince >= NodeTimes.RESERVED.toNanos();
         return switch (check.finding()) {
             case PROVEN -> false;
-            case SILENT -> isContested && slot.node.isFar() && hasLostPlace(slot.node);
+            case SILENT -> isContested && hasLostPlace(slot.node);
             case UNCHECKED -> isOverdue;
-            case PLAUSIBLE -> isOverdue || (isContested && hasLostPlace(slot.node));
+            case PLAUSIBLE ->
+                    isOverdue || (isContested && (check.isShared || hasLostPlace(slot.node)));
             case UNKNOWN -> isOverdue || isContested;
             case GONE -> true;
         };
@@ -207,12 +224,7 @@ final class Claims {
 
     /// Whether the sign of life was another node's. New containers get the addresses of old ones.
     private boolean hasLostPlace(NodeRecord node) {
-        return slots.nodes()
-                .anyMatch(it ->
-                        it.isListed()
-                                && !it.name().equals(node.name())
-                                && it.port() == node.port()
-                                && haveOneSource(it, node));
+        return !lastClaims.getOrDefault(node.place(), node.name()).equals(node.name());
     }
 
     /// A namesake may have found the short name free when it registered again.
@@ -221,11 +233,7 @@ final class Claims {
         return !node.isListed()
                 && first != null
                 && first.isHeld()
-                && haveOneSource(first.node, node);
-    }
-
-    private static boolean haveOneSource(NodeRecord a, NodeRecord b) {
-        return a.registration().source().equals(b.registration().source());
+                && first.node.registration().source().equals(node.registration().source());
     }
 
     private void keep(Slot slot, Finding finding, Now now) {

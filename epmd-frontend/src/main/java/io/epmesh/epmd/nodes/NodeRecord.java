@@ -3,6 +3,7 @@ package io.epmesh.epmd.nodes;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.Registration;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -49,6 +50,10 @@ public record NodeRecord(
 
     public int port() {
         return registration.info().port();
+    }
+
+    InetSocketAddress place() {
+        return new InetSocketAddress(registration.source(), port());
     }
 
     /// Whether lookups find the node.

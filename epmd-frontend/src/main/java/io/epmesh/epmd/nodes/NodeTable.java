@@ -114,6 +114,7 @@ public final class NodeTable {
         slot.provenAt = now.nanos();
         slots.add(slot);
         slots.emit(new Effect.Put(node));
+        claims.recovered(node);
         recovering.add(node.name());
         long number = questions.open(slot, Question.Purpose.CHECK, now);
         checked(slot, questions.looked(slot, number, event.listeners()), now);

@@ -10,10 +10,12 @@ import io.epmesh.base.system.ListeningSockets.Listener;
 import io.epmesh.epmd.nodes.NodeRecord.Naming;
 import io.epmesh.epmd.nodes.NodeRecord.Tenure;
 import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.epmd.protocol.PortInfo;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -125,6 +127,40 @@ class QuestionsTest {
         assertThat(a().tenure()).isEqualTo(Tenure.UNDECIDED);
         nodes.step(new Event.Stopped(A));
         assertThat(nodes.table.node(A)).isEmpty();
+    }
+
+    @Test
+    void containersThatHaveSwappedAddresses_doNotBlockEachOther() {
+        nodes.recover(earlier("a", FAR));
+        nodes.recover(earlier("b", "192.0.2.2"));
+        List<RecordingOwner> successors =
+                List.of(nodes.claim("a", 1, "192.0.2.2"), nodes.claim("b", 1, FAR));
+
+        successors.forEach(_ -> nodes.reply(Reply.Unnamed.DECLINED));
+        successors.forEach(_ -> checkAfter(Duration.ZERO, DISCONNECTED));
+
+        assertThat(successors).allMatch(it -> it.granted.size() == 1);
+    }
+
+    /// A client registers over plain EPMD while its peer is slow, and so without its creation.
+    @ParameterizedTest
+    @CsvSource({"77, true", "5000, false"})
+    void client_thatMovesIntoItsSession_keepsOnlyItsOwnAge(long creation, boolean isSame) {
+        nodes.recover(earlier("a", FAR).with(Naming.DECLINED));
+        RecordingOwner plain = new RecordingOwner();
+        plain.secret = Optional.of("first");
+        plain.atEnd = () -> {};
+        RecordingOwner session = new RecordingOwner();
+        session.secret = Optional.of("second");
+        session.resume = plain.secret;
+        session.host = Optional.of("h");
+        session.creation = OptionalLong.of(creation);
+
+        nodes.claim("a", PortInfo.ofErlangNode(1), FAR, plain);
+        nodes.claim("a", PortInfo.ofErlangNode(1), FAR, session);
+
+        assertThat(session.granted.getFirst().since())
+                .isEqualTo(isSame ? Instant.EPOCH : nodes.wall);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.epmesh.node.adoption;
 
 import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.base.threads.Deadlines;
+import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.mesh.DataDirectory;
@@ -13,7 +14,9 @@ import java.lang.System.Logger.Level;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Saves the names of a running epmd in the data directory. At its next start the peer adopts those
@@ -90,7 +93,10 @@ public final class EpmdImport {
             Files.createDirectories(directory);
             try (FileChannel _ = DataDirectory.lock(directory);
                     RegistrationLog log = RestartRecovery.log(configuration)) {
-                nodes.forEach(log::put);
+                Map<NodeName, RecordedNode> known = new HashMap<>();
+                log.nodes().forEach(node -> known.put(node.name(), node));
+                nodes.forEach(
+                        node -> log.put(known.merge(node.name(), node, RestartRecovery::newer)));
             }
         } catch (DataDirectory.InUseException | IOException e) {
             return refuse(String.valueOf(e.getMessage()));

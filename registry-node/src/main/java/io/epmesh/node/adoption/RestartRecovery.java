@@ -130,7 +130,7 @@ public final class RestartRecovery implements AutoCloseable {
 
     /// Prefers the recorded entry if both describe the same node, because it has more detail than
     /// another epmd provides.
-    private static RecordedNode newer(RecordedNode remembered, RecordedNode imported) {
+    static RecordedNode newer(RecordedNode remembered, RecordedNode imported) {
         boolean same =
                 remembered.socket().isPresent()
                         && remembered.socket().equals(imported.socket())

@@ -224,7 +224,7 @@ public final class LocalNodes {
                 registration.since().truncatedTo(ChronoUnit.MILLIS),
                 Bytes.copyOf(info.extra().toBytes()),
                 node.tenure() == Tenure.ADOPTED,
-                node.naming() == Naming.DECLINED && identity.host().isEmpty(),
+                node.naming() == Naming.DECLINED,
                 registration.takesStreams());
     }
 

@@ -52,6 +52,9 @@ class EpmdImportTest {
                         client.alive(new NodeName("a"), PortInfo.ofErlangNode(node.getLocalPort()));
                 try (AliveConnection _ = ((EpmdResult.Registered) alive).connection()) {
                     assertThat(run(port)).isZero();
+                    List<RecordedNode> known = saved(port);
+                    assertThat(run(port)).isZero();
+                    assertThat(saved(port)).as("a known node keeps its age").isEqualTo(known);
                 }
                 assertThat(epmd.isAlive()).isTrue();
             } finally {
@@ -107,6 +110,12 @@ class EpmdImportTest {
     @Test
     void run_portZero_isRefused() throws Exception {
         assertThat(run(0)).isEqualTo(1);
+    }
+
+    private List<RecordedNode> saved(int port) throws Exception {
+        try (RegistrationLog log = RestartRecovery.log(configuration(port, Map.of()))) {
+            return log.nodes();
+        }
     }
 
     private int run(int port) throws Exception {

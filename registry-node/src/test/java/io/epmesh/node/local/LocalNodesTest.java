@@ -69,7 +69,7 @@ class LocalNodesTest {
         assertThat(changes).hasValue(1);
         assertThat(asked).isNotDone();
 
-        nodes.put(Nodes.with(a, Tenure.HELD, Naming.DECLINED, Identity.of(a)));
+        nodes.put(Nodes.with(a, Tenure.HELD, Naming.DECLINED, Identity.verified("h1", 7)));
         assertThat(changes).hasValue(2);
         assertThat(asked).isDone();
         assertThat(published("a").orElseThrow().declined()).isTrue();

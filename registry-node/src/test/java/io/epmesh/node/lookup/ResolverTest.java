@@ -244,7 +244,8 @@ class ResolverTest {
     void addressInAName_leadsTheRelayOnlyToTheNodesHost(
             int peer, String name, @Nullable String source, String entry, String relay) {
         mesh.register(
-                peer, source == null ? verified(name, 9100) : verified(name, 9100).at(source));
+                peer,
+                source == null ? verified(name, 9100) : MeshState.at(verified(name, 9100), source));
         Resolver resolver = resolver(RelayMode.MODULE);
 
         assertThat(text(resolver.resolve(new Question.Entry(name), mesh.table(1))))

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Locale;
 
 /// Nodes as a table for people.
-public final class NodeTable {
-    private NodeTable() {}
+public final class NodeRows {
+    private NodeRows() {}
 
     static Table of(List<NodeEntry> nodes, List<PeerEntry> peers) {
         Owners owners = new Owners(peers);
