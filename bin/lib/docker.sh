@@ -64,7 +64,7 @@ docker_clock() {
 
 docker_start() {
     local tries
-    docker_sweep
+    docker_sweep none # a script may run several
     docker_dir=$(mktemp -d /tmp/epmesh-docker-XXXXXX)
     echo $$ >"$docker_dir/owner"
     ip netns add "${docker_dir#/tmp/}" || {
@@ -103,13 +103,13 @@ docker_remove() {
     rm -rf "$1"
 }
 
-# Removes the engines of callers that were killed, and any that this script has started.
+# Removes the engines of callers that were killed, and those of the process $1.
 docker_sweep() {
     local directory owner
     for directory in /tmp/epmesh-docker-*; do
         [[ -d $directory && -O $directory ]] || continue
         owner=$(cat "$directory/owner" 2>/dev/null) || owner=
-        if [[ $owner == "$$" ]] || ! kill -0 "$owner" 2>/dev/null; then
+        if [[ $owner == "$1" ]] || ! kill -0 "$owner" 2>/dev/null; then
             docker_remove "$directory"
         fi
     done

@@ -46,7 +46,7 @@ processes_end() {
         left=
         sleep 0.1
     done
-    docker_sweep
+    docker_sweep $$
 }
 
 # Runs a command, and returns its code. A shell handles no signal while a command runs in the
