@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests a whole peer in this process.
 class DaemonTest {
     private final BlockingQueue<String> log = new LinkedBlockingQueue<>();
-    private final Logger logger = Logger.getLogger(Daemon.class.getPackageName());
+    private final Logger logger = Logger.getLogger("io.epmesh.node");
     private final Handler handler = new LogLines();
 
     /// Set in [#run], and so in the threads of that peer. Another peer may log at any time.
