@@ -10,6 +10,7 @@ import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Mesh;
 import io.epmesh.chaos.hosts.SharedMesh;
 import io.epmesh.chaos.hosts.Timed;
+import io.epmesh.chaos.hosts.Timing;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -30,6 +31,9 @@ final class MeshFaultsTest {
         ErlangNode mortal = mesh().startNode(2, "mortal", 9103);
         eventually().untilAsserted(() -> mesh().checkLookup("rabbit@h2", OptionalInt.of(9102)));
         eventually().untilAsserted(() -> mesh().checkLookup("mortal@h2", OptionalInt.of(9103)));
+        if (Timing.DECIDES) {
+            eventually().untilAsserted(MeshFaultsTest::checkTimeoutsAreNotStretched);
+        }
 
         mesh().peer(2).kill();
         for (int number : new int[] {1, 3}) {
@@ -101,6 +105,15 @@ final class MeshFaultsTest {
         eventually().untilAsserted(mesh()::checkAllAreConverged);
         for (Host host : mesh().hosts().all()) {
             eventually().untilAsserted(() -> Mesh.checkState(host, "rabbit@h2", "up"));
+        }
+    }
+
+    /// A peer starts with longer timeouts, and shortens them with its first prompt answers.
+    private static void checkTimeoutsAreNotStretched() {
+        for (Host host : mesh().hosts().all()) {
+            assertThat(host.get("/metrics").lines())
+                    .as("metrics of %s", host)
+                    .contains("epmesh_health_multiplier 1");
         }
     }
 
