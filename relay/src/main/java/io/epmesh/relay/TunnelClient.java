@@ -88,7 +88,7 @@ final class TunnelClient {
 
     /// Asks the relay of another host which of its nodes opened a connection to this one.
     ///
-    /// @param answer gets the answer within about 1 s, or empty
+    /// @param answer gets the answer within [#SOURCE], or empty
     void findSource(
             InetSocketAddress tunnel,
             TunnelRequest.FindSource request,
@@ -96,7 +96,7 @@ final class TunnelClient {
         call(
                 tunnel,
                 request,
-                deadlines.of(SOURCE).toNanos(),
+                deadlines.of("source", SOURCE).toNanos(),
                 () -> new AnswerReader<>(TunnelCodec::decodeSource, answer),
                 () -> answer.complete(Optional.empty()));
     }

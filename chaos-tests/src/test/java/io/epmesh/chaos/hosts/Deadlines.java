@@ -22,7 +22,7 @@ public final class Deadlines {
             Map.of(
                     "EPMESH_JAVA_OPTIONS",
                     "-Depmesh.test.deadlines="
-                            + entries(",", "session", "disk", "takeover", "stop"),
+                            + entries(",", "session", "disk", "takeover", "stop", "source"),
                     "TEST_EPMESH_DEADLINES",
                     entries(" ", "boot", "welcome", "register", "ask"));
 
