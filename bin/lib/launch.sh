@@ -130,34 +130,6 @@ launch_check_runtime() {
     esac
 }
 
-# launch_setting KEY VARIABLE ARGUMENT...: sets launch_value to that of the flag, or to VARIABLE, or
-# to that in the configuration file. The peer reports what is malformed.
-launch_setting() {
-    launch_key=$1 launch_value=$2 launch_file=''
-    shift 2
-    while [ $# -gt 0 ]; do
-        case $1 in
-        "--$launch_key") launch_value=${2:-} ;;
-        "--$launch_key="*) launch_value=${1#*=} ;;
-        --config) launch_file=${2:-} ;;
-        --config=*) launch_file=${1#*=} ;;
-        esac
-        shift
-    done
-    # A pipe can be read only once.
-    if [ -z "$launch_value" ] && [ -f "$launch_file" ] && [ -r "$launch_file" ]; then
-        launch_value=$(LC_ALL=C sed -n "s/[[:space:]]//g; s/#.*//; s/^$launch_key=//p" <"$launch_file")
-    fi
-}
-
-# Whether a peer with these arguments has its relay on. Only its speed depends on the answer.
-launch_has_relay() {
-    launch_setting relay "${EPMESH_RELAY:-}" "$@"
-    case $launch_value in '' | [Oo][Ff][Ff]) ;; *) return 0 ;; esac
-    launch_setting mesh-host "${EPMESH_MESH_HOST:-}" "$@"
-    [ "${launch_value:-none}" != none ]
-}
-
 launch_program() {
     launch_java=$1 launch_lib=$2 launch_archives=$3 launch_jar=$4
     shift 4
@@ -195,7 +167,6 @@ launch_program() {
     case $launch_command in
     start | takeover)
         launch_archive=$launch_archives/peer.jsa
-        if launch_has_relay "$@"; then set -- "@$launch_lib/relay.options" "$@"; fi
         set -- "@$launch_lib/peer.options" "$@"
         ;;
     run)
