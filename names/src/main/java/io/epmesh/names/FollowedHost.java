@@ -10,36 +10,43 @@ import java.util.Optional;
 ///
 /// ```
 /// | name | has peer 8 | peer 128, if so | has loopback 8 | loopback, if so |
-/// | has second 8 | second, if so |
+/// | has kept 8 | kept, if so |
 /// ```
 ///
 /// @param peer empty if the host had none when the mapping was added
 /// @param loopback what the given name resolved to on that host, if that was loopback. It applies
 ///   there alone, so that a tunnel keeps working
-/// @param second what the given name resolved to, if that was an address of the host that its peer
-///   does not advertise. It applies while the host has it
+/// @param kept an address that applies while the host has it, whatever its peer advertises. JSON
+///   calls it `second`
 public record FollowedHost(
-        String name, Optional<PeerId> peer, Optional<String> loopback, Optional<String> second) {
+        String name, Optional<PeerId> peer, Optional<String> loopback, Optional<String> kept) {
     public FollowedHost {
         if (name.isEmpty()
                 || loopback.filter(String::isEmpty).isPresent()
-                || second.filter(String::isEmpty).isPresent()) {
+                || kept.filter(String::isEmpty).isPresent()) {
             throw new IllegalArgumentException(
                     "followed host: '%s' at %s (expected: no empty text)"
-                            .formatted(name, loopback.or(() -> second)));
+                            .formatted(name, loopback.or(() -> kept)));
         }
     }
 
-    /// Follows a host without a second address.
+    /// Follows the address that a host advertises.
     public FollowedHost(String name, Optional<PeerId> peer, Optional<String> loopback) {
         this(name, peer, loopback, Optional.empty());
+    }
+
+    /// A copy that keeps an address, unless it has one already.
+    FollowedHost keeping(String address) {
+        return kept.isPresent()
+                ? this
+                : new FollowedHost(name, peer, loopback, Optional.of(address));
     }
 
     void write(FieldWriter out) {
         out.string(name)
                 .optional(peer, FieldWriter::put)
                 .optional(loopback, FieldWriter::string)
-                .optional(second, FieldWriter::string);
+                .optional(kept, FieldWriter::string);
     }
 
     static FollowedHost read(FieldReader in) {
@@ -47,6 +54,6 @@ public record FollowedHost(
                 in.string("followed host"),
                 in.optional("followed peer", PeerId::read),
                 in.optional("loopback", it -> it.string("loopback")),
-                in.optional("second address", it -> it.string("second address")));
+                in.optional("kept address", it -> it.string("kept address")));
     }
 }

@@ -36,6 +36,7 @@ record Followers(PMap<FollowedHost, TreePSet<Key>> byHost) {
     }
 
     /// The mappings that may lead elsewhere after some peers have changed.
+    @SuppressWarnings("ReferenceEquality") // it is the same object if no host has changed
     Stream<Key> of(Set<PeerId> peers, PeerHosts before, PeerHosts after) {
         Set<String> names =
                 peers.stream()
@@ -44,7 +45,7 @@ record Followers(PMap<FollowedHost, TreePSet<Key>> byHost) {
                         .flatMap(Optional::stream)
                         .flatMap(host -> host.names().stream())
                         .collect(Collectors.toSet());
-        if (names.isEmpty()) {
+        if (before == after) {
             return Stream.empty();
         }
         return byHost.entrySet().stream()
@@ -57,6 +58,6 @@ record Followers(PMap<FollowedHost, TreePSet<Key>> byHost) {
     private static Optional<FollowedHost> followed(Key key, Snapshot snapshot) {
         return Optional.ofNullable(snapshot.mappings().get(key))
                 .flatMap(mapping -> NodeMapping.decode(key, mapping.winner().value()))
-                .flatMap(NodeMapping::followed);
+                .flatMap(mapping -> mapping.target().follows());
     }
 }

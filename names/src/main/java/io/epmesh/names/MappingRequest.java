@@ -52,7 +52,8 @@ public record MappingRequest(
         return !node.hasLoopbackHost() && Hosts.isLoopbackAddress(kept);
     }
 
-    /// {@return the same request with its target} It also has an address, which older peers use.
+    /// {@return the same request with its target} It also has an address, which older peers use. A
+    /// backup's target stays as it is, because the peer knows more about its host than a command.
     public MappingRequest to(MappingTarget decided, PeerHosts hosts) {
         return new MappingRequest(
                 node,
@@ -60,7 +61,7 @@ public record MappingRequest(
                 Optional.of(decided.addressHere(hosts)),
                 port,
                 override,
-                Optional.of(decided));
+                target.or(() -> Optional.of(decided)));
     }
 
     /// Whether a host is an IPv4 address with fewer than four numbers. Java would take `10` for
@@ -90,7 +91,7 @@ public record MappingRequest(
                 new FullName("x", host.name()).host(),
                 host.peer(),
                 host.loopback().map(MappingRequest::canonical),
-                host.second().map(MappingRequest::canonical));
+                host.kept().map(MappingRequest::canonical));
     }
 
     private static String canonical(String address) {

@@ -11,18 +11,9 @@ import java.util.function.Function;
 /// Where a mapping leads, in terms that mean the same on every host. All ways of adding one decide
 /// that here.
 ///
-/// | the host is given as | the mapping |
-/// |---|---|
-/// | a name of a peer's host | follows that host |
-/// | such a name that resolves to a second address of it | keeps that while the host has it |
-/// | an address that a peer advertises, or a name for it | follows that host |
-/// | a name that resolves to loopback | follows this host |
-/// | the same, for a node such as `x@localhost` | keeps the loopback address |
-/// | another name | keeps its address until a peer has that name |
-/// | another address, also on loopback | keeps it |
-///
-/// Other addresses of a peer's host are kept, since they may be on another network, or float
-/// between hosts.
+/// A name means a host: that of the peer with the name, or this one if it resolves to loopback. The
+/// mapping follows that host. An address, and any other name for one, means the address. It is
+/// replaced only if the peer that advertised it has lost it, and never if the node is named by it.
 ///
 /// ```
 /// | address | follows 8 | followed host, if so |
@@ -40,19 +31,44 @@ public record MappingTarget(String address, Optional<FollowedHost> follows) {
             PeerHosts hosts,
             Function<String, Optional<String>> resolver,
             Function<String, Optional<String>> briefly) {
-        if (request.target().isPresent()) {
-            return request.target().map(it -> it.among(hosts));
-        }
         String name = request.hostName();
-        Optional<Host> named = named(request, hosts);
-        return request.address()
-                .or(() -> named.map(host -> addressOf(host, name, briefly)))
-                .or(() -> ownLoopback(request, briefly))
-                .or(() -> resolve(name, resolver))
-                .map(found ->
+        // Any host may have `localhost` and its addresses among its names.
+        Optional<Host> named =
+                Hosts.isLoopback(name) || Hosts.isLiteral(name)
+                        ? Optional.empty()
+                        : hosts.named(name);
+        Function<String, MappingTarget> ofFound =
+                found ->
                         named.flatMap(host -> ofNamed(host, found, request))
                                 .orElseGet(
-                                        () -> ofAddress(found, request, named.isPresent(), hosts)));
+                                        () -> ofAddress(found, request, named.isPresent(), hosts));
+        return request.target()
+                .or(() ->
+                        request.address()
+                                .or(() -> named.map(host -> addressOf(host, name, briefly)))
+                                .or(() -> ownLoopback(request, briefly))
+                                .or(() -> resolve(name, resolver))
+                                .map(ofFound))
+                .map(it -> it.asGiven(request.node(), name).among(hosts));
+    }
+
+    /// Holds on to an address that the user gave. Version 0.5.0 did not, so this also applies to
+    /// what is read from a journal, a backup or another peer.
+    ///
+    /// @param host name or address, as given
+    MappingTarget asGiven(FullName node, String host) {
+        if (follows.isEmpty()) {
+            return this;
+        }
+        Optional<InetAddress> inName = Addresses.parseRemote(node.host());
+        if (inName.isPresent() && inName.equals(Addresses.parseRemote(address))) {
+            return new MappingTarget(address, Optional.empty());
+        }
+        return Hosts.isLiteral(host) ? keeping() : this;
+    }
+
+    private MappingTarget keeping() {
+        return new MappingTarget(address, follows.map(it -> it.keeping(address)));
     }
 
     /// {@return where it leads now from this host}
@@ -69,7 +85,7 @@ public record MappingTarget(String address, Optional<FollowedHost> follows) {
     MappingTarget among(PeerHosts hosts) {
         return follows.flatMap(it -> hosts.followed(it, address))
                 .map(host ->
-                        follows.flatMap(FollowedHost::second)
+                        follows.flatMap(FollowedHost::kept)
                                 .filter(host::has)
                                 .orElseGet(() -> host.successorOf(address)))
                 .map(now -> new MappingTarget(now, follows))
@@ -85,21 +101,10 @@ public record MappingTarget(String address, Optional<FollowedHost> follows) {
         return new MappingTarget(in.string("target"), in.optional("follows", FollowedHost::read));
     }
 
-    /// The host of a peer that the request names. Any host may have `localhost` among its names.
-    private static Optional<Host> named(MappingRequest request, PeerHosts hosts) {
-        String name = request.hostName();
-        return Hosts.isLoopback(name) || (request.host().isPresent() && Hosts.isLiteral(name))
-                ? Optional.empty()
-                : hosts.named(name);
-    }
-
     /// The mesh knows a living peer's addresses better than the resolver, which only chooses among
     /// them. A dead peer's host may have any address.
     private static String addressOf(
             Host host, String name, Function<String, Optional<String>> briefly) {
-        if (host.hasSecond(name)) {
-            return Addresses.parse(name).map(InetAddress::getHostAddress).orElse(name);
-        }
         Optional<String> resolved =
                 host.isLiving() && !host.hasAnySecond() ? Optional.empty() : resolve(name, briefly);
         return resolved.filter(it -> !host.isLiving() || host.hasSecond(it))
@@ -122,14 +127,14 @@ public record MappingTarget(String address, Optional<FollowedHost> follows) {
     private static Optional<MappingTarget> ofNamed(
             Host host, String address, MappingRequest request) {
         if (request.address().isEmpty() && host.hasSecond(address)) {
-            return Optional.of(following(host, address, Optional.empty(), Optional.of(address)));
+            return Optional.of(following(host, address, Optional.empty()).keeping());
         }
         boolean nameCounts =
                 Hosts.isLoopbackAddress(address)
                         ? request.host().isPresent() || request.address().isEmpty()
                         : host.isLiving() && request.host().isPresent() && !host.has(address);
         return nameCounts || host.advertise().contains(address)
-                ? Optional.of(following(host, address, Optional.empty(), Optional.empty()))
+                ? Optional.of(following(host, host.successorOf(address), Optional.empty()))
                 : Optional.empty();
     }
 
@@ -142,12 +147,12 @@ public record MappingTarget(String address, Optional<FollowedHost> follows) {
             boolean meansThisHost = !Hosts.isLiteral(name) && request.address().isEmpty();
             return hosts.here()
                     .filter(_ -> meansThisHost && !request.node().hasLoopbackHost())
-                    .map(here -> following(here, address, Optional.of(address), Optional.empty()))
+                    .map(here -> following(here, here.successorOf(address), Optional.of(address)))
                     .orElse(fixed);
         }
         Optional<Host> host = hosts.advertising(address);
         if (host.isPresent()) {
-            return following(host.get(), address, Optional.empty(), Optional.empty());
+            return following(host.get(), address, Optional.empty()).keeping();
         }
         return isPeersName || Hosts.isLiteral(name) || Hosts.isLoopback(name)
                 ? fixed
@@ -156,16 +161,12 @@ public record MappingTarget(String address, Optional<FollowedHost> follows) {
                         Optional.of(new FollowedHost(name, Optional.empty(), Optional.empty())));
     }
 
-    private static MappingTarget following(
-            Host host, String address, Optional<String> loopback, Optional<String> second) {
+    private static MappingTarget following(Host host, String address, Optional<String> loopback) {
         return new MappingTarget(
-                second.orElseGet(() -> host.successorOf(address)),
+                address,
                 Optional.of(
                         new FollowedHost(
-                                host.names().getFirst(),
-                                Optional.of(host.peer()),
-                                loopback,
-                                second)));
+                                host.names().getFirst(), Optional.of(host.peer()), loopback)));
     }
 
     private static Optional<String> resolve(

@@ -77,12 +77,12 @@ public record NodeMapping(
     }
 
     MappingTarget target() {
-        return new MappingTarget(address, followed());
+        return new MappingTarget(address, followed()).asGiven(node, host.orElse(node.host()));
     }
 
     /// The host that it follows. The mappings of older peers keep their address, unless that is the
     /// loopback address that a peer's name had on its own host.
-    Optional<FollowedHost> followed() {
+    private Optional<FollowedHost> followed() {
         return follows.or(() ->
                 host.filter(name -> !Hosts.isLoopback(name) && !Hosts.isLiteral(name))
                         .filter(_ -> Hosts.isLoopbackAddress(address))

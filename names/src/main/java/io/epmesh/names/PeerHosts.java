@@ -3,6 +3,7 @@ package io.epmesh.names;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +15,9 @@ import org.pcollections.PMap;
 /// The hosts that have a peer, by name and address. Dead peers count, because their nodes may still
 /// run. Immutable; any thread.
 public final class PeerHosts {
+    /// Bounds the gossip when very many clones have one name.
+    private static final int MAX_NAMESAKES = 16;
+
     private static final Comparator<Host> LIVING_FIRST =
             Comparator.comparing((Host host) -> !host.isLiving()).thenComparing(Host::peer);
 
@@ -23,21 +27,31 @@ public final class PeerHosts {
     /// Invariant: the same hosts under each of their names; no list is empty.
     private final PMap<String, List<Host>> byName;
 
+    /// See [PeerDescription#namesakes]. It includes peers that have left; no list is empty.
+    private final PMap<PeerId, List<PeerId>> namesakes;
+
     /// One peer's host.
     ///
     /// @param names the canonical one first; by default they include the host's addresses
     /// @param advertise where its nodes are reached: address literals, at least one
-    public record Host(PeerId peer, List<String> names, List<String> advertise, boolean isLiving) {
+    /// @param addresses see [PeerDescription#addresses]
+    public record Host(
+            PeerId peer,
+            List<String> names,
+            List<String> advertise,
+            List<String> addresses,
+            boolean isLiving) {
         /// {@return whether an address literal is known to belong to this host}
         public boolean has(String address) {
             return advertise.contains(address)
+                    || addresses.contains(Addresses.compress(address))
                     || names.contains(address)
                     || names.contains(Addresses.compress(address));
         }
 
-        /// Whether an address belongs to this host, but on another network than it advertises.
+        /// Whether an address is among the names, but on another network than the advertised one.
         boolean hasSecond(String address) {
-            return has(address)
+            return (names.contains(address) || names.contains(Addresses.compress(address)))
                     && Hosts.isLiteral(address)
                     && !Hosts.isLoopbackAddress(address)
                     && !advertise.contains(address);
@@ -56,14 +70,20 @@ public final class PeerHosts {
         }
     }
 
-    private PeerHosts(PeerId self, PMap<PeerId, Host> byPeer, PMap<String, List<Host>> byName) {
+    private PeerHosts(
+            PeerId self,
+            PMap<PeerId, Host> byPeer,
+            PMap<String, List<Host>> byName,
+            PMap<PeerId, List<PeerId>> namesakes) {
         this.self = self;
         this.byPeer = byPeer;
         this.byName = byName;
+        this.namesakes = namesakes;
     }
 
     static PeerHosts empty(PeerId self) {
-        return new PeerHosts(self, HashTreePMap.empty(), HashTreePMap.empty());
+        return new PeerHosts(
+                self, HashTreePMap.empty(), HashTreePMap.empty(), HashTreePMap.empty());
     }
 
     /// {@return the hosts in a peer's list, for a command}
@@ -81,7 +101,9 @@ public final class PeerHosts {
                     && !peer.advertise().isEmpty()) {
                 boolean isLiving = peer.state() == PeerEntry.State.UP;
                 PeerId id = PeerId.parse(peer.id());
-                hosts = hosts.plus(new Host(id, peer.hosts(), peer.advertise(), isLiving));
+                hosts =
+                        hosts.plus(
+                                new Host(id, peer.hosts(), peer.advertise(), List.of(), isLiving));
             }
         }
         return hosts;
@@ -96,11 +118,24 @@ public final class PeerHosts {
             Optional<Host> was = ofPeer(id);
             Optional<Host> is =
                     Optional.ofNullable(descriptions.get(id))
-                            .map(it -> new Host(id, it.hosts(), it.advertise(), isLiving));
+                            .map(it ->
+                                    new Host(
+                                            id,
+                                            it.hosts(),
+                                            it.advertise(),
+                                            it.addresses(),
+                                            isLiving));
             if (!was.equals(is)) {
                 next = was.map(next::minus).orElse(next);
                 next = is.map(next::plus).orElse(next);
             }
+            next =
+                    next.withNamesakes(
+                            id,
+                            Optional.ofNullable(owner)
+                                    .flatMap(it -> PeerDescription.decode(it.description()))
+                                    .map(PeerDescription::namesakes)
+                                    .orElse(List.of()));
         }
         return next;
     }
@@ -120,6 +155,20 @@ public final class PeerHosts {
         return hosts.size() == 1 ? Optional.of(hosts.getFirst()) : Optional.empty();
     }
 
+    /// {@return what this peer has to publish as [PeerDescription#namesakes]} Peers with the same
+    /// address count as one host.
+    public List<PeerId> namesakesHere() {
+        return here().stream()
+                .flatMap(here ->
+                        withName(here.names().getFirst()).stream()
+                                .filter(it ->
+                                        Collections.disjoint(it.advertise(), here.advertise())))
+                .map(Host::peer)
+                .sorted()
+                .limit(MAX_NAMESAKES)
+                .toList();
+    }
+
     Optional<Host> here() {
         return ofPeer(self);
     }
@@ -128,7 +177,8 @@ public final class PeerHosts {
         return Optional.ofNullable(byPeer.get(peer));
     }
 
-    /// The host that a mapping follows now; empty if no peer is there.
+    /// The host that a mapping follows now: that of its peer, otherwise the one that has replaced
+    /// it. Empty if there is none.
     ///
     /// @param stored the mapping's address when it was added
     Optional<Host> followed(FollowedHost followed, String stored) {
@@ -136,10 +186,33 @@ public final class PeerHosts {
         // A host that is still at the stored address has not moved, whoever else has its name or,
         // after a data directory was copied, its id.
         return Stream.concat(same.stream(), withName(followed.name()).stream())
+                .filter(it -> it.advertise().contains(stored))
                 .min(
-                        Comparator.comparing((Host it) -> !it.advertise().contains(stored))
-                                .thenComparing(it -> !same.equals(Optional.of(it)))
-                                .thenComparing(LIVING_FIRST));
+                        Comparator.comparing((Host it) -> !same.equals(Optional.of(it)))
+                                .thenComparing(LIVING_FIRST))
+                .or(() -> same)
+                .or(() -> successor(followed));
+    }
+
+    /// The one host that has the name now, and did not have it at the same time as the peer.
+    private Optional<Host> successor(FollowedHost followed) {
+        List<PeerId> others = followed.peer().map(namesakes::get).orElse(List.of());
+        List<Host> hosts =
+                withName(followed.name()).stream()
+                        .filter(it -> !others.contains(it.peer()))
+                        .toList();
+        return hosts.size() == 1 ? Optional.of(hosts.getFirst()) : Optional.empty();
+    }
+
+    private PeerHosts withNamesakes(PeerId peer, List<PeerId> others) {
+        if (others.equals(namesakes.getOrDefault(peer, List.of()))) {
+            return this;
+        }
+        return new PeerHosts(
+                self,
+                byPeer,
+                byName,
+                others.isEmpty() ? namesakes.minus(peer) : namesakes.plus(peer, others));
     }
 
     private List<Host> withName(String name) {
@@ -152,7 +225,7 @@ public final class PeerHosts {
             List<Host> hosts = Stream.concat(withName(name).stream(), Stream.of(host)).toList();
             names = names.plus(name, hosts);
         }
-        return new PeerHosts(self, byPeer.plus(host.peer(), host), names);
+        return new PeerHosts(self, byPeer.plus(host.peer(), host), names, namesakes);
     }
 
     private PeerHosts minus(Host host) {
@@ -161,6 +234,6 @@ public final class PeerHosts {
             List<Host> rest = withName(name).stream().filter(it -> !it.equals(host)).toList();
             names = rest.isEmpty() ? names.minus(name) : names.plus(name, rest);
         }
-        return new PeerHosts(self, byPeer.minus(host.peer()), names);
+        return new PeerHosts(self, byPeer.minus(host.peer()), names, namesakes);
     }
 }

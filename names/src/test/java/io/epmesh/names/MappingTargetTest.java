@@ -45,7 +45,9 @@ class MappingTargetTest {
     @CsvSource({
         // node, host, address as from an import, at first, after h2 has moved
         "app@h2,       ,          ,          10.0.0.2,  10.0.0.22",
-        "app@10.0.0.2, ,          ,          10.0.0.2,  10.0.0.22",
+        "app@10.0.0.2, ,          ,          10.0.0.2,  10.0.0.2",
+        "app@10.0.0.2, h2,        ,          10.0.0.2,  10.0.0.2",
+        "app@10.1.0.2, ,          ,          10.1.0.2,  10.1.0.2",
         "app@web,      h2,        ,          10.0.0.2,  10.0.0.22",
         "app@web,      h2.test,   ,          10.0.0.2,  10.0.0.22",
         "app@web,      10.0.0.2,  ,          10.0.0.2,  10.0.0.22",
@@ -80,6 +82,59 @@ class MappingTargetTest {
         assertThat(table.changed()).as("for watchers").hasSize(first.equals(then) ? 0 : 1);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "app@10.0.0.2, ,         10.0.0.2",
+        "app@web,      10.0.0.2, 10.0.0.2",
+        "app@h2,       10.0.0.2, 10.0.0.2",
+        "app@web,      alias,    10.0.0.2",
+        "app@web,      h2,       10.1.0.2",
+        "app@h2,       ,         10.1.0.2"
+    })
+    void peerAdvertisesAnotherAddress_onlyAMappingByItsNameMoves(
+            String node, @Nullable String host, String expected) {
+        NodeMapping stored = add(node, host, null);
+        assertLeads(stored.node(), "10.0.0.2");
+        mesh.describe(2, "10.1.0.2", "h2", "10.0.0.2", "10.1.0.2");
+        assertLeads(stored.node(), expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        // node, host as given, after h2 advertises another address, after it has lost the first
+        "app@10.0.0.2, ,         10.0.0.2, 10.0.0.2",
+        "app@10.0.0.2, 10.0.0.2, 10.0.0.2, 10.0.0.2",
+        "app@web,      10.0.0.2, 10.0.0.2, 10.1.0.2",
+        "app@web,      h2,       10.1.0.2, 10.1.0.2"
+    })
+    void mappingStoredByVersion050_followsTheSameRules(
+            String node, @Nullable String host, String advertised, String lost) {
+        NodeMapping stored =
+                new NodeMapping(
+                        FullName.parse(node),
+                        9100,
+                        "10.0.0.2",
+                        Optional.ofNullable(host),
+                        "h1",
+                        false,
+                        Optional.of(new FollowedHost("h2", Optional.of(id(2)), Optional.empty())));
+        mesh.put(stored.key(), stored.encode());
+        mesh.describe(2, "10.1.0.2", "h2", "10.0.0.2", "10.1.0.2");
+        assertLeads(stored.node(), advertised);
+        mesh.describe(2, "10.1.0.2", "h2", "10.1.0.2");
+        assertLeads(stored.node(), lost);
+    }
+
+    @Test
+    void otherName_twoHostsTakeIt_andOnePeerStops_neitherGetsTheMapping() {
+        add("app@web", "db", null);
+        mesh.describe(4, "10.0.0.44", "db");
+        mesh.describe(5, "10.0.0.55", "db");
+        assertLeads(APP, "10.0.0.9");
+        mesh.phase(4, Phase.ORPHANED);
+        assertLeads(APP, "10.0.0.9");
+    }
+
     @Test
     void nameOfLoopback_staysLoopbackOnItsOwnHost() {
         add("app@web", "tunnel", null);
@@ -88,7 +143,7 @@ class MappingTargetTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"app@h2,", "app@web, h2", "app@10.1.0.2,"})
+    @CsvSource({"app@h2,", "app@web, h2"})
     void nameOfAPeer_onItsSecondNetwork_leadsThereWhileTheHostHasThatAddress(
             String name, @Nullable String host) {
         resolver.put("h2", "10.1.0.2");
@@ -187,6 +242,26 @@ class MappingTargetTest {
         assertLeads(APP, "10.0.0.33");
         mesh.describe(3, "10.0.0.34", "renamed");
         assertLeads(APP, "10.0.0.34");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"h2", "10.0.0.2"})
+    void peer_stopsAndLeaves_namesakeGetsNothing_butItsReplacementDoes(String host) {
+        add("app@web", host, null);
+        mesh.describe(4, "10.0.0.44", "h2");
+        NameTable own = mesh.table(2);
+        mesh.describe(
+                2,
+                own.description(id(2))
+                        .orElseThrow()
+                        .withNamesakes(own.peerHosts().namesakesHere()));
+
+        mesh.phase(2, Phase.ORPHANED);
+        assertLeads(APP, "10.0.0.2");
+        mesh.phase(2, Phase.LEFT);
+        assertLeads(APP, "10.0.0.2");
+        mesh.describe(5, "10.0.0.55", "h2");
+        assertLeads(APP, "10.0.0.55");
     }
 
     @Test

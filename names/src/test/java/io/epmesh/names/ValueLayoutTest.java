@@ -12,6 +12,7 @@ import io.epmesh.names.rules.PairValue;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -65,6 +66,19 @@ class ValueLayoutTest {
 
     interface Reader {
         Optional<Object> decode(Bytes value);
+    }
+
+    @Test
+    void description_withAddressesAndNamesakes_appendsThemIfTheyFit() {
+        PeerDescription more =
+                PEER.withAddresses(List.of("::2")).withNamesakes(List.of(MeshState.id(2)));
+
+        assertThat(more.encode())
+                .hasToString(
+                        PEER.encode() + "000004" + "000100033a3a32" + "00000001" + MeshState.id(2));
+        assertThat(PeerDescription.decode(more.encode())).hasValue(more);
+        assertThat(more.withAddresses(Collections.nCopies(2_000, "::2")).encode())
+                .isEqualTo(PEER.encode());
     }
 
     @Test

@@ -96,6 +96,70 @@ final class MovedMappingTest {
         }
     }
 
+    @Test
+    void peerAdvertisesAnotherAddress_mappingsByAddressStay_evenIfHostNameIsSet() throws Exception {
+        try (Hosts hosts = Hosts.start(2)) {
+            Host reader = hosts.host(1);
+            Host changed = hosts.host(2);
+            String settings = "join = h1\nhost-name = h2\nadvertise = ";
+            Peer.first(reader).awaitHttp();
+            Peer peer = Peer.start(changed, settings + changed.address());
+            peer.awaitHttp();
+            awaitPeers(reader, "up", "up");
+            String named = "named@" + changed.address();
+            reader.epmesh("add-node", "byName@x", "h2:1").orFail();
+            reader.epmesh("add-node", "byAddress@x", changed.address() + ":2").orFail();
+            reader.epmesh("add-node", named, "3").orFail();
+
+            peer.stop();
+            changed.run("ip", "address", "add", MOVED + "/24", "dev", "eth0").orFail();
+            Peer.start(changed, settings + MOVED).awaitHttp();
+
+            eventually().until(() -> address(reader, "byName@x").equals(MOVED));
+            assertThat(address(reader, "byAddress@x")).isEqualTo(changed.address());
+            assertThat(address(reader, named)).isEqualTo(changed.address());
+        }
+    }
+
+    /// The namesake once took the stopped peer for its predecessor, and inherited its mappings.
+    @Test
+    void peerWithANamesakeStops_mappingStays_untilItsMachineIsReplaced() throws Exception {
+        try (Hosts hosts = Hosts.start(4)) {
+            Host reader = hosts.host(1);
+            Host first = hosts.host(2);
+            String settings = "join = h1\nhost-name = db";
+            Peer.first(reader).awaitHttp();
+            Peer stopping = Peer.start(first, settings);
+            stopping.awaitHttp();
+            awaitPeers(reader, "up", "up");
+            reader.epmesh("add-node", "app@db", "1").orFail();
+            Peer.start(hosts.host(3), settings).awaitHttp();
+            awaitPeers(first, "up", "up", "up");
+            eventually().until(() -> first.epmesh("status").out().contains("converged"));
+
+            stopping.stop();
+            awaitPeers(hosts.host(3), "up", "up", "orphaned");
+            awaitPeers(reader, "up", "up", "orphaned");
+            assertThat(address(reader, "app@db")).isEqualTo(first.address());
+
+            Peer.start(hosts.host(4), settings).awaitHttp();
+            awaitPeers(reader, "up", "up", "up", "left");
+            assertThat(address(reader, "app@db")).isEqualTo(hosts.host(4).address());
+        }
+    }
+
+    private static String address(Host host, String node) {
+        return host.api("nodes/" + node).path("address").asText();
+    }
+
+    private static void awaitPeers(Host host, String... states) {
+        eventually()
+                .untilAsserted(() ->
+                        assertThat(host.api("peers").findValuesAsText("state"))
+                                .as("peers on %s", host)
+                                .containsExactlyInAnyOrder(states));
+    }
+
     private static void awaitMappings(Host host, String address) {
         eventually()
                 .untilAsserted(() ->

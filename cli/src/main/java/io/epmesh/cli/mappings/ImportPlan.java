@@ -121,7 +121,7 @@ final class ImportPlan {
     /// Only a row of a backup says which host it follows. Other rows are compared by address.
     private boolean leadsTo(MappingEntry old, MappingTarget target, MappingRequest request) {
         return (request.target().isPresent() && old.target().isPresent())
-                ? old.target().get().equals(target)
+                ? old.target().get().equals(target) || old.target().equals(request.target())
                 : old.address().equals(target.addressHere(hosts));
     }
 

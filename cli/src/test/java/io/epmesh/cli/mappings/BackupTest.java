@@ -85,6 +85,20 @@ class BackupTest {
     }
 
     @Test
+    void exportOfVersion050_givenAsAnAddress_keepsItWhileTheHostHasIt() throws IOException {
+        mesh.describe(2, "10.1.0.2", "h2", "10.0.0.2", "10.1.0.2");
+        String backup =
+                """
+                [{"node": "app@h2", "given": "10.0.0.2", "address": "10.0.0.2", "port": 1,
+                  "target": {"address": "10.0.0.2", "host": "h2", "peer": "%s"}}]
+                """
+                        .formatted(MeshState.id(2));
+        imported(backup);
+        assertThat(addressOn(1)).isEqualTo("10.0.0.2");
+        assertThat(imported(backup).rows(Action.UNCHANGED)).hasSize(1);
+    }
+
+    @Test
     void mappingThatKeepsItsAddress_stillDoes() throws IOException {
         NodeMapping fixed = new NodeMapping(APP, 1, "10.0.0.77", Optional.of("h2"), "h2");
         mesh.put(fixed.key(), fixed.encode());

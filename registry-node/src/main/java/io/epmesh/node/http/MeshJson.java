@@ -196,7 +196,7 @@ public final class MeshJson {
             json.writeStringField("host", host.name());
             optional(json, "peer", host.peer().map(Object::toString));
             optional(json, "loopback", host.loopback());
-            optional(json, "second", host.second());
+            optional(json, "second", host.kept());
         }
         json.writeEndObject();
     }

@@ -99,6 +99,13 @@ public final class LocalNodes {
         onChange.run();
     }
 
+    /// Publishes this peer's namesakes, if they have changed.
+    public void namesakes(List<PeerId> others) {
+        if (!others.equals(state.get().description().namesakes())) {
+            describe(it -> it.withNamesakes(others));
+        }
+    }
+
     /// The names of this host, the canonical one first.
     public List<String> hosts() {
         return state.get().description().hosts();

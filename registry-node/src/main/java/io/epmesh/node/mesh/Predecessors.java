@@ -18,7 +18,8 @@ import java.util.Set;
 ///
 /// An orphan with this peer's name and gossip address is a predecessor. If only one of the two is
 /// equal, it may be another host that is cut off. It then counts only if it started earlier and all
-/// its nodes were withdrawn, so that a mistake costs it no more than its id.
+/// its nodes were withdrawn, so that a mistake costs it no more than its id. A peer that has known
+/// this one as its namesake is certainly on another host.
 final class Predecessors {
     private Predecessors() {}
 
@@ -52,6 +53,7 @@ final class Predecessors {
             return true;
         }
         return (sameName || sameAddress)
+                && !theirs.namesakes().contains(snapshot.self())
                 && other.beat().incarnation() < self.beat().incarnation()
                 && hasNoNodeLeft(other);
     }

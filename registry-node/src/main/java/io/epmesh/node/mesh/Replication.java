@@ -262,6 +262,7 @@ public final class Replication implements Gossip.Listener, MeshView, AutoCloseab
         }
         history = before.next(before.table().next(snapshot, changes));
         remember(changes);
+        nodes.namesakes(history.table().peerHosts().namesakesHere());
         events.add(NameEvents.between(before.table(), history.table(), changes));
         snapshotListeners.forEach(listener -> listener.accept(snapshot, changes));
         for (PeerId predecessor : Predecessors.find(history.table(), changes)) {

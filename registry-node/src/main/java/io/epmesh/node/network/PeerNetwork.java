@@ -112,7 +112,9 @@ public final class PeerNetwork {
 
     private PeerDescription withEffectiveHost(PeerDescription description) {
         Configuration now = effective();
-        return description.withHost(now.host().names(), advertised(now));
+        return description
+                .withHost(now.host().names(), advertised(now))
+                .withAddresses(addresses(now));
     }
 
     /// Makes the network for one run of the gossip.
@@ -194,7 +196,17 @@ public final class PeerNetwork {
                         gossipAddress(configuration),
                         configuration.host().names(),
                         advertised(configuration))
-                .withAsksNodes(configuration.epmd().asksNodes());
+                .withAsksNodes(configuration.epmd().asksNodes())
+                .withAddresses(addresses(configuration));
+    }
+
+    /// The default of `host-name` has them already.
+    private static List<String> addresses(Configuration configuration) {
+        return configuration.isDefault(ConfigurationKey.HOST_NAME)
+                ? List.of()
+                : OwnAddresses.nonLoopback().stream()
+                        .map(it -> Addresses.compress(it.getHostAddress().replaceFirst("%.*", "")))
+                        .toList();
     }
 
     private static List<String> advertised(Configuration configuration) {

@@ -6,8 +6,11 @@ import io.epmesh.gossip.Changes;
 import io.epmesh.gossip.Finding;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.names.MeshState;
+import io.epmesh.names.PeerDescription;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -41,5 +44,17 @@ class PredecessorsTest {
 
         Changes changes = new Changes(Map.of(), Set.of(MeshState.id(2)), Set.of());
         assertThat(Predecessors.find(mesh.table(1), changes)).hasSize(retired ? 1 : 0);
+    }
+
+    @Test
+    void find_stoppedPeerThatKnewThisOneAsItsNamesake_isNone() {
+        mesh.restart(1);
+        mesh.describe(1, "10.0.0.1", "h1");
+        mesh.describe(2, "10.0.0.2", "h1");
+        PeerDescription other = mesh.table(1).description(MeshState.id(2)).orElseThrow();
+        mesh.describe(2, other.withNamesakes(List.of(MeshState.id(1))));
+        mesh.phase(2, Phase.ORPHANED);
+
+        assertThat(Predecessors.find(mesh.table(1), mesh.changes())).isEmpty();
     }
 }
