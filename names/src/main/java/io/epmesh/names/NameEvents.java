@@ -127,7 +127,12 @@ public final class NameEvents {
         if (put.isEmpty()) {
             return; // written by a later version
         }
-        if (was == null || !was.winner().equals(is.winner())) {
+        boolean isRepeated =
+                Optional.ofNullable(was)
+                        .flatMap(it -> NodeMapping.decode(key, it.winner().value()))
+                        .filter(it -> put.get().repeats(it, after.peerHosts()))
+                        .isPresent();
+        if (!isRepeated) {
             drafts.add(
                     Draft.of(Kind.MAPPED)
                             .with("node", put.get().node())

@@ -137,7 +137,10 @@ public final class NameTable {
         }
         List<FullName> differ =
                 affected.stream()
-                        .filter(name -> !winner(after, name).equals(winner(byName, name)))
+                        .filter(name ->
+                                !winner(after, name)
+                                        .map(NodeEntry::forComparison)
+                                        .equals(winner(byName, name).map(NodeEntry::forComparison)))
                         .toList();
         return new NameTable(
                 now,
@@ -273,7 +276,8 @@ public final class NameTable {
         return here.overridden();
     }
 
-    /// {@return names whose [#winner] differs from the previous table}
+    /// {@return names whose [#winner] differs from the previous table} A mapping that was only
+    /// written again does not.
     public List<FullName> changed() {
         return changed;
     }

@@ -99,6 +99,26 @@ public record NodeEntry(
                 otherMayAsk);
     }
 
+    /// This entry, but a mapping without its time, which each repetition of a write renews.
+    NodeEntry forComparison() {
+        return source != Source.MAPPING
+                ? this
+                : new NodeEntry(
+                        node,
+                        hostIs,
+                        address,
+                        port,
+                        type,
+                        source,
+                        state,
+                        peer,
+                        creation,
+                        Instant.EPOCH,
+                        protocol,
+                        standing,
+                        mayAsk);
+    }
+
     /// {@return whether another entry of the same full name exists}
     public boolean conflicting() {
         return standing != Standing.SOLE;

@@ -130,6 +130,11 @@ public record NodeMapping(
         return port == other.port && addressAmong(hosts).equals(other.addressAmong(hosts));
     }
 
+    /// Whether this mapping changes nothing if it replaces another, whoever has written the two.
+    boolean repeats(NodeMapping other, PeerHosts hosts) {
+        return agreesWith(other, hosts) && override == other.override && host.equals(other.host);
+    }
+
     /// {@return the mapping under a key, if it is one that this version can read}
     public static Optional<NodeMapping> decode(Key key, Bytes value) {
         if (key.kind() != KIND) {

@@ -7,6 +7,7 @@ import io.epmesh.gossip.Finding;
 import io.epmesh.gossip.Snapshot.Phase;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -161,6 +162,39 @@ class NameEventsTest {
         assertThat(events()).containsExactly("mapped node=m@h9 address=10.0.0.9 port=4 by=h2");
         mesh.unmap("m@h9");
         assertThat(events()).containsExactly("unmapped node=m@h9");
+    }
+
+    @Test
+    void mapping_isPutAgainUnchanged_onAnyHost_isNoEvent() {
+        mesh.map("m@h9", "10.0.0.9", 3);
+        events();
+        mesh.map("m@h9", "10.0.0.9", 3);
+        assertThat(events()).isEmpty();
+        mesh.map("m@h9", "10.0.0.9", 3, "h2");
+        assertThat(events()).isEmpty();
+    }
+
+    @Test
+    void mapping_isPutAgainUnchanged_isNoChangeForSubscribers() {
+        mesh.map("m@h9", "10.0.0.9", 3);
+        events();
+        mesh.map("m@h9", "10.0.0.9", 3, "h2");
+        events();
+        assertThat(table.changed()).isEmpty();
+        mesh.map("m@h9", "10.0.0.9", 4, "h2");
+        events();
+        assertThat(table.changed()).containsExactly(FullName.parse("m@h9"));
+    }
+
+    @Test
+    void mapping_becomesAnOverride_isAnEvent() {
+        mesh.map("m@h9", "10.0.0.9", 3);
+        events();
+        NodeMapping override =
+                new NodeMapping(
+                        FullName.parse("m@h9"), 3, "10.0.0.9", Optional.empty(), "h1", true);
+        mesh.put(override.key(), override.encode());
+        assertThat(events()).containsExactly("mapped node=m@h9 address=10.0.0.9 port=3 by=h1");
     }
 
     private List<String> moves(Phase phase) {
