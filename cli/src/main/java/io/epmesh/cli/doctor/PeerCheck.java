@@ -178,7 +178,7 @@ final class PeerCheck {
         }
         OtherKeys.ofStrangers(others, peer.status(), results);
         DuplicateHostNames.check(peer.peers(), results);
-        new PeerNetworks(inspector, results).check(peer.peers());
+        new PeerNetworks(configuration.epmd().port(), inspector, results).check(peer.peers());
         peer.peers().stream()
                 .filter(PeerEntry::self)
                 .forEach(self ->

@@ -2,7 +2,12 @@ package io.epmesh.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.gossip.PeerId;
+import io.epmesh.names.MeshState;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.PeerDescription;
 import io.epmesh.names.PeerEntry;
+import io.epmesh.names.Scope;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.HostFacts;
@@ -15,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class PeerCheckTest {
     /// Docker gives the first container of each host this address, and none has its host's address.
@@ -47,13 +54,53 @@ final class PeerCheckTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        // peer of the node, what its host part resolves to, where it listens, whether it is noted
+        "2, 198.51.100.2, 192.0.2.1,    true",
+        "2, 198.51.100.2, 198.51.100.2, false",
+        "2, 192.0.2.1,    192.0.2.1,    false",
+        "2, 127.77.0.1,   192.0.2.1,    false",
+        "1, 198.51.100.1, 172.17.0.2,   false"
+    })
+    void aliasInANodesName_resolvesElsewhereThanTheClientDials_isNoted(
+            int peer, String resolved, String dialled, boolean isNoted) throws Exception {
+        PeerEntry[] peers = {entry("h1", INNER), entry("h2", OUTER)};
+        NodeEntry node =
+                MeshState.at(MeshState.verified("app@vpn", 9100), dialled)
+                        .entry(
+                                PeerId.parse(peers[peer - 1].id()),
+                                NodeEntry.State.UP,
+                                new PeerDescription(4369, "1", "", List.of("h"), List.of(dialled)))
+                        .orElseThrow();
+        FakeInspector inspector = new FakeInspector();
+        inspector.hosts.put("vpn", InetAddress.ofLiteral(resolved));
+        inspector.listed.put(Scope.MESH, List.of(node, node));
+
+        String note =
+                "the system resolves vpn to %s, but nodes with the Erlang client connect to %s"
+                        .formatted(resolved, dialled);
+        assertThat(results(inspector, List.of(), peers))
+                .filteredOn(it -> it.step().equals("network"))
+                .extracting(CheckResult::text)
+                .isEqualTo(isNoted ? List.of(note) : List.of());
+    }
+
     private static CheckResult result(String step, PeerEntry... peers) throws Exception {
         return result(step, List.of(), peers);
     }
 
     private static CheckResult result(String step, List<Status.PeerRef> silent, PeerEntry... peers)
             throws Exception {
-        FakeInspector inspector = new FakeInspector();
+        return results(new FakeInspector(), silent, peers).stream()
+                .filter(it -> it.step().equals(step))
+                .findAny()
+                .orElseThrow();
+    }
+
+    private static List<CheckResult> results(
+            FakeInspector inspector, List<Status.PeerRef> silent, PeerEntry... peers)
+            throws Exception {
         inspector.own.add(InetAddress.ofLiteral(INNER));
         inspector.hosts.put(OUTER, InetAddress.ofLiteral(OUTER));
         inspector.open.addAll(
@@ -71,7 +118,7 @@ final class PeerCheckTest {
         CheckResults results = new CheckResults();
         new PeerCheck(configuration, inspector, results)
                 .run(new PortOccupant.Peer(List.of(), List.of(peers), status));
-        return results.all().stream().filter(it -> it.step().equals(step)).findAny().orElseThrow();
+        return results.all();
     }
 
     private static PeerEntry entry(String host, String address) {
