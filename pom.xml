@@ -49,6 +49,8 @@
     <test.excluded>integration | timing</test.excluded>
     <!-- What Failsafe runs. -Dtest.tags=timing selects the tests that a real clock decides. -->
     <test.tags>integration &amp; !timing</test.tags>
+    <!-- The home of tests and of the programs that they start, so that none writes to the user's. -->
+    <test.home>${project.build.directory}</test.home>
     <!-- Set by the profile "coverage". -->
     <test.agent/>
     <!-- The compiler and the collector of a peer. They also halve the processor time of tests. -->
@@ -352,7 +354,13 @@
             <systemPropertyVariables>
               <!-- Our rules need only the names of other classes, and reading those takes seconds. -->
               <archunit.resolveMissingDependenciesFromClassPath>false</archunit.resolveMissingDependenciesFromClassPath>
+              <user.home>${test.home}</user.home>
             </systemPropertyVariables>
+            <environmentVariables>
+              <HOME>${test.home}</HOME>
+              <XDG_STATE_HOME>${test.home}/.local/state</XDG_STATE_HOME>
+            </environmentVariables>
+            <excludedEnvironmentVariables>XDG_CACHE_HOME,XDG_CONFIG_HOME,XDG_DATA_HOME</excludedEnvironmentVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -370,6 +378,14 @@
             <trimStackTrace>false</trimStackTrace>
             <forkCount>${test.forks}</forkCount>
             <argLine>${test.agent} ${test.jvm.options}</argLine>
+            <systemPropertyVariables>
+              <user.home>${test.home}</user.home>
+            </systemPropertyVariables>
+            <environmentVariables>
+              <HOME>${test.home}</HOME>
+              <XDG_STATE_HOME>${test.home}/.local/state</XDG_STATE_HOME>
+            </environmentVariables>
+            <excludedEnvironmentVariables>XDG_CACHE_HOME,XDG_CONFIG_HOME,XDG_DATA_HOME</excludedEnvironmentVariables>
           </configuration>
         </plugin>
         <plugin>

@@ -27,8 +27,15 @@ build_is_current() {
 # Runs Maven, or its wrapper where Maven is missing. The option lets Maven's own libraries run under
 # a JDK 25 without warnings.
 build_maven() {
-    MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow ${MAVEN_OPTS:-}" \
+    MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow $(build_home_option) ${MAVEN_OPTS:-}" \
         "$(command -v mvn || echo "$root/mvnw")" -B -ntp -Dstyle.color=never "$@"
+}
+
+# Java ignores HOME, so Maven would keep its repository in the account's home even if it cannot.
+build_home_option() {
+    build_home=$(getent passwd "$(id -u)" 2>/dev/null | cut -d : -f 6)
+    [ -z "$build_home" ] || [ -w "$build_home" ] || [ -d "$build_home/.m2" ] ||
+        printf '%s' "${HOME:+-Duser.home=$HOME}"
 }
 
 # Builds the module $1 and those that it needs, without tests. The rest are flags for Maven.

@@ -49,7 +49,6 @@ class ErlangInteropTest {
     private Process launch(String... command) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("ERL_EPMD_PORT", Integer.toString(server.port()));
-        builder.environment().put("HOME", System.getProperty("java.io.tmpdir"));
         Process process = builder.start();
         started.add(process);
         process.getOutputStream().close();

@@ -64,6 +64,7 @@ final class Machine implements AutoCloseable {
         variables.put("EPMESH_JAVA_OPTIONS", "-Djdk.net.hosts.file=/dev/null " + PATIENT_PROCESS);
         variables.put("TEST_EPMESH_DEADLINES", "all=" + HANG_MILLIS);
         variables.merge("ERL_ZFLAGS", " -kernel net_setuptime " + HANG.toSeconds(), String::concat);
+        variables.put("XDG_STATE_HOME", home.resolve("state").toString());
         variables.put("XDG_CACHE_HOME", home.resolve("cache").toString());
         variables.put("XDG_CONFIG_HOME", home.resolve("config").toString());
         shell.directory(home.toFile()).redirectErrorStream(true).redirectOutput(log.toFile());
