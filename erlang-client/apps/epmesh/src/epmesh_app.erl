@@ -7,7 +7,7 @@
 -export([start/2, stop/1, init/1, auto_connect/0]).
 
 start(_Type, _Args) ->
-    ok = epmesh_sup:preload(),
+    ok = epmesh_sup:load_whole(),
     supervisor:start_link({local, ?MODULE}, ?MODULE, []).
 
 stop(_State) ->

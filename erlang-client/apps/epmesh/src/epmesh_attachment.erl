@@ -11,10 +11,8 @@ start_link(Role) ->
     supervisor_bridge:start_link(?MODULE, Role).
 
 init(Role) ->
-    case epmesh_owner:attach(Role) of
-        {ok, Owner} -> {ok, Owner, Role};
-        ignore -> ignore
-    end.
+    {ok, Owner} = epmesh_owner:attach(Role),
+    {ok, Owner, Role}.
 
 terminate(_Reason, _Role) ->
     epmesh_owner:detach().

@@ -2,8 +2,7 @@
 %% other node has a carrier too, the bytes form an epmesh_stream, and the caller replaces a cable
 %% that breaks or goes silent. Otherwise they are only copied.
 %%
-%% It never waits inside a callback, so a new version of the client can be loaded. That version must
-%% understand the records of this one. It has no supervisor, because a connection must outlive the
+%% It never waits inside a callback. It has no supervisor, because a connection must outlive the
 %% application and each server of the client.
 -module(epmesh_carrier).
 
@@ -64,8 +63,6 @@
     pace :: epmesh_pace:pace()
 }).
 
--define(IS_OLDER(State), not is_record(State, state)).
-
 %% Starts a process that may become a carrier, or works for one. It has the priority of
 %% distribution's own ticks, and belongs to no application.
 -spec spawn(function(), [term()]) -> pid().
@@ -97,10 +94,6 @@ new(Near, Far, Mode) ->
     Least = epmesh_budget:least(),
     #state{near = epmesh_socket:new(Near, Least), far = epmesh_socket:new(Far, Least), mode = Mode}.
 
-%% The record of 0.4.0 ends before the window, which was always the largest.
-upgrade(Older) ->
-    list_to_tuple(tuple_to_list(Older) ++ [epmesh_stream:window(), none, true, undefined]).
-
 %% Gives a target the cable on which its caller has proved itself.
 -spec resume(pid(), gen_tcp:socket(), non_neg_integer(), epmesh_chunks:input()) -> ok.
 resume(Carrier, Far, Number, Input) ->
@@ -123,8 +116,6 @@ call(Carrier, Request) ->
         exit:_ -> ended
     end.
 
-handle_call(Request, From, State) when ?IS_OLDER(State) ->
-    handle_call(Request, From, upgrade(State));
 handle_call(progress, _From, #state{mode = streaming, stream = Stream} = State) ->
     Progress = progress(epmesh_stream:sent(Stream), epmesh_stream:unacknowledged(Stream), State),
     {reply, Progress, ping(State)};
@@ -136,8 +127,6 @@ handle_call(abandon, _From, State) ->
 progress(Read, Held, #state{near = Near}) ->
     #{read => Read, delivered => Read - Held, is_paused => epmesh_socket:is_paused(Near)}.
 
-handle_cast(Request, State) when ?IS_OLDER(State) ->
-    handle_cast(Request, upgrade(State));
 handle_cast({resume, Far, Number, Input}, #state{mode = streaming} = State) when
     Number > State#state.number
 ->
@@ -147,8 +136,6 @@ handle_cast({resume, Far, _Number, _Input}, State) ->
     ok = gen_tcp:close(Far),
     {noreply, State}.
 
-handle_info(Message, State) when ?IS_OLDER(State) ->
-    handle_info(Message, upgrade(State));
 handle_info({tcp, Port, Bytes}, #state{near = {Port, _} = Near} = State) ->
     next(from_near(Bytes, grow(Bytes, State#state{near = epmesh_socket:used(Near)})));
 handle_info({tcp, Port, Bytes}, #state{far = {Port, _} = Far} = State) ->

@@ -13,13 +13,13 @@
 
 -spec start_link() -> {ok, pid()} | ignore | {error, term()}.
 start_link() ->
-    case init:get_argument(epmesh_preload) =:= error orelse is_loadable() of
+    case load() of
         true -> epmesh_attachment:start_link(distribution);
         false -> halt_unfit()
     end.
 
-is_loadable() ->
-    code:ensure_loaded(epmesh_sup) =:= {module, epmesh_sup} andalso epmesh_sup:preload() =:= ok.
+load() ->
+    code:ensure_loaded(epmesh_sup) =:= {module, epmesh_sup} andalso epmesh_sup:load_whole() =:= ok.
 
 %% Nothing else can print this early.
 -spec halt_unfit() -> no_return().
@@ -30,8 +30,9 @@ halt_unfit() ->
     ]),
     erlang:halt(1).
 
--spec start() -> {ok, pid()} | ignore | {error, term()}.
+-spec start() -> {ok, pid()}.
 start() ->
+    ok = epmesh_sup:load_whole(),
     epmesh_owner:attach(by_hand).
 
 -spec stop() -> ok.

@@ -16,13 +16,11 @@
 
 -record(state, {tree :: pid() | undefined, attached = #{} :: #{pid() => role()}}).
 
-%% ignore: this code was loaded into a node that has the tree and the tables of 0.4.0.
--spec attach(role()) -> {ok, Owner :: pid()} | ignore.
+-spec attach(role()) -> {ok, Owner :: pid()}.
 attach(Role) ->
     case gen_server:start({local, ?MODULE}, ?MODULE, [], []) of
         {ok, Owner} -> gen_server:call(Owner, {attach, Role}, infinity);
-        {error, {already_started, Owner}} -> gen_server:call(Owner, {attach, Role}, infinity);
-        ignore -> ignore
+        {error, {already_started, Owner}} -> gen_server:call(Owner, {attach, Role}, infinity)
     end.
 
 -spec detach() -> ok.
@@ -41,10 +39,7 @@ init([]) ->
     %% An application that stops kills all processes that have its group leader.
     true = group_leader(whereis(init), self()),
     process_flag(trap_exit, true),
-    case ets:whereis(epmesh_names) of
-        undefined -> {ok, #state{}};
-        _ -> ignore
-    end.
+    {ok, #state{}}.
 
 handle_call({attach, Role}, {Pid, _}, #state{attached = Attached} = State) ->
     Running = ensure_tree(State),

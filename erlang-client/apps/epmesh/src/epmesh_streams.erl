@@ -18,7 +18,8 @@
     acceptor :: pid() | undefined,
     openings = [] :: [pid()],
     %% Only those that this node has accepted have a key here.
-    streams = #{} :: #{pid() => epmesh_opening:key() | none}
+    streams = #{} :: #{pid() => epmesh_opening:key() | none},
+    loans = #{} :: epmesh_budget:loans()
 }).
 
 -spec start_link() -> {ok, pid()} | {error, term()}.
@@ -69,12 +70,11 @@ handle_cast({rejoin, Pid, Key}, State) ->
     {noreply, add(Pid, Key, State)};
 handle_cast({leave, Pid}, State) ->
     {noreply, remove(Pid, State)};
-handle_cast({borrow, Pid, Wish, Held}, State) ->
-    _ = is_map_key(Pid, loans()) orelse erlang:monitor(process, Pid),
-    {Window, Loans} = epmesh_budget:lend(Pid, Wish, Held, loans()),
-    put(loans, Loans),
+handle_cast({borrow, Pid, Wish, Held}, #state{loans = Before} = State) ->
+    _ = is_map_key(Pid, Before) orelse erlang:monitor(process, Pid),
+    {Window, Loans} = epmesh_budget:lend(Pid, Wish, Held, Before),
     Pid ! {window, Window},
-    {noreply, State};
+    {noreply, State#state{loans = Loans}};
 handle_cast(resumed, State) ->
     ok = epmesh_names:set(resumptions, epmesh_names:get(resumptions, 0) + 1),
     {noreply, State}.
@@ -83,9 +83,8 @@ handle_cast(resumed, State) ->
 handle_info({'DOWN', _, process, Pid, _}, #state{acceptor = Pid} = State) ->
     _ = erlang:send_after(?ACCEPT_AGAIN_MS, self(), accept),
     {noreply, State#state{acceptor = undefined}};
-handle_info({'DOWN', _, process, Pid, _}, State) ->
-    put(loans, maps:remove(Pid, loans())),
-    {noreply, remove(Pid, State)};
+handle_info({'DOWN', _, process, Pid, _}, #state{loans = Loans} = State) ->
+    {noreply, remove(Pid, State#state{loans = maps:remove(Pid, Loans)})};
 handle_info(check, State) ->
     _ = epmesh_roster:check_setting() =:= later andalso erlang:send_after(?BOOT_MS, self(), check),
     {noreply, State};
@@ -96,13 +95,6 @@ handle_info(_, State) ->
 
 terminate(Reason, _State) ->
     epmesh_restarter:exit_quietly(Reason).
-
-%% Not in the state, whose record a running server of 0.4.0 hands to this code in an upgrade.
-loans() ->
-    case get(loans) of
-        undefined -> #{};
-        Loans -> Loans
-    end.
 
 add(Pid, Key, #state{streams = All, openings = Openings} = State) ->
     _ = is_map_key(Pid, All) orelse erlang:monitor(process, Pid),

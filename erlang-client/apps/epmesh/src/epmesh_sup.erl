@@ -6,14 +6,13 @@
 
 -behaviour(supervisor).
 
--export([start_link/0, preload/0, init/1]).
+-export([start_link/0, load_whole/0, init/1]).
 
 -spec start_link() -> {ok, pid()} | ignore | {error, term()}.
 start_link() ->
     supervisor:start_link({local, ?MODULE}, ?MODULE, []).
 
 init([]) ->
-    ok = preload(),
     InContainer = epmesh_container:detect(),
     ok = epmesh_names:set(in_container, InContainer),
     Servers =
@@ -32,20 +31,21 @@ resolver() ->
         {ok, {[[_ | _] = _Name], _Port}} <- [epmesh_connector:peer()]
     ].
 
-%% Loads all modules if they may not be there later. An upgrade of the peer replaces the client in
-%% a volume, and Mix removes all that its project does not list from the code path. Other nodes
-%% start faster if they load only the modules that they use.
+%% Loads all modules of the client, and of the library for epmdless if that is on the code path.
+%% Later, an upgrade may have replaced their files, and Mix may have cut the code path.
 %%
 %% This uses no other module of the client: a release with an older copy has loaded only those that
-%% it knew.
--spec preload() -> ok | {error, [{module(), term()}]}.
-preload() ->
-    IsMix = lists:member("mix", [filename:basename(A) || A <- init:get_plain_arguments()]),
-    case {IsMix, init:get_argument(epmesh_preload)} of
-        {true, _} -> load([Name || {Name, _File, false} <- code:all_available()]);
-        {false, {ok, _}} -> load(modules_in(filename:dirname(code:which(?MODULE))));
-        {false, error} -> ok
-    end.
+%% it knew. The packages look for this function's name, to tell a client that loads lazily.
+-spec load_whole() -> ok | {error, [{module(), term()}]}.
+load_whole() ->
+    Files = [File || Module <- [?MODULE, epmdless_sharing], [_ | _] = File <- [code:which(Module)]],
+    code:ensure_modules_loaded([
+        list_to_atom(Name)
+     || File <- Files,
+        Name <- modules_in(filename:dirname(File)),
+        Prefix <- ["epmesh", "epmdless", "epmdpxy", "Elixir.Cluster.Strategy.Epmesh"],
+        lists:prefix(Prefix, Name)
+    ]).
 
 %% The file server may not run yet.
 modules_in(Directory) ->
@@ -54,11 +54,3 @@ modules_in(Directory) ->
         %% Removed since an earlier start of distribution, which has loaded them.
         error -> []
     end.
-
-load(Names) ->
-    code:ensure_modules_loaded([
-        list_to_atom(Name)
-     || Name <- Names,
-        Prefix <- ["epmesh", "epmdless", "epmdpxy", "Elixir.Cluster.Strategy.Epmesh"],
-        lists:prefix(Prefix, Name)
-    ]).

@@ -86,7 +86,7 @@ purge_ofTheContainersEpmd_keepsItsNames(Config) ->
 
 %% A process may pass through the old code, but none may wait there.
 purge_ofAConnectedNode_killsNoProcess(Config) ->
-    Options = #{args => ["-epmesh_preload"], env => [{"EPMESH_AUTO_CONNECT", "purge*@*"}]},
+    Options = #{env => [{"EPMESH_AUTO_CONNECT", "purge*@*"}]},
     [A, _] = Nodes = [start(Config, Name, Options) || Name <- [purge1, purge2]],
     Purge = fun(Node) ->
         until(fun() -> call(Node, {erlang, nodes, []}) =/= [] end),

@@ -15,7 +15,7 @@ all() ->
         newestRelease_runsIt,
         newestRelease_compilesTheTests,
         unfitRelease_saysSo,
-        preload_leavesNothingToLoadLater
+        start_leavesNothingToLoadLater
     ].
 
 suite() ->
@@ -54,7 +54,7 @@ unfitRelease_saysSo(Config) ->
     Otp23 = filename:join(Root, "target/otp/bullseye"),
     case filelib:is_dir(Otp23) of
         true ->
-            Args = [Otp23, "-noinput", "-sname", "a", "-dist_listen", "false" | preloading(Config)],
+            Args = [Otp23, "-noinput", "-sname", "a", "-dist_listen", "false" | flags(Config)],
             Erl = filename:join(Root, "bin/lib/otp-erl.sh"),
             {1, Said} = epmesh_project:run(Erl, Args, Root, [{"ERL_CRASH_DUMP_SECONDS", "0"}]),
             ?assertMatch({match, _}, re:run(Said, "epmesh: the client does not load.*\n$"));
@@ -62,16 +62,26 @@ unfitRelease_saysSo(Config) ->
             {skip, "needs OTP 23: fetched by bin/verify --long"}
     end.
 
-preload_leavesNothingToLoadLater(Config) ->
-    Options = #{port => epmesh_world:free_port(), flags => preloading(Config)},
-    A = epmesh_world:node(?config(priv_dir, Config), a, Options),
-    [_ | _] = Beams = filelib:wildcard("epmesh/ebin/*.beam", ?config(lib, Config)),
+%% An upgrade replaces the files, and a node must never load a module of another version.
+start_leavesNothingToLoadLater(Config) ->
+    Start = fun(Name, Flags) ->
+        Env = [{"ERL_LIBS", ?config(lib, Config)}],
+        Options = #{port => epmesh_world:free_port(), env => Env, flags => Flags},
+        epmesh_world:node(?config(priv_dir, Config), Name, Options)
+    end,
+    With = fun(Module) -> Start(a, ["-start_epmd", "false", "-epmd_module", Module]) end,
+    Application = Start(undefined, []),
+    ok = call(Application, {application, start, [epmesh]}),
+    [_ | _] = Beams = filelib:wildcard("*/ebin/*.beam", ?config(lib, Config)),
     Modules = [list_to_atom(filename:basename(Beam, ".beam")) || Beam <- Beams],
-    ?assertEqual([], Modules -- call(A, {erlang, loaded, []})).
+    [
+        ?assertEqual([], Modules -- call(Node, {erlang, loaded, []}))
+     || Node <- [Application, With("epmesh_epmd"), With("epmdless_client")]
+    ].
 
-preloading(Config) ->
+flags(Config) ->
     Ebin = filename:join(?config(lib, Config), "epmesh/ebin"),
-    ["-start_epmd", "false", "-pa", Ebin, "-epmd_module", "epmesh_epmd", "-epmesh_preload"].
+    ["-start_epmd", "false", "-pa", Ebin, "-epmd_module", "epmesh_epmd"].
 
 runs(Bin, Release, Config) ->
     Dir = ?config(priv_dir, Config),
