@@ -12,7 +12,6 @@
 -export([watch/1, start_link/0, at_exit/1, after_hooks/1]).
 -export([init/1, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
--define(BOOT_POLL_MS, 100).
 -define(POLL_MS, 10).
 %% A node may connect during its boot, before Elixir has started. That is awaited for two minutes.
 -define(ELIXIR_POLLS, 12000).
@@ -23,27 +22,38 @@
 %% More than the buffers before a carrier hold. It ends the wait for a process that keeps sending.
 -define(BACKLOG_BYTES, 33554432).
 
+%% Call it before the carrier passes a byte, so that no stop can come first. Only while the kernel
+%% starts does it not wait, because that start may need the connection (sync_nodes_mandatory).
 -spec watch(Carrier :: pid()) -> ok.
 watch(Carrier) ->
-    _ = spawn(fun() -> enrol(Carrier) end),
-    ok.
+    case whereis(kernel_safe_sup) of
+        undefined ->
+            _ = spawn(fun() -> await_kernel() andalso enrol(Carrier) end),
+            ok;
+        _ ->
+            enrol(Carrier)
+    end.
+
+await_kernel() ->
+    unless_stopping(fun() -> supervisor:count_children(kernel_sup) end).
 
 enrol(Carrier) ->
-    case {whereis(?MODULE), whereis(kernel_safe_sup)} of
-        {undefined, undefined} ->
-            timer:sleep(?BOOT_POLL_MS),
-            enrol(Carrier);
-        {undefined, Supervisor} ->
-            %% Another carrier may be first.
-            _ = supervisor:start_child(Supervisor, #{
-                id => ?MODULE,
-                start => {?MODULE, start_link, []},
-                restart => temporary,
-                shutdown => 2 * ?LIMIT_MS
-            }),
-            gen_server:cast(?MODULE, {watch, Carrier});
-        {Server, _} ->
-            gen_server:cast(Server, {watch, Carrier})
+    Child = #{
+        id => ?MODULE,
+        start => {?MODULE, start_link, []},
+        restart => temporary,
+        shutdown => 2 * ?LIMIT_MS
+    },
+    %% Another carrier may be first.
+    Start = fun() -> supervisor:start_child(kernel_safe_sup, Child) end,
+    _ = is_pid(whereis(?MODULE)) orelse unless_stopping(Start),
+    gen_server:cast(?MODULE, {watch, Carrier}).
+
+unless_stopping(CallOfSupervisor) ->
+    try CallOfSupervisor() of
+        _ -> true
+    catch
+        exit:_ -> false
     end.
 
 -spec start_link() -> {ok, pid()} | {error, term()}.

@@ -38,6 +38,7 @@ quick() ->
         stop_onASlowLink_deliversAll,
         streams_beyondTheLimit_arePlain,
         toolsAndNodesThatOptOut_haveNoCarrier,
+        job_stopsRightAfterItsFirstConnection_deliversAll,
         elixirScript_deliversAll,
         connect_duringAnOutage_waitsOrGoesDirectly,
         peers_stoppedKilledAndReplaced_areUnnoticed
@@ -298,6 +299,14 @@ toolsAndNodesThatOptOut_haveNoCarrier(Config) ->
     [?assertEqual([], call(It, {epmesh_traffic, carriers, []})) || It <- [Tool, Off, On, B]],
     ?assertMatch(#{resume := {false, tool}}, info(Tool)),
     connect(On, B).
+
+job_stopsRightAfterItsFirstConnection_deliversAll(Config) ->
+    B = node(h1, Config),
+    true = call(B, {epmesh_traffic, sink, []}),
+    Args = ["-sname", "job@h1", "-s", "epmesh_traffic", "job", atom_to_list(name(B))],
+    {0, _} = epmesh_world:erl(port(h1, Config), epmesh_world:flags() ++ Args, []),
+    alone(B),
+    ?assertEqual(800, call(B, {epmesh_traffic, count, []})).
 
 elixirScript_deliversAll(Config) ->
     case not epmesh_world:is_other_release() andalso os:find_executable("elixir") of

@@ -4,7 +4,7 @@
 -include("epmesh_test.hrl").
 
 -export([start/1, rounds/1, echo/1, sink/0, send/2, count/0, hog/1, reload/0, fill/1, knock/3]).
--export([carriers/0, carried_bytes/0]).
+-export([job/1, carriers/0, carried_bytes/0]).
 
 %% Sends numbered messages to a node, and checks their echoes. Any other message ends it.
 start(Node) ->
@@ -43,6 +43,14 @@ sink() ->
 send(Node, Count) ->
     lists:foreach(fun(_) -> {sink, Node} ! <<0:80000>> end, lists:seq(1, Count)).
 
+%% A long code path makes the start of epmesh_flush slow, which the connection must wait for.
+job([Node]) ->
+    ok = code:add_pathsz(filelib:wildcard(code:root_dir() ++ "/**/")),
+    pong = net_adm:ping(Node),
+    [_] = carriers(),
+    ok = send(Node, 800),
+    init:stop().
+
 count() ->
     element(2, process_info(whereis(sink), message_queue_len)).
 
@@ -59,7 +67,7 @@ spin(Deadline) ->
     after 0 -> erlang:monotonic_time(millisecond) < Deadline andalso spin(Deadline)
     end.
 
-%% As a release upgrade does.
+%% As a tool does that reloads all modules.
 reload() ->
     _ = application:load(epmesh),
     {ok, Modules} = application:get_key(epmesh, modules),
