@@ -46,14 +46,8 @@ port_please(Name, Host) ->
 port_please(Name, Host, Timeout) ->
     epmdless_lookup:port_please(Name, Host, Timeout, fallback()).
 
-%% With -erl_epmd_port no epmd is asked, and the flag's port would pass for its answer.
 fallback() ->
-    Given = epmdless_port:first([epmdless_port:remsh(), epmdless_port:dist()]),
-    case {Given, epmdless_port:flag()} of
-        {{ok, Port}, error} -> {guess, Port};
-        {{ok, Port}, {ok, _}} -> {fixed, Port};
-        {error, _} -> none
-    end.
+    epmdless_port:fallback(?MODULE).
 
 -spec names() -> {ok, [{string(), inet:port_number()}]} | {error, term()}.
 names() ->

@@ -1,21 +1,22 @@
-%% The lookups of epmdless_client and epmdless_static. A node is sought in this node's own mappings,
-%% then in the mesh, and last at the port that the module assumes for unknown nodes.
+%% The lookups of epmdless_client and epmdless_static.
 %%
-%% If the mesh leads where the own mapping does, the node takes the mesh's way, which may use the
-%% relay. If it has another address for the same host and port, then either the host has moved, or
-%% it has two networks. Only an attempt to connect tells which.
+%% The original dials the address that the host part resolves to, at the port of its own mapping or
+%% else at a fallback port. So does this module wherever that works. The mesh adds the nodes, ports
+%% and addresses that the original lacks. If the two disagree, then either the host has moved, or it
+%% has two networks, and only an attempt to connect tells which.
 -module(epmdless_lookup).
 
--export([address_please/4, plain_address/4, port_please/4]).
+-export([address_please/4, plain_address/4, port_please/4, dialled/3]).
 
--export_type([fallback/0, found/0, port_found/0]).
+-export_type([found/0, port_found/0]).
 
-%% For an answer that may never come, since a firewall for epmdless opens no other ports. Leaves
-%% most of the 7 s that distribution allows for a connection.
--define(PROBE_MS, epmesh_deadline:ms(probe, 1000)).
+%% For an answer that may never come, since a firewall for epmdless opens no other ports. It outlasts
+%% one lost SYN, and leaves most of the 7 s that distribution allows for a connection.
+-define(PROBE_MS, epmesh_deadline:ms(probe, 1500)).
+%% For a name that the mesh can do without.
+-define(RESOLVE_MS, epmesh_deadline:ms(resolve, 2000)).
 
-%% The port of unknown nodes. guess: unless an epmd on the node's host knows better.
--type fallback() :: {guess | fixed, inet:port_number()} | none.
+-type fallback() :: epmdless_port:fallback().
 -type name() :: epmesh_text:text().
 -type host() :: epmdless_mappings:host().
 -type found() ::
@@ -36,7 +37,7 @@ plain_address(Name, Host, Family, Fallback) ->
 find(Name, Host, Family, Fallback, InMesh) ->
     case self() =:= whereis(net_kernel) of
         true -> checked(InMesh(Name, Host, Family), change(Name, Host), Family);
-        false -> with_port(Name, place(Name, Host, Family, InMesh), Fallback)
+        false -> not_own(with_port(Name, place(Name, Host, Family, Fallback, InMesh), Fallback))
     end.
 
 checked({error, _}, {_, #{to := #{address := At, port := Port}}}, Family) when is_tuple(At) ->
@@ -44,11 +45,101 @@ checked({error, _}, {_, #{to := #{address := At, port := Port}}}, Family) when i
 checked(Found, _Change, _Family) ->
     Found.
 
-place(Name, Host, Family, InMesh) ->
+place(Name, Host, Family, Fallback, InMesh) ->
     case own(Name, Host, Family) of
+        unmapped -> by_name(Name, Host, Family, Fallback, InMesh(Name, Host, Family));
         mesh -> InMesh(Name, Host, Family);
         removed -> epmesh_lookup:resolve(Host, Family);
         Found -> Found
+    end.
+
+%% A port other than the entry's is that of a relay, which must not be bypassed.
+by_name(Name, Host, Family, Fallback, {ok, _, Port, _} = InMesh) ->
+    {ok, Node} = epmesh_text:full_name(Name, Host),
+    case not epmesh_own:is_forwarded() andalso epmesh_directory:lookup(Node) of
+        {ok, #{port := Port} = Entry} -> against_name(Entry, Host, Family, Fallback, InMesh);
+        _ -> InMesh
+    end;
+by_name(_Name, _Host, _Family, _Fallback, NotInMesh) ->
+    NotInMesh.
+
+against_name(#{source := mapping}, _Host, _Family, none, InMesh) ->
+    InMesh;
+%% The original's port counts only if the mapping is outdated.
+against_name(#{source := mapping, port := Port}, Host, Family, {_, Other}, InMesh) when
+    Other =/= Port
+->
+    case probe(InMesh, Family) of
+        open -> InMesh;
+        _ -> if_open(named(Host, Other, 6, Family), InMesh, Family)
+    end;
+%% A C node may not tolerate a connection that says nothing.
+against_name(#{type := hidden}, _Host, _Family, _Fallback, InMesh) ->
+    InMesh;
+against_name(_Entry, Host, Family, _Fallback, {ok, _, Port, Version} = InMesh) ->
+    case named(Host, Port, Version, Family) of
+        {error, _} ->
+            InMesh;
+        InMesh ->
+            InMesh;
+        Named ->
+            case gives_way(Named, InMesh, Family) of
+                true -> InMesh;
+                false -> Named
+            end
+    end.
+
+if_open(Place, Otherwise, Family) ->
+    case probe(Place, Family) of
+        open -> Place;
+        _ -> Otherwise
+    end.
+
+named(Host, Port, Version, Family) when is_binary(Host) ->
+    named(binary_to_list(Host), Port, Version, Family);
+named(Host, Port, Version, Family) ->
+    case inet:getaddr(Host, Family, ?RESOLVE_MS) of
+        {ok, Address} -> not_own({ok, Address, Port, Version});
+        {error, _} = Error -> Error
+    end.
+
+%% A node that dials itself waits for net_setuptime.
+not_own({ok, Address, Port, _} = Found) ->
+    case epmesh_own:listener() of
+        #{port := Port} ->
+            case listens_at(Address) of
+                true -> {error, noport};
+                false -> Found
+            end;
+        _ ->
+            Found
+    end;
+not_own(Found) ->
+    Found.
+
+listens_at(Address) ->
+    case application:get_env(kernel, inet_dist_use_interface, any) of
+        Any when Any =:= any; Any =:= {0, 0, 0, 0}; Any =:= {0, 0, 0, 0, 0, 0, 0, 0} ->
+            epmesh_container:is_own_address(Address);
+        loopback ->
+            lists:member(Address, [{127, 0, 0, 1}, {0, 0, 0, 0, 0, 0, 0, 1}]);
+        Bound ->
+            Bound =:= Address
+    end.
+
+%% The address at which this node dials the port of a mapping of the mesh, apart from any relay.
+-spec dialled(epmesh:mapping(), inet | inet6, fallback()) -> inet:ip_address() | string().
+dialled(#{node := Node, address := Listed, port := Port}, Family, Fallback) ->
+    [Name, Host] = binary:split(Node, <<"@">>),
+    InMesh = epmesh_lookup:reach({Listed, Port, 6}, Family),
+    Found =
+        case {own(Name, Host, Family), Fallback} of
+            {unmapped, {_, Port}} -> by_name(Name, Host, Family, Fallback, InMesh);
+            {Own, _} -> Own
+        end,
+    case Found of
+        {ok, Address, Port, _} when Found =/= InMesh -> Address;
+        _ -> Listed
     end.
 
 with_port(Name, {ok, Address}, Fallback) ->
@@ -61,9 +152,14 @@ with_port(_Name, Found, _Fallback) ->
 
 -spec port_please(name(), host(), timeout(), fallback()) -> port_found().
 port_please(Name, Address, Timeout, Fallback) when is_tuple(Address) ->
-    case unlisted(Name, Address, Timeout, Fallback) of
-        noport -> epmesh_lookup:port_please(Name, Address, Timeout);
-        Found -> Found
+    Found =
+        case unlisted(Name, Address, Timeout, Fallback) of
+            noport -> epmesh_lookup:port_please(Name, Address, Timeout);
+            Unlisted -> Unlisted
+        end,
+    case Found of
+        {port, Port, Version} -> as_port(not_own({ok, Address, Port, Version}));
+        _ -> Found
     end;
 port_please(Name, Host, Timeout, Fallback) ->
     case {own(Name, Host, inet), Fallback} of
@@ -73,6 +169,9 @@ port_please(Name, Host, Timeout, Fallback) ->
         {_, {fixed, Port}} -> {port, Port, 6};
         {_, {guess, _}} -> guess(Name, Host, Timeout, Fallback)
     end.
+
+as_port({ok, _Address, Port, Version}) -> {port, Port, Version};
+as_port({error, noport}) -> noport.
 
 %% The port of a node that the mesh does not know; noport leaves it to the host's epmd.
 unlisted(Name, Address, Timeout, Fallback) ->
@@ -93,11 +192,11 @@ or_assumed({port, _, _} = Found, _Fallback) -> Found;
 or_assumed(_Unknown, {_, Port}) -> {port, Port, 6};
 or_assumed(Unknown, none) -> Unknown.
 
-%% What this node's own change says: a place, removed, or mesh if the mesh decides.
+%% What this node's own change says: a place, removed, or mesh if the mesh has the same.
 own(Name, Host, Family) ->
     case change(Name, Host) of
         {Node, Change} -> decide(Change, epmesh_names:info(Node), Host, Family);
-        undefined -> mesh
+        undefined -> unmapped
     end.
 
 %% With EPMESH_VIA only the peer can reach other nodes.
@@ -116,7 +215,7 @@ change(Node) ->
 decide(#{to := removed}, #{source := mapping}, _Host, _Family) ->
     removed;
 decide(#{to := removed}, _Entry, _Host, _Family) ->
-    mesh;
+    unmapped;
 decide(#{to := #{address := undefined}}, _Entry, _Host, _Family) ->
     mesh;
 decide(#{to := #{port := Port} = To} = Change, Entry, Host, Family) ->
@@ -131,7 +230,8 @@ decide(#{to := #{port := Port} = To} = Change, Entry, Host, Family) ->
                 false -> Own
             end;
         #{source := Source} when Source =:= live; Source =:= adopted ->
-            against_registration(Own, Family);
+            %% Another port than the registered one is a forwarded port, or is outdated.
+            if_open(Own, mesh, Family);
         _ ->
             Own
     end.
@@ -145,28 +245,22 @@ means_the_same(#{before := Before}, Entry) -> Entry =/= Before.
 %% epmdless would dial the own address. With a relay the mesh's comes first, so that rules apply,
 %% and the relay may reach an address that this node does not.
 either(Own, InMesh, Family) ->
-    HasRelay = epmesh_names:get(ask_for_routes, false),
-    IsOpen = fun() -> probe(InMesh, Family) =:= open end,
     TakesMesh =
-        case HasRelay of
-            true -> IsOpen() orelse probe(Own, Family) =/= open;
-            false -> gives_way(probe(Own, Family), IsOpen)
+        case epmesh_names:get(ask_for_routes, false) of
+            true -> probe(InMesh, Family) =:= open orelse probe(Own, Family) =/= open;
+            false -> gives_way(Own, InMesh, Family)
         end,
     case TakesMesh of
         true -> mesh;
         false -> Own
     end.
 
-gives_way(open, _OtherIsOpen) -> false;
-gives_way(closed, _OtherIsOpen) -> true;
-%% It may only be slow.
-gives_way(silent, OtherIsOpen) -> OtherIsOpen().
-
-%% A mapping to another port than the registered one leads to a forwarded port, or is outdated.
-against_registration(Own, Family) ->
-    case probe(Own, Family) of
-        open -> Own;
-        _ -> mesh
+gives_way(Preferred, Other, Family) ->
+    case probe(Preferred, Family) of
+        open -> false;
+        closed -> true;
+        %% It may only be slow.
+        silent -> probe(Other, Family) =:= open
     end.
 
 probe({ok, Address, Port, _Version}, Family) ->

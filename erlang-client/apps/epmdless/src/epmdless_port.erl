@@ -1,9 +1,13 @@
 %% The ports in epmdless's environment variables and flags.
 -module(epmdless_port).
 
--export([dist/0, proto/0, remsh/0, flag/0, first/1]).
+-export([dist/0, proto/0, fallback/1]).
+
+-export_type([fallback/0]).
 
 -type given() :: {ok, inet:port_number()} | error.
+%% guess: unless an epmd on the node's host knows better.
+-type fallback() :: {guess | fixed, inet:port_number()} | none.
 
 %% The port of this node, or of all nodes: ERL_DIST_PORT.
 -spec dist() -> given().
@@ -15,22 +19,29 @@ dist() ->
 proto() ->
     read("EPMDLESS_DIST_PORT").
 
-%% The port of the node that a remote shell connects to.
--spec remsh() -> given().
-remsh() ->
-    read("EPMDLESS_REMSH_PORT").
+%% The port at which an epmd module expects the nodes that it does not know.
+-spec fallback(epmdless_client | epmdless_static) -> fallback().
+fallback(epmdless_client) ->
+    case {first([read("EPMDLESS_REMSH_PORT"), dist()]), flag()} of
+        {{ok, Port}, error} -> {guess, Port};
+        %% With -erl_epmd_port no epmd is asked, and the flag's port would pass for its answer.
+        {{ok, Port}, {ok, _}} -> {fixed, Port};
+        {error, _} -> none
+    end;
+fallback(epmdless_static) ->
+    case first([dist(), epmesh_own:listen_port(), flag()]) of
+        {ok, Port} when Port > 0 -> {fixed, Port};
+        _ -> none
+    end.
 
-%% The port of all nodes: -erl_epmd_port.
--spec flag() -> given().
 flag() ->
     case init:get_argument(erl_epmd_port) of
         {ok, [[Text] | _]} -> parse(Text);
         _ -> error
     end.
 
--spec first([given()]) -> given().
 first([{ok, Port} | _]) -> {ok, Port};
-first([error | Others]) -> first(Others);
+first([_ | Others]) -> first(Others);
 first([]) -> error.
 
 read(Variable) ->

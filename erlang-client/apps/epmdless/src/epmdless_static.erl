@@ -25,8 +25,6 @@ listen_port_please(Name, Host) ->
         {error, Given} -> Given
     end.
 
-%% The mesh takes precedence over the common port: its addresses need no resolver, and nodes on
-%% other ports are reached too.
 -spec address_please(string(), string(), inet | inet6) -> epmdless_lookup:found().
 address_please(Name, Host, Family) ->
     epmdless_lookup:address_please(Name, Host, Family, fallback()).
@@ -45,17 +43,7 @@ port_please(Name, Host, Timeout) ->
     epmdless_lookup:port_please(Name, Host, Timeout, fallback()).
 
 fallback() ->
-    case epmdless_port:first([epmdless_port:dist(), flag()]) of
-        {ok, Port} -> {fixed, Port};
-        error -> none
-    end.
-
-%% epmesh_lookup knows the flag's new spelling, which takes precedence.
-flag() ->
-    case epmesh_own:listen_port() of
-        undefined -> epmdless_port:flag();
-        {ok, _} -> error
-    end.
+    epmdless_port:fallback(?MODULE).
 
 -spec names() -> {ok, [{string(), inet:port_number()}]} | {error, term()}.
 names() ->

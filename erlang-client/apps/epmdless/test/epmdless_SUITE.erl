@@ -27,6 +27,8 @@ all() ->
         olderPeer_getsNoLateChange,
         twoAddresses_theOwnCountsWhileItAccepts,
         twoAddresses_ofARegisteredNode_theOwnCounts,
+        twoAddresses_withoutAnOwnMapping_theNameCounts,
+        outdatedMapping_givesWayToTheCommonPort,
         lonePeerLosesItsData_mappingsAreSharedAgain,
         peerOfAMeshLosesItsData_aRemovalHolds,
         hostThatOnlyTheNodeResolves_isSharedByAddress,
@@ -132,10 +134,8 @@ remoteShell_takesThePortFromTheEnvironment(Config) ->
     ?assertEqual({0, <<"pong">>}, Ask("EPMDLESS_REMSH_PORT", APort, Deaf)),
     ?assertEqual({0, <<"pong">>}, Ask("EPMDLESS_REMSH_PORT", APort, [])),
     ?assertEqual({0, <<"pang">>}, Ask("ERL_DIST_PORT", epmesh_world:free_port(), Deaf)),
-    %% A node that listens finds itself at that port, and logs that, as with the original.
-    %% Only net_setuptime ends that attempt.
-    {0, Said} = Ask("ERL_DIST_PORT", epmesh_world:free_port(), ["-kernel", "net_setuptime", "1"]),
-    ?assertNotEqual(nomatch, string:find(Said, "pang")).
+    %% A node that dialled itself would log that, and wait for net_setuptime.
+    ?assertEqual({0, <<"pang">>}, Ask("ERL_DIST_PORT", epmesh_world:free_port(), [])).
 
 staticPort_isThatOfEveryNode(Config) ->
     Port = str(epmesh_world:free_port()),
@@ -234,7 +234,10 @@ commonPort_comesAfterMappingsAndTheMesh(Config) ->
     [APort, BPort, Closed] = [epmesh_world:free_port() || _ <- [a, b, closed]],
     A = start(Config, Port, a, epmdless_client, [{"ERL_DIST_PORT", str(APort)}]),
     _ = start(Config, Port, b, epmdless_client, [{"ERL_DIST_PORT", str(BPort)}]),
-    ?assertEqual(APort, port(A, "unknown")),
+    Unknown = {epmdless_client, address_please, ["unknown", "localhost", inet]},
+    ?assertEqual({error, noport}, epmesh_world:call(A, Unknown)),
+    true = epmesh_world:call(A, {os, putenv, ["ERL_DIST_PORT", "8008"]}),
+    ?assertEqual(8008, port(A, "unknown")),
     true = epmesh_world:call(A, {os, putenv, ["EPMDLESS_REMSH_PORT", "8009"]}),
     ?assertEqual(8009, port(A, "unknown")),
     leads(A, "b", BPort),
@@ -389,10 +392,12 @@ twoAddresses_theOwnCountsWhileItAccepts(Config) ->
     InMesh = in_table(A, <<"b@localhost">>),
     ?assertNotEqual(Own, InMesh),
     ?assertEqual({Own, BPort}, place(A, "b")),
+    ?assertEqual([{{"b", Own}, {"localhost", BPort}}], dist(A, list_nodes, [])),
 
     %% The host has moved, and only the mesh knows. To repeat the mapping changes nothing.
     ok = gen_tcp:close(Listen),
     ?assertEqual({InMesh, BPort}, place(A, "b")),
+    ?assertEqual([{{"b", InMesh}, {"localhost", BPort}}], dist(A, list_nodes, [])),
     next_millisecond(),
     ok = dist(A, add_node, [b@localhost, BPort]),
     epmesh_world:until(fun() -> place(A, "b") =:= {InMesh, BPort} end),
@@ -414,6 +419,38 @@ twoAddresses_ofARegisteredNode_theOwnCounts(Config) ->
     _ = start(Config, Port, b, epmdless_client, [{"ERL_DIST_PORT", str(BPort)}], Bound),
     ?assertNotEqual(Own, in_table(A, <<"b@localhost">>)),
     ok = dist(A, add_node, [b@localhost, BPort]),
+    ?assertEqual(pong, ping(A, b@localhost)).
+
+%% The original dials the address that the name resolves to, which may be that of a VPN.
+twoAddresses_withoutAnOwnMapping_theNameCounts(Config) ->
+    Port = epmesh_world:free_port(),
+    _ = epmesh_world:peer(?config(dir, Config), Port),
+    BPort = epmesh_world:free_port(),
+    A = start(Config, Port, a, epmdless_client, [{"EPMDLESS_REMSH_PORT", str(BPort)}]),
+    Named = resolves_localhost(A, {127, 0, 0, 2}),
+    B = start(Config, Port, b, epmdless_client, [{"ERL_DIST_PORT", str(BPort)}]),
+    ?assertNotEqual(Named, in_table(A, <<"b@localhost">>)),
+    ?assertEqual({Named, BPort}, place(A, "b")),
+
+    %% Another node's mapping at the common port.
+    ok = dist(B, add_node, [c@localhost, "127.0.0.3", BPort]),
+    _ = in_table(A, <<"c@localhost">>),
+    ?assertEqual({Named, BPort}, place(A, "c")),
+    ?assertEqual([{{"c", Named}, {"localhost", BPort}}], dist(A, list_nodes, [])),
+
+    %% Where the original would not connect, the mesh's address counts.
+    Bound = ["-kernel", "inet_dist_use_interface", address("127.0.0.1")],
+    _ = start(Config, Port, d, epmdless_client, [], Bound),
+    _ = in_table(A, <<"d@localhost">>),
+    ?assertEqual(pong, ping(A, d@localhost)).
+
+outdatedMapping_givesWayToTheCommonPort(Config) ->
+    [Port, Nobody, Common, Old] = [epmesh_world:free_port() || _ <- [peer, nobody, common, old]],
+    _ = epmesh_world:peer(?config(dir, Config), Port),
+    A = start(Config, Port, a, epmdless_client, [{"EPMDLESS_REMSH_PORT", str(Common)}]),
+    ok = mesh(A, add_node, [b@localhost, Old]),
+    leads(A, "b", Old),
+    _ = start(Config, Nobody, b, epmdless_client, [{"ERL_DIST_PORT", str(Common)}]),
     ?assertEqual(pong, ping(A, b@localhost)).
 
 lonePeerLosesItsData_mappingsAreSharedAgain(Config) ->
