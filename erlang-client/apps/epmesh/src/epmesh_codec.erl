@@ -7,7 +7,7 @@
 %% that OTP 29 does not load, and the packages ship one build for both.
 -module(epmesh_codec).
 
--export([hello/2, request/2, split/1, decode/1, node_info/1]).
+-export([hello/2, request/2, split/1, decode/1, node_info/1, local_endpoint/2]).
 
 -export_type([request/0, message/0, node_record/0, node_info/0, mapping/0, peer/0]).
 -export_type([answer/0, version/0, registration/0, raw/0]).
@@ -400,6 +400,17 @@ node_record(Bytes) ->
 %% Decodes all of a name's record.
 -spec node_info(raw()) -> node_info().
 node_info(Record) ->
+    element(1, node_fields(Record)).
+
+%% A name as a node dials it that runs on the host of this peer.
+-spec local_endpoint(node_record(), Peer :: binary()) -> node_record().
+local_endpoint({Node, {_, Port, Version}, Record} = Listed, Peer) ->
+    case node_fields(Record) of
+        {#{peer := Peer}, <<_, _/bits>> = Local} -> {Node, {address(Local), Port, Version}, Record};
+        _ -> Listed
+    end.
+
+node_fields(Record) ->
     {Node, R1} = string_field(Record),
     {HostIs, R2} = choice(R1, [verified, assumed]),
     {Address, R3} = string_field(R2),
@@ -414,7 +425,7 @@ node_info(Record) ->
     {_Lowest, R12} = u16(R11),
     {_Protocol, R13} = u8(R12),
     {Standing, R14} = choice(R13, [sole, winner, loser]),
-    #{
+    Info = #{
         node => Node,
         address => address(Address),
         port => Port,
@@ -428,7 +439,11 @@ node_info(Record) ->
         since => Since,
         conflicting => Standing =/= sole,
         may_ask => may_ask(R14, Type)
-    }.
+    },
+    {Info, local_address(R14)}.
+
+local_address(<<_MayAsk, Field/bits>>) when Field =/= <<>> -> element(1, string_field(Field));
+local_address(_Absent) -> <<>>.
 
 may_ask(<<Flag, _/bits>>, _Type) -> Flag =/= 0;
 may_ask(<<>>, Type) -> Type =:= ?NORMAL.

@@ -425,11 +425,14 @@ message({error, 0, Code, Text}, State) ->
     fail({Code, Text}, State);
 message(Other, #state{link = {greeting, _}} = State) ->
     fail({malformed, {expected, welcome, Other}}, State);
-message({answer, Number, {watched, _, _, _, _, _} = Watched}, #state{watch = Watch} = State) ->
-    {Requests, Next} = epmesh_watch:watched(Number, Watched, Watch),
+message({answer, Number, {watched, Kind, More, Version, Nodes, Gone}}, State) ->
+    Watched = {watched, Kind, More, Version, from_here(Nodes, State), Gone},
+    {Requests, Next} = epmesh_watch:watched(Number, Watched, State#state.watch),
     lists:foldl(fun tell/2, State#state{watch = Next}, Requests);
+message({answer, Number, {found, {Node, _, _} = Found}}, State) ->
+    answer(Number, {found, hd(from_here([Found], State))}, found(Node, State));
 message({answer, Number, Answer}, State) ->
-    answer(Number, Answer, found(Answer, State));
+    answer(Number, Answer, State);
 message({error, Number, Code, Text}, #state{watch = Watch} = State) ->
     Failed = State#state{watch = epmesh_watch:failed(Number, Code, Watch)},
     answer(Number, {error, {Code, Text}}, Failed);
@@ -442,16 +445,21 @@ message(_Unknown, State) ->
     %% From a later version, which lets clients skip it.
     State.
 
+%% A node of the peer's host may listen at an address that only this host reaches.
+from_here(Nodes, #state{welcome = #{peer := Peer}}) ->
+    case epmesh_container:is_inside() of
+        true -> Nodes;
+        false -> [epmesh_codec:local_endpoint(Node, Peer) || Node <- Nodes]
+    end.
+
 %% Unless all names are watched, watches each name that was looked up.
-found({found, {Node, _, _}}, #state{watch = Watch} = State) ->
+found(Node, #state{watch = Watch} = State) ->
     {Requests, Begin} = epmesh_watch:found(Node, Watch),
     Told = lists:foldl(fun tell/2, State, Requests),
     case Begin of
         none -> Told;
         _ -> begin_watch(Begin, Told)
-    end;
-found(_, State) ->
-    State.
+    end.
 
 answer(Number, Answer, #state{requests = Requests} = State) ->
     case maps:take(Number, Requests) of

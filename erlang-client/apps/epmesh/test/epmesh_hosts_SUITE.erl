@@ -16,6 +16,7 @@ all() ->
     [
         nodes_meetByFullName,
         addNode_onOneHost_isEnoughForAll,
+        node_listeningOnOneAddress_isReachedFromItsHost,
         container_registersWithThePeerOfItsHost,
         container_thatMayNotRegister_isToldWhy,
         container_listeningOnLoopback_isToldWhy,
@@ -163,6 +164,19 @@ addNode_onOneHost_isEnoughForAll(Config) ->
     epmesh_world:until(fun() ->
         epmesh_world:call(A, {epmesh, lookup, [Name]}) =:= {error, not_found}
     end).
+
+node_listeningOnOneAddress_isReachedFromItsHost(Config) ->
+    Tool = node(Config, 2, tool, ["-hidden" | epmesh_world:flags()], ?EPMD_PORT),
+    Reach = fun({Name, Interface}) ->
+        Flags = ["-kernel", "inet_dist_use_interface", Interface | epmesh_world:flags()],
+        _ = node(Config, 2, list_to_atom(Name), Flags, ?EPMD_PORT),
+        epmesh_world:until(fun() -> ping(Tool, 2, Name) =:= pong end)
+    end,
+    lists:foreach(Reach, [{"a", "{127,0,0,1}"}, {"b", "{127,0,1,1}"}, {"c", "{10,213,79,2}"}]),
+    %% Other hosts must not take that for their own loopback.
+    Far = node(Config, 3, far),
+    Ask = {epmesh_epmd, address_please, ["a", host(2), inet]},
+    epmesh_world:until(fun() -> element(2, epmesh_world:call(Far, Ask)) =:= {10, 213, 79, 2} end).
 
 container_registersWithThePeerOfItsHost(Config) ->
     ByHost = [{"EPMESH_PEER", gateway()}],

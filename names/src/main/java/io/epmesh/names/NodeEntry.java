@@ -19,6 +19,7 @@ import java.util.OptionalLong;
 /// @param standing its place among entries of the same full name
 /// @param mayAsk whether peers and checks may connect to the node to ask who it is: it is not known
 ///   to be other than the BEAM, and `ask-nodes` is not off on its host
+/// @param localAddress where the nodes of its own host reach it, if not at `address`
 public record NodeEntry(
         FullName node,
         HostIs hostIs,
@@ -32,7 +33,8 @@ public record NodeEntry(
         Instant since,
         Protocol protocol,
         Standing standing,
-        boolean mayAsk) {
+        boolean mayAsk,
+        Optional<String> localAddress) {
 
     public NodeEntry {
         Ranges.check("port", port, 0, 0xffff);
@@ -69,7 +71,8 @@ public record NodeEntry(
                 since,
                 protocol,
                 standing,
-                type == Type.NORMAL);
+                type == Type.NORMAL,
+                Optional.empty());
     }
 
     /// {@return this entry with another standing}
@@ -77,8 +80,20 @@ public record NodeEntry(
         return standing == other
                 ? this
                 : new NodeEntry(
-                        node, hostIs, address, port, type, source, state, peer, creation, since,
-                        protocol, other, mayAsk);
+                        node,
+                        hostIs,
+                        address,
+                        port,
+                        type,
+                        source,
+                        state,
+                        peer,
+                        creation,
+                        since,
+                        protocol,
+                        other,
+                        mayAsk,
+                        localAddress);
     }
 
     /// {@return this entry for another kind of node}
@@ -96,7 +111,8 @@ public record NodeEntry(
                 since,
                 protocol,
                 standing,
-                otherMayAsk);
+                otherMayAsk,
+                localAddress);
     }
 
     /// This entry, but a mapping without its time, which each repetition of a write renews.

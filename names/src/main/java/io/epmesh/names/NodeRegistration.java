@@ -21,7 +21,7 @@ import java.util.OptionalLong;
 /// | since, ms since 1970, 64 | flags 8: 1 host verified, 2 adopted, 4 creation verified,
 ///   8 declined, 16 takes streams |
 /// | host: length 16, UTF-8 | address: the same, empty for the peer's own |
-/// | Extra: length 16, bytes |
+/// | Extra: length 16, bytes | local address: as the host; may be absent or empty |
 /// ```
 ///
 /// @param name short name, or the full name of a namesake
@@ -38,6 +38,7 @@ import java.util.OptionalLong;
 /// @param adopted whether it registered before its peer started, and holds no connection
 /// @param declined whether it has refused to give its name, and would log each further question
 /// @param takesStreams whether its Erlang client has a stream port at its peer
+/// @param localAddress where the nodes of its own host reach it, if other hosts cannot use that
 public record NodeRegistration(
         String name,
         String host,
@@ -52,7 +53,8 @@ public record NodeRegistration(
         Bytes extra,
         boolean adopted,
         boolean declined,
-        boolean takesStreams) {
+        boolean takesStreams,
+        Optional<String> localAddress) {
     public static final int KIND = 1;
 
     private static final int HOST_VERIFIED = 1;
@@ -94,7 +96,8 @@ public record NodeRegistration(
                 extra,
                 false,
                 false,
-                false);
+                false,
+                Optional.empty());
     }
 
     /// {@return the key of a registration}
@@ -158,7 +161,8 @@ public record NodeRegistration(
                             since,
                             protocol,
                             NodeEntry.Standing.SOLE,
-                            mayAsk(description)));
+                            mayAsk(description),
+                            localAddress));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
@@ -171,8 +175,8 @@ public record NodeRegistration(
                         | (creationVerified ? CREATION_VERIFIED : 0)
                         | (declined ? DECLINED : 0)
                         | (takesStreams ? TAKES_STREAMS : 0);
-        return new FieldWriter()
-                .u16(port)
+        FieldWriter out = new FieldWriter();
+        out.u16(port)
                 .u8(nodeType)
                 .u8(protocol.protocol())
                 .u16(protocol.highestVersion())
@@ -182,8 +186,9 @@ public record NodeRegistration(
                 .u8(flags)
                 .string(host)
                 .string(address.orElse(""))
-                .bytes(extra)
-                .toBytes();
+                .bytes(extra);
+        localAddress.ifPresent(out::string);
+        return out.toBytes();
     }
 
     /// {@return the registration under a key, if it is one that this version can read}
@@ -217,6 +222,8 @@ public record NodeRegistration(
                 in.bytes("Extra"),
                 (flags & ADOPTED) != 0,
                 (flags & DECLINED) != 0,
-                (flags & TAKES_STREAMS) != 0);
+                (flags & TAKES_STREAMS) != 0,
+                Optional.of(in.hasMore() ? in.string("localAddress") : "")
+                        .filter(text -> !text.isEmpty()));
     }
 }

@@ -70,7 +70,8 @@ public final class MeshState {
                 node.extra(),
                 node.adopted(),
                 false,
-                node.takesStreams());
+                node.takesStreams(),
+                Optional.empty());
     }
 
     /// {@return a copy for a node that is not at its peer's address}
@@ -104,7 +105,8 @@ public final class MeshState {
                 node.extra(),
                 true,
                 node.declined(),
-                node.takesStreams());
+                node.takesStreams(),
+                Optional.empty());
     }
 
     /// {@return a registration whose host part is assumed}

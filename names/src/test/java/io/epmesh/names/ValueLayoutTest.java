@@ -217,6 +217,17 @@ class ValueLayoutTest {
     }
 
     @Test
+    void localAddress_isAFieldMore_thatFormerVersionsNeitherWriteNorRead() {
+        Bytes value = new FieldWriter().string("::1").toBytes();
+        Bytes longer = Bytes.copyOf(HexFormat.of().parseHex("" + NODE.encode() + value));
+
+        NodeRegistration node = NodeRegistration.decode(NODE.key(), longer).orElseThrow();
+
+        assertThat(node.localAddress()).hasValue("::1");
+        assertThat(node.encode()).isEqualTo(longer);
+    }
+
+    @Test
     void relayPort_isAFieldMore_thatFormerVersionsNeitherWriteNorRead() {
         Bytes value = PEER.withRelayPort(4372).encode();
 

@@ -12,7 +12,7 @@ import java.util.OptionalLong;
 /// @param registration its latest one; id and age stay the same for the node's life
 /// @param isFar whether it is in another network namespace, whose sockets we cannot see
 /// @param socket the inode of its listening socket, if it is clear which one that is
-/// @param boundTo the only address at which it listens, if it did not register from there
+/// @param boundTo the only address at which it listens, if that is known
 public record NodeRecord(
         Registration registration,
         boolean isFar,

@@ -49,19 +49,17 @@ final class Questions {
     void inspected(Slot slot, Event.Inspected result, Now now) {
         NodeRecord node = slot.node;
         List<Listener> listeners = result.listeners();
-        Optional<InetAddress> bound =
+        List<InetAddress> bound =
                 listeners.stream()
                         .map(Listener::address)
-                        .filter(it ->
-                                !it.isAnyLocalAddress()
-                                        && !it.equals(slot.node.registration().source()))
-                        .findFirst();
+                        .filter(it -> !it.isAnyLocalAddress())
+                        .toList();
         if (listeners.size() == 1) {
             if (slot.isHeld() && node.socket().isEmpty()) {
                 node = node.withSocket(OptionalLong.of(listeners.getFirst().inode()));
             }
-            slots.update(slot, bound.map(node::at).orElse(node));
-        } else if (bound.isPresent()
+            slots.update(slot, bound.isEmpty() ? node : node.at(bound.getFirst()));
+        } else if (!bound.stream().allMatch(node.registration().source()::equals)
                 && node.boundTo().isEmpty()
                 && node.naming() == Naming.NAMED
                 && mayAsk.test(node.registration())) {

@@ -211,10 +211,15 @@ public final class PeerRelay implements AutoCloseable {
         return switch (resolver.resolve(new Question.Connect(node), table.get())) {
             case Resolution.ViaRelay via -> endpoint(via, source, loopback);
             case Resolution.Direct(NodeEntry entry) ->
-                    CompletableFuture.completedFuture(Endpoint.of(entry));
+                    CompletableFuture.completedFuture(fromThisHost(entry));
             case Resolution.SameHost _, Resolution.Unknown _ ->
                     CompletableFuture.completedFuture(Optional.empty());
         };
+    }
+
+    private Optional<Endpoint> fromThisHost(NodeEntry entry) {
+        Optional<String> local = entry.localAddress().filter(_ -> table.get().isOwn(entry));
+        return Endpoint.of(entry).map(it -> new Endpoint(local.orElse(it.address()), it.port()));
     }
 
     private CompletionStage<Optional<Endpoint>> endpoint(

@@ -232,13 +232,29 @@ public final class LocalNodes {
                 Bytes.copyOf(info.extra().toBytes()),
                 node.tenure() == Tenure.ADOPTED,
                 node.naming() == Naming.DECLINED,
-                registration.takesStreams());
+                registration.takesStreams(),
+                localAddress(node).map(InetAddress::getHostAddress));
+    }
+
+    /// Where this host reaches a node whose entry has an address at which it does not listen.
+    private Optional<InetAddress> localAddress(NodeRecord node) {
+        if (node.isFar()) {
+            return Optional.empty();
+        }
+        if (node.boundTo().isPresent()) {
+            return node.boundTo().filter(it -> !isReachable(it));
+        }
+        boolean listensEverywhere = node.socket().isPresent();
+        return Optional.of(node.registration().source())
+                .filter(_ -> listensEverywhere && isBehindNat());
     }
 
     /// Whether other hosts can use an address of this one. They cannot if this host is behind NAT.
     private boolean isReachable(InetAddress address) {
-        return !address.isLoopbackAddress()
-                && !address.isLinkLocalAddress()
-                && OwnAddresses.containsLiteral(state.get().description().advertise().getFirst());
+        return !address.isLoopbackAddress() && !address.isLinkLocalAddress() && !isBehindNat();
+    }
+
+    private boolean isBehindNat() {
+        return !OwnAddresses.containsLiteral(state.get().description().advertise().getFirst());
     }
 }

@@ -12,7 +12,6 @@ import io.epmesh.node.local.PeerAddresses;
 import io.epmesh.relay.Place;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -111,7 +110,7 @@ public final class TargetLocator {
                         it.address()
                                 .flatMap(literal -> address(literal, it.port()))
                                 .map(TargetLocator::near)
-                                .orElseGet(() -> here(it.port(), now)));
+                                .orElseGet(() -> here(it.port(), now.lookup(it.node()), now)));
     }
 
     /// A registered node of this host that takes connections.
@@ -133,16 +132,19 @@ public final class TargetLocator {
         return new Place.Near(Stream.concat(own.stream(), Stream.of(asked)).distinct().toList());
     }
 
-    private Place.Near here(int port, NameTable now) {
-        List<InetSocketAddress> all = new ArrayList<>();
+    private Place.Near here(int port, Optional<NodeEntry> entry, NameTable now) {
+        Set<InetSocketAddress> all = new LinkedHashSet<>();
+        entry.filter(now::isOwn)
+                .flatMap(NodeEntry::localAddress)
+                .flatMap(own -> address(own, port))
+                .ifPresent(all::add);
         loopbacks.forEach(own -> all.add(new InetSocketAddress(own, port)));
 
         now.description(now.snapshot().self()).stream()
                 .flatMap(self -> self.advertise().stream())
                 .flatMap(own -> address(own, port).stream())
-                .filter(own -> !all.contains(own))
                 .forEach(all::add);
-        return new Place.Near(all);
+        return new Place.Near(List.copyOf(all));
     }
 
     /// The tunnel ports of the other living peers.

@@ -107,7 +107,9 @@ final class EntryCodec {
                     .u16(node.protocol().lowestVersion())
                     .u8(node.protocol().protocol())
                     .choice(node.standing(), STANDINGS);
-            if (node.type() == NodeEntry.Type.NORMAL && !node.mayAsk()) {
+            if (node.localAddress().isPresent()) {
+                fields.bool(node.mayAsk()).string(node.localAddress().get());
+            } else if (node.type() == NodeEntry.Type.NORMAL && !node.mayAsk()) {
                 fields.bool(false); // without this field the type decides
             }
         });
@@ -139,7 +141,9 @@ final class EntryCodec {
                 new NodeEntry.Protocol(
                         f.u16("highestVersion"), f.u16("lowestVersion"), f.u8("protocol")),
                 f.choice("standing", STANDINGS),
-                f.hasMore() ? f.bool("mayAsk") : type == NodeEntry.Type.NORMAL);
+                f.hasMore() ? f.bool("mayAsk") : type == NodeEntry.Type.NORMAL,
+                Optional.of(f.hasMore() ? f.string("localAddress") : "")
+                        .filter(it -> !it.isEmpty()));
     }
 
     static void peer(FieldWriter out, PeerEntry peer) {

@@ -105,6 +105,7 @@ class StreamProspectTest {
                 it.extra(),
                 false,
                 false,
-                true);
+                true,
+                Optional.empty());
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.epmd.nodes.Identity;
+import io.epmesh.epmd.nodes.NodeRecord;
 import io.epmesh.epmd.nodes.NodeRecord.Naming;
 import io.epmesh.epmd.nodes.NodeRecord.Tenure;
 import io.epmesh.epmd.protocol.Extra;
@@ -55,6 +56,35 @@ class LocalNodesTest {
         assertThat(published.address()).isEmpty();
         assertThat(published.creation()).isEqualTo(101);
         assertThat(published.creationVerified()).isFalse();
+    }
+
+    @Test
+    void localAddress_isWhereTheNodeListens_ifTheEntryHasAnotherAddress() {
+        InetAddress bound = InetAddress.ofLiteral("127.0.1.1");
+        LocalNodes onItsAddress = new LocalNodes(advertising("127.0.0.1"));
+        LocalNodes behindNat = new LocalNodes(advertising("192.0.2.1"));
+
+        assertThat(localAddress(onItsAddress, Optional.of(bound))).hasValue("127.0.1.1");
+        assertThat(localAddress(onItsAddress, Optional.empty())).isEmpty();
+        assertThat(localAddress(behindNat, Optional.empty())).hasValue("127.0.0.1");
+    }
+
+    private static PeerDescription advertising(String address) {
+        return new PeerDescription(4369, "1", address + ":4370", List.of("h1"), List.of(address));
+    }
+
+    private static Optional<String> localAddress(LocalNodes host, Optional<InetAddress> boundTo) {
+        Registration a = node(1, "a", 9001);
+        host.put(
+                new NodeRecord(
+                        a,
+                        false,
+                        Tenure.HELD,
+                        Naming.NAMED,
+                        Identity.of(a),
+                        OptionalLong.of(1),
+                        boundTo));
+        return host.entry("a", PeerId.parse(Samples.ID_1)).orElseThrow().localAddress();
     }
 
     @Test

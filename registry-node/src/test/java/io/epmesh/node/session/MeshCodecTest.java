@@ -348,11 +348,11 @@ class MeshCodecTest {
         ByteBuffer node = one.toBuffer();
         FieldWriter body = new FieldWriter().bool(false).u32(2);
         for (int i = 0; i < 2; i++) {
-            body.u32(node.remaining() - 4 + 3);
+            body.u32(node.remaining() - 4 + 5);
             for (int at = 4; at < node.remaining(); at++) {
                 body.u8(node.get(at));
             }
-            body.bool(true).u16(0xabcd); // mayAsk, and a later field
+            body.bool(true).string("").u16(0xabcd); // mayAsk, localAddress, and a later field
         }
 
         assertThat(
