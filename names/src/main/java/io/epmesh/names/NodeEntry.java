@@ -115,8 +115,8 @@ public record NodeEntry(
                 localAddress);
     }
 
-    /// This entry, but a mapping without its time, which each repetition of a write renews.
-    NodeEntry forComparison() {
+    /// {@return this entry, but a mapping without its time} Each repetition of a write renews that.
+    public NodeEntry forComparison() {
         return source != Source.MAPPING
                 ? this
                 : new NodeEntry(

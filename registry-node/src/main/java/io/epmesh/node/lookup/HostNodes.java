@@ -43,7 +43,10 @@ public record HostNodes(List<Location> registered, List<NodeEntry> mapped) {
                                                         node.address())))
                         .distinct()
                         .toList(),
-                nodes.stream().filter(node -> node.peer().isEmpty()).toList());
+                nodes.stream()
+                        .filter(node -> node.peer().isEmpty())
+                        .map(NodeEntry::forComparison)
+                        .toList());
     }
 
     /// Whether a peer's nodes have a say in where their host part leads. They have none if the name

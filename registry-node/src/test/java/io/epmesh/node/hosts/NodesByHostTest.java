@@ -9,10 +9,29 @@ import io.epmesh.names.NameHistory;
 import io.epmesh.names.NameTable;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodeMapping;
+import io.epmesh.node.lookup.HostNodes;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class NodesByHostTest {
+    /// Otherwise the hosts file would count as pending forever.
+    @Test
+    void follow_mappingIsWrittenAgain_agreesWithTheTable() {
+        MeshState mesh = new MeshState();
+        mesh.describe(1, "10.0.0.1", "h1");
+        mesh.map("app@web", "10.0.0.9", 9100);
+        NameHistory history =
+                NameHistory.begin(1, mesh.publish(NameTable.empty(MeshState.id(1)), 1));
+        NodesByHost nodes = new NodesByHost();
+        nodes.follow(history);
+
+        mesh.map("app@web", "10.0.0.9", 9100);
+        NameTable table = mesh.publish(history.table(), 1);
+
+        assertThat(nodes.follow(history.next(table))).isFalse();
+        assertThat(nodes.current()).containsEntry("web", HostNodes.of(table, "web"));
+    }
+
     @Test
     void follow_hostOfAHiddenMappingMoves_hasItsNewAddress() {
         MeshState mesh = new MeshState();
