@@ -132,7 +132,8 @@ public record NodeEntry(
                         Instant.EPOCH,
                         protocol,
                         standing,
-                        mayAsk);
+                        mayAsk,
+                        localAddress);
     }
 
     /// {@return whether another entry of the same full name exists}
