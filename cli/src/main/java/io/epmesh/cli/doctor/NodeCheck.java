@@ -1,5 +1,6 @@
 package io.epmesh.cli.doctor;
 
+import io.epmesh.base.network.Addresses;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
@@ -51,7 +52,9 @@ final class NodeCheck {
         // A node that is named by loopback need not listen at the address that its peer advertises.
         boolean isLocalOnly = !known.isMapped() && node.hasLoopbackHost() && byEpmd.isPresent();
         Optional<InetSocketAddress> byMesh =
-                walk.byMesh().findFirst().filter(it -> it.getPort() != 0 && !isLocalOnly);
+                onThisHost()
+                        .or(() -> walk.byMesh().findFirst())
+                        .filter(it -> it.getPort() != 0 && !isLocalOnly);
         if (known.hasContainerAddress() && !known.usesMeshHost() && byMesh.isPresent()) {
             reportContainer(ports, byMesh.get());
         } else {
@@ -60,6 +63,16 @@ final class NodeCheck {
         }
         ports.checkRequirements(
                 known.peer().isPresent() ? inspector.nodes(walk.epmdPort, Scope.LOCAL) : List.of());
+    }
+
+    /// Where the client reaches a node of this host, if not at the address of its entry.
+    private Optional<InetSocketAddress> onThisHost() {
+        return known.entry()
+                .filter(_ -> known.isRegisteredHere())
+                .flatMap(entry ->
+                        entry.localAddress()
+                                .flatMap(Addresses::parse)
+                                .map(it -> new InetSocketAddress(it, entry.port())));
     }
 
     /// Comes first, because it may cause the other mistakes. Returns the port if the way needs it.

@@ -76,6 +76,40 @@ class NodeCheckTest {
     }
 
     @Test
+    void run_nodeOfThisHostThatListensOnLoopback_isNotWrong() {
+        InetSocketAddress epmd = FakeInspector.at("127.0.0.1", 4369);
+        NodeEntry listed = entry(9100, NodeEntry.State.UP, Optional.of(self().id()));
+        inspector.atPort =
+                new PortOccupant.Peer(
+                        List.of(),
+                        List.of(self()),
+                        new Status("", true, List.of(), List.of(), DivergenceTimes.Summary.NONE));
+        inspector.nodes.put(
+                "b@h2",
+                new NodeEntry(
+                        listed.node(),
+                        listed.hostIs(),
+                        listed.address(),
+                        listed.port(),
+                        listed.type(),
+                        listed.source(),
+                        listed.state(),
+                        listed.peer(),
+                        listed.creation(),
+                        listed.since(),
+                        listed.protocol(),
+                        listed.standing(),
+                        true,
+                        Optional.of("127.0.0.1")));
+        inspector.hosts.put("h2", epmd.getAddress());
+        inspector.ports.put(epmd, found(9100));
+        inspector.handshakes.put(
+                FakeInspector.at("127.0.0.1", 9100), inspector.handshakes.remove(PORT));
+
+        assertThat(wrong()).isEmpty();
+    }
+
+    @Test
     void run_nodeThatListensOnLoopbackAndIsNamedSo_isNotWrong() {
         InetSocketAddress epmd = FakeInspector.at("127.0.0.1", 4369);
         inspector.nodes.put("b@localhost", entry(9100, NodeEntry.State.UP));
