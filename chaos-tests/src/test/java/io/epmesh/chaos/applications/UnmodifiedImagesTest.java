@@ -47,8 +47,7 @@ final class UnmodifiedImagesTest {
             EPMESH_PEER=peer
             EPMESH_AUTO_CONNECT="my_app@*"
             """;
-    private static final String FLAGS =
-            "-pa …/epmesh/ebin -epmd_module epmesh_epmd -epmesh_preload";
+    private static final String FLAGS = "-pa …/epmesh/ebin -epmd_module epmesh_epmd";
     private static final String NO_EPMD = "-start_epmd false";
 
     /// Prints where `my_app@web` runs, and the nodes that the tool had connected by itself.

@@ -16,11 +16,14 @@ final class ClientVariables {
     static final String PROPERTY = "epmesh.erlang";
 
     private static final String AFLAGS = "ERL_AFLAGS";
-    private static final String SWITCHES = "-epmd_module epmesh_epmd -epmesh_preload";
+    private static final String SWITCHES = "-epmd_module epmesh_epmd";
 
-    /// The flags of an earlier call, perhaps by another installation.
+    /// The flags of an earlier call, perhaps by another installation. Up to 0.5.0 it had one more.
     private static final Pattern EARLIER =
-            Pattern.compile("-pa (\\\\.|[^\\s\\\\])++ " + SWITCHES + " ?");
+            Pattern.compile(
+                    "-pa (\\\\.|[^\\s\\\\])++(?<=/epmesh/ebin) "
+                            + SWITCHES
+                            + "( -epmesh_preload)? ?");
 
     private static final Pattern MODULE = Pattern.compile("(?<!\\S)-epmd_module\\s+(\\S+)\\s*");
 

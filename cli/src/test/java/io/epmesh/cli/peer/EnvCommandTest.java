@@ -98,10 +98,13 @@ class EnvCommandTest {
                     .containsEntry("CODE_LOADING_MODE", "interactive")
                     .containsEntry(
                             "ERL_AFLAGS",
-                            "-pa %s/my\\ lib/epmesh/ebin -epmd_module epmesh_epmd -epmesh_preload +S 1"
+                            "-pa %s/my\\ lib/epmesh/ebin -epmd_module epmesh_epmd +S 1"
                                     .formatted(home));
             assertThat(env(home, first, "--client")).isZero();
             assertThat(exported()).containsAllEntriesOf(first);
+            String older = "-pa /opt/epmesh/ebin -epmd_module epmesh_epmd -epmesh_preload +S 1";
+            assertThat(env(home, Map.of("ERL_AFLAGS", older), "--client")).isZero();
+            assertThat(exported()).containsEntry("ERL_AFLAGS", first.get("ERL_AFLAGS"));
 
             assertThat(env(home, Map.of("ERL_FLAGS", "-epmd_module other"), "--client"))
                     .isEqualTo(ExitCode.NO);
