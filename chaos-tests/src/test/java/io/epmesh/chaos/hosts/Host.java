@@ -84,6 +84,19 @@ public record Host(Entry entry, String name, String address, Path directory) {
 
     /// The body with which the peer of this host answers a GET, which must succeed.
     public String get(String path) {
+        return request("GET " + path, "", "");
+    }
+
+    /// Sends JSON with PUT `/api/v1/` + `path` to the peer of this host, which must take it.
+    public void put(String path, String json) {
+        int length = json.getBytes(StandardCharsets.UTF_8).length;
+        String headers = "X-Epmesh: 1\r\nContent-Length: " + length + "\r\n";
+        String _ = request("PUT /api/v1/" + path, headers, json);
+    }
+
+    private String request(String line, String headers, String content) {
+        String request =
+                "%s HTTP/1.0\r\nHost: 127.0.0.1:4371\r\n%s\r\n%s".formatted(line, headers, content);
         String answer =
                 call(() -> {
                     try (Socket socket = new Socket()) {
@@ -91,18 +104,14 @@ public record Host(Entry entry, String name, String address, Path directory) {
                                 new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 4371),
                                 HANG_MILLIS);
                         socket.setSoTimeout(HANG_MILLIS);
-                        socket.getOutputStream()
-                                .write(
-                                        "GET %s HTTP/1.0\r\nHost: 127.0.0.1:4371\r\n\r\n"
-                                                .formatted(path)
-                                                .getBytes(StandardCharsets.US_ASCII));
+                        socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
                         return new String(
                                 socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
                     }
                 });
         int body = answer.indexOf("\r\n\r\n");
         if (!answer.matches("(?s)HTTP/1\\.[01] 200 .*") || body < 0) {
-            throw new AssertionError("GET " + path + " on " + name + ": " + answer);
+            throw new AssertionError(line + " on " + name + ": " + answer);
         }
         return answer.substring(body + 4);
     }

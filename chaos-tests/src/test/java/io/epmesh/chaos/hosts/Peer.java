@@ -27,18 +27,21 @@ public final class Peer implements AutoCloseable {
     static final Path NEXT = Path.of(System.getProperty("epmesh.next", "" + APP));
 
     /// `bin/epmesh` of the source tree, or of a package.
-    static final String LAUNCHER = System.getProperty("epmesh.launcher", ROOT + "/bin/epmesh");
+    public static final String LAUNCHER =
+            System.getProperty("epmesh.launcher", ROOT + "/bin/epmesh");
 
     /// A package has its own jars.
     static final boolean IS_PACKAGE = System.getProperty("epmesh.launcher") != null;
 
     private final Host host;
+    private final String launcher;
     private Process process;
     private Path program = APP;
 
-    private Peer(Host host, Process process) {
+    private Peer(Host host, String launcher) throws IOException {
         this.host = host;
-        this.process = process;
+        this.launcher = launcher;
+        process = log(host, host.process(startCommand(host, launcher)));
     }
 
     /// Starts a peer that others can join; [#awaitEpmd] waits until it answers.
@@ -53,8 +56,13 @@ public final class Peer implements AutoCloseable {
 
     /// Starts a peer without a key, with a line of configuration.
     public static Peer start(Host host, String setting) throws IOException {
+        return startWith(LAUNCHER, host, setting);
+    }
+
+    /// The same with the `bin/epmesh` of any package.
+    public static Peer startWith(String launcher, Host host, String setting) throws IOException {
         configure(host, setting + "\ninsecure-gossip = true");
-        return new Peer(host, launch(host));
+        return new Peer(host, launcher);
     }
 
     /// Starts a peer that shares a key with the others, and may join through any of them.
@@ -65,13 +73,13 @@ public final class Peer implements AutoCloseable {
         String join = mesh.stream().map(Host::name).collect(Collectors.joining(","));
         String lines = String.join("\n", more);
         configure(host, "join = %s\nkey-file = %s\n%s".formatted(join, key, lines));
-        return new Peer(host, launch(host));
+        return new Peer(host, LAUNCHER);
     }
 
     /// Opens the EPMD port of a host, so that a peer can be started on it.
     public static SocketUnit held(Host host) throws IOException {
         configure(host, "gossip-address = %s\ninsecure-gossip = true".formatted(host.address()));
-        return SocketUnit.open(host, startCommand(host));
+        return SocketUnit.open(host, startCommand(host, LAUNCHER));
     }
 
     private static void configure(Host host, String settings) throws IOException {
@@ -105,13 +113,10 @@ public final class Peer implements AutoCloseable {
         }
     }
 
-    private static Process launch(Host host) throws IOException {
-        return log(host, host.process(startCommand(host)));
-    }
-
-    private static String[] startCommand(Host host) {
-        String[] start =
-                commandLine("start", "--config", "" + host.directory().resolve("epmesh.conf"));
+    private static String[] startCommand(Host host, String launcher) {
+        String[] start = {
+            launcher, "start", "--config", "" + host.directory().resolve("epmesh.conf")
+        };
         return Stream.concat(host.clock().stream(), Stream.of(start)).toArray(String[]::new);
     }
 
@@ -216,7 +221,7 @@ public final class Peer implements AutoCloseable {
 
     /// Starts it again with the same configuration and data, after [#kill] or [#stop].
     public void restart() throws IOException {
-        ProcessBuilder builder = withApp(host.process(startCommand(host)));
+        ProcessBuilder builder = withApp(host.process(startCommand(host, launcher)));
         builder.environment().put("EPMESH_APP", program.toString());
         process = appendLog(host, builder);
     }
@@ -244,7 +249,7 @@ public final class Peer implements AutoCloseable {
                                 "mount --bind \"$0\" \"$1\" && shift && exec \"$@\"",
                                 file.toString(),
                                 original.toString()));
-        command.addAll(List.of(startCommand(host)));
+        command.addAll(List.of(startCommand(host, launcher)));
         process = log(host, host.process(command.toArray(String[]::new)));
     }
 

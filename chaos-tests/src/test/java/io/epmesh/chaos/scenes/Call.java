@@ -1,0 +1,18 @@
+package io.epmesh.chaos.scenes;
+
+import java.util.Locale;
+
+/// One attempt to connect, which callers of every [Way] make.
+///
+/// @param from the number of the caller's host
+record Call(Round round, int from, Target target) {
+    boolean isLocal() {
+        return from == target.host();
+    }
+
+    @Override
+    public String toString() {
+        return "from h%d to %s, %s the change"
+                .formatted(from, target.name(), round.name().toLowerCase(Locale.ROOT));
+    }
+}

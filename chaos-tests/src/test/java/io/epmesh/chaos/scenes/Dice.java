@@ -1,0 +1,147 @@
+package io.epmesh.chaos.scenes;
+
+import static io.epmesh.chaos.scenes.Network.LAN;
+import static io.epmesh.chaos.scenes.Network.LOOPBACK;
+import static io.epmesh.chaos.scenes.Network.SECOND_LOOPBACK;
+import static io.epmesh.chaos.scenes.Network.VPN;
+
+import io.epmesh.chaos.scenes.Target.Binding;
+import io.epmesh.chaos.scenes.Target.Everywhere;
+import io.epmesh.chaos.scenes.Target.Listing;
+import io.epmesh.chaos.scenes.Target.MappedByAddress;
+import io.epmesh.chaos.scenes.Target.MappedByName;
+import io.epmesh.chaos.scenes.Target.Only;
+import io.epmesh.chaos.scenes.Target.Registered;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+
+/// Draws the scene of a seed. It favours nodes that plain Erlang can reach, because only those
+/// demand anything of us.
+final class Dice {
+    private static final int TARGETS = 10;
+
+    private final SplittableRandom random;
+    private final List<Network> networks;
+    private final boolean hasLongNames;
+
+    /// Whether both peers have the same main name, as two clones of one machine do.
+    private final boolean areNamesakes;
+
+    private Dice(long seed) {
+        random = new SplittableRandom(seed);
+        networks = oneIn(5) ? List.of(LAN) : List.of(LAN, VPN);
+        hasLongNames = random.nextBoolean();
+        areNamesakes = oneIn(5);
+    }
+
+    static Scene draw(long seed) {
+        return new Dice(seed).scene();
+    }
+
+    private Scene scene() {
+        List<Site> sites = Scene.HOSTS.stream().map(this::site).toList();
+        List<Target> targets = new ArrayList<>(List.of(control()));
+        while (targets.size() < TARGETS) {
+            targets.add(target(targets.size(), sites));
+        }
+        return new Scene(networks.contains(VPN), hasLongNames, sites, targets, change(any(sites)));
+    }
+
+    private Site site(int host) {
+        Map<String, String> resolver = new TreeMap<>(Map.of("localhost", LOOPBACK.address(host)));
+        for (int named : Scene.HOSTS) {
+            for (String name : names(named)) {
+                if (!oneIn(6)) {
+                    boolean isLoopback = named == host && oneIn(2);
+                    Network network =
+                            any(isLoopback ? List.of(LOOPBACK, SECOND_LOOPBACK) : networks);
+                    resolver.put(name, network.address(named));
+                }
+            }
+        }
+        return new Site(host, resolver, any(advertisements()), hostNames(host));
+    }
+
+    private List<String> hostNames(int host) {
+        List<String> all = new ArrayList<>(areNamesakes ? List.of("clone") : List.of());
+        if (areNamesakes || oneIn(4)) {
+            all.addAll(names(host));
+            networks.forEach(network -> all.add(network.address(host)));
+        }
+        return all;
+    }
+
+    /// The name of a host, and its alias.
+    private List<String> names(int host) {
+        String domain = hasLongNames ? ".example" : "";
+        return List.of("h" + host + domain, "alias" + host + domain);
+    }
+
+    /// Plain Erlang always reaches this node, so no scene is without demands.
+    private Target control() {
+        String hostPart = hasLongNames ? "127.0.0.1" : "localhost";
+        return new Target(0, any(Scene.HOSTS), hostPart, new Everywhere(), registered());
+    }
+
+    private Target target(int number, List<Site> sites) {
+        int host = any(Scene.HOSTS);
+        String hostPart = hasLongNames && oneIn(3) ? any(networks).address(host) : any(names(host));
+        Binding binding = oneIn(2) ? new Everywhere() : new Only(bound(hostPart, any(sites)));
+        Listing listing = oneIn(3) ? mapped(host, hostPart, binding, sites) : registered();
+        return new Target(number, host, hostPart, binding, listing);
+    }
+
+    /// Usually the network to which the host part leads a caller.
+    private Network bound(String hostPart, Site caller) {
+        return oneIn(5)
+                ? any(networks)
+                : Network.of(caller.resolver().getOrDefault(hostPart, hostPart));
+    }
+
+    private Listing registered() {
+        return new Registered(any(List.of(Way.NO_SETTING, Way.CLIENT, Way.LIBRARY)));
+    }
+
+    /// An address is one at which the node listens. A name is one that its writer resolves.
+    private Listing mapped(int host, String hostPart, Binding binding, List<Site> sites) {
+        Site writer = any(sites);
+        if (writer.resolver().containsKey(hostPart) && oneIn(2)) {
+            return new MappedByName(writer.host());
+        }
+        Network network =
+                switch (binding) {
+                    case Only(Network only) -> only;
+                    case Everywhere() ->
+                            networks.stream()
+                                    .filter(it -> it.address(host).equals(hostPart))
+                                    .findAny()
+                                    .orElseGet(() -> any(networks));
+                };
+        return new MappedByAddress(network.isLoopback() ? host : writer.host(), network);
+    }
+
+    private Change change(Site site) {
+        List<Advertise> others = new ArrayList<>(advertisements());
+        others.remove(site.advertise());
+        return oneIn(3)
+                ? new Change.Stop(site.host())
+                : new Change.Restart(site.host(), any(others));
+    }
+
+    private List<Advertise> advertisements() {
+        return networks.contains(VPN)
+                ? List.of(Advertise.values())
+                : List.of(Advertise.UNSET, Advertise.LAN);
+    }
+
+    private boolean oneIn(int count) {
+        return random.nextInt(count) == 0;
+    }
+
+    private <T> T any(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+}

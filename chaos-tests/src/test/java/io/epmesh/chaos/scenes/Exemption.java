@@ -1,0 +1,102 @@
+package io.epmesh.chaos.scenes;
+
+import io.epmesh.chaos.scenes.Target.Everywhere;
+import io.epmesh.chaos.scenes.Target.MappedByAddress;
+import io.epmesh.chaos.scenes.Target.MappedByName;
+import java.util.Optional;
+
+/// The cases in which the manual says that a call differs from plain Erlang's. At most one applies
+/// to a call. Add one only with the page that states it.
+enum Exemption {
+    /// For a registered node of another host that has a host name in its name and listens on all
+    /// addresses, the client dials what the node's peer advertises.
+    CLIENT_DIALS_ADVERTISE("client-connections.md#which-address-is-dialled") {
+        @Override
+        boolean applies(Scene scene, Way way, Call call) {
+            Target target = call.target();
+            return way == Way.CLIENT
+                    && !call.isLocal()
+                    && !target.isMapped()
+                    && !target.isNamedByAddress()
+                    && target.binding() instanceof Everywhere;
+        }
+
+        @Override
+        Optional<Network> dialled(Scene scene, Call call) {
+            return Optional.of(advertised(scene, call.target(), call.round()));
+        }
+    },
+
+    /// The client dials the address of a mapping, whatever the host part resolves to.
+    CLIENT_DIALS_MAPPED_ADDRESS("client-connections.md#which-address-is-dialled") {
+        @Override
+        boolean applies(Scene scene, Way way, Call call) {
+            return way == Way.CLIENT && call.target().listing() instanceof MappedByAddress;
+        }
+
+        @Override
+        Optional<Network> dialled(Scene scene, Call call) {
+            return Optional.of(((MappedByAddress) call.target().listing()).network());
+        }
+    },
+
+    /// The client also dials a mapping by name without resolving the name. Such a mapping leads
+    /// where its writer resolved the name, or follows the address that the host advertises.
+    CLIENT_DIALS_MAPPED_HOST("mappings.md#the-address-of-a-mapping") {
+        @Override
+        boolean applies(Scene scene, Way way, Call call) {
+            return way == Way.CLIENT && call.target().listing() instanceof MappedByName;
+        }
+
+        @Override
+        Optional<Network> dialled(Scene scene, Call call) {
+            Target target = call.target();
+            Site writer = scene.site(((MappedByName) target.listing()).writer(), Round.BEFORE);
+            Site own = scene.site(target.host(), Round.BEFORE);
+            Network resolved = Network.of(writer.resolver().getOrDefault(target.hostPart(), ""));
+            boolean follows =
+                    resolved.isLoopback()
+                            ? !call.isLocal()
+                            : own.peerHasName(target) && resolved == own.advertise().network();
+            return Optional.of(follows ? advertised(scene, target, call.round()) : resolved);
+        }
+    },
+
+    /// An ordinary node reaches a node that is only mapped if a peer runs on that node's host, and
+    /// the host part is a name or an address of that peer.
+    ORDINARY_NODE_NEEDS_THE_HOSTS_PEER("mappings.md#targets-on-hosts") {
+        @Override
+        boolean applies(Scene scene, Way way, Call call) {
+            Target target = call.target();
+            boolean isAnswered =
+                    scene.hasPeer(target.host(), call.round())
+                            && scene.site(target.host(), call.round()).peerHasName(target);
+            return way.isOrdinary() && target.isMapped() && !isAnswered;
+        }
+
+        @Override
+        Optional<Network> dialled(Scene scene, Call call) {
+            return Optional.empty();
+        }
+    };
+
+    private final String page;
+
+    Exemption(String page) {
+        this.page = page;
+    }
+
+    abstract boolean applies(Scene scene, Way way, Call call);
+
+    /// The network in which the caller dials the target instead; empty if it does not dial.
+    abstract Optional<Network> dialled(Scene scene, Call call);
+
+    private static Network advertised(Scene scene, Target target, Round round) {
+        return scene.site(target.host(), round).advertise().network();
+    }
+
+    @Override
+    public String toString() {
+        return "%s (docs/%s)".formatted(name(), page);
+    }
+}

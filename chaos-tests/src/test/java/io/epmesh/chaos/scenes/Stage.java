@@ -1,0 +1,112 @@
+package io.epmesh.chaos.scenes;
+
+import io.epmesh.chaos.hosts.ErlangNode;
+import io.epmesh.chaos.hosts.Host;
+import io.epmesh.chaos.hosts.Hosts;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The hosts of a scene with their networks and resolvers, which are the same in each of its runs.
+/// Closing it ends all processes on them.
+final class Stage implements AutoCloseable {
+    /// Many nodes share few cores.
+    private static final String FRUGAL =
+            "+S 1:1 +SDcpu 1 +SDio 1 +P 4096 +Q 1024 +sbwt none +sbwtdcpu none +sbwtdio none"
+                    + " -connect_all false";
+
+    private final Scene scene;
+    private final Hosts hosts;
+    private final List<ErlangNode> starting = new ArrayList<>();
+    private int callers;
+
+    private Stage(Scene scene, Hosts hosts) {
+        this.scene = scene;
+        this.hosts = hosts;
+    }
+
+    static Stage build(Scene scene) throws IOException {
+        Stage stage = new Stage(scene, Hosts.start(Scene.HOSTS.size()));
+        try {
+            stage.configure();
+            return stage;
+        } catch (IOException | RuntimeException | AssertionError e) {
+            stage.close();
+            throw e;
+        }
+    }
+
+    private void configure() throws IOException {
+        hosts.forgetNames();
+        for (Site site : scene.sites()) {
+            hosts.write(host(site.host()), "hosts", site.hostsFile());
+        }
+        if (scene.hasVpn()) {
+            ip(1, "link add vpn type veth peer name vpn netns " + host(2).entry().network());
+            for (int host : Scene.HOSTS) {
+                ip(host, "link set vpn addrgenmode none");
+                ip(host, "address add %s/24 dev vpn".formatted(Network.VPN.address(host)));
+                ip(host, "link set vpn up");
+            }
+        }
+    }
+
+    private void ip(int host, String arguments) {
+        host(host).run(("ip " + arguments).split(" ", -1)).orFail();
+    }
+
+    Host host(int number) {
+        return hosts.host(number);
+    }
+
+    /// @param erl the command for its `erl`
+    void launch(Target target, List<String> erl) throws IOException {
+        String flags = FRUGAL;
+        if (target.binding() instanceof Target.Only(Network network)) {
+            String address = network.address(target.host()).replace('.', ',');
+            flags += " -kernel inet_dist_use_interface {%s}".formatted(address);
+        }
+        if (target.isMapped()) {
+            // No epmd has port 1, so the node registers nowhere.
+            flags += " -erl_epmd_port %d -epmd_port 1".formatted(target.port());
+        }
+        ErlangNode _ = launch(erl, target.host(), target.name(), target.port(), flags);
+    }
+
+    /// @param erl gives the command for its `erl`
+    Caller launchCaller(int host, Erl erl, String flags) throws IOException {
+        callers++;
+        String name = "c%d@h%d%s".formatted(callers, host, scene.hasLongNames() ? ".example" : "");
+        int port = 9200 + callers;
+        return new Caller(launch(erl.at(port), host, name, port, FRUGAL + " -hidden " + flags));
+    }
+
+    /// The command for the `erl` of a node that listens at a port.
+    interface Erl {
+        List<String> at(int port);
+    }
+
+    private ErlangNode launch(List<String> erl, int host, String name, int port, String flags)
+            throws IOException {
+        ErlangNode node = ErlangNode.launchWith(erl, host(host), name, port, flags.split(" +"));
+        starting.add(node);
+        return node;
+    }
+
+    /// Waits for all nodes that were launched.
+    void awaitNodes() throws InterruptedException {
+        for (ErlangNode node : starting) {
+            node.awaitStart();
+        }
+        starting.clear();
+    }
+
+    void keepLogs(String name) throws IOException {
+        hosts.keepLogs(name);
+    }
+
+    @Override
+    public void close() throws IOException {
+        hosts.close();
+    }
+}

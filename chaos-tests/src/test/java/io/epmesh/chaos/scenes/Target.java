@@ -1,0 +1,73 @@
+package io.epmesh.chaos.scenes;
+
+/// A node that the callers of a scene try to reach.
+///
+/// @param number unique in its scene
+/// @param host the number of the host on which it runs
+/// @param hostPart its name after the `@`
+record Target(int number, int host, String hostPart, Binding binding, Listing listing) {
+
+    /// The addresses of its host on which it listens.
+    sealed interface Binding {}
+
+    record Everywhere() implements Binding {}
+
+    record Only(Network network) implements Binding {}
+
+    /// How the mesh learns of it.
+    sealed interface Listing {}
+
+    record Registered(Way way) implements Listing {}
+
+    /// It has a fixed port and registers nowhere. The mapping has only that port.
+    ///
+    /// @param writer the number of the host on which the mapping is added
+    record MappedByName(int writer) implements Listing {}
+
+    /// The same, but the mapping also has the host's address in a network.
+    record MappedByAddress(int writer, Network network) implements Listing {}
+
+    String name() {
+        return "t" + number + "@" + hostPart;
+    }
+
+    int port() {
+        return 9100 + number;
+    }
+
+    boolean isMapped() {
+        return !(listing instanceof Registered);
+    }
+
+    boolean isNamedByAddress() {
+        return Character.isDigit(hostPart.charAt(0));
+    }
+
+    /// Whether its name means another node on each host.
+    boolean isNamedByLoopback() {
+        return hostPart.equals("localhost") || hostPart.startsWith("127.");
+    }
+
+    boolean listensOn(Network network) {
+        return binding.equals(new Everywhere()) || binding.equals(new Only(network));
+    }
+
+    @Override
+    public String toString() {
+        String where =
+                switch (binding) {
+                    case Everywhere() -> "all addresses";
+                    case Only(Network network) -> "only " + network.address(host);
+                };
+        String how =
+                switch (listing) {
+                    case Registered(Way way) -> "registers, with " + way;
+                    case MappedByName(int writer) ->
+                            "is mapped on h%d to %d".formatted(writer, port());
+                    case MappedByAddress(int writer, Network network) ->
+                            "is mapped on h%d to %s:%d"
+                                    .formatted(writer, network.address(host), port());
+                };
+        return "%s runs on h%d, listens on %s, and %s".formatted(name(), host, where, how);
+    }
+}
