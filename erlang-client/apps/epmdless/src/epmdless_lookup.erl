@@ -10,11 +10,7 @@
 
 -export_type([found/0, port_found/0]).
 
-%% For an answer that may never come, since a firewall for epmdless opens no other ports. It outlasts
-%% one lost SYN, and leaves most of the 7 s that distribution allows for a connection.
--define(PROBE_MS, epmesh_deadline:ms(probe, 1500)).
-%% For a name that the mesh can do without.
--define(RESOLVE_MS, epmesh_deadline:ms(resolve, 2000)).
+-import(epmesh_times, [ms/1]).
 
 -type fallback() :: epmdless_port:fallback().
 -type name() :: epmesh_text:text().
@@ -98,7 +94,7 @@ if_open(Place, Otherwise, Family) ->
 named(Host, Port, Version, Family) when is_binary(Host) ->
     named(binary_to_list(Host), Port, Version, Family);
 named(Host, Port, Version, Family) ->
-    case inet:getaddr(Host, Family, ?RESOLVE_MS) of
+    case inet:getaddr(Host, Family, ms(resolve)) of
         {ok, Address} -> not_own({ok, Address, Port, Version});
         {error, _} = Error -> Error
     end.
@@ -143,7 +139,7 @@ dialled(#{node := Node, address := Listed, port := Port}, Family, Fallback) ->
     end.
 
 with_port(Name, {ok, Address}, Fallback) ->
-    case unlisted(Name, Address, ?PROBE_MS, Fallback) of
+    case unlisted(Name, Address, ms(probe), Fallback) of
         {port, Port, Version} -> {ok, Address, Port, Version};
         noport -> {ok, Address}
     end;
@@ -186,7 +182,7 @@ unlisted(Name, Address, Timeout, Fallback) ->
     end.
 
 guess(Name, Host, Timeout, Fallback) ->
-    or_assumed(epmesh_lookup:port_please(Name, Host, min(Timeout, ?PROBE_MS)), Fallback).
+    or_assumed(epmesh_lookup:port_please(Name, Host, min(Timeout, ms(probe))), Fallback).
 
 or_assumed({port, _, _} = Found, _Fallback) -> Found;
 or_assumed(_Unknown, {_, Port}) -> {port, Port, 6};
@@ -264,7 +260,7 @@ gives_way(Preferred, Other, Family) ->
     end.
 
 probe({ok, Address, Port, _Version}, Family) ->
-    case gen_tcp:connect(Address, Port, [Family, {active, false}], ?PROBE_MS) of
+    case gen_tcp:connect(Address, Port, [Family, {active, false}], ms(probe)) of
         {ok, Socket} ->
             ok = gen_tcp:close(Socket),
             open;

@@ -12,15 +12,12 @@
 -export([change/2, mappings/0, start_child/0, start_link/0]).
 -export([init/1, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
--define(ASK_MS, epmesh_deadline:ms(ask, 5000)).
--define(RETRY_MS, 2000).
-%% A long list of peers is fetched less often.
--define(LOOK_MS_PER_PEER, 50).
+-import(epmesh_times, [ms/1]).
 
 -record(state, {
     %% Whether the own mappings must be compared with those of the mesh.
     in_doubt = true :: boolean(),
-    look_ms = ?RETRY_MS :: pos_integer(),
+    look_ms = ms(share_again) :: pos_integer(),
     timer :: reference() | undefined
 }).
 
@@ -52,7 +49,7 @@ start_link() ->
 %% The mappings of the mesh. It does not wait for a peer that is known to be away.
 -spec mappings() -> {ok, [epmesh:mapping()]} | {error, term()}.
 mappings() ->
-    with_peer(fun() -> epmesh_session:request(mappings, ?ASK_MS) end).
+    with_peer(fun() -> epmesh_session:request(mappings, ms(request)) end).
 
 with_peer(Ask) ->
     case epmesh_session:info() of
@@ -112,9 +109,10 @@ is_unwatched() ->
 %% No event says that a peer has joined, so a node with shared mappings keeps looking.
 plan(#state{timer = Timer, in_doubt = InDoubt, look_ms = LookMs} = State) ->
     Left = is_reference(Timer) andalso erlang:read_timer(Timer),
+    Soon = ms(share_again),
     case InDoubt orelse waiting() =/= [] of
-        true when Timer =:= undefined; is_integer(Left), Left > ?RETRY_MS ->
-            start_timer(?RETRY_MS, State);
+        true when Timer =:= undefined; is_integer(Left), Left > Soon ->
+            start_timer(Soon, State);
         false when Timer =:= undefined ->
             case marks() of
                 [] -> State;
@@ -124,8 +122,8 @@ plan(#state{timer = Timer, in_doubt = InDoubt, look_ms = LookMs} = State) ->
             State
     end.
 
-look_ms({ok, #{others := Others}}) -> max(?RETRY_MS, ?LOOK_MS_PER_PEER * length(Others));
-look_ms({error, _}) -> ?RETRY_MS.
+look_ms({ok, #{others := Others}}) -> max(ms(share_again), ms(look_per_peer) * length(Others));
+look_ms({error, _}) -> ms(share_again).
 
 start_timer(Ms, #state{timer = Timer} = State) ->
     _ = is_reference(Timer) andalso erlang:cancel_timer(Timer),
@@ -138,7 +136,7 @@ marks() ->
     [Mark || {_, #{shared := {_, _} = Mark}} <- epmdless_own:all()].
 
 look() ->
-    case with_peer(fun() -> epmesh_session:request(peers, ?ASK_MS) end) of
+    case with_peer(fun() -> epmesh_session:request(peers, ms(request)) end) of
         {ok, Peers} -> epmdless_history:look(Peers);
         {error, _} = Error -> Error
     end.
@@ -215,7 +213,8 @@ share([{Node, #{to := To, made := Made} = Change} | Others] = Changes, Look, Sha
 write(_Node, _To, _Made, {error, _} = NoLook) ->
     NoLook;
 write(Node, To, Made, {ok, Seen} = Look) ->
-    case {with_peer(fun() -> epmesh_operator:write(request(Node, To, Made), ?ASK_MS) end), To} of
+    Write = fun() -> epmesh_operator:write(request(Node, To, Made), ms(request)) end,
+    case {with_peer(Write), To} of
         {{ok, ok}, _} ->
             {ok, To, Seen};
         {{error, {refused, <<"nxdomain", _/bits>>}} = Error, #{host := Host, address := Address}} ->
@@ -252,7 +251,7 @@ compare(Own, #{self := #{id := Id, hosts := Here}} = Look) ->
         (#{peer := Peer}) when Peer =:= Id -> ok;
         (_) -> {error, no_peer}
     end,
-    case epmesh_exchange:ask_with_lag(mappings, IsSamePeer, ?ASK_MS) of
+    case epmesh_exchange:ask_with_lag(mappings, IsSamePeer, ms(request)) of
         {ok, Mappings, Lag} ->
             %% Each host has its own mappings of names such as x@localhost.
             ByNode = maps:from_list([

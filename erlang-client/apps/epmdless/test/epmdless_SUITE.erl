@@ -405,7 +405,7 @@ twoAddresses_theOwnCountsWhileItAccepts(Config) ->
     %% An address that is slow to answer is still better than one that refuses.
     {ok, Slow} = gen_tcp:listen(BPort, [{ip, Own}, {backlog, 0}, {reuseaddr, true}]),
     {ok, _FillsTheBacklog} = gen_tcp:connect(Own, BPort, []),
-    true = epmesh_world:give_deadlines(A, #{probe => ?SHORT}),
+    ok = epmesh_world:give_deadlines(A, #{probe => ?SHORT}),
     ?assertEqual({Own, BPort}, place(A, "b")),
     ok = gen_tcp:close(Slow).
 

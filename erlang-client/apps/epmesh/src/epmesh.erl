@@ -12,7 +12,7 @@
 -export_type([name/0, entry/0, mapping/0, event/0, reason/0]).
 -export_type([side/0, cut_options/0, slow_options/0, rule_id/0, rule_result/0]).
 
--define(ASK_MS, epmesh_deadline:ms(ask, 5000)).
+-import(epmesh_times, [ms/1]).
 
 %% A full node name.
 -type name() :: node() | string() | binary().
@@ -209,7 +209,7 @@ with_name(Node, Do) ->
 text(Text) -> epmesh_text:to_binary(Text).
 
 write(Request) ->
-    case outcome(epmesh_operator:write(Request, ?ASK_MS)) of
+    case outcome(epmesh_operator:write(Request, ms(request))) of
         {ok, ok} -> ok;
         {error, {refused, <<"nxdomain", _/bits>>}} -> {error, nxdomain};
         {error, _} = Error -> Error
@@ -220,7 +220,7 @@ outcome({error, closed}) -> {error, {outcome_unknown, <<"the peer closed the ses
 outcome(Outcome) -> Outcome.
 
 ask_list(Request) ->
-    case epmesh_session:request(Request, ?ASK_MS) of
+    case epmesh_session:request(Request, ms(request)) of
         {ok, List} -> List;
         {error, _} = Error -> Error
     end.

@@ -3,15 +3,16 @@
 
 -export([warn/1, result/2]).
 
--define(REPEAT_WARNING_MS, 10000).
+-import(epmesh_times, [ms/1]).
 
 %% Logs that the peer may be behind. A process logs the same text only once in a while, since a
 %% program may list or write in a loop.
 -spec warn(binary()) -> ok.
 warn(Text) ->
     Now = erlang:monotonic_time(millisecond),
+    Pause = ms(repeat_warning),
     case get(epmesh_warning) of
-        {Text, At} when Now - At < ?REPEAT_WARNING_MS ->
+        {Text, At} when Now - At < Pause ->
             ok;
         _ ->
             put(epmesh_warning, {binary:copy(Text), Now}),

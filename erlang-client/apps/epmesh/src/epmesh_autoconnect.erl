@@ -8,17 +8,11 @@
 -export([await/1, longest_start_ms/0]).
 -export([init/1, handle_continue/2, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
-%% How long the start waits for nodes that do not answer.
--define(START_MS, epmesh_deadline:ms(start, 5000)).
+-import(epmesh_times, [ms/1]).
+
 %% How long it waits for the peer before that.
 -define(WAIT_SECONDS, 5).
 -define(MOST_WAIT_SECONDS, 86400).
--define(POLL_MS, 100).
--define(TICK_MS, 1000).
-%% Events are not enough: a very large mesh sends none, and distribution may start later.
--define(REFRESH_MS, 10000).
-%% Time for a peer to learn the host part of a new node, which saves guessing it.
--define(LEARN_MS, 1000).
 
 -record(target, {
     entry :: epmesh:entry(),
@@ -53,7 +47,7 @@ start(Patterns) ->
 -spec longest_start_ms() -> pos_integer().
 longest_start_ms() ->
     {_, Seconds} = wait_seconds(),
-    1000 * Seconds + 2 * ?START_MS.
+    1000 * Seconds + 2 * ms(start).
 
 %% Returns the result of a start when the known nodes have been tried. The start itself does not
 %% wait, because a supervisor cannot stop while it starts a child.
@@ -106,7 +100,7 @@ handle_info({epmesh, _, {down, #{node := Node}}}, #state{targets = Targets} = St
 handle_info({epmesh, _, {_, #{node := Node} = Entry}}, #state{targets = Targets} = State) ->
     Due =
         case epmesh_candidates:is_assumed(Entry) of
-            true -> now_ms() + ?LEARN_MS;
+            true -> now_ms() + ms(learn);
             false -> now_ms()
         end,
     Changed = dial_due(targets([Entry], Due, State), State#state.dialler),
@@ -148,7 +142,7 @@ poll_peer(Deadline, State) ->
         true ->
             ok = epmesh_session:retry(),
             %% Also lets the names of a peer that has just joined arrive.
-            _ = erlang:send_after(?POLL_MS, self(), {polled, is_ready(), Deadline}),
+            _ = erlang:send_after(ms(poll), self(), {polled, is_ready(), Deadline}),
             State;
         false ->
             _ = report_unjoined(epmesh_session:info()),
@@ -198,7 +192,7 @@ report_unjoined(#{link := Link}) ->
 %% Which nodes to dial.
 
 refresh(#state{subscribed = Subscribed} = State) ->
-    _ = erlang:send_after(?REFRESH_MS, self(), refresh),
+    _ = erlang:send_after(ms(refresh), self(), refresh),
     Now = State#state{subscribed = Subscribed orelse epmesh:subscribe() =/= {error, no_peer}},
     case epmesh:names() of
         {error, _} ->
@@ -230,7 +224,7 @@ target(Entry, Names, Due, _) -> #target{entry = Entry, names = Names, next = Due
 %% When to dial them.
 
 tick(#state{targets = Targets, dialler = Dialler} = State) ->
-    _ = erlang:send_after(?TICK_MS, self(), tick),
+    _ = erlang:send_after(ms(connect_tick), self(), tick),
     report_link(epmesh_session:info(), State#state{targets = dial_due(Targets, Dialler)}).
 
 dial_due(Targets, Dialler) ->
@@ -267,7 +261,7 @@ schedule(Result, #target{refusals = Before} = Target) ->
     Target#target{next = now_ms() + epmesh_dial:pause_ms(Refusals), refusals = Refusals}.
 
 begin_attempts(State) ->
-    _ = erlang:send_after(?START_MS, self(), start_over),
+    _ = erlang:send_after(ms(start), self(), start_over),
     #state{targets = Targets} = Begun = tick(refresh(State)),
     Attempts = [Next || #target{next = Next} <- maps:values(Targets), is_reference(Next)],
     await_attempts([], Begun#state{phase = {attempts, Attempts}}).

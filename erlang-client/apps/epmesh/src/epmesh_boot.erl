@@ -8,7 +8,7 @@
 
 -export([connect/0, ensure_connecting/0]).
 
--define(POLL_MS, 5).
+-import(epmesh_times, [ms/1]).
 
 %% Called by net_kernel while it starts.
 -spec connect() -> ok.
@@ -76,7 +76,7 @@ boot_process() ->
 await_kernel(Kernel) ->
     case {is_process_alive(Kernel), is_alive() andalso epmesh_own:is_kernel_started()} of
         {true, false} ->
-            timer:sleep(?POLL_MS),
+            timer:sleep(ms(boot_poll)),
             await_kernel(Kernel);
         {IsAlive, _} ->
             IsAlive

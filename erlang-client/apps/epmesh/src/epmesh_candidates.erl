@@ -9,9 +9,10 @@
 
 -export_type([caller/0]).
 
+-import(epmesh_times, [ms/1]).
+
 %% Longer names can be registered, but no node has one: it would not fit into an atom.
 -define(MOST_CHARACTERS, 255).
--define(ASK_MS, epmesh_deadline:ms(ask, 2000)).
 
 %% The node that dials, its peer, and the host names of peers as far as guesses need them.
 -type caller() :: #{
@@ -28,7 +29,7 @@ caller(Entries) ->
     [_, Host] = split(Node),
     Needed = form(Host) =:= qualified andalso lists:any(fun is_assumed/1, Entries),
     Peers =
-        case Needed andalso epmesh_session:request(peers, ?ASK_MS) of
+        case Needed andalso epmesh_session:request(peers, ms(candidates)) of
             {ok, Known} -> Known;
             _ -> []
         end,

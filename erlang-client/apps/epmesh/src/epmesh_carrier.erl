@@ -28,7 +28,7 @@
 -define(OVERLAP_MS, 600).
 -define(MOST_ATTEMPTS, 12).
 %% In this time a node that has only lost its connection to a running peer is back.
--define(GRACE_MS, epmesh_deadline:ms(grace, 1000)).
+-define(GRACE_MS, epmesh_times:ms(grace)).
 -define(MOST_REPLACED, 4).
 -define(LAST_POLL_MS, 64).
 

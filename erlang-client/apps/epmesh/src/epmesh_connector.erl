@@ -6,7 +6,7 @@
 
 -export_type([peer/0, result/0]).
 
--define(CONNECT_MS, epmesh_deadline:ms(connect, 1000)).
+-import(epmesh_times, [ms/1]).
 
 %% Names or addresses to try in turn.
 -type peer() :: {[inet:ip_address() | inet:hostname()], inet:port_number()}.
@@ -45,10 +45,10 @@ try_hosts([], _Port, Reason) ->
     {error, Reason};
 try_hosts([Host | Others], Port, _) ->
     ok = await_resolver(Host),
-    Options = [binary, {active, false}, {nodelay, true}, {send_timeout, ?CONNECT_MS}],
+    Options = [binary, {active, false}, {nodelay, true}, {send_timeout, ms(connect)}],
     %% epmesh_socket needs a port.
     Kind = [{inet_backend, inet} | family(Host)],
-    case gen_tcp:connect(Host, Port, Kind ++ Options, ?CONNECT_MS) of
+    case gen_tcp:connect(Host, Port, Kind ++ Options, ms(connect)) of
         {ok, Socket} -> {ok, Socket};
         {error, Reason} -> try_hosts(Others, Port, Reason)
     end.
@@ -57,7 +57,7 @@ try_hosts([Host | Others], Port, _) ->
 %% busy. That wait must not use up the time for connecting.
 await_resolver(Host) ->
     IsFirstUse = is_list(Host) andalso whereis(inet_gethost_native) =:= undefined,
-    _ = IsFirstUse andalso inet:getaddr(Host, inet, ?CONNECT_MS),
+    _ = IsFirstUse andalso inet:getaddr(Host, inet, ms(connect)),
     ok.
 
 family(Host) when tuple_size(Host) =:= 8 -> [inet6];

@@ -8,7 +8,7 @@
 -export([is_inside/0, detect/0, is_own_host/1, is_own_address/1, addresses/0]).
 -export([extra/1, find/1, is_reserved/1, is_private_name/1, names/0, connect/0]).
 
--define(ANSWER_MS, 1000).
+-import(epmesh_times, [ms/1]).
 
 -spec is_inside() -> boolean().
 is_inside() ->
@@ -130,7 +130,7 @@ names() ->
 -spec connect() -> {ok, gen_tcp:socket()} | {error, term()}.
 connect() ->
     Options = [inet, binary, {active, false}],
-    gen_tcp:connect({127, 0, 0, 1}, epmesh_connector:epmd_port(), Options, ?ANSWER_MS).
+    gen_tcp:connect({127, 0, 0, 1}, epmesh_connector:epmd_port(), Options, ms(local_answer)).
 
 ask(Request) ->
     case connect() of
@@ -145,7 +145,7 @@ ask(Request) ->
     end.
 
 read_all(Socket, Received) ->
-    case gen_tcp:recv(Socket, 0, ?ANSWER_MS) of
+    case gen_tcp:recv(Socket, 0, ms(local_answer)) of
         {ok, Data} -> read_all(Socket, <<Received/binary, Data/binary>>);
         {error, closed} -> {ok, Received};
         {error, _} = Error -> Error

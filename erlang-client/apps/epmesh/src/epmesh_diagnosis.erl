@@ -6,8 +6,7 @@
 
 -export_type([result/0]).
 
--define(ASK_MS, epmesh_deadline:ms(ask, 5000)).
--define(CONNECT_MS, epmesh_deadline:ms(dial, 3000)).
+-import(epmesh_times, [ms/1]).
 
 %% unknown: no cause was found, but not everything could be checked.
 -type result() :: ok | {pang | unknown, epmesh_causes:finding()}.
@@ -60,7 +59,7 @@ is_foreign(Address, Owner) ->
     Lacks = fun(#{id := Id, self := Self, hosts := Hosts, advertise := Advertised}) ->
         Id =:= Owner andalso not Self andalso not lists:any(IsSame, Advertised ++ Hosts)
     end,
-    case epmesh_session:request(peers, ?ASK_MS) of
+    case epmesh_session:request(peers, ms(request)) of
         {ok, Peers} -> lists:any(Lacks, Peers);
         {error, _} -> false
     end.
@@ -202,7 +201,7 @@ explain_unresolved(Node, Host, Family, Reason) ->
 
 %% The host's address in the other family. The mapped form of an IPv4 address does not count.
 other_address(Host, Family) ->
-    case inet:getaddr(Host, hd([inet, inet6] -- [Family]), ?ASK_MS) of
+    case inet:getaddr(Host, hd([inet, inet6] -- [Family]), ms(request)) of
         {ok, {0, 0, 0, 0, 0, 16#ffff, _, _}} -> error;
         {ok, Address} -> {ok, Address};
         {error, _} -> error
@@ -244,13 +243,13 @@ port_please(Epmd, Name, Address) ->
     receive
         {'DOWN', Monitor, process, Pid, {answer, Answer}} -> Answer;
         {'DOWN', Monitor, process, Pid, Reason} -> error(Reason)
-    after ?CONNECT_MS ->
+    after ms(dial) ->
         exit(Pid, kill),
         timeout
     end.
 
 connect({Address, Port}) ->
-    case gen_tcp:connect(Address, Port, [], ?CONNECT_MS) of
+    case gen_tcp:connect(Address, Port, [], ms(dial)) of
         {ok, Socket} -> gen_tcp:close(Socket);
         {error, _} = Error -> Error
     end.
@@ -413,7 +412,7 @@ cables() ->
     ask_peer(cables).
 
 ask_peer(Request) ->
-    case epmesh_session:request(Request, ?ASK_MS) of
+    case epmesh_session:request(Request, ms(request)) of
         {ok, List} ->
             List;
         {error, Reason} ->

@@ -6,12 +6,7 @@
 
 -export_type([call/0, dialler/0, result/0]).
 
-%% An attempt that fails later than this has timed out.
--define(REFUSAL_MS, epmesh_deadline:ms(refusal, 3000)).
-%% Nothing but another attempt shows that a partition has ended.
--define(AGAIN_MS, 10000).
--define(FIRST_REFUSED_MS, 5000).
--define(LAST_REFUSED_MS, 300000).
+-import(epmesh_times, [ms/1]).
 
 -type call() :: {module(), atom(), [term()]}.
 %% As in libcluster: connect gets the node as its last argument, and returns true on success.
@@ -30,8 +25,8 @@ connected(#{list_nodes := {Module, Function, Args}}) ->
 
 %% The time until the next attempt, after this many refusals in a row. Both nodes log a refusal.
 -spec pause_ms(non_neg_integer()) -> pos_integer().
-pause_ms(0) -> ?AGAIN_MS;
-pause_ms(Refusals) -> min(?FIRST_REFUSED_MS bsl min(Refusals - 1, 16), ?LAST_REFUSED_MS).
+pause_ms(0) -> ms(connect_again);
+pause_ms(Refusals) -> min(ms(first_refused) bsl min(Refusals - 1, 16), ms(last_refused)).
 
 %% Distribution does not say why an attempt failed. A node has refused if the attempt failed
 %% quickly although its port is open.
@@ -44,7 +39,7 @@ dial(Entry, Names, #{connect := {Module, Function, Args}}) ->
         true ->
             connected;
         false ->
-            Quick = erlang:monotonic_time(millisecond) - Began < ?REFUSAL_MS,
+            Quick = erlang:monotonic_time(millisecond) - Began < ms(refusal),
             case Quick andalso is_open(Entry) of
                 true -> refused;
                 false -> unreachable
@@ -74,7 +69,7 @@ is_open(#{node := Node} = Entry) ->
     end.
 
 accepts(#{address := Address, port := Port}) ->
-    case gen_tcp:connect(Address, Port, [], ?REFUSAL_MS) of
+    case gen_tcp:connect(Address, Port, [], ms(refusal)) of
         {ok, Socket} -> gen_tcp:close(Socket) =:= ok;
         {error, _} -> false
     end.

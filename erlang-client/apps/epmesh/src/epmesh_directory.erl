@@ -3,14 +3,14 @@
 
 -export([names/0, lookup/1]).
 
--define(ASK_MS, epmesh_deadline:ms(ask, 5000)).
+-import(epmesh_times, [ms/1]).
 
 -spec names() -> [epmesh_codec:node_info()] | {error, epmesh_session:failure()}.
 names() ->
     case epmesh_session:info() of
         #{watch := all} -> epmesh_names:all();
         #{link := {down, _}, names := Known} when Known > 0 -> epmesh_names:all();
-        _ -> listed(epmesh_session:request(names, ?ASK_MS))
+        _ -> listed(epmesh_session:request(names, ms(request)))
     end.
 
 listed({ok, Records}) -> [epmesh_codec:node_info(Record) || {_, _, Record} <- Records];
@@ -20,7 +20,7 @@ listed({error, _} = Error) -> Error.
     {ok, epmesh_codec:node_info()} | {error, not_found | epmesh_session:failure()}.
 lookup(Node) ->
     case epmesh_names:info(Node) of
-        undefined -> found(epmesh_session:request({lookup, Node}, ?ASK_MS));
+        undefined -> found(epmesh_session:request({lookup, Node}, ms(request)));
         Entry -> {ok, Entry}
     end.
 

@@ -12,11 +12,10 @@
 -export([watch/1, start_link/0, at_exit/1, after_hooks/1]).
 -export([init/1, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
--define(POLL_MS, 10).
+-import(epmesh_times, [ms/1]).
+
 %% A node may connect during its boot, before Elixir has started. That is awaited for two minutes.
 -define(ELIXIR_POLLS, 12000).
--define(STUCK_MS, epmesh_deadline:ms(flush, 3000)).
--define(LIMIT_MS, epmesh_deadline:ms(flush, 30000)).
 %% A carrier that reads less than this between two polls has caught up with distribution.
 -define(TRICKLE_BYTES, 16384).
 %% More than the buffers before a carrier hold. It ends the wait for a process that keeps sending.
@@ -42,7 +41,7 @@ enrol(Carrier) ->
         id => ?MODULE,
         start => {?MODULE, start_link, []},
         restart => temporary,
-        shutdown => 2 * ?LIMIT_MS
+        shutdown => 2 * ms(flush)
     },
     %% Another carrier may be first.
     Start = fun() -> supervisor:start_child(kernel_safe_sup, Child) end,
@@ -71,7 +70,9 @@ hook(Polls) ->
         true ->
             add_hook(fun ?MODULE:at_exit/1);
         false ->
-            _ = may_start_elixir(Polls) andalso erlang:send_after(?POLL_MS, self(), {hook, Polls}),
+            _ =
+                may_start_elixir(Polls) andalso
+                    erlang:send_after(ms(flush_poll), self(), {hook, Polls}),
             ok
     end.
 
@@ -130,15 +131,15 @@ await({_Pid, Monitor}) ->
 flush(Carrier) ->
     case epmesh_carrier:progress(Carrier) of
         #{read := Read} = First ->
-            flush(Carrier, First, Read + ?BACKLOG_BYTES, now_ms(), now_ms() + ?LIMIT_MS);
+            flush(Carrier, First, Read + ?BACKLOG_BYTES, now_ms(), now_ms() + ms(flush));
         ended ->
             ended
     end.
 
 flush(Carrier, #{delivered := Before} = Last, Goal, MovedAt, Deadline) ->
-    timer:sleep(?POLL_MS),
+    timer:sleep(ms(flush_poll)),
     Now = now_ms(),
-    IsStuck = Now - MovedAt > ?STUCK_MS,
+    IsStuck = Now - MovedAt > ms(flush_stuck),
     case epmesh_carrier:progress(Carrier) of
         ended ->
             ended;

@@ -11,10 +11,8 @@
 
 -export_type([endpoint/0, transport/0, result/0]).
 
--define(CONNECT_MS, epmesh_deadline:ms(dial, 3000)).
--define(ANSWER_MS, epmesh_deadline:ms(handshake, 3000)).
--define(TLS_MS, epmesh_deadline:ms(tls, 3000)).
--define(LINGER_MS, 200).
+-import(epmesh_times, [ms/1]).
+
 %% The flags that OTP 25 to 29 require. Without PUBLISHED (1) this is a hidden node.
 -define(FLAGS, 16#407070f94).
 -define(TLS_ALERT, 21).
@@ -82,7 +80,7 @@ prove_cookie({Module, Socket, Bits} = Link, Node, Theirs) ->
     {Ours, _} = rand:uniform_s(16#ffffffff, rand:seed_s(exsss)),
     Expected = digest(Node, Ours),
     _ = send(Link, <<$r, Ours:32, (digest(Node, Theirs))/binary>>),
-    case Module:recv(Socket, Bits div 8 + 17, ?ANSWER_MS) of
+    case Module:recv(Socket, Bits div 8 + 17, ms(handshake)) of
         {ok, <<17:Bits, $a, Expected:16/binary>>} -> linger(Link);
         {ok, _} -> wrong_cookie;
         {error, timeout} -> no_answer;
@@ -94,7 +92,7 @@ prove_cookie({Module, Socket, Bits} = Link, Node, Theirs) ->
 linger({gen_tcp, _Socket, _Bits}) ->
     accepted;
 linger({Ssl, Socket, _Bits}) ->
-    _ = Ssl:recv(Socket, 0, ?LINGER_MS),
+    _ = Ssl:recv(Socket, 0, ms(linger)),
     accepted.
 
 digest(Node, Challenge) ->
@@ -118,11 +116,11 @@ send({Module, Socket, Bits}, Message) ->
 
 -spec recv(link()) -> {ok, binary()} | {error, result()}.
 recv({Module, Socket, Bits}) ->
-    case Module:recv(Socket, Bits div 8, ?ANSWER_MS) of
+    case Module:recv(Socket, Bits div 8, ms(handshake)) of
         {ok, <<?TLS_ALERT, 3>>} ->
             {error, speaks_tls};
         {ok, <<Size:Bits>>} when Size > 0, Size =< 2048 ->
-            case Module:recv(Socket, Size, ?ANSWER_MS) of
+            case Module:recv(Socket, Size, ms(handshake)) of
                 {ok, Message} -> {ok, Message};
                 {error, _} -> {error, no_answer}
             end;
@@ -138,7 +136,7 @@ recv({Module, Socket, Bits}) ->
 
 with_link({Address, Port}, Transport, Use) ->
     Given = application:get_env(kernel, inet_dist_connect_options, []),
-    case gen_tcp:connect(Address, Port, Given ++ [binary, {active, false}], ?CONNECT_MS) of
+    case gen_tcp:connect(Address, Port, Given ++ [binary, {active, false}], ms(dial)) of
         {ok, Socket} ->
             try
                 case Transport of
@@ -158,7 +156,7 @@ with_tls(Ssl, Socket, Host, Use) ->
     Ours = [{server_name_indication, Host}, {log_level, none}],
     Theirs = tls_options(inet_tls_dist),
     Options = [Option || {Key, _} = Option <- Ours, not lists:keymember(Key, 1, Theirs)] ++ Theirs,
-    case Ssl:connect(Socket, Options, ?TLS_MS) of
+    case Ssl:connect(Socket, Options, ms(tls)) of
         {ok, Encrypted} ->
             try
                 Use({Ssl, Encrypted, 32})

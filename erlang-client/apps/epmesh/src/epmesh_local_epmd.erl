@@ -12,8 +12,7 @@
 -export([start_link/1]).
 -export([init/1, handle_call/3, handle_cast/2, handle_info/2]).
 
--define(REQUEST_MS, 5000).
--define(ACCEPT_PAUSE_MS, 100).
+-import(epmesh_times, [ms/1]).
 
 %% From Linux's tcp.h.
 -define(IPPROTO_TCP, 6).
@@ -102,13 +101,13 @@ accept(Listener) ->
     end.
 
 accept_later(Listener) ->
-    _ = erlang:send_after(?ACCEPT_PAUSE_MS, self(), {accept, Listener}),
+    _ = erlang:send_after(ms(poll), self(), {accept, Listener}),
     ok.
 
 admit(Socket, Clients) ->
     case is_local(Socket) andalso inet:setopts(Socket, [{packet, 2}, {active, once}]) of
         ok ->
-            _ = erlang:send_after(?REQUEST_MS, self(), {too_late, Socket}),
+            _ = erlang:send_after(ms(local_request), self(), {too_late, Socket}),
             Clients#{Socket => asking};
         _ ->
             close(Socket, Clients)

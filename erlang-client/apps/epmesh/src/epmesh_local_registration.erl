@@ -7,10 +7,7 @@
 -export([start_link/0, register/1]).
 -export([init/1, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
--define(ANSWER_MS, 1000).
--define(RETRY_MS, 2000).
-%% After an epmd has ended.
--define(SOON_MS, 50).
+-import(epmesh_times, [ms/1]).
 
 -record(state, {socket :: gen_tcp:socket() | undefined, retry :: reference() | undefined}).
 
@@ -41,7 +38,7 @@ handle_cast(register, State) ->
     {noreply, begin_registration(State)}.
 
 handle_info({tcp_closed, Socket}, #state{socket = Socket}) ->
-    {noreply, retry_after(?SOON_MS)};
+    {noreply, retry_after(ms(local_again))};
 handle_info({timeout, Timer, retry}, #state{retry = Timer}) ->
     {noreply, attempt(epmesh_own:listener())};
 handle_info(_, State) ->
@@ -69,7 +66,7 @@ begin_registration(State) ->
 %% A node must never take the port of its host's peer, not even while that is down.
 resolves_to_this_host() ->
     {ok, {[Host | _], _Port}} = epmesh_connector:peer(),
-    case inet:getaddr(Host, inet, ?ANSWER_MS) of
+    case inet:getaddr(Host, inet, ms(local_answer)) of
         {ok, Address} -> epmesh_container:is_own_address(Address);
         {error, _} -> false
     end.
@@ -79,7 +76,7 @@ is_peer_on_loopback() ->
     case epmesh_container:connect() of
         {ok, Socket} ->
             _ = gen_tcp:send(Socket, epmesh_codec:hello(<<>>, <<>>)),
-            {Result, _} = gen_tcp:recv(Socket, 0, ?ANSWER_MS),
+            {Result, _} = gen_tcp:recv(Socket, 0, ms(local_answer)),
             ok = gen_tcp:close(Socket),
             Result =:= ok;
         {error, _} ->
@@ -98,10 +95,10 @@ attempt(#{node := Node, port := Port}) ->
                     #state{socket = Socket};
                 _ ->
                     ok = gen_tcp:close(Socket),
-                    retry_after(?RETRY_MS)
+                    retry_after(ms(register_again))
             end;
         {error, _} ->
-            retry_after(?RETRY_MS)
+            retry_after(ms(register_again))
     end.
 
 connect() ->
@@ -119,7 +116,7 @@ is_granted(Socket, Received) ->
         {ok, _Creation} ->
             true;
         more ->
-            case gen_tcp:recv(Socket, 0, ?ANSWER_MS) of
+            case gen_tcp:recv(Socket, 0, ms(local_answer)) of
                 {ok, Data} -> is_granted(Socket, <<Received/binary, Data/binary>>);
                 {error, _} -> false
             end;

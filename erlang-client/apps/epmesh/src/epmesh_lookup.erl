@@ -12,11 +12,7 @@
 -export([address_please/3, plain_address/3, port_please/3, names/1]).
 -export([reach/2, resolve/2, loopback_host/1]).
 
--define(ASK_MS, epmesh_deadline:ms(ask, 1000)).
--define(NAMES_MS, epmesh_deadline:ms(ask, 5000)).
--define(UNMAPPED_MS, 2000).
-%% Leaves some of the 7 s that distribution allows for a connection.
--define(PORT_MS, epmesh_deadline:ms(epmd, 5000)).
+-import(epmesh_times, [ms/1]).
 
 -type name() :: epmesh_text:text().
 -type host() :: epmesh_text:text() | inet:ip_address().
@@ -203,7 +199,7 @@ unknown(Node, Host, Family) ->
         true ->
             {ok, any(Family)};
         false ->
-            case epmesh_session:request({lookup, Node}, ?ASK_MS) of
+            case epmesh_session:request({lookup, Node}, ms(ask)) of
                 {ok, {_, Endpoint, _}} -> known(Node, Endpoint, Family);
                 _ -> resolve(Host, Family)
             end
@@ -267,7 +263,7 @@ port_in_mesh(Node, Name, Host, Timeout) ->
         {_, Port, Version} ->
             {port, Port, Version};
         undefined ->
-            case epmesh_session:request({lookup, Node}, min(Timeout, ?ASK_MS)) of
+            case epmesh_session:request({lookup, Node}, min(Timeout, ms(ask))) of
                 {ok, {_, {_, Port, Version}, _}} -> {port, Port, Version};
                 _ -> plain_port(Name, Host, Timeout)
             end
@@ -278,8 +274,8 @@ plain_port(Name, Host, Timeout) ->
         {{ok, _}, {ok, Port}} when Port > 0 ->
             {port, Port, 6};
         {{ok, Short}, _} ->
-            Ask = fun() -> erl_epmd:port_please(binary_to_list(Short), plain(Host), ?PORT_MS) end,
-            within(min(Timeout, ?PORT_MS), Ask);
+            Ask = fun() -> erl_epmd:port_please(binary_to_list(Short), plain(Host), ms(epmd)) end,
+            within(min(Timeout, ms(epmd)), Ask);
         {error, _} ->
             {error, {bad_name, Name}}
     end.
@@ -296,15 +292,15 @@ names(Host) ->
     end.
 
 names_in_mesh(Host) ->
-    case epmesh_hosts:names(host_text(Host), ?NAMES_MS) of
+    case epmesh_hosts:names(host_text(Host), ms(request)) of
         {ok, Names} -> {ok, Names};
         {mapped, Names} -> {ok, lists:ukeysort(1, Names ++ unmapped_names(Host))};
-        unknown -> plain_names(Host, ?NAMES_MS)
+        unknown -> plain_names(Host, ms(request))
     end.
 
 %% A host with mappings needs neither an epmd nor a name that resolves.
 unmapped_names(Host) ->
-    case plain_names(Host, ?UNMAPPED_MS) of
+    case plain_names(Host, ms(unmapped)) of
         {ok, Names} -> Names;
         _NoEpmd -> []
     end.

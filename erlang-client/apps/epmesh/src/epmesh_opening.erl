@@ -13,9 +13,9 @@
 
 -export_type([key/0, caller/0]).
 
+-import(epmesh_times, [ms/1]).
+
 -define(VERSION, 1).
-%% A rule may slow the cable.
--define(ANSWER_MS, epmesh_deadline:ms(opening, 30000)).
 
 -type key() :: {Id :: binary(), Secret :: binary()}.
 %% forwarded: it uses EPMESH_VIA.
@@ -116,7 +116,7 @@ verify(Socket, error, _Theirs, _Input) ->
 
 %% It also reports a connection on which sending has failed.
 recv(Socket, Size, Input) ->
-    epmesh_chunks:recv(Socket, Size, Input, ?ANSWER_MS).
+    epmesh_chunks:recv(Socket, Size, Input, ms(opening)).
 
 %% RFC 2104, for a key of 16 bytes.
 -spec hmac(binary(), iodata()) -> binary().

@@ -9,8 +9,9 @@
 
 -export_type([failure/0]).
 
+-import(epmesh_times, [ms/1]).
+
 -define(MOST_BYTES, 4096).
--define(LOAD_MS, epmesh_deadline:ms(load, 2000)).
 
 %% The file cannot be read, or holds no token.
 -type failure() :: {operator_file, file:name_all(), file:posix() | no_token}.
@@ -58,7 +59,7 @@ file() ->
 %% stops, and that stop may wait for the caller. A peer that wants the token then refuses the write.
 ensure_loaded() ->
     application:get_key(epmesh, vsn) =/= undefined orelse epmesh_own:is_stopping() orelse
-        rpc:call(node(), application, load, [epmesh], ?LOAD_MS).
+        rpc:call(node(), application, load, [epmesh], ms(load)).
 
 token(File) ->
     case file:open(File, [read, raw, binary]) of

@@ -7,7 +7,7 @@
 
 -export_type([listener/0]).
 
--define(CONTROLLER_MS, 100).
+-import(epmesh_times, [ms/1]).
 
 -type listener() :: #{
     node := binary(),
@@ -67,7 +67,7 @@ needs_peer() ->
 -spec is_kernel_started() -> boolean().
 is_kernel_started() ->
     try
-        lists:keymember(kernel, 1, application:which_applications(?CONTROLLER_MS))
+        lists:keymember(kernel, 1, application:which_applications(ms(poll)))
     catch
         %% The application controller is silent during a stop, which may wait for the caller.
         exit:{timeout, _} -> false;

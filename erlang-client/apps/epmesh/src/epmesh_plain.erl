@@ -6,7 +6,7 @@
 
 -export_type([result/0]).
 
--define(ANSWER_MS, epmesh_deadline:ms(epmd, 2000)).
+-import(epmesh_times, [ms/1]).
 
 %% peer: only a peer finds full names. unknown: the node is registered with neither, so its name
 %% says nothing.
@@ -45,7 +45,7 @@ is_known(Name) ->
 %% The type with which a node has registered at an epmd; all but the BEAM are hidden.
 -spec node_type({inet:ip_address(), inet:port_number()}, string()) -> normal | hidden | unknown.
 node_type({Address, Port}, Name) ->
-    case gen_tcp:connect(Address, Port, [binary, {active, false}], ?ANSWER_MS) of
+    case gen_tcp:connect(Address, Port, [binary, {active, false}], ms(plain_answer)) of
         {ok, Socket} -> look_up(Socket, unicode:characters_to_binary(Name));
         {error, _} -> unknown
     end.
@@ -53,7 +53,7 @@ node_type({Address, Port}, Name) ->
 %% PORT_PLEASE2_REQ and PORT2_RESP, docs/internals/epmd-protocol.md.
 look_up(Socket, Name) ->
     _ = gen_tcp:send(Socket, <<(byte_size(Name) + 1):16, $z, Name/binary>>),
-    Reply = gen_tcp:recv(Socket, 5, ?ANSWER_MS),
+    Reply = gen_tcp:recv(Socket, 5, ms(plain_answer)),
     ok = gen_tcp:close(Socket),
     case Reply of
         {ok, <<$w, 0, _Port:16, $M>>} -> normal;

@@ -2,8 +2,8 @@
 %% after either breaks. A plain registration has neither the full name nor a port for streams, so it
 %% moves into the session as soon as there is one. The peer does that in one step.
 %%
-%% net_kernel calls register/4 while the node starts, and gets its answer within ?BOOT_MS. Without a
-%% peer the node starts with a creation of its own, and registers when a peer appears.
+%% net_kernel calls register/4 while the node starts, and gets its answer within two seconds.
+%% Without a peer the node starts with a creation of its own, and registers when a peer appears.
 -module(epmesh_registration).
 
 -behaviour(gen_server).
@@ -11,12 +11,7 @@
 -export([start_link/0, register/4, info/0]).
 -export([init/1, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
--define(BOOT_MS, epmesh_deadline:ms(boot, 2000)).
-%% As erl_epmd does.
--define(RETRY_MS, 2000).
-%% A restarted peer may not know a name's holder, which gets this time to register first.
--define(HOLDER_MS, epmesh_deadline:ms(holder, 2000)).
--define(REPLY_MS, epmesh_deadline:ms(register, 10000)).
+-import(epmesh_times, [ms/1]).
 
 -record(state, {
     own :: epmesh_codec:registration() | undefined,
@@ -109,7 +104,7 @@ handle_call(info, _From, #state{own = #{node := Node, port := Port}} = State) ->
     {reply, Info, State}.
 
 boot_ms(background) -> 0;
-boot_ms(_) -> ?BOOT_MS.
+boot_ms(_) -> ms(boot).
 
 registered(#state{way = session}) -> mesh;
 registered(#state{way = {epmd, _}}) -> epmd;
@@ -122,7 +117,7 @@ handle_cast({link, Link}, #state{way = Way} = State) ->
     case Link of
         {down, _} when Way =:= session -> {noreply, try_now(Now#state{way = none})};
         up when Way =:= none, Now#state.is_second ->
-            {noreply, retry_after(?HOLDER_MS, duplicate_name, Now)};
+            {noreply, retry_after(ms(holder), duplicate_name, Now)};
         _ when Way =:= none -> {noreply, try_now(Now)};
         _ -> {noreply, replace(Now)}
     end.
@@ -218,7 +213,7 @@ can_replace(#state{link = Link}) ->
 ask(Own) ->
     Streams = epmesh_roster:listen(epmesh_names:get(stream_address, undefined)),
     Register = {register, Own#{creation := creation(Own), streams => Streams}},
-    epmesh_session:request_async(Register, ?REPLY_MS).
+    epmesh_session:request_async(Register, ms(register)).
 
 creation(#{creation := Given}) ->
     case {is_alive(), epmesh_own:listener()} of
@@ -246,7 +241,7 @@ connected({connected, Socket}, #state{own = Own} = State) ->
     case gen_tcp:send(Socket, Request) of
         ok ->
             _ = inet:setopts(Socket, [{active, true}]),
-            Timer = erlang:start_timer(?REPLY_MS, self(), no_reply),
+            Timer = erlang:start_timer(ms(register), self(), no_reply),
             State#state{way = {sent, Socket, <<>>, Timer}};
         {error, Reason} ->
             ok = gen_tcp:close(Socket),
@@ -295,7 +290,7 @@ taken(State) ->
     retry_later(duplicate_name, answer({ok, -1}, State)).
 
 retry_later(Reason, State) ->
-    retry_after(?RETRY_MS, Reason, State).
+    retry_after(ms(register_again), Reason, State).
 
 retry_after(Ms, Reason, State) ->
     Timer = erlang:start_timer(Ms, self(), retry),

@@ -9,10 +9,7 @@
 -export([child_spec/1, start_link/2, server/1, exit_quietly/1]).
 -export([init/1, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
--define(FIRST_PAUSE_MS, 100).
--define(LAST_PAUSE_MS, 30000).
-%% A server that has run this long has recovered.
--define(STABLE_MS, 30000).
+-import(epmesh_times, [ms/1]).
 
 -record(state, {
     module :: module(),
@@ -76,7 +73,7 @@ terminate(_Reason, #state{server = Server}) ->
 start(#state{module = Module, args = Args} = State) ->
     try apply(Module, start_link, Args) of
         {ok, Server} ->
-            _ = erlang:send_after(?STABLE_MS, self(), {stable, Server}),
+            _ = erlang:send_after(ms(last_restart), self(), {stable, Server}),
             State#state{server = Server};
         {error, Reason} ->
             pause(Reason, State)
@@ -88,11 +85,11 @@ pause(Reason, #state{pause_ms = 0, module = Module} = State) ->
     logger:error(
         "epmesh: ~s crashed. The node keeps running. Restarts follow, up to ~b s apart, "
         "without further reports.~s Reason: ~0tP",
-        [Module, ?LAST_PAUSE_MS div 1000, advice(Reason), Reason, 30]
+        [Module, ms(last_restart) div 1000, advice(Reason), Reason, 30]
     ),
-    start_after(?FIRST_PAUSE_MS, State);
+    start_after(ms(first_restart), State);
 pause(_Reason, #state{pause_ms = Ms} = State) ->
-    start_after(min(2 * Ms, ?LAST_PAUSE_MS), State).
+    start_after(min(2 * Ms, ms(last_restart)), State).
 
 advice({undef, _}) -> " A module does not load: compile epmesh with this node's release of OTP.";
 advice(_) -> "".

@@ -6,10 +6,10 @@
 
 -export_type([ends/0]).
 
--define(DIAL_MS, epmesh_deadline:ms(join, 6500)).
--define(ASK_MS, epmesh_deadline:ms(ask, 1000)).
+-define(DIAL_MS, epmesh_times:ms(join)).
+-define(ASK_MS, epmesh_times:ms(ask)).
 %% Inquiries, a second apart, in which a running node finds its restarted peer and registers.
--define(MOST_MISSES, (epmesh_deadline:ms(missing, 8000) div 1000)).
+-define(MOST_MISSES, (epmesh_times:ms(missing) div 1000)).
 %% Each question costs a connection. Hundreds of streams at full rate would take the processor from
 %% the peer that they wait for.
 -define(STREAMS_AT_FULL_RATE, 8).

@@ -6,13 +6,7 @@
 
 -export_type([way/0]).
 
--define(ASK_MS, epmesh_deadline:ms(ask, 1000)).
--define(WAIT_MS, epmesh_deadline:ms(outage, 3500)).
--define(POLL_MS, 100).
-%% For this long, a peer that has not returned in time is not awaited again. Newer releases look a
-%% node up twice for one connection, and applications connect to many nodes in turn.
--define(GIVEN_UP_MS, 10000).
--define(RULES_MS, epmesh_deadline:ms(ask, 500)).
+-import(epmesh_times, [ms/1]).
 
 -type address() :: {inet:ip_address() | string(), inet:port_number()}.
 %% stream: the address serves a node that wants none. last: the same, but the wait for the node's
@@ -22,7 +16,7 @@
 %% During an outage: whose peer is away, and the way for a node that does not wait.
 -spec ask(Node :: binary(), inet | inet6) -> way() | {outage, own | target, way()}.
 ask(Node, Family) ->
-    case epmesh_session:request({route, Node, Family}, ?ASK_MS) of
+    case epmesh_session:request({route, Node, Family}, ms(ask)) of
         {ok, {stream_route, Address}} -> back(Node, {stream, Address});
         {ok, {route, undefined}} -> unless(epmesh_session:has_joined(), none);
         {ok, {route, Address}} -> {plain, Address};
@@ -36,7 +30,7 @@ unless(false, Way) -> {outage, own, Way}.
 %% Leaves distribution half of its time for the connection.
 -spec deadline() -> integer().
 deadline() ->
-    now_ms() + min(?WAIT_MS, net_kernel:connecttime() div 2).
+    now_ms() + min(ms(outage), net_kernel:connecttime() div 2).
 
 -spec await(Node :: binary(), inet | inet6, Deadline :: integer()) -> way().
 await(Node, Family, Deadline) ->
@@ -48,7 +42,7 @@ await({outage, Whose, Way}, Node, Family, Deadline) ->
     case now_ms() < Deadline andalso epmesh_roster:is_on() andalso not is_map_key(Peer, GivenUp) of
         true ->
             _ = Whose =:= own andalso epmesh_session:hurry(),
-            timer:sleep(?POLL_MS),
+            timer:sleep(ms(poll)),
             await(ask_again(Node, Family), Node, Family, Deadline);
         false ->
             ok = epmesh_names:set(given_up, maps:merge(#{Peer => now_ms()}, GivenUp)),
@@ -65,7 +59,7 @@ without(own, direct, Node, _Family) ->
 without(target, Way, Node, Family) ->
     %% The peer allows a direct connection only to a caller whose rules it can check.
     Request = {route, Node, Family},
-    case epmesh_roster:is_on() andalso epmesh_exchange:ask_as_node(Request, ?ASK_MS) of
+    case epmesh_roster:is_on() andalso epmesh_exchange:ask_as_node(Request, ms(ask)) of
         {ok, {outage, direct, _}} -> direct;
         {ok, {outage, relay, Address}} -> {last, Address};
         {ok, {stream_route, Address}} -> {last, Address};
@@ -92,7 +86,7 @@ peer(target, Node) ->
     end.
 
 given_up() ->
-    Oldest = now_ms() - ?GIVEN_UP_MS,
+    Oldest = now_ms() - ms(given_up),
     maps:filter(fun(_Peer, At) -> At > Oldest end, epmesh_names:get(given_up, #{})).
 
 back(Node, Way) ->
@@ -107,13 +101,13 @@ is_cut(Node) ->
     case epmesh_names:info(Node) of
         #{peer := Peer, address := Address} when is_binary(Peer), is_tuple(Address) ->
             Port = epmesh_connector:epmd_port(),
-            is_cut(Node, gen_tcp:connect(Address, Port, [binary, {active, false}], ?RULES_MS));
+            is_cut(Node, gen_tcp:connect(Address, Port, [binary, {active, false}], ms(rules)));
         _ ->
             false
     end.
 
 is_cut(Node, {ok, Socket}) ->
-    Answer = epmesh_exchange:ask_over(Socket, {connect, Node, resume, undefined}, ?RULES_MS),
+    Answer = epmesh_exchange:ask_over(Socket, {connect, Node, resume, undefined}, ms(rules)),
     ok = gen_tcp:close(Socket),
     lists:member(Answer, [{ok, {cable, later}}, {ok, {cable, ended}}]);
 is_cut(_Node, {error, _NoPeer}) ->

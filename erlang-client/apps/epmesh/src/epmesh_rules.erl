@@ -3,7 +3,7 @@
 
 -export([cut/3, slow/3, partition/2, fix/2, fix_rule/1, fix_all/0]).
 
--define(ASK_MS, epmesh_deadline:ms(ask, 5000)).
+-import(epmesh_times, [ms/1]).
 
 -spec cut(epmesh:side(), epmesh:side(), epmesh:cut_options()) -> epmesh:rule_result().
 cut(Left, Right, Options) ->
@@ -74,7 +74,7 @@ remarks(Outcome) -> [It || It <- Outcome, not lists:member(element(1, It), [rule
 
 %% A request that not every peer can handle has its own session, whose welcome is checked first.
 send(Request, []) ->
-    case epmesh_operator:write(Request, ?ASK_MS) of
+    case epmesh_operator:write(Request, ms(request)) of
         {ok, Outcome} ->
             ok = epmesh_held:release(Request),
             {ok, Outcome};
@@ -82,7 +82,7 @@ send(Request, []) ->
             Error
     end;
 send(Request, Needs) ->
-    case epmesh_operator:hold(Request, fun(Welcome) -> check(Needs, Welcome) end, ?ASK_MS) of
+    case epmesh_operator:hold(Request, fun(Welcome) -> check(Needs, Welcome) end, ms(request)) of
         {ok, Socket, Outcome} ->
             ok = epmesh_held:release(Request),
             case lists:keymember(held, 1, Needs) of

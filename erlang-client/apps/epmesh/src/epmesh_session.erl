@@ -13,23 +13,11 @@
 
 -export_type([link/0, failure/0]).
 
-%% Time limit for the peer's welcome.
--define(WELCOME_MS, epmesh_deadline:ms(welcome, 2000)).
-%% Time between pings. A peer that sends nothing from one ping to the next counts as hanging.
--define(PING_MS, epmesh_deadline:ms(ping, 5000)).
--define(READINESS_MS, epmesh_deadline:ms(ask, 1000)).
--define(FIRST_RETRY_MS, 50).
--define(LAST_RETRY_MS, 2000).
-%% In place of these while a stream waits.
--define(HURRIED_PING_MS, epmesh_deadline:ms(ping, 3000)).
--define(HURRIED_RETRY_MS, 100).
-%% A C epmd in the peer's place is asked less often. It logs unknown requests, so it only gets
-%% lookups. After this many that do not find the node's own name, a session is tried.
--define(PLAIN_RETRY_MS, 10000).
+-import(epmesh_times, [ms/1]).
+
+%% A C epmd in the peer's place logs unknown requests, so it only gets lookups. After this many that
+%% do not find the node's own name, a session is tried.
 -define(PLAIN_QUESTIONS, 30).
-%% How long the mesh's names are kept when a C epmd is in the peer's place: it may have taken the
-%% port during a restart.
--define(PLAIN_KEEP_MS, epmesh_deadline:ms(keep, 60000)).
 %% Most requests that may wait for answers.
 -define(MOST_REQUESTS, 1000).
 
@@ -58,7 +46,7 @@
     %% For the link's current state: the next attempt, the welcome's deadline, the next ping.
     timer :: reference() | undefined,
     heard = false :: boolean(),
-    retry_ms = ?FIRST_RETRY_MS :: pos_integer(),
+    retry_ms = ms(first_retry) :: pos_integer(),
     next = 1 :: pos_integer(),
     %% Invariant: each has a timer {timeout, _, {request, Number}}; unsent while the link is not up.
     requests = #{} :: #{pos_integer() => request()},
@@ -127,7 +115,7 @@ info() ->
 %% Whether the peer answers and knows the mesh. The earliest peers cannot tell and count as joined.
 -spec has_joined() -> boolean().
 has_joined() ->
-    case request(readiness, ?READINESS_MS) of
+    case request(readiness, ms(ask)) of
         {ok, {joined, Joined}} -> Joined;
         {error, {unknown_type, _}} -> true;
         {error, _} -> false
@@ -176,13 +164,13 @@ handle_cast({request, From, Request, Timeout}, State) ->
 handle_cast(announce, State) ->
     {noreply, announce(State)};
 handle_cast(retry, #state{link = {down, _}} = State) ->
-    {noreply, connect(State#state{retry_ms = ?FIRST_RETRY_MS})};
+    {noreply, connect(State#state{retry_ms = ms(first_retry)})};
 handle_cast(hurry, #state{link = {down, _}} = State) ->
-    {noreply, shorten_timer(?HURRIED_RETRY_MS, connect, State)};
+    {noreply, shorten_timer(ms(hurried_retry), connect, State)};
 handle_cast(hurry, #state{link = {up, _}, heard = true} = State) ->
-    {noreply, shorten_timer(?HURRIED_RETRY_MS, ping, State)};
+    {noreply, shorten_timer(ms(hurried_retry), ping, State)};
 handle_cast(hurry, #state{link = {up, _}} = State) ->
-    {noreply, shorten_timer(?HURRIED_PING_MS, ping, State)};
+    {noreply, shorten_timer(ms(hurried_ping), ping, State)};
 handle_cast(reconnect, #state{link = {up, _}} = State) ->
     {noreply, fail(closed, State)};
 handle_cast(Wish, State) when Wish =:= retry; Wish =:= hurry; Wish =:= reconnect ->
@@ -242,7 +230,7 @@ connect(State) ->
 
 greet(Socket, State) ->
     _ = inet:setopts(Socket, [{active, once}]),
-    Greeting = start_timer(?WELCOME_MS, no_welcome, State#state{
+    Greeting = start_timer(ms(welcome), no_welcome, State#state{
         link = {greeting, Socket}, received = <<>>
     }),
     send(epmesh_codec:hello(epmesh_own:name(), <<>>), Greeting).
@@ -260,7 +248,7 @@ timer(ping, State) ->
     ping(State).
 
 ping(#state{link = {up, _}} = State) ->
-    tell(ping, start_timer(?PING_MS, ping, State#state{heard = false}));
+    tell(ping, start_timer(ms(ping), ping, State#state{heard = false}));
 ping(State) ->
     %% It is already broken.
     State.
@@ -268,9 +256,9 @@ ping(State) ->
 %% Handles what is at the port where a C epmd was.
 plain(epmd, State) ->
     %% An epmd that no longer knows the name is a new one: OTP before 23.3 registers only once.
-    start_timer(?PLAIN_RETRY_MS, ask_plainly, State#state{questions = ?PLAIN_QUESTIONS});
+    start_timer(ms(plain_retry), ask_plainly, State#state{questions = ?PLAIN_QUESTIONS});
 plain(unknown, #state{questions = Asked} = State) when Asked < ?PLAIN_QUESTIONS ->
-    start_timer(?PLAIN_RETRY_MS, ask_plainly, State#state{questions = Asked + 1});
+    start_timer(ms(plain_retry), ask_plainly, State#state{questions = Asked + 1});
 plain(_, State) ->
     connect(State).
 
@@ -284,7 +272,7 @@ welcome(Welcome, #state{link = {greeting, Socket}, forget = Forget} = State) ->
         link = {up, Socket},
         welcome = Welcome,
         outage = undefined,
-        retry_ms = ?FIRST_RETRY_MS,
+        retry_ms = ms(first_retry),
         forget = undefined
     },
     Watching = begin_watch(epmesh_watch:begin_all(Up#state.watch), Up),
@@ -319,8 +307,8 @@ fail(Cause, #state{link = {Was, Socket}, requests = Requests, retry_ms = Ms} = S
         link = {down, Reason}, outage = Reason, requests = #{}, received = <<>>, welcome = #{}
     },
     announce(case Reason of
-        plain_epmd -> start_timer(?PLAIN_RETRY_MS, ask_plainly, forget_later(Down));
-        _ -> start_timer(Ms, connect, Down#state{retry_ms = min(2 * Ms, ?LAST_RETRY_MS)})
+        plain_epmd -> start_timer(ms(plain_retry), ask_plainly, forget_later(Down));
+        _ -> start_timer(Ms, connect, Down#state{retry_ms = min(2 * Ms, ms(last_retry))})
     end).
 
 failure(plain_epmd) -> plain_epmd;
@@ -329,7 +317,7 @@ failure({not_allowed, _} = Refusal) -> Refusal;
 failure(_) -> no_peer.
 
 forget_later(#state{forget = undefined} = State) ->
-    State#state{forget = erlang:start_timer(?PLAIN_KEEP_MS, self(), forget)};
+    State#state{forget = erlang:start_timer(ms(plain_keep), self(), forget)};
 forget_later(State) ->
     State.
 
@@ -394,7 +382,7 @@ reply(#{from := none}, _Reply) -> ok;
 reply(#{from := From}, Reply) -> gen_server:reply(From, Reply).
 
 tell(Request, State) ->
-    ask(none, Request, ?PING_MS, State).
+    ask(none, Request, ms(ping), State).
 
 %% A watch is requested like anything else, but answered repeatedly.
 begin_watch({Request, Watch}, #state{next = Number} = State) ->

@@ -5,8 +5,7 @@
 
 -export([watch/0, is_told_to_stop/0, observe/3]).
 
-%% Docker's time to stop. A node that outlives it has ignored the signal.
--define(STOP_MS, 10000).
+-import(epmesh_times, [ms/1]).
 
 %% Does not wait, because a handler may be running.
 -spec watch() -> ok.
@@ -19,7 +18,7 @@ watch() ->
 is_told_to_stop() ->
     case persistent_term:get(?MODULE, never) of
         never -> false;
-        At -> erlang:monotonic_time(millisecond) - At < epmesh_deadline:ms(signal, ?STOP_MS)
+        At -> erlang:monotonic_time(millisecond) - At < ms(signal)
     end.
 
 -spec observe(watching, Event :: term(), Name :: term()) -> watching.

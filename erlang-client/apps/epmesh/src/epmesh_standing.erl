@@ -10,12 +10,7 @@
 -export([start_link/0, belongs/0, set_mistakes/2]).
 -export([init/1, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
--define(CHECK_MS, 1000).
-%% The loser of a name wins while the namesake's peer restarts, although that node still runs.
--define(RESTART_MS, 60000).
-%% After an outage, the node's own earlier registration may still hold the name, and the peer may
-%% not know the mesh yet.
--define(DOUBT_MS, 10000).
+-import(epmesh_times, [ms/1]).
 
 %% taken: at this node's peer. lost: to a node of another peer, last seen at that monotonic time.
 %% doubtful: a member that has had to get its name back since that time.
@@ -41,7 +36,7 @@ set_mistakes(Owner, Mistakes) ->
     gen_server:cast(?MODULE, {mistakes, Owner, Mistakes}).
 
 init([]) ->
-    _ = erlang:send_after(?CHECK_MS, self(), check),
+    _ = erlang:send_after(ms(standing), self(), check),
     {ok, booting}.
 
 handle_call(belongs, _From, State) ->
@@ -55,7 +50,7 @@ handle_cast(_, State) ->
     {noreply, State}.
 
 handle_info(check, State) ->
-    _ = erlang:send_after(?CHECK_MS, self(), check),
+    _ = erlang:send_after(ms(standing), self(), check),
     case State =:= running orelse epmesh_own:is_kernel_started() of
         true ->
             _ = check(epmesh_own:listener()),
@@ -77,7 +72,7 @@ tell_mistakes(ByOwner) ->
     Left = [Each || {Owner, [_ | _]} = Each <- ByOwner, is_alive(), is_process_alive(Owner)],
     Mistakes = lists:ukeysort(1, [Mistake || {_, Its} <- Left, Mistake <- Its]),
     Request = {mistakes, atom_to_binary(node(), utf8), Mistakes},
-    _ = epmesh_session:request_async(Request, ?CHECK_MS),
+    _ = epmesh_session:request_async(Request, ms(standing)),
     epmesh_names:set(mistakes, Left).
 
 check(undefined) ->
@@ -97,8 +92,8 @@ check(#{node := Node} = Listener) ->
 -spec judge(term(), map(), binary(), standing()) -> standing().
 judge(mesh, #{peer := Peer}, Node, {doubtful, Since} = Before) ->
     %% The table may still be from before the outage.
-    IsInformed = epmesh_session:has_joined() orelse now_ms() - Since >= ?DOUBT_MS,
-    case IsInformed andalso epmesh_session:request({lookup, Node}, ?CHECK_MS) of
+    IsInformed = epmesh_session:has_joined() orelse now_ms() - Since >= ms(doubt),
+    case IsInformed andalso epmesh_session:request({lookup, Node}, ms(standing)) of
         {ok, {_, _, Record}} -> by_winner({ok, epmesh_codec:node_info(Record)}, Peer, Before);
         {ok, undefined} -> member;
         _ -> Before
@@ -116,12 +111,18 @@ without_peer(_IsRelayed = true, member) -> {doubtful, now_ms()};
 without_peer(_IsRelayed = true, {doubtful, _}) -> {doubtful, now_ms()};
 without_peer(_IsRelayed, Before) -> Before.
 
-taken(member, Now) -> {doubtful, Now};
-taken({doubtful, Since} = Before, Now) when Now - Since < ?DOUBT_MS -> Before;
-taken(_Before, _Now) -> taken.
+taken(member, Now) ->
+    {doubtful, Now};
+taken({doubtful, Since} = Before, Now) ->
+    case Now - Since < ms(doubt) of
+        true -> Before;
+        false -> taken
+    end;
+taken(_Before, _Now) ->
+    taken.
 
 by_winner({ok, #{peer := Peer, conflicting := true}}, Peer, {lost, At} = Before) ->
-    case now_ms() - At < ?RESTART_MS of
+    case now_ms() - At < ms(namesake_restart) of
         true -> Before;
         false -> member
     end;

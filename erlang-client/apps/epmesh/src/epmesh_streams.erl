@@ -7,11 +7,11 @@
 -export([start_link/0]).
 -export([init/1, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
+-import(epmesh_times, [ms/1]).
+
 -define(MOST_STREAMS, 1024).
 %% Connections that are not yet the cable of a stream. A new one replaces the oldest.
 -define(MOST_OPENINGS, 256).
--define(ACCEPT_AGAIN_MS, 100).
--define(BOOT_MS, 100).
 
 -record(state, {
     listener :: {inet:ip_address(), gen_tcp:socket(), Ticket :: binary()} | undefined,
@@ -81,12 +81,12 @@ handle_cast(resumed, State) ->
 
 %% The node has no descriptor left.
 handle_info({'DOWN', _, process, Pid, _}, #state{acceptor = Pid} = State) ->
-    _ = erlang:send_after(?ACCEPT_AGAIN_MS, self(), accept),
+    _ = erlang:send_after(ms(poll), self(), accept),
     {noreply, State#state{acceptor = undefined}};
 handle_info({'DOWN', _, process, Pid, _}, #state{loans = Loans} = State) ->
     {noreply, remove(Pid, State#state{loans = maps:remove(Pid, Loans)})};
 handle_info(check, State) ->
-    _ = epmesh_roster:check_setting() =:= later andalso erlang:send_after(?BOOT_MS, self(), check),
+    _ = epmesh_roster:check_setting() =:= later andalso erlang:send_after(ms(poll), self(), check),
     {noreply, State};
 handle_info(accept, State) ->
     {noreply, accept(State)};

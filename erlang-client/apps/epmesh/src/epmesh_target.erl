@@ -9,9 +9,9 @@
 
 -export([accept/2, step/2]).
 
+-import(epmesh_times, [ms/1]).
+
 -define(QUESTION_BYTES, 47).
--define(QUESTION_MS, epmesh_deadline:ms(opening, 5000)).
--define(CONNECT_MS, epmesh_deadline:ms(connect, 1000)).
 
 %% The sockets close when this process ends. It may wait for days, and a purge of old code would
 %% kill it if it had to return into this module. So a fold runs its steps, by tail calls.
@@ -24,7 +24,7 @@ step(accept, Listener) ->
     gen_tcp:accept(Listener);
 step({serve, Ticket}, {ok, Far}) ->
     ok = epmesh_roster:accepted(),
-    serve(mode(gen_tcp:recv(Far, ?QUESTION_BYTES, ?QUESTION_MS), Ticket), Far);
+    serve(mode(gen_tcp:recv(Far, ?QUESTION_BYTES, ms(greeting)), Ticket), Far);
 step({serve, _Ticket}, {error, _}) ->
     ok.
 
@@ -99,7 +99,7 @@ connect({ok, {Relay, _}}, {ok, {Reached, _}}, {Bound, Port}) ->
     IsLocal = Relay =:= Reached orelse element(1, Relay) =:= 127,
     Options = [{inet_backend, inet}, binary, {active, false}],
     (IsLocal orelse (Address =:= Reached andalso may_hide(Relay))) andalso
-        gen_tcp:connect(Address, Port, Options, ?CONNECT_MS);
+        gen_tcp:connect(Address, Port, Options, ms(connect));
 connect(_Relay, _Reached, _Bound) ->
     false.
 

@@ -9,11 +9,7 @@
 -export([carries/1, listen/2, check/1, explain/2]).
 -export([accept/2]).
 
-%% Distribution connects at once, unless it only wanted to know whether there is an address.
--define(ACCEPT_MS, epmesh_deadline:ms(accept, 10000)).
-%% More than the 5 s in which the peer tries to reach a node, less than the 7 s of distribution.
--define(JOIN_MS, epmesh_deadline:ms(join, 6500)).
--define(AGAIN_MS, 200).
+-import(epmesh_times, [ms/1]).
 
 %% Whether the connection to an entry of the mesh goes through the peer. A container dials by itself
 %% where only a static-port rule or its own resolver knows the way.
@@ -26,7 +22,7 @@ carries(_) ->
 %% Whether the peer reaches a node's port.
 -spec check(Node :: binary()) -> ok | {error, epmesh_session:failure()}.
 check(Node) ->
-    case epmesh_exchange:connect(Node, ?JOIN_MS) of
+    case epmesh_exchange:connect(Node, ms(join)) of
         {ok, Socket, _Early} -> gen_tcp:close(Socket);
         {error, _} = Error -> Error
     end.
@@ -55,9 +51,9 @@ loopback(inet6) -> {0, 0, 0, 0, 0, 0, 0, 1}.
 accept(Listener, Node) ->
     receive
         owned -> ok
-    after ?ACCEPT_MS -> exit(normal)
+    after ms(accept) -> exit(normal)
     end,
-    Accepted = gen_tcp:accept(Listener, ?ACCEPT_MS),
+    Accepted = gen_tcp:accept(Listener, ms(accept)),
     ok = gen_tcp:close(Listener),
     case Accepted of
         {ok, Near} -> join(Near, Node);
@@ -93,7 +89,7 @@ connect(Own, Node, Key, Deadline) ->
     case IsEarly andalso not epmesh_own:needs_peer() andalso may_be_outage(Result, Node) of
         true ->
             Failure = discard(Result),
-            timer:sleep(?AGAIN_MS),
+            timer:sleep(ms(poll)),
             case {epmesh_route:await(Node, inet, Deadline), epmesh_names:endpoint(Node)} of
                 {{stream, _}, _} -> connect(Own, Node, Key, Deadline);
                 {{last, _}, _} -> connect(Own, Node, Key);
@@ -143,7 +139,7 @@ connect(_Own, Node, _NoStream) ->
 
 %% With a longer net_setuptime, a connection waits longer for the end of a cut.
 join_ms() ->
-    max(?JOIN_MS, net_kernel:connecttime() - 500).
+    max(ms(join), net_kernel:connecttime() - 500).
 
 %% Distribution gives no reason. This is not logged: a remote shell that cannot connect halts the
 %% VM before the logger has written anything. A container stays as silent as any node, since it may

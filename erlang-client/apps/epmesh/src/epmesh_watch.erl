@@ -10,11 +10,11 @@
 
 -export_type([watch/0]).
 
+-import(epmesh_times, [ms/1]).
+
 -define(MOST_NAMES, 10000).
 %% A session can have at most 256 watches.
 -define(MOST_WATCHED, 250).
-%% A restarted peer may know less than before, until it has joined the mesh.
--define(JOINING_MS, epmesh_deadline:ms(joining, 5000)).
 
 -type watch() :: #{
     kind := all | on_demand | none,
@@ -137,7 +137,7 @@ complete({Run, _} = Version, #{filling := Filling, run := Before} = Watch) ->
     end.
 
 sweep_later(#{generation := Generation} = Watch) ->
-    _ = erlang:start_timer(?JOINING_MS, self(), {sweep, Generation}),
+    _ = erlang:start_timer(ms(joining), self(), {sweep, Generation}),
     Watch.
 
 sweep(#{generation := Generation} = Watch) ->

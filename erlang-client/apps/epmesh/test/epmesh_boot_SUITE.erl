@@ -261,10 +261,7 @@ mix_prunesTheCodePath_nodeStillConnects(Config) ->
     Port = epmesh_world:free_port(),
     _ = epmesh_world:peer(?config(dir, Config), Port),
     #{node := B} = epmesh_world:node(?config(dir, Config), b, #{port => Port}),
-    Env = [
-        {"ERL_ZFLAGS", "-extra /usr/bin/mix run"},
-        {"EPMESH_VIA", "127.0.0.1:" ++ integer_to_list(Port)}
-    ],
+    Env = [{"EPMESH_VIA", "127.0.0.1:" ++ integer_to_list(Port)}],
     A = epmesh_world:node(?config(dir, Config), a, #{port => Port, env => Env}),
     Kept = [
         filename:join(epmesh_world:call(A, {code, lib_dir, [App]}), "ebin")

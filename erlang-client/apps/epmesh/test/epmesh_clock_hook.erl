@@ -51,4 +51,5 @@ set(Variables) ->
         ({Name, false}) -> os:unsetenv(Name);
         ({Name, Value}) -> os:putenv(Name, Value)
     end,
-    lists:foreach(Set, Variables).
+    lists:foreach(Set, Variables),
+    epmesh_world:give_deadlines(#{}).

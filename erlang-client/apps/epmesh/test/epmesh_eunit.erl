@@ -24,7 +24,7 @@ run(Modules) ->
 %% Also gives the client long deadlines.
 -spec tests() -> [{Title :: string(), [tuple()]}].
 tests() ->
-    true = epmesh_world:give_deadlines(#{all => ?HANG}),
+    ok = epmesh_world:give_deadlines(#{all => ?HANG}),
     [_ | _] = Files = filelib:wildcard("erlang-client/apps/*/test/*_tests.erl", epmesh_tree:root()),
     [module(list_to_atom(filename:basename(File, ".erl"))) || File <- Files].
 

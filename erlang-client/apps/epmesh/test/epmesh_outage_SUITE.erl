@@ -84,7 +84,8 @@ outages(Config, LookUp, Notice) ->
 
 %% The pings' deadline is short only while no answer can come.
 notice_the_hang(Nodes) ->
-    [epmesh_world:give_deadlines(Node, #{ping => ?SHORT}) || Node <- Nodes],
+    Pings = #{ping => ?SHORT, hurried_ping => ?SHORT},
+    [epmesh_world:give_deadlines(Node, Pings) || Node <- Nodes],
     [epmesh_world:call(Node, {epmesh_session, hurry, []}) || Node <- Nodes],
     [epmesh_world:until(fun() -> link_of(Node) =/= up end) || Node <- Nodes],
     [epmesh_world:give_deadlines(Node, #{}) || Node <- Nodes].
@@ -99,7 +100,7 @@ boot_besideAStoppedPeer_registersLater(Config) ->
     %% Without a welcome, the node has sent a plain registration.
     Outage = fun() -> maps:get(outage, epmesh_world:call(Node, {epmesh, info, []})) end,
     epmesh_world:until(fun() -> Outage() =:= hangs end),
-    true = epmesh_world:give_deadlines(Node, #{}),
+    ok = epmesh_world:give_deadlines(Node, #{}),
     ok = epmesh_world:signal(Peer, "CONT"),
     epmesh_world:until(fun() -> is_registered(Node, [mesh]) end),
     ?assertEqual([], epmesh_world:crashes(Node)).

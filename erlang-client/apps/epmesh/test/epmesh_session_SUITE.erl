@@ -32,11 +32,10 @@ init_per_testcase(Case, Config) ->
     Port = epmesh_world:listener(fake(self())),
     os:putenv("EPMESH_PEER", "127.0.0.1:" ++ integer_to_list(Port)),
     {ok, Sup} = epmesh_epmd:start(),
-    [{sup, Sup}, {deadlines, epmesh_world:deadlines(#{})} | Config].
+    [{sup, Sup} | Config].
 
 end_per_testcase(_Case, Config) ->
-    {Variable, Deadlines} = ?config(deadlines, Config),
-    os:putenv(Variable, Deadlines),
+    ok = epmesh_world:give_deadlines(#{}),
     Sup = ?config(sup, Config),
     ok = epmesh_epmd:stop(),
     ?assertNot(is_process_alive(Sup)),
@@ -47,7 +46,7 @@ lookup_readsTheTable_whilePeerIsAway(_Config) ->
     Watch = watched(Peer, undefined),
     snapshot(Peer, Watch, [<<"a@h">>]),
     until_known(<<"a@h">>),
-    epmesh_world:give_deadlines(#{ask => ?SHORT}),
+    epmesh_world:give_deadlines(?SHORT_ANSWERS),
     hang_up(Peer),
     ?assertEqual({ok, {10, 0, 0, 1}, 4000, 6}, epmesh_epmd:address_please("a", "h", inet)),
     ?assertEqual(
@@ -191,7 +190,7 @@ unansweredRequest_isATimeout(_Config) ->
     _ = welcomed(),
     ?assertEqual({error, timeout}, epmesh_session:request({lookup, <<"a@h">>}, ?SHORT)),
     %% The callback then asks the resolver.
-    epmesh_world:give_deadlines(#{ask => ?SHORT}),
+    epmesh_world:give_deadlines(?SHORT_ANSWERS),
     ?assertEqual({error, nxdomain}, epmesh_epmd:address_please("a", "no.such.host.invalid", inet)).
 
 unansweredWrite_mayHaveHappened(_Config) ->

@@ -69,7 +69,7 @@ init_per_testcase(Case, Config) when
     [{deadlines, ?GIVING_UP} | Config];
 %% A ping that is late by accident only replaces a session, which the case does anyway.
 init_per_testcase(network_resetOrSilent_isUnnoticed, Config) ->
-    [{deadlines, #{ping => 3000}} | Config];
+    [{deadlines, #{ping => 3000, hurried_ping => 3000}} | Config];
 init_per_testcase(_Case, Config) ->
     [{deadlines, #{}} | Config].
 

@@ -18,6 +18,7 @@
 
 %% The line after a program's output.
 -define(ENDED, "epmesh_world_program_ended").
+-define(TIMES_FLAG, "-epmesh times (\\S+) ").
 
 %% A port that was free a moment ago.
 free_port() ->
@@ -161,24 +162,34 @@ release(Keeper) ->
         {'DOWN', Monitor, process, _, _} -> ok
     end.
 
-%% The variable that gives a client these deadlines, by their names in calls of
-%% epmesh_deadline:ms/2, or `all`. The others stay as they are in this VM.
+%% The variable that gives a new VM's client these limits, by their names in epmesh_times, or `all`.
+%% The others are as in the VMs that this one starts.
 -spec deadlines(#{atom() => pos_integer()}) -> {string(), string()}.
 deadlines(Given) ->
-    Name = "TEST_EPMESH_DEADLINES",
-    Entries = [lists:concat([Key, "=", Ms, " "]) || {Key, Ms} <- maps:to_list(Given)],
-    {Name, lists:append(Entries) ++ os:getenv(Name, "")}.
+    Times = lists:flatten(io_lib:format("-epmesh times ~w ", [times(Given)])),
+    Others = re:replace(os:getenv("ERL_ZFLAGS", ""), ?TIMES_FLAG, "", [global, {return, list}]),
+    {"ERL_ZFLAGS", Times ++ Others}.
 
-%% Changes the deadlines of this VM's client. One that has begun keeps its time.
--spec give_deadlines(#{atom() => pos_integer()}) -> true.
+times(Given) ->
+    case re:run(os:getenv("ERL_ZFLAGS", ""), ?TIMES_FLAG, [{capture, all_but_first, list}]) of
+        {match, [Text]} ->
+            {ok, Tokens, _} = erl_scan:string(Text ++ "."),
+            {ok, Inherited} = erl_parse:parse_term(Tokens),
+            maps:to_list(Given) ++ Inherited;
+        nomatch ->
+            maps:to_list(Given)
+    end.
+
+%% Gives this VM's client these limits in place of the last ones. One that has begun keeps its time.
+-spec give_deadlines(#{atom() => pos_integer()}) -> ok.
 give_deadlines(Given) ->
-    {Name, Value} = deadlines(Given),
-    os:putenv(Name, Value).
+    application:set_env(epmesh, times, times(Given), [{persistent, true}]).
 
-%% The same for a node. It replaces those that the node was given before.
--spec give_deadlines(map(), #{atom() => pos_integer()}) -> true.
+%% The same for a node. If its application were loaded later, its flags would win.
+-spec give_deadlines(map(), #{atom() => pos_integer()}) -> ok.
 give_deadlines(Node, Given) ->
-    call(Node, {os, putenv, tuple_to_list(deadlines(Given))}).
+    _ = call(Node, {application, load, [epmesh]}),
+    call(Node, {application, set_env, [epmesh, times, times(Given)]}).
 
 %% A peer must ask a node without the client for its host part. Only then do rules find it.
 -spec await_full_name(Asker :: map(), node()) -> ok.

@@ -9,8 +9,10 @@ import java.util.stream.Stream;
 /// Makes [Polling#HANG] those deadlines of peers, commands and the Erlang client that hardly any
 /// test needs to pass. Runs under faults, the timing run and long runs keep the usual ones.
 public final class Deadlines {
+    private static final String OTHER_FLAGS = System.getenv().getOrDefault("ERL_ZFLAGS", "");
+
     /// A shell command that gives the client its usual deadlines again, for a peer that is frozen.
-    public static final String USUAL_FOR_CLIENT = "unset TEST_EPMESH_DEADLINES\n";
+    public static final String USUAL_FOR_CLIENT = "export ERL_ZFLAGS='%s'\n".formatted(OTHER_FLAGS);
 
     /// `bin/verify --long` sets properties such as `epmesh.join.long`.
     private static final boolean ARE_USUAL =
@@ -22,9 +24,20 @@ public final class Deadlines {
             Map.of(
                     "EPMESH_JAVA_OPTIONS",
                     "-Depmesh.test.deadlines="
-                            + entries(",", "session", "disk", "takeover", "stop", "source"),
-                    "TEST_EPMESH_DEADLINES",
-                    entries(" ", "boot", "welcome", "register", "ask"));
+                            + entries("%s=%d", "session", "disk", "takeover", "stop", "source"),
+                    "ERL_ZFLAGS",
+                    "-epmesh times [%s] %s"
+                            .formatted(
+                                    entries(
+                                            "{%s,%d}",
+                                            "boot",
+                                            "welcome",
+                                            "register",
+                                            "ask",
+                                            "request",
+                                            "rules",
+                                            "candidates"),
+                                    OTHER_FLAGS));
 
     private Deadlines() {}
 
@@ -33,9 +46,9 @@ public final class Deadlines {
         return ARE_USUAL || entry instanceof Container ? Map.of() : PATIENT;
     }
 
-    private static String entries(String separator, String... names) {
+    private static String entries(String format, String... names) {
         return Stream.of(names)
-                .map(name -> name + "=" + HANG_MILLIS)
-                .collect(Collectors.joining(separator));
+                .map(name -> format.formatted(name, HANG_MILLIS))
+                .collect(Collectors.joining(","));
     }
 }

@@ -62,7 +62,8 @@ final class Machine implements AutoCloseable {
         variables.put("EPMESH_APP", APP.toString());
         // The system's resolver may know real hosts with the names that the tests use.
         variables.put("EPMESH_JAVA_OPTIONS", "-Djdk.net.hosts.file=/dev/null " + PATIENT_PROCESS);
-        variables.put("TEST_EPMESH_DEADLINES", "all=" + HANG_MILLIS);
+        variables.merge(
+                "ERL_ZFLAGS", " -epmesh times [{all,%d}]".formatted(HANG_MILLIS), String::concat);
         variables.merge("ERL_ZFLAGS", " -kernel net_setuptime " + HANG.toSeconds(), String::concat);
         variables.put("XDG_STATE_HOME", home.resolve("state").toString());
         variables.put("XDG_CACHE_HOME", home.resolve("cache").toString());

@@ -262,7 +262,11 @@ final class RunCommandTest {
                                 "JAVA_HOME", System.getProperty("java.home"),
                                 "CLASSPATH", System.getProperty("java.class.path")));
         builder.environment().put("EPMESH_JAVA_OPTIONS", Waits.PATIENT_PROCESS);
-        builder.environment().put("TEST_EPMESH_DEADLINES", "all=" + Waits.HANG_MILLIS);
+        builder.environment()
+                .merge(
+                        "ERL_ZFLAGS",
+                        " -epmesh times [{all,%d}]".formatted(Waits.HANG_MILLIS),
+                        String::concat);
         builder.environment().merge("ERL_ZFLAGS", " -kernel net_setuptime 120", String::concat);
         int exitCode = builder.start().waitFor();
         assertThat(exitCode).as(Files.readString(output)).isZero();
