@@ -242,7 +242,7 @@ means_the_same(#{before := Before}, Entry) -> Entry =/= Before.
 %% and the relay may reach an address that this node does not.
 either(Own, InMesh, Family) ->
     TakesMesh =
-        case epmesh_names:get(ask_for_routes, false) of
+        case epmesh_kept:asks_for_routes() of
             true -> probe(InMesh, Family) =:= open orelse probe(Own, Family) =/= open;
             false -> gives_way(Own, InMesh, Family)
         end,

@@ -12,9 +12,9 @@
 
 -spec is_inside() -> boolean().
 is_inside() ->
-    case whereis(epmesh_sup) of
-        undefined -> detect();
-        _ -> epmesh_names:get(in_container, false)
+    case epmesh_kept:in_container() of
+        unknown -> detect();
+        Is -> Is
     end.
 
 %% Uses no resolver, which may hang while the peer's container is down.

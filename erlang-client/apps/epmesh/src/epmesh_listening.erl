@@ -86,17 +86,12 @@ listen_port_please(Name, Host) ->
 
 remember_host(Name, Host) ->
     case {epmesh_text:to_binary(Name), whereis(epmesh_sup)} of
-        {{ok, Short}, Pid} when is_pid(Pid) -> epmesh_names:set({host, Short}, Host);
+        {{ok, Short}, Pid} when is_pid(Pid) -> epmesh_kept:set_host(Short, Host);
         _ -> ok
     end.
 
 own_name(Short) ->
-    case whereis(epmesh_sup) of
-        undefined ->
-            Short;
-        _ ->
-            case epmesh_text:full_name(Short, epmesh_names:get({host, Short}, <<>>)) of
-                {ok, Full} -> Full;
-                error -> Short
-            end
+    case epmesh_text:full_name(Short, epmesh_kept:host(Short)) of
+        {ok, Full} -> Full;
+        error -> Short
     end.

@@ -27,9 +27,9 @@
 address_please(Name, Host, Family) ->
     best(find(Name, Host, Family), Family).
 
-best({outage, Node, Direct, _Meanwhile}, Family) ->
-    Way = epmesh_route:await(Node, Family, epmesh_route:deadline()),
-    best(follow(Way, Node, Family, Direct), Family);
+best({outage, Node, Outage, Direct}, Family) ->
+    Take = fun(Way, _HasTime) -> best(follow(Way, Node, Family, Direct), Family) end,
+    epmesh_route:await(Node, Family, Outage, Take);
 best({stream, Node, Listener}, Family) ->
     %% Rules need the name of a node that has none yet. A listener reads its host.
     case node() =/= nonode@nohost andalso epmesh_roster:have_room() of
@@ -44,7 +44,7 @@ best(Found, _Family) ->
 plain_address(Name, Host, Family) ->
     case find(Name, Host, Family) of
         {stream, _Node, Listener} -> Listener;
-        {outage, _Node, _Direct, Meanwhile} -> Meanwhile;
+        {outage, Node, {outage, _Whose, Way}, Direct} -> follow(Way, Node, Family, Direct);
         Found -> Found
     end.
 
@@ -138,7 +138,7 @@ host_part(<<$@, Host/bits>>) -> Host;
 host_part(<<_, Rest/bits>>) -> host_part(Rest).
 
 listed(Node, Endpoint, Family) ->
-    case asks_for_routes() of
+    case epmesh_kept:asks_for_routes() of
         true ->
             case epmesh_own:is_relayed() andalso is_carried(Node) of
                 true -> via(Node, Family);
@@ -178,19 +178,15 @@ follow({plain, {Address, Port}}, _Node, Family, {ok, _, _, Version}) ->
     reach({Address, Port, Version}, Family);
 follow({Kind, Listener}, Node, Family, Direct) when Kind =:= stream; Kind =:= last ->
     {stream, Node, follow({plain, Listener}, Node, Family, Direct)};
-follow({outage, _Whose, Way}, Node, Family, Direct) ->
-    Meanwhile = follow(Way, Node, Family, Direct),
-    case asks_for_routes() andalso not epmesh_container:is_inside() of
-        true -> {outage, Node, Direct, Meanwhile};
-        false -> Meanwhile
+follow({outage, _Whose, Way} = Outage, Node, Family, Direct) ->
+    case epmesh_kept:asks_for_routes() andalso not epmesh_container:is_inside() of
+        true -> {outage, Node, Outage, Direct};
+        false -> follow(Way, Node, Family, Direct)
     end;
 follow(direct, _Node, _Family, Direct) ->
     Direct;
 follow(none, _Node, _Family, _Direct) ->
     {error, no_way}.
-
-asks_for_routes() ->
-    whereis(epmesh_sup) =/= undefined andalso epmesh_names:get(ask_for_routes, false).
 
 %% net_kernel only checks that there may be an address. A separate process then asks again, and may
 %% wait (OTP 24 and 25; later releases only ask from such a process).

@@ -6,13 +6,11 @@
 -module(epmesh_names).
 
 -export([put/2, remove/1, sweep/1, clear/0, endpoint/1, info/1, all/0, size/0]).
--export([create/0, delete/0, set/2, unset/1, get/2, kept/0]).
+-export([create/0, delete/0]).
 
 -export_type([endpoint/0]).
 
 -define(NAMES, epmesh_names).
-%% What must survive a crash of the process that knows it: own registration, subscribers.
--define(KEPT, epmesh_kept).
 
 %% If the peer does not know the address, this has a host name instead.
 -type endpoint() :: {inet:ip_address() | string(), inet:port_number(), Version :: 5..6}.
@@ -20,12 +18,12 @@
 -spec create() -> ok.
 create() ->
     ?NAMES = ets:new(?NAMES, [named_table, public, {read_concurrency, true}]),
-    ?KEPT = ets:new(?KEPT, [named_table, public]),
     ok.
 
 -spec delete() -> ok.
 delete() ->
-    lists:foreach(fun ets:delete/1, [?NAMES, ?KEPT]).
+    true = ets:delete(?NAMES),
+    ok.
 
 %% Returns what happened to the name.
 -spec put(epmesh_codec:node_record(), non_neg_integer()) -> up | changed | same.
@@ -79,24 +77,3 @@ all() ->
 -spec size() -> non_neg_integer().
 size() ->
     ets:info(?NAMES, size).
-
--spec set(term(), term()) -> ok.
-set(Key, Value) ->
-    true = ets:insert(?KEPT, {Key, Value}),
-    ok.
-
--spec get(term(), Default) -> Default | term().
-get(Key, Default) ->
-    case ets:lookup(?KEPT, Key) of
-        [{_, Value}] -> Value;
-        [] -> Default
-    end.
-
--spec unset(term()) -> ok.
-unset(Key) ->
-    true = ets:delete(?KEPT, Key),
-    ok.
-
--spec kept() -> [{term(), term()}].
-kept() ->
-    ets:tab2list(?KEPT).

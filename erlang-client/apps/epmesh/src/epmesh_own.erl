@@ -56,7 +56,7 @@ is_forwarded() ->
 %% down: a direct connection would be in clear text, and might reach another container.
 -spec is_relayed() -> boolean().
 is_relayed() ->
-    whereis(epmesh_sup) =/= undefined andalso epmesh_names:get(through_peer, false).
+    epmesh_kept:is_relayed().
 
 -spec needs_peer() -> boolean().
 needs_peer() ->

@@ -63,6 +63,7 @@ terminate(_Reason, State) -> stop_tree(State).
 
 ensure_tree(#state{tree = undefined} = State) ->
     ok = epmesh_names:create(),
+    ok = epmesh_kept:create(),
     start_tree(State);
 ensure_tree(State) ->
     %% A node that starts must not miss a peer that has come since the last attempt.
@@ -83,7 +84,7 @@ forget_node(#state{attached = Attached} = State) ->
     IsNeeded = Attached =/= #{} orelse epmesh_watch:has_subscribers(),
     case IsNeeded andalso not epmesh_own:is_stopping() of
         true ->
-            ok = epmesh_names:unset(registration),
+            ok = epmesh_registration:forget(),
             start_tree(State);
         false ->
             forget_all(State)
@@ -91,6 +92,7 @@ forget_node(#state{attached = Attached} = State) ->
 
 forget_all(#state{tree = undefined}) ->
     ok = epmesh_names:delete(),
+    ok = epmesh_kept:delete(),
     #state{}.
 
 start_tree(State) ->

@@ -8,7 +8,7 @@
 
 -behaviour(gen_server).
 
--export([start_link/0, register/4, info/0]).
+-export([start_link/0, register/4, forget/0, info/0]).
 -export([init/1, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
 -import(epmesh_times, [ms/1]).
@@ -26,7 +26,9 @@
     refusal :: term(),
     %% Whether a peer has said that another node has the name.
     is_second = false :: boolean(),
-    retry :: reference() | undefined
+    retry :: reference() | undefined,
+    %% With it a session can take over the last plain registration.
+    secret :: binary() | undefined
 }).
 
 %% fail: a taken name ends the node's start. start: it does not. background: the start does not even
@@ -68,8 +70,13 @@ own(Node, Port) ->
 register_later(undefined, _Own, _Family) ->
     {error, no_peer};
 register_later(_Supervisor, Own, Family) ->
-    ok = epmesh_names:set(registration, {Own, Family}),
+    ok = epmesh_kept:set_registration({Own, Family}),
     {ok, -1}.
+
+%% The next server registers nothing.
+-spec forget() -> ok.
+forget() ->
+    epmesh_kept:set_registration({undefined, inet}).
 
 -spec info() -> map().
 info() ->
@@ -82,7 +89,7 @@ info() ->
 init([]) ->
     ok = epmesh_session:announce(),
     %% From an earlier process.
-    {Own, Family} = epmesh_names:get(registration, {undefined, inet}),
+    {Own, Family} = epmesh_kept:registration(),
     {ok, monitor_session(#state{own = Own, family = Family})}.
 
 monitor_session(#state{session = undefined} = State) ->
@@ -91,7 +98,7 @@ monitor_session(State) ->
     State.
 
 handle_call({register, Own, Family, Mode}, From, #state{way = none, from = undefined} = State) ->
-    ok = epmesh_names:set(registration, {Own, Family}),
+    ok = epmesh_kept:set_registration({Own, Family}),
     _ = erlang:start_timer(boot_ms(Mode), self(), {boot, From}),
     Wanted = State#state{own = Own, family = Family, from = From, mode = Mode, is_second = false},
     {noreply, try_now(Wanted)};
@@ -198,8 +205,7 @@ try_now(#state{link = {down, _}, family = Family} = State) ->
             State#state{way = {connecting, Mon}}
     end.
 
-replace(#state{way = {epmd, Socket}, own = Own} = State) ->
-    Secret = epmesh_names:get(plain_secret, undefined),
+replace(#state{way = {epmd, Socket}, own = Own, secret = Secret} = State) ->
     case can_replace(State) andalso is_binary(Secret) of
         true -> State#state{way = {replacing, ask(Own#{resume := Secret}), Socket}};
         false -> State
@@ -208,10 +214,10 @@ replace(State) ->
     State.
 
 can_replace(#state{link = Link}) ->
-    Link =:= up andalso epmesh_names:get(replaces_plain, false).
+    Link =:= up andalso epmesh_kept:replaces_plain().
 
 ask(Own) ->
-    Streams = epmesh_roster:listen(epmesh_names:get(stream_address, undefined)),
+    Streams = epmesh_roster:listen(epmesh_kept:stream_address()),
     Register = {register, Own#{creation := creation(Own), streams => Streams}},
     epmesh_session:request_async(Register, ms(register)).
 
@@ -237,12 +243,11 @@ asked({error, Reason}, State) ->
 
 connected({connected, Socket}, #state{own = Own} = State) ->
     {Request, Secret} = epmesh_alive:replaceable(Own),
-    ok = epmesh_names:set(plain_secret, Secret),
     case gen_tcp:send(Socket, Request) of
         ok ->
             _ = inet:setopts(Socket, [{active, true}]),
             Timer = erlang:start_timer(ms(register), self(), no_reply),
-            State#state{way = {sent, Socket, <<>>, Timer}};
+            State#state{way = {sent, Socket, <<>>, Timer}, secret = Secret};
         {error, Reason} ->
             ok = gen_tcp:close(Socket),
             retry_later(Reason, State)
@@ -278,13 +283,13 @@ starting_with(_Creation, #state{own = Own, from = undefined}) -> Own;
 starting_with(Creation, #state{own = Own}) -> Own#{creation := Creation}.
 
 kept(Own, Way, Creation, #state{family = Family} = State) ->
-    ok = epmesh_names:set(registration, {Own, Family}),
+    ok = epmesh_kept:set_registration({Own, Family}),
     Kept = State#state{own = Own, way = Way, refusal = undefined, is_second = false},
     answer({ok, Creation}, Kept).
 
 %% While the node starts, a taken name ends it, as with erl_epmd. Later it is tried again.
 taken(#state{from = From, mode = fail} = State) when From =/= undefined ->
-    ok = epmesh_names:unset(registration),
+    ok = forget(),
     answer({error, duplicate_name}, State#state{own = undefined, refusal = duplicate_name});
 taken(State) ->
     retry_later(duplicate_name, answer({ok, -1}, State)).

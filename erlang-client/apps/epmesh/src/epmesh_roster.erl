@@ -4,6 +4,7 @@
 
 -export([is_on/0, check_setting/0, address/2, listen/1, ticket/0, accepted/0, join/0, publish/1]).
 -export([rejoin/1, leave/0, find/1, resumed/0, exist/0, have_room/0, info/0, borrow/2]).
+-export([awaits/1, give_up/1, back/1]).
 
 -define(SERVER, epmesh_streams).
 
@@ -101,6 +102,16 @@ info() -> (call(info, #{streams => 0, resumptions => 0}))#{resume => setting()}.
 %% A carrier asks for a window, and gets the message {window, Bytes}.
 -spec borrow(Wish :: pos_integer(), Held :: non_neg_integer()) -> ok.
 borrow(Wish, Held) -> gen_server:cast(?SERVER, {borrow, self(), Wish, Held}).
+
+%% Whether a new connection waits for a peer. It does not if another has just waited in vain.
+-spec awaits(Peer :: own | binary()) -> boolean().
+awaits(Peer) -> is_on() andalso call({awaits, Peer}, false).
+
+-spec give_up(Peer :: own | binary()) -> ok.
+give_up(Peer) -> gen_server:cast(?SERVER, {give_up, Peer}).
+
+-spec back(Peers :: [own | binary()]) -> ok.
+back(Peers) -> gen_server:cast(?SERVER, {back, Peers}).
 
 call(Request, IfDown) ->
     try

@@ -1,20 +1,22 @@
-%% Asks this host's peer for the way to a node, and waits for a peer on that way that restarts. A
-%% plain cable made meanwhile would end at the next restart. Runs in the caller's process.
+%% Chooses the way of a new connection by asking this host's peer, and waits for a peer on that way
+%% that restarts. A plain cable made meanwhile would end at the next restart. Runs in the caller's
+%% process.
 -module(epmesh_route).
 
--export([ask/2, deadline/0, await/3]).
+-export([ask/2, await/4]).
 
--export_type([way/0]).
+-export_type([way/0, answer/0]).
 
 -import(epmesh_times, [ms/1]).
 
 -type address() :: {inet:ip_address() | string(), inet:port_number()}.
 %% stream: the address serves a node that wants none. last: the same, but the wait for the node's
 %% peer is over. If that has just returned, it holds the call until the node has registered.
--type way() :: {stream | last | plain, address()} | direct | none.
-
+-type way() :: {stream, address() | undefined} | {last | plain, address()} | direct | none.
 %% During an outage: whose peer is away, and the way for a node that does not wait.
--spec ask(Node :: binary(), inet | inet6) -> way() | {outage, own | target, way()}.
+-type answer() :: way() | {outage, own | target, way()}.
+
+-spec ask(Node :: binary(), inet | inet6) -> answer().
 ask(Node, Family) ->
     case epmesh_session:request({route, Node, Family}, ms(ask)) of
         {ok, {stream_route, Address}} -> back(Node, {stream, Address});
@@ -27,29 +29,35 @@ ask(Node, Family) ->
 unless(_IsFinal = true, Way) -> Way;
 unless(false, Way) -> {outage, own, Way}.
 
-%% Leaves distribution half of its time for the connection.
--spec deadline() -> integer().
-deadline() ->
-    now_ms() + min(ms(outage), net_kernel:connecttime() div 2).
+%% Waits until there is a way, and has Take use it. A peer that was killed counts as running for a
+%% while, so Take may find an outage too. If there is time left, it can then return `again`.
+-spec await(Node :: binary(), inet | inet6, answer(), Take) -> Result when
+    Take :: fun((way(), HasTime :: boolean()) -> again | Result).
+await(Node, Family, First, Take) ->
+    Deadline = now_ms() + min(ms(outage), net_kernel:connecttime() div 2),
+    await(Node, Family, First, Take, Deadline).
 
--spec await(Node :: binary(), inet | inet6, Deadline :: integer()) -> way().
-await(Node, Family, Deadline) ->
-    await(ask(Node, Family), Node, Family, Deadline).
+await(Node, Family, Answer, Take, Deadline) ->
+    case choose(Answer, Node, Family, Take, now_ms() < Deadline) of
+        again ->
+            timer:sleep(ms(poll)),
+            await(Node, Family, ask_again(Node, Family), Take, Deadline);
+        Result ->
+            Result
+    end.
 
-await({outage, Whose, Way}, Node, Family, Deadline) ->
+choose({outage, Whose, Way}, Node, Family, Take, HasTime) ->
     Peer = peer(Whose, Node),
-    GivenUp = given_up(),
-    case now_ms() < Deadline andalso epmesh_roster:is_on() andalso not is_map_key(Peer, GivenUp) of
+    case HasTime andalso epmesh_roster:awaits(Peer) of
         true ->
             _ = Whose =:= own andalso epmesh_session:hurry(),
-            timer:sleep(ms(poll)),
-            await(ask_again(Node, Family), Node, Family, Deadline);
+            again;
         false ->
-            ok = epmesh_names:set(given_up, maps:merge(#{Peer => now_ms()}, GivenUp)),
-            without(Whose, Way, Node, Family)
+            ok = epmesh_roster:give_up(Peer),
+            Take(without(Whose, Way, Node, Family), false)
     end;
-await(Way, _Node, _Family, _Deadline) ->
-    Way.
+choose(Way, _Node, _Family, Take, HasTime) ->
+    Take(Way, HasTime).
 
 without(own, direct, Node, _Family) ->
     case is_cut(Node) of
@@ -85,14 +93,8 @@ peer(target, Node) ->
         undefined -> Node
     end.
 
-given_up() ->
-    Oldest = now_ms() - ms(given_up),
-    maps:filter(fun(_Peer, At) -> At > Oldest end, epmesh_names:get(given_up, #{})).
-
 back(Node, Way) ->
-    _ =
-        whereis(epmesh_sup) =/= undefined andalso
-            epmesh_names:set(given_up, maps:without([own, peer(target, Node)], given_up())),
+    ok = epmesh_roster:back([own, peer(target, Node)]),
     Way.
 
 %% The target's peer has the same rules as this node's own. It tells any reader whether they keep a

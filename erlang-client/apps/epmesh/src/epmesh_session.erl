@@ -264,10 +264,8 @@ plain(_, State) ->
 
 welcome(Welcome, #state{link = {greeting, Socket}, forget = Forget} = State) ->
     _ = is_reference(Forget) andalso erlang:cancel_timer(Forget),
-    ok = epmesh_names:set(ask_for_routes, maps:get(ask_for_routes, Welcome)),
-    ok = epmesh_names:set(through_peer, maps:get(through_peer, Welcome)),
-    ok = epmesh_names:set(replaces_plain, maps:get(replaces_plain, Welcome)),
-    ok = epmesh_names:set(stream_address, epmesh_roster:address(Welcome, Socket)),
+    Features = maps:with([ask_for_routes, through_peer, replaces_plain], Welcome),
+    ok = epmesh_kept:set_peer(Features#{stream_address => epmesh_roster:address(Welcome, Socket)}),
     Up = State#state{
         link = {up, Socket},
         welcome = Welcome,

@@ -10,6 +10,8 @@
 -export([start_link/0, belongs/0, set_mistakes/2]).
 -export([init/1, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
+-export_type([standing/0]).
+
 -import(epmesh_times, [ms/1]).
 
 %% taken: at this node's peer. lost: to a node of another peer, last seen at that monotonic time.
@@ -43,8 +45,8 @@ handle_call(belongs, _From, State) ->
     {reply, check(epmesh_own:listener()), State}.
 
 handle_cast({mistakes, Owner, Mistakes}, State) when is_pid(Owner) ->
-    Others = lists:keydelete(Owner, 1, epmesh_names:get(mistakes, [])),
-    ok = epmesh_names:set(mistakes, [{Owner, Mistakes} | Others]),
+    Others = lists:keydelete(Owner, 1, epmesh_kept:mistakes()),
+    ok = epmesh_kept:set_mistakes([{Owner, Mistakes} | Others]),
     {noreply, State};
 handle_cast(_, State) ->
     {noreply, State}.
@@ -54,7 +56,7 @@ handle_info(check, State) ->
     case State =:= running orelse epmesh_own:is_kernel_started() of
         true ->
             _ = check(epmesh_own:listener()),
-            ok = tell_mistakes(epmesh_names:get(mistakes, [])),
+            ok = tell_mistakes(epmesh_kept:mistakes()),
             {noreply, running};
         false ->
             {noreply, booting}
@@ -73,19 +75,19 @@ tell_mistakes(ByOwner) ->
     Mistakes = lists:ukeysort(1, [Mistake || {_, Its} <- Left, Mistake <- Its]),
     Request = {mistakes, atom_to_binary(node(), utf8), Mistakes},
     _ = epmesh_session:request_async(Request, ms(standing)),
-    epmesh_names:set(mistakes, Left).
+    epmesh_kept:set_mistakes(Left).
 
 check(undefined) ->
     true;
 check(#{node := Node} = Listener) ->
     Before =
-        case epmesh_names:get(standing, none) of
+        case epmesh_kept:standing() of
             {Listener, Known} -> Known;
             _ -> unknown
         end,
     #{registered := Registered} = epmesh_registration:info(),
     Now = judge(Registered, epmesh_session:info(), Node, Before),
-    ok = epmesh_names:set(standing, {Listener, Now}),
+    ok = epmesh_kept:set_standing({Listener, Now}),
     _ = Now =:= Before orelse epmesh_own:is_tool() orelse report(Before, Now, Node),
     Now =:= member.
 

@@ -19,7 +19,9 @@
     openings = [] :: [pid()],
     %% Only those that this node has accepted have a key here.
     streams = #{} :: #{pid() => epmesh_opening:key() | none},
-    loans = #{} :: epmesh_budget:loans()
+    loans = #{} :: epmesh_budget:loans(),
+    %% The peers that new connections do not wait for, each with a timer that ends that.
+    given_up = #{} :: #{own | binary() => reference()}
 }).
 
 -spec start_link() -> {ok, pid()} | {error, term()}.
@@ -29,7 +31,7 @@ start_link() ->
 init([]) ->
     self() ! check,
     %% After a crash the peer must learn the new port.
-    _ = epmesh_names:get(stream_address, undefined) =:= undefined orelse epmesh_session:reconnect(),
+    _ = epmesh_kept:stream_address() =:= undefined orelse epmesh_session:reconnect(),
     {ok, #state{}}.
 
 handle_call({listen, Address}, _From, State) ->
@@ -57,8 +59,10 @@ handle_call({publish, {Id, _} = Key}, {Pid, _}, State) ->
     end;
 handle_call({find, Id}, _From, State) ->
     {reply, find(Id, State), State};
+handle_call({awaits, Peer}, _From, State) ->
+    {reply, not is_map_key(Peer, State#state.given_up), State};
 handle_call(info, _From, #state{streams = All} = State) ->
-    {reply, #{streams => map_size(All), resumptions => epmesh_names:get(resumptions, 0)}, State}.
+    {reply, #{streams => map_size(All), resumptions => epmesh_kept:resumptions()}, State}.
 
 handle_cast({accepted, Pid}, #state{acceptor = Pid, openings = Before} = State) ->
     {Kept, Oldest} = lists:split(min(length(Before), ?MOST_OPENINGS - 1), Before),
@@ -75,8 +79,15 @@ handle_cast({borrow, Pid, Wish, Held}, #state{loans = Before} = State) ->
     {Window, Loans} = epmesh_budget:lend(Pid, Wish, Held, Before),
     Pid ! {window, Window},
     {noreply, State#state{loans = Loans}};
+handle_cast({give_up, Peer}, #state{given_up = GivenUp} = State) when is_map_key(Peer, GivenUp) ->
+    {noreply, State};
+handle_cast({give_up, Peer}, #state{given_up = GivenUp} = State) ->
+    Timer = erlang:start_timer(ms(given_up), self(), given_up),
+    {noreply, State#state{given_up = GivenUp#{Peer => Timer}}};
+handle_cast({back, Peers}, #state{given_up = GivenUp} = State) ->
+    {noreply, State#state{given_up = maps:without(Peers, GivenUp)}};
 handle_cast(resumed, State) ->
-    ok = epmesh_names:set(resumptions, epmesh_names:get(resumptions, 0) + 1),
+    ok = epmesh_kept:count_resumption(),
     {noreply, State}.
 
 %% The node has no descriptor left.
@@ -85,6 +96,8 @@ handle_info({'DOWN', _, process, Pid, _}, #state{acceptor = Pid} = State) ->
     {noreply, State#state{acceptor = undefined}};
 handle_info({'DOWN', _, process, Pid, _}, #state{loans = Loans} = State) ->
     {noreply, remove(Pid, State#state{loans = maps:remove(Pid, Loans)})};
+handle_info({timeout, Timer, given_up}, #state{given_up = GivenUp} = State) ->
+    {noreply, State#state{given_up = maps:filter(fun(_, Its) -> Its =/= Timer end, GivenUp)}};
 handle_info(check, State) ->
     _ = epmesh_roster:check_setting() =:= later andalso erlang:send_after(ms(poll), self(), check),
     {noreply, State};

@@ -14,7 +14,7 @@ start_link() ->
 
 init([]) ->
     InContainer = epmesh_container:detect(),
-    ok = epmesh_names:set(in_container, InContainer),
+    ok = epmesh_kept:set_in_container(InContainer),
     Servers =
         [epmesh_streams, epmesh_session, epmesh_registration, epmesh_standing] ++
             [epmesh_local_registration || InContainer],

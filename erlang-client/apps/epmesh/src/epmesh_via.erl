@@ -65,7 +65,7 @@ accept(Listener, Node) ->
 join(Near, Node) ->
     Own = epmesh_own:name(),
     NewKey = epmesh_roster:join() andalso epmesh_opening:new_key(),
-    case connect(Own, Node, NewKey, epmesh_route:deadline()) of
+    case open(Own, Node, NewKey) of
         {stream, Far, Early, Key} ->
             Creation = erlang:system_info(creation),
             Caller = #{node => Own, creation => Creation, forwarded => epmesh_own:is_forwarded()},
@@ -82,23 +82,30 @@ join(Near, Node) ->
             report(Node, Reason)
     end.
 
-%% A peer that was killed counts as running for some seconds, so the lookup has not waited for it.
-connect(Own, Node, Key, Deadline) ->
-    Result = connect(Own, Node, Key),
-    IsEarly = erlang:monotonic_time(millisecond) < Deadline,
-    case IsEarly andalso not epmesh_own:needs_peer() andalso may_be_outage(Result, Node) of
+%% A node that needs its peer has no other way, and does not wait for it.
+open(Own, Node, Key) ->
+    case epmesh_own:needs_peer() of
         true ->
-            Failure = discard(Result),
-            timer:sleep(ms(poll)),
-            case {epmesh_route:await(Node, inet, Deadline), epmesh_names:endpoint(Node)} of
-                {{stream, _}, _} -> connect(Own, Node, Key, Deadline);
-                {{last, _}, _} -> connect(Own, Node, Key);
-                {{plain, {Address, Port}}, _} -> dial(Address, Port);
-                {direct, {Address, Port, _}} -> dial(Address, Port);
-                _ -> Failure
-            end;
+            connect(Own, Node, Key);
         false ->
-            Result
+            Take = fun(Way, HasTime) -> take(Way, HasTime, Own, Node, Key) end,
+            epmesh_route:await(Node, inet, {stream, undefined}, Take)
+    end.
+
+take({stream, _}, _HasTime = true, Own, Node, Key) ->
+    Result = connect(Own, Node, Key),
+    case may_be_outage(Result, Node) of
+        true -> discard(Result);
+        false -> Result
+    end;
+take({Kind, _}, _HasTime, Own, Node, Key) when Kind =:= stream; Kind =:= last ->
+    connect(Own, Node, Key);
+take({plain, {Address, Port}}, _HasTime, _Own, _Node, _Key) ->
+    dial(Address, Port);
+take(Way, _HasTime, _Own, Node, _Key) ->
+    case {Way, epmesh_names:endpoint(Node)} of
+        {direct, {Address, Port, _}} -> dial(Address, Port);
+        _ -> {error, closed}
     end.
 
 may_be_outage({error, {refused, _}}, _Node) ->
@@ -116,9 +123,9 @@ may_be_outage(_Stream, _Node) ->
 
 discard({ok, Plain, _Early}) ->
     ok = gen_tcp:close(Plain),
-    {error, closed};
-discard(Error) ->
-    Error.
+    again;
+discard({error, _}) ->
+    again.
 
 dial(Address, Port) ->
     Options = [{inet_backend, inet}, binary, {active, false}],

@@ -10,6 +10,7 @@
 
 -export_type([watch/0]).
 
+-import(epmesh_kept, [subscribers/0]).
 -import(epmesh_times, [ms/1]).
 
 -define(MOST_NAMES, 10000).
@@ -171,12 +172,12 @@ take(Node) ->
 subscribe(Pid) ->
     Ref = make_ref(),
     _ = erlang:monitor(process, Pid),
-    ok = epmesh_names:set({subscriber, Ref}, Pid),
+    ok = epmesh_kept:add_subscriber(Ref, Pid),
     Ref.
 
 -spec unsubscribe(reference()) -> ok.
 unsubscribe(Ref) ->
-    epmesh_names:unset({subscriber, Ref}).
+    epmesh_kept:remove_subscriber(Ref).
 
 -spec subscriber_down(tuple()) -> ok.
 subscriber_down({'DOWN', _, process, Pid, _}) ->
@@ -185,9 +186,6 @@ subscriber_down({'DOWN', _, process, Pid, _}) ->
 -spec has_subscribers() -> boolean().
 has_subscribers() ->
     lists:any(fun({_, Pid}) -> is_process_alive(Pid) end, subscribers()).
-
-subscribers() ->
-    [{Ref, Pid} || {{subscriber, Ref}, Pid} <- epmesh_names:kept()].
 
 tell(Change, Record) ->
     case subscribers() of

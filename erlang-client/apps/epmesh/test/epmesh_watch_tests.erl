@@ -20,8 +20,8 @@ watch_test_() ->
         {"the end of a subscriber ends its events", fun subscriber_ends/0}
     ],
     {foreach,
-        fun epmesh_names:create/0,
-        fun(ok) -> epmesh_names:delete() end,
+        fun() -> [Table:create() || Table <- [epmesh_names, epmesh_kept]] end,
+        fun(_) -> [Table:delete() || Table <- [epmesh_names, epmesh_kept]] end,
         [{Title, Case} || {Title, Case} <- Cases]}.
 
 fills() ->

@@ -1,0 +1,126 @@
+%% What must survive a crash of the server that knows it, or be read without asking that server.
+%% epmesh_owner owns the table. Any process may read it, and one module writes each fact. Without
+%% the table, every fact has its default.
+-module(epmesh_kept).
+
+-export([create/0, delete/0]).
+-export([set_peer/1, asks_for_routes/0, is_relayed/0, replaces_plain/0, stream_address/0]).
+-export([set_in_container/1, set_on_host/0, in_container/0]).
+-export([set_host/2, host/1, set_registration/1, registration/0]).
+-export([set_standing/1, standing/0, set_mistakes/1, mistakes/0]).
+-export([count_resumption/0, resumptions/0, add_subscriber/2, remove_subscriber/1, subscribers/0]).
+
+-type peer() :: #{
+    ask_for_routes := boolean(),
+    through_peer := boolean(),
+    replaces_plain := boolean(),
+    stream_address := inet:ip_address() | undefined
+}.
+-type registration() :: {epmesh_codec:registration() | undefined, inet | inet6}.
+-type standing() :: {epmesh_own:listener(), epmesh_standing:standing()}.
+-type mistakes() :: [{Owner :: pid(), [epmesh_mistakes:mistake()]}].
+
+-spec create() -> ok.
+create() ->
+    ?MODULE = ets:new(?MODULE, [named_table, public]),
+    ok.
+
+-spec delete() -> ok.
+delete() ->
+    true = ets:delete(?MODULE),
+    ok.
+
+%% epmesh_session writes what the last peer has said. It also holds while that is down.
+
+-spec set_peer(peer()) -> ok.
+set_peer(Peer) -> set(peer, Peer).
+
+-spec asks_for_routes() -> boolean().
+asks_for_routes() -> of_peer(ask_for_routes, false).
+
+-spec is_relayed() -> boolean().
+is_relayed() -> of_peer(through_peer, false).
+
+-spec replaces_plain() -> boolean().
+replaces_plain() -> of_peer(replaces_plain, false).
+
+-spec stream_address() -> inet:ip_address() | undefined.
+stream_address() -> of_peer(stream_address, undefined).
+
+of_peer(Key, Default) -> maps:get(Key, get(peer, #{}), Default).
+
+%% epmesh_sup writes what EPMESH_PEER suggests.
+
+-spec set_in_container(boolean()) -> ok.
+set_in_container(Is) -> set(in_container, Is).
+
+%% epmesh_local_registration writes that this node has turned out to share the peer's host.
+
+-spec set_on_host() -> ok.
+set_on_host() -> set(on_host, true).
+
+-spec in_container() -> boolean() | unknown.
+in_container() -> not get(on_host, false) andalso get(in_container, unknown).
+
+%% epmesh_listening writes the host part of the name with which distribution starts.
+
+-spec set_host(Short :: binary(), epmesh_text:text() | inet:ip_address()) -> ok.
+set_host(Short, Host) -> set({host, Short}, Host).
+
+-spec host(Short :: binary()) -> epmesh_text:text() | inet:ip_address().
+host(Short) -> get({host, Short}, <<>>).
+
+%% epmesh_registration writes.
+
+-spec set_registration(registration()) -> ok.
+set_registration(Registration) -> set(registration, Registration).
+
+-spec registration() -> registration().
+registration() -> get(registration, {undefined, inet}).
+
+%% epmesh_standing writes.
+
+-spec set_standing(standing()) -> ok.
+set_standing(Standing) -> set(standing, Standing).
+
+-spec standing() -> standing() | none.
+standing() -> get(standing, none).
+
+-spec set_mistakes(mistakes()) -> ok.
+set_mistakes(Mistakes) -> set(mistakes, Mistakes).
+
+-spec mistakes() -> mistakes().
+mistakes() -> get(mistakes, []).
+
+%% epmesh_streams writes.
+
+-spec count_resumption() -> ok.
+count_resumption() -> set(resumptions, resumptions() + 1).
+
+-spec resumptions() -> non_neg_integer().
+resumptions() -> get(resumptions, 0).
+
+%% epmesh_watch writes.
+
+-spec add_subscriber(reference(), pid()) -> ok.
+add_subscriber(Ref, Pid) -> set({subscriber, Ref}, Pid).
+
+-spec remove_subscriber(reference()) -> ok.
+remove_subscriber(Ref) ->
+    true = ets:delete(?MODULE, {subscriber, Ref}),
+    ok.
+
+-spec subscribers() -> [{reference(), pid()}].
+subscribers() -> [{Ref, Pid} || [Ref, Pid] <- ets:match(?MODULE, {{subscriber, '$1'}, '$2'})].
+
+set(Key, Value) ->
+    true = ets:insert(?MODULE, {Key, Value}),
+    ok.
+
+get(Key, Default) ->
+    try ets:lookup(?MODULE, Key) of
+        [{_, Value}] -> Value;
+        [] -> Default
+    catch
+        error:badarg -> Default
+    end.
