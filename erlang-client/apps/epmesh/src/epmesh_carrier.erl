@@ -1,6 +1,11 @@
-%% Carries one connection between distribution's socket (near) and a cable of the peer (far). If the
-%% other node has a carrier too, the bytes form an epmesh_stream, and the caller replaces a cable
-%% that breaks or goes silent. Otherwise they are only copied.
+%% Moves the bytes of one connection between distribution's socket (near) and a cable of the peer
+%% (far). If the other node has a carrier too, they form an epmesh_stream. Otherwise they are only
+%% copied.
+%%
+%%    distribution ◄── near ──► carrier ◄── far ──► relay
+%%                               │   ▲
+%%           the cable has ended ▼   │ use this one, finish
+%%                           epmesh_resume
 %%
 %% It never waits inside a callback. It has no supervisor, because a connection must outlive the
 %% application and each server of the client.
@@ -8,31 +13,20 @@
 
 -behaviour(gen_server).
 
--export([spawn/2, copy/3, stream/4, resume/4, progress/1, abandon/1]).
+-export([spawn/2, copy/3, stream/4, offer/4, tell/2, progress/1, abandon/1]).
 -export([init/1, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
 -export_type([progress/0]).
 
+-import(epmesh_times, [ms/1]).
+
 -compile({no_auto_import, [spawn/2]}).
 
--define(TICK_MS, 500).
--define(HEARTBEAT_TICKS, 2).
--define(SILENT_TICKS, 4).
-%% How long the last bytes of a connection may wait for their receiver.
--define(DRAIN_TICKS, 120).
--define(RETRY_MS, 200).
-%% In place of that for as long as a peer usually takes to restart.
--define(QUICK_RETRY_MS, 50).
--define(QUICK_TICKS, 6).
-%% An attempt may hang at a peer's old address, so the next does not wait for its end.
--define(OVERLAP_MS, 600).
--define(MOST_ATTEMPTS, 12).
-%% In this time a node that has only lost its connection to a running peer is back.
--define(GRACE_MS, epmesh_times:ms(grace)).
--define(MOST_REPLACED, 4).
--define(LAST_POLL_MS, 64).
-
 -type progress() :: #{read := integer(), delivered := integer(), is_paused := boolean()}.
+%% forwarded: the other end uses EPMESH_VIA.
+-type identity() :: #{
+    ends := epmesh_inquiry:ends(), key := epmesh_opening:key(), forwarded := boolean()
+}.
 
 -record(state, {
     near :: epmesh_socket:socket(),
@@ -41,26 +35,21 @@
     mode :: copying | streaming | draining,
     copied = 0 :: non_neg_integer(),
     ticks = 0 :: non_neg_integer(),
-    %% Ticks since the cable was last heard.
-    quiet = 0 :: non_neg_integer(),
+    %% Whether the cable has brought bytes since the last tick.
+    is_heard = false :: boolean(),
     is_polling = false :: boolean(),
     stream = epmesh_stream:new() :: epmesh_stream:stream(),
     chunks = epmesh_chunks:new() :: epmesh_chunks:reader(),
-    ends :: epmesh_resume:ends() | undefined,
-    %% Counts the cables after the first.
-    number = 0 :: non_neg_integer(),
-    %% Cables that the target may still use. To close them would tell it that this node has ended.
-    replaced = [] :: [epmesh_socket:socket()],
-    attempts = [] :: [reference()],
-    retry :: reference() | undefined,
-    inquiry :: reference() | undefined,
+    resume :: epmesh_resume:resume(),
+    ends :: epmesh_inquiry:ends() | undefined,
+    key :: epmesh_opening:key() | undefined,
+    %% The process of epmesh_streams that knows this stream.
     registry :: pid() | undefined,
     window = epmesh_budget:least() :: pos_integer(),
     %% Since the last tick. asked: for a larger window, which has not come. grown: it has.
     demand = none :: none | asked | grown,
     %% Whether the budget may still count a loan.
-    has_loan = false :: boolean(),
-    pace :: epmesh_pace:pace()
+    has_loan = false :: boolean()
 }).
 
 %% Starts a process that may become a carrier, or works for one. It has the priority of
@@ -77,30 +66,37 @@ init({Function, Args}) ->
 %% and be watched by epmesh_flush.
 -spec copy(Near :: gen_tcp:socket(), Far :: gen_tcp:socket(), Early :: binary()) -> no_return().
 copy(Near, Far, Early) ->
-    State = new(Near, Far, copying),
+    State = new(Near, Far, copying, false),
     ok = epmesh_socket:write(State#state.near, Early),
     gen_server:enter_loop(?MODULE, [], flow(State)).
 
--spec stream(gen_tcp:socket(), gen_tcp:socket(), epmesh_chunks:input(), epmesh_resume:ends()) ->
-    no_return().
-stream(Near, Far, Input, Ends) ->
-    State = (new(Near, Far, streaming))#state{
-        ends = epmesh_resume:locate(Ends), registry = whereis(epmesh_streams)
+-spec stream(gen_tcp:socket(), gen_tcp:socket(), epmesh_chunks:input(), identity()) -> no_return().
+stream(Near, Far, Input, #{ends := Ends, key := Key, forwarded := IsForwarded}) ->
+    State = (new(Near, Far, streaming, IsForwarded))#state{
+        ends = epmesh_inquiry:locate(Ends), key = Key, registry = whereis(epmesh_streams)
     },
     gen_server:enter_loop(?MODULE, [], flow(input(Input, State))).
 
-new(Near, Far, Mode) ->
-    _ = erlang:send_after(?TICK_MS, self(), tick),
-    Least = epmesh_budget:least(),
-    #state{near = epmesh_socket:new(Near, Least), far = epmesh_socket:new(Far, Least), mode = Mode}.
+new(Near, Far, Mode, IsForwarded) ->
+    _ = erlang:send_after(ms(tick), self(), tick),
+    #state{
+        near = epmesh_socket:new(Near, epmesh_budget:least()),
+        far = epmesh_socket:new(Far, epmesh_budget:least()),
+        mode = Mode,
+        resume = epmesh_resume:new(Far, IsForwarded)
+    }.
 
 %% Gives a target the cable on which its caller has proved itself.
--spec resume(pid(), gen_tcp:socket(), non_neg_integer(), epmesh_chunks:input()) -> ok.
-resume(Carrier, Far, Number, Input) ->
+-spec offer(pid(), gen_tcp:socket(), non_neg_integer(), epmesh_chunks:input()) -> ok.
+offer(Carrier, Far, Number, Input) ->
     case gen_tcp:controlling_process(Far, Carrier) of
-        ok -> gen_server:cast(Carrier, {resume, Far, Number, Input});
+        ok -> gen_server:cast(Carrier, {offered, Far, Number, Input});
         {error, _Ended} -> ok
     end.
+
+%% Passes on what epmesh_ways has decided.
+-spec tell(pid(), dial | give_up) -> ok.
+tell(Carrier, Decision) -> gen_server:cast(Carrier, Decision).
 
 %% How far the node's output has come. It also asks the other end for news.
 -spec progress(pid()) -> progress() | ended.
@@ -127,14 +123,13 @@ handle_call(abandon, _From, State) ->
 progress(Read, Held, #state{near = Near}) ->
     #{read => Read, delivered => Read - Held, is_paused => epmesh_socket:is_paused(Near)}.
 
-handle_cast({resume, Far, Number, Input}, #state{mode = streaming} = State) when
-    Number > State#state.number
-->
-    ok = epmesh_socket:abort(State#state.far),
-    next(change(epmesh_socket:new(Far, State#state.window), Number, Input, State));
-handle_cast({resume, Far, _Number, _Input}, State) ->
-    ok = gen_tcp:close(Far),
-    {noreply, State}.
+handle_cast({offered, Far, Number, Input}, State) ->
+    next(step({offered, Far, Number, {none, Input}}, State));
+handle_cast(dial, #state{ends = Ends, key = Key} = State) ->
+    _ = spawn_opt(epmesh_redial, run, [Ends, Key, self()], [monitor, {priority, max}]),
+    {noreply, State};
+handle_cast(give_up, State) ->
+    next(step(give_up, State)).
 
 handle_info({tcp, Port, Bytes}, #state{near = {Port, _} = Near} = State) ->
     next(from_near(Bytes, grow(Bytes, State#state{near = epmesh_socket:used(Near)})));
@@ -146,38 +141,38 @@ handle_info({tcp_closed, Port}, #state{near = {Port, _} = Near} = State) ->
     ok = epmesh_socket:close(Near),
     next(near_closed(State#state{near = none}));
 handle_info({tcp_closed, Port}, #state{far = {Port, _}, mode = streaming} = State) ->
-    next(break(State));
+    next(cable_ended(no_notice, State));
 handle_info({tcp_closed, Port}, #state{far = {Port, _}} = State) ->
     next(finish(State));
 handle_info(tick, #state{ticks = Ticks} = State) ->
-    _ = erlang:send_after(?TICK_MS, self(), tick),
-    next(tick(give_back(State#state{ticks = Ticks + 1, quiet = quiet(State)})));
+    _ = erlang:send_after(ms(tick), self(), tick),
+    next(tick(give_back(State#state{ticks = Ticks + 1})));
 handle_info({window, Window}, State) ->
     next(resize(Window, State));
 handle_info({poll, Ms}, State) ->
     %% A sender with a small window may be waiting for the ack of what was held.
-    {noreply, flow(min(2 * Ms, ?LAST_POLL_MS), heartbeat(State#state{is_polling = false}))};
-handle_info({timeout, Timer, retry}, #state{retry = Timer} = State) ->
-    next(retry(State#state{retry = undefined}));
-handle_info({grace_over, Number}, #state{number = Number, mode = streaming} = State) ->
-    next(finish(State));
-handle_info({'DOWN', Monitor, process, _, Result}, #state{inquiry = Monitor} = State) ->
-    next(learn(Result, is_waiting(State), State#state{inquiry = undefined}));
-handle_info({'DOWN', Monitor, process, _, Result}, #state{attempts = Attempts} = State) ->
-    IsWanted = is_waiting(State) andalso lists:member(Monitor, Attempts),
-    next(learn(Result, IsWanted, State#state{attempts = lists:delete(Monitor, Attempts)}));
+    Acknowledged = heartbeat(State#state{is_polling = false}),
+    {noreply, flow(min(2 * Ms, ms(last_queue_poll)), Acknowledged)};
+handle_info(wake, State) ->
+    next(step(wake, State));
+handle_info(drained, State) ->
+    {stop, normal, State};
+handle_info({'DOWN', _, process, _, {redialled, Result}}, State) ->
+    next(redialled(Result, State));
+handle_info({'DOWN', _, process, _, _Crash}, State) ->
+    next(redialled(failed, State));
 handle_info(_, State) ->
-    %% tcp_passive, or from an earlier cable or timer.
+    %% tcp_passive, or from an earlier cable.
     {noreply, State}.
 
 %% The usual report of a crash would show the secret and the node's messages.
-terminate(Reason, #state{near = Near, far = Far, replaced = Replaced}) ->
+terminate(Reason, #state{near = Near, far = Far, resume = Resume}) ->
+    Replaced = [{Port, 0} || Port <- epmesh_resume:cables(Resume)],
     lists:foreach(fun epmesh_socket:close/1, [Near, Far | Replaced]),
     _ = Reason =:= normal orelse logger:error("epmesh: a connection crashed: ~0tP", [Reason, 12]),
     epmesh_restarter:exit_quietly(Reason).
 
 next(#state{mode = draining, near = none, far = none} = State) -> {stop, normal, State};
-next(#state{mode = draining, quiet = ?DRAIN_TICKS} = State) -> {stop, normal, State};
 next(State) -> {noreply, flow(State)}.
 
 %% Bytes.
@@ -189,7 +184,7 @@ from_near(Bytes, #state{far = Far, copied = Copied} = State) ->
     State#state{copied = Copied + byte_size(Bytes)}.
 
 from_far(Bytes, #state{mode = streaming, chunks = Chunks} = State) ->
-    input(epmesh_chunks:read(Bytes, Chunks), State#state{quiet = 0});
+    input(epmesh_chunks:read(Bytes, Chunks), State#state{is_heard = true});
 from_far(Bytes, #state{near = Near} = State) ->
     ok = epmesh_socket:write(Near, Bytes),
     State.
@@ -199,12 +194,12 @@ input({Pieces, Chunks}, #state{stream = Before, near = Near} = State) ->
     ok = epmesh_socket:write(Near, Data),
     Read = output({Reply, Stream}, State#state{chunks = Chunks}),
     Next =
-        case is_resuming(State) andalso not is_resuming(Read) of
+        case is_resuming(Before) andalso not is_resuming(Stream) of
             true -> resumed(Read);
             false -> Read
         end,
     case Status of
-        more when is_atom(Chunks) -> notice(Chunks, Next);
+        more when is_atom(Chunks) -> cable_ended(Chunks, Next);
         more -> Next;
         ended -> finish(Next);
         malformed -> malformed(Next)
@@ -268,9 +263,9 @@ grow(Read, #state{demand = Demand, window = Window, stream = Stream} = State) ->
     end.
 
 %% A process that allocates little is rarely collected, and would keep the binaries of a burst.
-give_back(#state{demand = Demand, has_loan = HasLoan, ticks = Ticks, quiet = Quiet} = State) ->
-    IsStalled = HasLoan andalso State#state.mode =:= streaming andalso Quiet > 2 * ?SILENT_TICKS,
-    _ = Ticks rem ?HEARTBEAT_TICKS =:= 0 andalso not IsStalled andalso garbage_collect(),
+give_back(#state{demand = Demand, has_loan = HasLoan} = State) ->
+    IsStalled = HasLoan andalso is_waiting(State),
+    _ = is_heartbeat_due(State) andalso not IsStalled andalso garbage_collect(),
     case Demand of
         none when HasLoan -> borrow(less, State);
         none -> State;
@@ -301,154 +296,101 @@ near_closed(#state{mode = streaming, stream = Stream} = State) ->
     output(epmesh_stream:finish(Stream), State);
 near_closed(#state{far = Far} = State) ->
     ok = epmesh_socket:shutdown(Far),
-    State#state{mode = draining, quiet = 0}.
+    drain(State).
 
 %% Distribution reads what has arrived, and then the end.
-finish(#state{near = Near, far = Far} = State) ->
+finish(#state{near = Near, far = Far, resume = Resume} = State) ->
     ok = epmesh_socket:close(Far),
     ok = epmesh_socket:shutdown(Near),
     ok = epmesh_roster:leave(),
-    State#state{mode = draining, far = none, quiet = 0, stream = epmesh_stream:new()}.
+    Ended = epmesh_resume:ended(Resume),
+    drain(State#state{far = none, stream = epmesh_stream:new(), resume = Ended}).
+
+drain(State) ->
+    _ = erlang:send_after(ms(drain), self(), drained),
+    State#state{mode = draining}.
 
 malformed(#state{ends = #{other := Other}} = State) ->
     logger:warning("epmesh: ending the connection with ~0tp: its stream is malformed.", [Other]),
     finish(State).
 
-notice(reset, State) ->
-    finish(State);
-notice(Notice, #state{ends = #{forwarded := IsForwarded}, number = Number} = State) ->
-    case is_resuming(State) of
-        true ->
-            %% The other end may only have given up this attempt.
-            break(State);
-        false when Notice =:= closed, not IsForwarded ->
-            finish(State);
-        false ->
-            _ = erlang:send_after(?GRACE_MS, self(), {grace_over, Number}),
-            break(State)
-    end.
+%% Events for epmesh_resume, and its effects.
 
-%% Resumption.
-
-break(#state{far = Far, stream = Stream} = State) ->
-    ok = epmesh_socket:abort(Far),
-    Broken = State#state{far = none, stream = epmesh_stream:break(Stream)},
-    case epmesh_stream:received(Stream) of
-        %% Distribution's handshake has not begun, so there is no connection to keep.
-        0 -> finish(Broken);
-        _ -> retry(Broken)
-    end.
-
-is_resuming(#state{stream = Stream}) ->
-    epmesh_stream:phase(Stream) =:= resuming.
-
-is_waiting(#state{mode = Mode, far = Far, quiet = Quiet}) ->
-    Mode =:= streaming andalso (Far =:= none orelse Quiet >= ?SILENT_TICKS).
-
-%% A cable that is not read is not silent.
-quiet(#state{mode = streaming, far = {_, 0}, quiet = Quiet}) -> Quiet;
-quiet(#state{quiet = Quiet}) -> Quiet + 1.
-
-tick(#state{mode = streaming, ticks = Ticks} = State) when Ticks rem ?HEARTBEAT_TICKS =:= 0 ->
-    retry(inquire(enrol(whereis(epmesh_streams), heartbeat(State))));
+tick(#state{mode = streaming, far = Far, is_heard = IsHeard} = State) ->
+    Event = {tick, IsHeard orelse epmesh_socket:is_paused(Far)},
+    Ticked = step(Event, State#state{is_heard = false}),
+    case is_heartbeat_due(Ticked) of
+        true -> enrol(whereis(epmesh_streams), locate(heartbeat(Ticked)));
+        false -> Ticked
+    end;
 tick(State) ->
-    retry(State).
+    State.
 
-%% The registry may have been restarted.
-enrol(Registry, #state{registry = Known} = State) when Registry =:= Known; Registry =:= undefined ->
-    State;
-enrol(Registry, #state{ends = Ends} = State) ->
-    ok = epmesh_roster:rejoin(Ends),
-    State#state{registry = Registry}.
+is_heartbeat_due(#state{ticks = Ticks}) ->
+    Ticks rem (ms(heartbeat) div ms(tick)) =:= 0.
 
-inquire(#state{ends = Ends, far = Far, quiet = Quiet, inquiry = Inquiry} = State) ->
-    IsDue = State#state.ticks rem (?HEARTBEAT_TICKS * epmesh_resume:slowdown(Ends)) =:= 0,
+locate(#state{ends = Ends} = State) ->
     case is_waiting(State) of
-        true when IsDue, Inquiry =:= undefined ->
-            State#state{inquiry = start(inquire, [Ends, Far =:= none, Quiet * ?TICK_MS])};
-        true ->
-            State;
-        false ->
-            State#state{ends = epmesh_resume:locate(Ends), pace = undefined}
+        true -> State;
+        false -> State#state{ends = epmesh_inquiry:locate(Ends)}
     end.
 
-retry(#state{retry = Timer, attempts = Attempts, ends = Ends} = State) ->
-    case Timer =:= undefined andalso is_waiting(State) of
-        true ->
-            {Due, Pace} = pace(State),
-            _ = Due =:= wait orelse epmesh_session:hurry(),
-            PauseMs = pause_ms(Attempts) * epmesh_resume:slowdown(Ends),
-            Next = erlang:start_timer(PauseMs, self(), retry),
-            attempt(Due, State#state{retry = Next, pace = Pace});
-        false ->
-            State
-    end.
-
-%% Behind a silent cable the other node is usually frozen. So is one that its restarted peer has
-%% adopted, but that does not register.
-pace(#state{ends = #{lacks_peer := true}}) ->
-    {dial, undefined};
-pace(#state{far = none, quiet = Quiet}) when Quiet < ?QUICK_TICKS ->
-    {dial, undefined};
-pace(#state{ends = #{other := Other}, far = Far, attempts = Attempts, pace = Pace}) ->
-    Entry = epmesh_names:info(Other),
-    case Far =/= none orelse (is_map(Entry) andalso map_get(source, Entry) =:= adopted) of
-        true -> epmesh_pace:step(Entry, Attempts =/= [], erlang:monotonic_time(millisecond), Pace);
-        false -> {dial, undefined}
-    end.
-
-pause_ms([]) -> ?RETRY_MS;
-pause_ms(_Attempts) -> ?OVERLAP_MS.
-
-attempt(dial, #state{ends = #{role := caller} = Ends, attempts = Attempts} = State) when
-    length(Attempts) < ?MOST_ATTEMPTS
-->
-    State#state{attempts = [start(dial, [Ends, self()]) | Attempts]};
-attempt(_Due, State) ->
-    State.
-
-start(Function, Args) ->
-    {_, Monitor} = spawn_opt(epmesh_resume, run, [Function, Args], [monitor, {priority, max}]),
-    Monitor.
-
-learn({cable, Port, Nonces, Input}, _IsWanted = true, #state{ends = #{key := Key}} = State) ->
-    Far = epmesh_socket:new(Port, State#state.window),
-    Number = State#state.number + 1,
-    ok = epmesh_socket:write(Far, epmesh_opening:prove(Key, Nonces, Number)),
-    change(Far, Number, Input, set_aside(State));
-learn({cable, Port, _, _}, false, State) ->
-    ok = gen_tcp:close(Port),
+%% The registry may have been restarted. If the whole client has stopped, nobody will dial again.
+enrol(undefined, State) ->
+    case whereis(epmesh_sup) of
+        undefined -> step(give_up, State);
+        _ -> State
+    end;
+enrol(Registry, #state{registry = Registry} = State) ->
     State;
-learn(ended, true, State) ->
-    finish(State);
-learn({waiting, Ends}, true, State) ->
-    State#state{ends = Ends};
-learn({later, AreFew}, true, #state{attempts = [], far = none, quiet = Quiet} = State) ->
-    PauseMs =
-        case AreFew andalso Quiet < ?QUICK_TICKS of
-            true -> ?QUICK_RETRY_MS;
-            false -> ?RETRY_MS * epmesh_resume:slowdown(State#state.ends)
-        end,
-    State#state{retry = erlang:start_timer(PauseMs, self(), retry)};
-learn(_Later, _IsWanted, State) ->
+enrol(Registry, #state{ends = Ends, key = Key, resume = Resume} = State) ->
+    ok = epmesh_roster:rejoin(Ends, Key),
+    carry_out({report, epmesh_resume:status(Resume)}, State#state{registry = Registry}).
+
+cable_ended(Notice, #state{stream = Stream} = State) ->
+    step({cable_ended, Notice, epmesh_stream:received(Stream) > 0}, State).
+
+redialled({cable, Far, Nonces, Input}, State) ->
+    ok = epmesh_roster:dialled(cable),
+    step({dialled, Far, {Nonces, Input}}, State);
+redialled(ended, State) ->
+    step(give_up, State);
+redialled(Refusal, State) ->
+    ok = epmesh_roster:dialled(Refusal),
     State.
 
-set_aside(#state{far = none} = State) ->
-    State;
-set_aside(#state{far = Far, replaced = Replaced} = State) when length(Replaced) < ?MOST_REPLACED ->
-    State#state{replaced = [Far | Replaced]};
-set_aside(#state{far = Far} = State) ->
-    ok = epmesh_socket:abort(Far),
-    State.
-
-change(Far, Number, Input, #state{stream = Stream} = State) ->
-    Changed = State#state{
-        far = Far, number = Number, quiet = 0, attempts = [], retry = undefined, inquiry = undefined
-    },
-    input(Input, output(epmesh_stream:resume(Stream), Changed)).
-
-resumed(#state{replaced = Replaced, ends = Ends} = State) ->
-    lists:foreach(fun epmesh_socket:abort/1, Replaced),
+resumed(State) ->
     ok = epmesh_roster:resumed(),
     %% What was sent again may fill the window.
-    ping(State#state{replaced = [], ends = epmesh_resume:locate(Ends), pace = undefined}).
+    ping(step(continued, State)).
+
+step(Event, #state{resume = Before} = State) ->
+    {Effects, Resume} = epmesh_resume:step(Event, erlang:monotonic_time(millisecond), Before),
+    lists:foldl(fun carry_out/2, State#state{resume = Resume}, Effects).
+
+carry_out({use, Port, Number, {Nonces, Input}}, #state{key = Key, stream = Stream} = State) ->
+    Far = epmesh_socket:new(Port, State#state.window),
+    ok = epmesh_socket:write(Far, [epmesh_opening:prove(Key, Nonces, Number) || Nonces =/= none]),
+    input(Input, output(epmesh_stream:resume(Stream), State#state{far = Far}));
+carry_out(detach, #state{stream = Stream} = State) ->
+    State#state{far = none, stream = epmesh_stream:break(Stream)};
+carry_out(finish, State) ->
+    finish(State);
+carry_out({reset, Port}, State) ->
+    ok = epmesh_socket:abort({Port, 0}),
+    State;
+carry_out({close, Port}, State) ->
+    ok = gen_tcp:close(Port),
+    State;
+carry_out({report, Status}, #state{ends = Ends} = State) ->
+    ok = epmesh_roster:report(Status, Ends),
+    State;
+carry_out({wake_after, Ms}, State) ->
+    _ = erlang:send_after(Ms, self(), wake),
+    State.
+
+is_resuming(Stream) ->
+    epmesh_stream:phase(Stream) =:= resuming.
+
+is_waiting(#state{resume = Resume}) ->
+    lists:member(epmesh_resume:status(Resume), [silent, broken]).

@@ -1,151 +1,159 @@
-%% What a stream does while it waits: the caller dials, and both ends look for reasons to give up.
-%% That takes time, so epmesh_carrier runs it in processes whose exit reason is the result.
+%% Decides which cable one end of a stream uses, and when it waits or ends. It is pure: an event and
+%% the time go in, and effects for epmesh_carrier come out. epmesh_ways decides when to dial.
+%%
+%%              nothing is heard for 2 s
+%%    FLOWS ◄──────────────────────────────► SILENT
+%%     ▲ │       bytes, or a new cable          │
+%%     │ └─────────────► BROKEN ◄───────────────┘    the cable ends
+%%     └───────────────────┘ a new cable
+%%
+%% A new cable gets the next number from the caller, and the target takes only a higher number than
+%% it has. So both ends agree on the latest cable, however many attempts overlap.
 -module(epmesh_resume).
 
--export([locate/1, slowdown/1, run/2]).
+-export([new/2, step/3, ended/1, status/1, cables/1]).
 
--export_type([ends/0]).
+-export_type([resume/0, status/0, event/0, effect/0]).
 
--define(DIAL_MS, epmesh_times:ms(join)).
--define(ASK_MS, epmesh_times:ms(ask)).
-%% Inquiries, a second apart, in which a running node finds its restarted peer and registers.
--define(MOST_MISSES, (epmesh_times:ms(missing) div 1000)).
-%% Each question costs a connection. Hundreds of streams at full rate would take the processor from
-%% the peer that they wait for.
--define(STREAMS_AT_FULL_RATE, 8).
--define(FULL_RATE_MS, 2000).
--define(MOST_SLOWDOWN, 4).
+-import(epmesh_times, [ms/1]).
 
--type ends() :: #{
-    role := caller | target,
-    key := epmesh_opening:key(),
-    own := binary(),
-    other := binary(),
+-define(MOST_REPLACED, 4).
+
+-type status() :: flows | silent | broken | ended.
+%% The carrier's socket, and what it needs to begin on a new one. This module only passes them on.
+-type cable() :: term().
+-type opening() :: term().
+
+-type event() ::
+    %% Whether bytes have come since the last tick. A cable that is not read counts as heard.
+    {tick, IsHeard :: boolean()}
+    %% Until distribution's handshake has begun, there is no connection to keep.
+    | {cable_ended, epmesh_chunks:notice() | no_notice, HasBegun :: boolean()}
+    %% The caller has reached the target; the target has been shown the caller's proof.
+    | {dialled, cable(), opening()}
+    | {offered, cable(), Number :: non_neg_integer(), opening()}
+    %% The other end has said where to continue on the new cable.
+    | continued
+    | wake
+    | give_up.
+
+-type effect() ::
+    {use, cable(), Number :: pos_integer(), opening()}
+    %% Go on without a cable.
+    | detach
+    %% A reset tells the relay that only the cable has ended. A close says that of the node.
+    | {reset | close, cable()}
+    %% For epmesh_ways.
+    | {report, flows | silent | broken}
+    | {wake_after, Ms :: pos_integer()}
+    | finish.
+
+-record(resume, {
+    status = flows :: status(),
+    %% none while it is broken.
+    cable :: cable() | none,
+    number = 0 :: non_neg_integer(),
+    %% Whether the other end is known to use this cable.
+    is_shared = true :: boolean(),
+    %% Earlier cables that the target may still use. Invariant: [] if is_shared.
+    replaced = [] :: [cable()],
+    quiet_ticks = 0 :: non_neg_integer(),
     %% Whether the other end is behind a forwarded port, which may close while that node runs.
-    forwarded := boolean(),
-    %% That of the other node. Only a target knows it.
-    creation => non_neg_integer(),
-    %% Where the other node was last registered, and how often it has been missed there since.
-    peer => binary(),
-    misses => non_neg_integer(),
-    slowdown => pos_integer(),
-    %% Whether the last inquiry has found this node without its own peer.
-    lacks_peer => boolean()
-}.
+    is_forwarded :: boolean(),
+    %% The other node may have ended. Without a new cable by this time, it has.
+    grace_ends = never :: integer() | never
+}).
 
-%% Notes where the other node is registered. To be called while the stream flows.
--spec locate(ends()) -> ends().
-locate(#{other := Other} = Before) ->
-    Ends = maps:without([slowdown, lacks_peer], Before),
-    case epmesh_names:info(Other) of
-        #{source := live, peer := Peer, creation := Creation} when is_binary(Peer) ->
-            case maps:get(creation, Ends, Creation) of
-                Creation -> Ends#{peer => Peer, misses => 0};
-                _ -> maps:remove(peer, Ends)
-            end;
-        _ ->
-            Ends#{misses => 0}
-    end.
+-opaque resume() :: #resume{}.
 
-%% By this factor the pauses between dials, and between inquiries, are longer.
--spec slowdown(ends()) -> pos_integer().
-slowdown(#{misses := Misses}) when Misses > 0 -> 1;
-slowdown(Ends) -> maps:get(slowdown, Ends, 1).
+-spec new(cable(), IsForwarded :: boolean()) -> resume().
+new(Cable, IsForwarded) -> #resume{cable = Cable, is_forwarded = IsForwarded}.
 
--spec run(dial | inquire, [term()]) -> no_return().
-run(dial, [Ends, Carrier]) -> exit(again(dial(Ends, Carrier)));
-run(inquire, [Ends, IsBroken, QuietMs]) -> exit(inquire(Ends, IsBroken, QuietMs)).
+%% The stream has ended by its own frames.
+-spec ended(resume()) -> resume().
+ended(S) -> S#resume{status = ended}.
 
-%% A node with few streams can afford to dial more often.
-again(later) -> {later, maps:get(streams, epmesh_roster:info()) =< ?STREAMS_AT_FULL_RATE};
-again(Result) -> Result.
+-spec status(resume()) -> status().
+status(#resume{status = Status}) -> Status.
 
-dial(#{own := Own, other := Other, key := Key}, Carrier) ->
-    case epmesh_exchange:stream(Own, Other, resume, ?DIAL_MS) of
-        {stream, Socket, Early} ->
-            case epmesh_opening:challenge(Socket, Early, Key) of
-                {ok, Nonces, Input} ->
-                    gen_tcp:controlling_process(Socket, Carrier) =:= ok andalso
-                        {cable, Socket, Nonces, Input};
-                unknown ->
-                    unknown(lookup(Other));
-                {error, reset} ->
-                    ended;
-                {error, _} ->
-                    later
-            end;
-        NoCable ->
-            verdict(NoCable)
-    end.
+%% Those that it keeps besides the one in use.
+-spec cables(resume()) -> [cable()].
+cables(#resume{replaced = Replaced}) -> Replaced.
 
-%% A namesake on another host wins the name while the target's peer is down.
-unknown(#{conflicting := true}) -> later;
-unknown(_) -> ended.
-
-verdict({ended, _Socket, _}) -> ended;
-verdict({error, {unknown_type, _}}) -> ended;
-verdict(_) -> later.
-
-%% A cable that is only silent may be in a cut, which must hide the other node's end.
-inquire(Before, IsBroken, QuietMs) ->
-    Ends = Before#{lacks_peer => maps:get(link, epmesh_session:info()) =/= up},
-    case QuietMs > patience_ms() orelse (IsBroken andalso is_reset(Ends)) of
-        true -> ended;
-        false when IsBroken -> look_for(slow_down(Ends, QuietMs));
-        false -> {waiting, slow_down(Ends, QuietMs)}
-    end.
-
-slow_down(Ends, QuietMs) when QuietMs < ?FULL_RATE_MS ->
-    Ends;
-slow_down(Ends, _QuietMs) ->
-    Others = max(0, maps:get(streams, epmesh_roster:info()) - 1),
-    Ends#{slowdown => min(?MOST_SLOWDOWN, 1 + Others div ?STREAMS_AT_FULL_RATE)}.
-
-%% Distribution gives up first. This ends a stream that is too full to see that, or that cannot
-%% deliver its end.
-patience_ms() ->
-    case net_kernel:get_net_ticktime() of
-        Seconds when is_integer(Seconds) -> 1500 * Seconds;
-        {ongoing_change_to, _} -> infinity;
-        ignored -> 0
-    end.
-
-%% A caller learns this when it dials.
-is_reset(#{role := target, own := Own, other := Other}) ->
-    verdict(epmesh_exchange:stream(Own, Other, ask, ?ASK_MS)) =:= ended;
-is_reset(#{role := caller}) ->
-    false.
-
-%% No relay has seen the end of a node that ended during the outage.
-look_for(#{other := Other, peer := Peer, misses := Misses} = Ends) ->
-    case {lookup(Other), Ends} of
-        {#{source := live, conflicting := false, creation := New}, #{creation := Old}} when
-            is_integer(New), New =/= Old
-        ->
-            ended;
-        {Entry, _} ->
-            IsLast = Misses + 1 >= ?MOST_MISSES,
-            case is_missing(Entry) andalso is_up(Peer) of
-                true when IsLast -> ended;
-                true -> {waiting, Ends#{misses := Misses + 1}};
-                false -> {waiting, Ends#{misses := 0}}
-            end
+-spec step(event(), NowMs :: integer(), resume()) -> {[effect()], resume()}.
+step({dialled, Cable, Opening}, _Now, #resume{status = Status, number = Number} = S) when
+    Status =:= silent; Status =:= broken
+->
+    {Effects, Without} = set_aside(S),
+    use(Effects, Cable, Number + 1, Opening, Without);
+step({offered, Cable, Number, Opening}, _Now, #resume{status = Status} = S) when
+    Status =/= ended, Number > S#resume.number
+->
+    use([{reset, Old} || Old <- [S#resume.cable], Old =/= none], Cable, Number, Opening, S);
+step({dialled, Unwanted, _Opening}, _Now, S) ->
+    {[{close, Unwanted}], S};
+step({offered, Unwanted, _Number, _Opening}, _Now, S) ->
+    {[{close, Unwanted}], S};
+step(_Event, _Now, #resume{status = ended} = S) ->
+    {[], S};
+step({tick, _IsHeard}, _Now, #resume{status = broken} = S) ->
+    {[], S};
+step({tick, true}, _Now, S) ->
+    become(flows, [], S#resume{quiet_ticks = 0});
+step({tick, false}, _Now, #resume{quiet_ticks = Quiet} = S) ->
+    %% Ticks, not the time: after a pause of this node, the cable's bytes may not be read yet.
+    case (Quiet + 1) * ms(tick) >= ms(silence) of
+        true -> become(silent, [], S);
+        false -> {[], S#resume{quiet_ticks = Quiet + 1}}
     end;
-look_for(NeverRegistered) ->
-    {waiting, NeverRegistered}.
+step(continued, _Now, #resume{replaced = Replaced} = S) ->
+    {[{reset, Cable} || Cable <- Replaced], S#resume{is_shared = true, replaced = []}};
+step({cable_ended, Notice, HasBegun}, Now, S) ->
+    case meaning(Notice, S) of
+        broken when HasBegun -> break([], S);
+        doubtful when HasBegun -> break([{wake_after, ms(grace)}], doubt(Now, S));
+        _ -> finish(S)
+    end;
+step(wake, Now, #resume{grace_ends = End} = S) when is_integer(End), Now >= End ->
+    finish(S);
+step(wake, _Now, S) ->
+    {[], S};
+step(give_up, _Now, #resume{status = flows} = S) ->
+    {[], S};
+step(give_up, _Now, S) ->
+    finish(S).
 
-is_missing(#{source := Source}) -> Source =:= static;
-is_missing(Entry) -> Entry =:= not_found.
+meaning(reset, _S) -> ended;
+meaning(no_notice, _S) -> broken;
+%% The other end may only have given up this attempt.
+meaning(_Notice, #resume{is_shared = false}) -> broken;
+meaning(closed, #resume{is_forwarded = false}) -> ended;
+meaning(_LostOrForwarded, _S) -> doubtful.
 
-lookup(Node) ->
-    case epmesh_exchange:ask(<<>>, {lookup, Node}, ?ASK_MS) of
-        {ok, {_, _, Record}} -> epmesh_codec:node_info(Record);
-        {ok, undefined} -> not_found;
-        {error, _} -> no_answer
-    end.
+doubt(Now, S) ->
+    S#resume{grace_ends = Now + ms(grace)}.
 
-is_up(Peer) ->
-    case epmesh_session:request(peers, ?ASK_MS) of
-        {ok, Peers} -> [Id || #{id := Id, state := up} <- Peers, Id =:= Peer] =/= [];
-        {error, _} -> false
-    end.
+break(Effects, #resume{cable = Cable} = S) ->
+    become(broken, [{reset, Cable}, detach | Effects], S#resume{cable = none}).
+
+%% The end of a cable that the target still uses could look like the end of this node.
+set_aside(#resume{cable = none} = S) ->
+    {[], S};
+set_aside(#resume{cable = Cable, replaced = Replaced} = S) when length(Replaced) < ?MOST_REPLACED ->
+    {[], S#resume{replaced = [Cable | Replaced]}};
+set_aside(#resume{cable = Cable} = S) ->
+    {[{reset, Cable}], S}.
+
+%% Using the cable reads its first bytes, which may be the next event. So that effect comes last.
+use(Before, Cable, Number, Opening, S) ->
+    Fresh = S#resume{
+        cable = Cable, number = Number, is_shared = false, quiet_ticks = 0, grace_ends = never
+    },
+    {Effects, Next} = become(flows, Before, Fresh),
+    {Effects ++ [{use, Cable, Number, Opening}], Next}.
+
+become(Status, Effects, #resume{status = Status} = S) -> {Effects, S};
+become(Status, Effects, S) -> {Effects ++ [{report, Status}], S#resume{status = Status}}.
+
+finish(S) ->
+    {[finish], ended(S)}.

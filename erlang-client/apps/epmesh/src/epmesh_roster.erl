@@ -3,8 +3,8 @@
 -module(epmesh_roster).
 
 -export([is_on/0, check_setting/0, address/2, listen/1, ticket/0, accepted/0, join/0, publish/1]).
--export([rejoin/1, leave/0, find/1, resumed/0, exist/0, have_room/0, info/0, borrow/2]).
--export([awaits/1, give_up/1, back/1]).
+-export([rejoin/2, leave/0, find/1, resumed/0, exist/0, have_room/0, info/0, borrow/2]).
+-export([report/2, dialled/1, linked/1, listed/1, are_waiting/0, awaits/1, give_up/1, back/1]).
 
 -define(SERVER, epmesh_streams).
 
@@ -77,9 +77,9 @@ join() -> is_on() andalso call(join, false).
 publish(Key) -> call({publish, Key}, false).
 
 %% For a stream that is older than the server.
--spec rejoin(epmesh_resume:ends()) -> ok.
-rejoin(#{role := target, key := Key}) -> gen_server:cast(?SERVER, {rejoin, self(), Key});
-rejoin(#{role := caller}) -> gen_server:cast(?SERVER, {rejoin, self(), none}).
+-spec rejoin(epmesh_inquiry:ends(), epmesh_opening:key()) -> ok.
+rejoin(#{role := target}, Key) -> gen_server:cast(?SERVER, {rejoin, self(), Key});
+rejoin(#{role := caller}, _Key) -> gen_server:cast(?SERVER, {rejoin, self(), none}).
 
 -spec leave() -> ok.
 leave() -> gen_server:cast(?SERVER, {leave, self()}).
@@ -102,6 +102,26 @@ info() -> (call(info, #{streams => 0, resumptions => 0}))#{resume => setting()}.
 %% A carrier asks for a window, and gets the message {window, Bytes}.
 -spec borrow(Wish :: pos_integer(), Held :: non_neg_integer()) -> ok.
 borrow(Wish, Held) -> gen_server:cast(?SERVER, {borrow, self(), Wish, Held}).
+
+%% Events for epmesh_ways: the first two come from a carrier, the others from the session.
+
+-spec report(epmesh_resume:status(), epmesh_inquiry:ends()) -> ok.
+report(Status, Ends) when Status =:= silent; Status =:= broken -> event({Status, self(), Ends});
+report(_Status, _Ends) -> event({done, self()}).
+
+-spec dialled(cable | cut | failed) -> ok.
+dialled(Result) -> event({dialled, self(), Result}).
+
+-spec linked(IsUp :: boolean()) -> ok.
+linked(IsUp) -> event({link, IsUp}).
+
+-spec listed(Nodes :: [binary()]) -> ok.
+listed(Nodes) -> event({listed, Nodes}).
+
+event(Event) -> gen_server:cast(?SERVER, {event, Event}).
+
+-spec are_waiting() -> boolean().
+are_waiting() -> call(are_waiting, false).
 
 %% Whether a new connection waits for a peer. It does not if another has just waited in vain.
 -spec awaits(Peer :: own | binary()) -> boolean().

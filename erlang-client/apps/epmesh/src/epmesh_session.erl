@@ -306,8 +306,14 @@ fail(Cause, #state{link = {Was, Socket}, requests = Requests, retry_ms = Ms} = S
     },
     announce(case Reason of
         plain_epmd -> start_timer(ms(plain_retry), ask_plainly, forget_later(Down));
-        _ -> start_timer(Ms, connect, Down#state{retry_ms = min(2 * Ms, ms(last_retry))})
+        _ -> start_timer(hurried(Ms), connect, Down#state{retry_ms = min(2 * Ms, ms(last_retry))})
     end).
+
+hurried(RetryMs) ->
+    case epmesh_roster:are_waiting() of
+        true -> min(RetryMs, ms(hurried_retry));
+        false -> RetryMs
+    end.
 
 failure(plain_epmd) -> plain_epmd;
 failure({unreachable, {bad_peer, _} = Bad}) -> Bad;
@@ -325,6 +331,7 @@ link_of(_) -> connecting.
 
 announce(State) ->
     gen_server:cast(epmesh_registration, {link, link_of(State)}),
+    ok = epmesh_roster:linked(link_of(State) =:= up),
     State.
 
 start_timer(Ms, Event, State) ->
@@ -414,6 +421,7 @@ message(Other, #state{link = {greeting, _}} = State) ->
 message({answer, Number, {watched, Kind, More, Version, Nodes, Gone}}, State) ->
     Watched = {watched, Kind, More, Version, from_here(Nodes, State), Gone},
     {Requests, Next} = epmesh_watch:watched(Number, Watched, State#state.watch),
+    ok = epmesh_roster:listed([Node || {Node, _, _} <- Nodes]),
     lists:foldl(fun tell/2, State#state{watch = Next}, Requests);
 message({answer, Number, {found, {Node, _, _} = Found}}, State) ->
     answer(Number, {found, hd(from_here([Found], State))}, found(Node, State));
@@ -433,9 +441,9 @@ message(_Unknown, State) ->
 
 %% A node of the peer's host may listen at an address that only this host reaches.
 from_here(Nodes, #state{welcome = #{peer := Peer}}) ->
-    case epmesh_container:is_inside() of
+    case epmesh_kept:in_container() of
         true -> Nodes;
-        false -> [epmesh_codec:local_endpoint(Node, Peer) || Node <- Nodes]
+        _ -> [epmesh_codec:local_endpoint(Node, Peer) || Node <- Nodes]
     end.
 
 %% Unless all names are watched, watches each name that was looked up.

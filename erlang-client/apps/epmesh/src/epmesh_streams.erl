@@ -1,5 +1,6 @@
 %% Knows this node's streams and what they have borrowed from the epmesh_budget, and owns the port
-%% at which its peer's relay brings their cables. Its requests are in epmesh_roster.
+%% at which its peer's relay brings their cables. It runs epmesh_ways for those that wait. Its
+%% requests are in epmesh_roster.
 -module(epmesh_streams).
 
 -behaviour(gen_server).
@@ -20,6 +21,10 @@
     %% Only those that this node has accepted have a key here.
     streams = #{} :: #{pid() => epmesh_opening:key() | none},
     loans = #{} :: epmesh_budget:loans(),
+    ways = epmesh_ways:new() :: epmesh_ways:ways(),
+    %% For the deadline of the ways.
+    timer :: reference() | undefined,
+    inquiry :: reference() | undefined,
     %% The peers that new connections do not wait for, each with a timer that ends that.
     given_up = #{} :: #{own | binary() => reference()}
 }).
@@ -59,6 +64,8 @@ handle_call({publish, {Id, _} = Key}, {Pid, _}, State) ->
     end;
 handle_call({find, Id}, _From, State) ->
     {reply, find(Id, State), State};
+handle_call(are_waiting, _From, #state{ways = Ways} = State) ->
+    {reply, epmesh_ways:awaited(Ways) =/= [], State};
 handle_call({awaits, Peer}, _From, State) ->
     {reply, not is_map_key(Peer, State#state.given_up), State};
 handle_call(info, _From, #state{streams = All} = State) ->
@@ -79,6 +86,12 @@ handle_cast({borrow, Pid, Wish, Held}, #state{loans = Before} = State) ->
     {Window, Loans} = epmesh_budget:lend(Pid, Wish, Held, Before),
     Pid ! {window, Window},
     {noreply, State#state{loans = Loans}};
+handle_cast({event, {listed, Nodes}}, #state{ways = Ways} = State) ->
+    Awaited = sets:from_list(epmesh_ways:awaited(Ways)),
+    Back = [Node || Node <- Nodes, sets:is_element(Node, Awaited), is_registered(Node)],
+    {noreply, step({listed, Back}, State)};
+handle_cast({event, Event}, State) ->
+    {noreply, step(Event, State)};
 handle_cast({give_up, Peer}, #state{given_up = GivenUp} = State) when is_map_key(Peer, GivenUp) ->
     {noreply, State};
 handle_cast({give_up, Peer}, #state{given_up = GivenUp} = State) ->
@@ -94,8 +107,12 @@ handle_cast(resumed, State) ->
 handle_info({'DOWN', _, process, Pid, _}, #state{acceptor = Pid} = State) ->
     _ = erlang:send_after(ms(poll), self(), accept),
     {noreply, State#state{acceptor = undefined}};
+handle_info({'DOWN', Monitor, process, _, Reason}, #state{inquiry = Monitor} = State) ->
+    {noreply, step({inquired, epmesh_inquiry:facts(Reason)}, State#state{inquiry = undefined})};
 handle_info({'DOWN', _, process, Pid, _}, #state{loans = Loans} = State) ->
     {noreply, remove(Pid, State#state{loans = maps:remove(Pid, Loans)})};
+handle_info({timeout, Timer, wake}, #state{timer = Timer} = State) ->
+    {noreply, step(wake, State)};
 handle_info({timeout, Timer, given_up}, #state{given_up = GivenUp} = State) ->
     {noreply, State#state{given_up = maps:filter(fun(_, Its) -> Its =/= Timer end, GivenUp)}};
 handle_info(check, State) ->
@@ -114,7 +131,33 @@ add(Pid, Key, #state{streams = All, openings = Openings} = State) ->
     State#state{streams = All#{Pid => Key}, openings = lists:delete(Pid, Openings)}.
 
 remove(Pid, #state{streams = All, openings = Openings} = State) ->
-    State#state{streams = maps:remove(Pid, All), openings = lists:delete(Pid, Openings)}.
+    Without = State#state{streams = maps:remove(Pid, All), openings = lists:delete(Pid, Openings)},
+    step({done, Pid}, Without).
+
+is_registered(Node) ->
+    case epmesh_names:info(Node) of
+        #{source := live, state := up} -> true;
+        _ -> false
+    end.
+
+step(Event, #state{ways = Before, timer = Timer} = State) ->
+    {Effects, Ways} = epmesh_ways:step(Event, erlang:monotonic_time(millisecond), Before),
+    _ = is_reference(Timer) andalso erlang:cancel_timer(Timer),
+    Next = State#state{ways = Ways, timer = wake_at(epmesh_ways:deadline(Ways))},
+    lists:foldl(fun carry_out/2, Next, Effects).
+
+wake_at(infinity) -> undefined;
+wake_at(Ms) -> erlang:start_timer(Ms, self(), wake, [{abs, true}]).
+
+carry_out({inquire, Questions}, State) ->
+    {_, Monitor} = spawn_opt(epmesh_inquiry, run, [Questions], [monitor, {priority, max}]),
+    State#state{inquiry = Monitor};
+carry_out(hurry, State) ->
+    ok = epmesh_session:hurry(),
+    State;
+carry_out({Decision, Carrier}, State) ->
+    ok = epmesh_carrier:tell(Carrier, Decision),
+    State.
 
 find(Id, #state{streams = All}) ->
     case [{ok, Pid, Key} || {Pid, {Its, _} = Key} <- maps:to_list(All), Its =:= Id] of

@@ -46,7 +46,7 @@ serve(1, Far) ->
 serve(2, Far) ->
     answer(Far, 1),
     case epmesh_opening:verify(Far, fun epmesh_roster:find/1) of
-        {ok, Carrier, Number, Input} -> epmesh_carrier:resume(Carrier, Far, Number, Input);
+        {ok, Carrier, Number, Input} -> epmesh_carrier:offer(Carrier, Far, Number, Input);
         error -> ok
     end;
 serve(_LaterMode, Far) ->
@@ -67,14 +67,9 @@ open(Near, Far, {ok, Key, #{node := Node, creation := Creation, forwarded := For
     case epmesh_roster:publish(Key) of
         true ->
             ok = epmesh_flush:watch(self()),
-            epmesh_carrier:stream(Near, Far, Input, #{
-                role => target,
-                key => Key,
-                own => epmesh_own:name(),
-                other => Node,
-                creation => Creation,
-                forwarded => Forwarded
-            });
+            Ends = #{role => target, own => epmesh_own:name(), other => Node, creation => Creation},
+            Identity = #{ends => Ends, key => Key, forwarded => Forwarded},
+            epmesh_carrier:stream(Near, Far, Input, Identity);
         false ->
             ok
     end;

@@ -71,9 +71,11 @@ join(Near, Node) ->
             Caller = #{node => Own, creation => Creation, forwarded => epmesh_own:is_forwarded()},
             %% The carrier notices a failure.
             _ = gen_tcp:send(Far, epmesh_opening:first(Key, Caller)),
-            Ends = #{role => caller, key => Key, own => Own, other => Node, forwarded => false},
+            Ends = #{role => caller, own => Own, other => Node},
+            Input = epmesh_chunks:read(Early, epmesh_chunks:new()),
             ok = epmesh_flush:watch(self()),
-            epmesh_carrier:stream(Near, Far, epmesh_chunks:read(Early, epmesh_chunks:new()), Ends);
+            Identity = #{ends => Ends, key => Key, forwarded => false},
+            epmesh_carrier:stream(Near, Far, Input, Identity);
         {ok, Far, Early} ->
             ok = epmesh_roster:leave(),
             ok = epmesh_flush:watch(self()),

@@ -44,9 +44,6 @@ quick() ->
         peers_stoppedKilledAndReplaced_areUnnoticed
     ].
 
-groups() ->
-    [{timing, [], [manyStreams_askLessOften]}].
-
 suite() ->
     [{timetrap, {seconds, ?CASE_SECONDS}}].
 
@@ -352,21 +349,6 @@ connect_duringAnOutage_waitsOrGoesDirectly(Config) ->
     ok = call(A, {epmesh, fix_cables, []}),
     until(fun() -> length(connected(Y)) =:= 3 end),
     ?assertMatch(#{streams := 2}, info(Y)).
-
-manyStreams_askLessOften(Config) ->
-    {A, _} = Pair = traffic({node(h1, Config), node(h2, Config)}),
-    ok = call(A, {epmesh_traffic, fill, [40]}),
-    stop_peer(h1, "KILL", Config),
-    timer:sleep(6000),
-    Questions = {epmesh_resume, run, 2},
-    {Micros, {call_count, Count}} = timer:tc(fun() ->
-        1 = call(A, {erlang, trace_pattern, [Questions, true, [call_count]]}),
-        timer:sleep(4000),
-        call(A, {erlang, trace_info, [Questions, call_count]})
-    end),
-    start_peer(h1, "127.0.0.1", Config),
-    flows(Pair),
-    ?assertMatch(PerSecond when PerSecond < 2.5, Count / (Micros / 1000000)).
 
 %% Peers. They end with the process that has started them, so one process does that for all cases.
 

@@ -19,7 +19,7 @@
 }).
 
 stream_brokenAtAnyByte_deliversEachByteOnce_test() ->
-    ?assertEqual(none, first_failure(epmesh_stream, 1)).
+    ?assertEqual(none, first_failure()).
 
 mutants_areCaught_test_() ->
     Mutants = [
@@ -28,8 +28,9 @@ mutants_areCaught_test_() ->
         {"[Again, ?END]", "Again"},
         {"binary_part(First, Count,", "binary_part(First, 0,"}
     ],
+    Seeds = fun first_failure/0,
     [
-        {Old, ?_assertMatch({seed, _, _}, first_failure(mutant(Old, New), 1))}
+        {Old, ?_assertMatch({seed, _, _}, epmesh_mutant:with(epmesh_stream, Old, New, Seeds))}
      || {Old, New} <- Mutants
     ].
 
@@ -57,79 +58,83 @@ hmac_equalsThatOfCrypto_test() ->
     {ok, {Key, Message}} = epmesh_opening:new_key(),
     ?assertEqual(crypto:mac(hmac, md5, Key, Message), epmesh_opening:hmac(Key, Message)).
 
-first_failure(_Core, Seed) when Seed > ?SEEDS ->
+first_failure() ->
+    first_failure(1).
+
+first_failure(Seed) when Seed > ?SEEDS ->
     none;
-first_failure(Core, Seed) ->
+first_failure(Seed) ->
     _ = rand:seed(exsss, Seed),
-    try run(Core) of
-        ok -> first_failure(Core, Seed + 1)
+    try run() of
+        ok -> first_failure(Seed + 1)
     catch
         error:Reason -> {seed, Seed, Reason}
     end.
 
-run(Core) ->
-    New = #side{stream = Core:new()},
-    {A, B} = settle(Core, steps(Core, [send, send], ?STEPS, {New, New})),
+run() ->
+    New = #side{stream = epmesh_stream:new()},
+    {A, B} = settle(steps([send, send], ?STEPS, {New, New})),
     ?assertEqual({A#side.sent, B#side.sent}, {B#side.got, A#side.got}),
-    ?assertEqual([0, 0], [Core:unacknowledged(Side#side.stream) || Side <- [A, B]]),
-    {C, D} = steps(Core, [send], 20, {A, B}),
-    Finished = write(Core:finish(C#side.stream), C),
-    {_, Last} = settle(Core, steps(Core, [], 20, {Finished, D})),
+    ?assertEqual([0, 0], [epmesh_stream:unacknowledged(Side#side.stream) || Side <- [A, B]]),
+    {C, D} = steps([send], 20, {A, B}),
+    Finished = write(epmesh_stream:finish(C#side.stream), C),
+    {_, Last} = settle(steps([], 20, {Finished, D})),
     ?assertEqual({true, C#side.sent}, {Last#side.has_ended, Last#side.got}).
 
-steps(_Core, _More, 0, Sides) ->
+steps(_More, 0, Sides) ->
     Sides;
-steps(Core, More, Count, Sides) ->
+steps(More, Count, Sides) ->
     Step = pick([read, read, read, read, follow, follow, ack, ping, break, dial | More]),
     Next =
         case rand:uniform(2) of
-            1 -> step(Core, Step, Sides);
-            2 -> swap(step(Core, Step, swap(Sides)))
+            1 -> step(Step, Sides);
+            2 -> swap(step(Step, swap(Sides)))
         end,
-    steps(Core, More, Count - 1, Next).
+    steps(More, Count - 1, Next).
 
-settle(Core, Sides) ->
-    Both = fun(Step, Now) -> swap(step(Core, Step, swap(step(Core, Step, Now)))) end,
+settle(Sides) ->
+    Both = fun(Step, Now) -> swap(step(Step, swap(step(Step, Now)))) end,
     Steps = [follow, read_all, read_all, ack_all, read_all],
-    lists:foldl(Both, step(Core, dial, Sides), Steps).
+    lists:foldl(Both, step(dial, Sides), Steps).
 
-step(Core, send, {#side{stream = Stream, sent = Sent} = A, B}) ->
+step(send, {#side{stream = Stream, sent = Sent} = A, B}) ->
     Bytes = <<<<(rand:uniform(256))>> || _ <- lists:seq(1, rand:uniform(20))>>,
-    {write(Core:send(Bytes, Stream), A#side{sent = <<Sent/binary, Bytes/binary>>}), B};
-step(Core, read, {A, #side{wire = Wire} = B}) ->
-    read(Core, pick([byte_size(Wire), up_to(byte_size(Wire))]), A, B);
-step(Core, read_all, {A, B}) ->
-    read(Core, byte_size(B#side.wire), A, B);
-step(Core, ack, {#side{got = Got, taken = Taken} = A, B}) ->
-    {ack(Core, pick([acknowledge, heartbeat]), up_to(byte_size(Got) - Taken), A), B};
-step(Core, ack_all, {A, B}) ->
-    {ack(Core, heartbeat, 0, A), B};
-step(Core, ping, {A, B}) ->
-    {write(Core:ping(A#side.stream), A), B};
-step(Core, break, {A, B}) ->
-    {A#side{stream = Core:break(A#side.stream)}, B};
-step(Core, dial, {A, B}) ->
-    {change(Core, max(A#side.cable, B#side.cable) + 1, A), B};
-step(Core, follow, {A, B}) when A#side.cable < B#side.cable ->
-    {change(Core, B#side.cable, A), B};
-step(_Core, follow, Sides) ->
+    {write(epmesh_stream:send(Bytes, Stream), A#side{sent = <<Sent/binary, Bytes/binary>>}), B};
+step(read, {A, #side{wire = Wire} = B}) ->
+    read(pick([byte_size(Wire), up_to(byte_size(Wire))]), A, B);
+step(read_all, {A, B}) ->
+    read(byte_size(B#side.wire), A, B);
+step(ack, {#side{got = Got, taken = Taken} = A, B}) ->
+    {ack(pick([acknowledge, heartbeat]), up_to(byte_size(Got) - Taken), A), B};
+step(ack_all, {A, B}) ->
+    {ack(heartbeat, 0, A), B};
+step(ping, {A, B}) ->
+    {write(epmesh_stream:ping(A#side.stream), A), B};
+step(break, {A, B}) ->
+    {A#side{stream = epmesh_stream:break(A#side.stream)}, B};
+step(dial, {A, B}) ->
+    {change(max(A#side.cable, B#side.cable) + 1, A), B};
+step(follow, {A, B}) when A#side.cable < B#side.cable ->
+    {change(B#side.cable, A), B};
+step(follow, Sides) ->
     Sides.
 
-ack(Core, Function, Held, #side{stream = Stream, got = Got} = A) ->
-    write(Core:Function(Held, Stream), A#side{taken = byte_size(Got) - Held}).
+ack(Function, Held, #side{stream = Stream, got = Got} = A) ->
+    write(epmesh_stream:Function(Held, Stream), A#side{taken = byte_size(Got) - Held}).
 
-change(Core, Cable, A) ->
+change(Cable, A) ->
     Changed = A#side{cable = Cable, wire = <<>>, chunks = epmesh_chunks:new()},
-    write(Core:resume(A#side.stream), Changed).
+    write(epmesh_stream:resume(A#side.stream), Changed).
 
-read(Core, Count, #side{stream = Stream, has_ended = HasEnded} = A, B) ->
-    case A#side.cable =/= B#side.cable orelse HasEnded orelse Core:phase(Stream) =:= broken of
+read(Count, #side{stream = Stream, has_ended = HasEnded} = A, B) ->
+    IsBroken = epmesh_stream:phase(Stream) =:= broken,
+    case A#side.cable =/= B#side.cable orelse HasEnded orelse IsBroken of
         true ->
             {A, B};
         false ->
             {Bytes, Rest} = split_binary(B#side.wire, Count),
             {Pieces, Chunks} = epmesh_chunks:read(Bytes, A#side.chunks),
-            {Status, Data, Reply, Next} = Core:read(Pieces, Stream),
+            {Status, Data, Reply, Next} = epmesh_stream:read(Pieces, Stream),
             ?assertNotEqual(malformed, Status),
             Got = iolist_to_binary([A#side.got | Data]),
             Read = A#side{chunks = Chunks, got = Got, has_ended = Status =:= ended},
@@ -150,17 +155,3 @@ swap({A, B}) -> {B, A}.
 pick(Choices) -> lists:nth(rand:uniform(length(Choices)), Choices).
 
 up_to(Most) -> rand:uniform(Most + 1) - 1.
-
-%% Loads the core with one piece of its source replaced.
-mutant(Old, New) ->
-    Client = filename:join(epmesh_tree:root(), "erlang-client"),
-    {ok, Source} = file:read_file(filename:join(Client, "apps/epmesh/src/epmesh_stream.erl")),
-    Renamed = string:replace(Source, "(epmesh_stream)", "(epmesh_stream_mutant)"),
-    [Before, After] = string:split(iolist_to_binary(Renamed), Old, all),
-    File = filename:join(epmesh_world:tests(), "epmesh_stream_mutant.source"),
-    ok = file:write_file(File, [Before, New, After]),
-    {ok, Forms} = epp:parse_file(File, []),
-    {ok, Module, Code} = compile:forms(Forms),
-    _ = code:purge(Module),
-    {module, Module} = code:load_binary(Module, File, Code),
-    Module.

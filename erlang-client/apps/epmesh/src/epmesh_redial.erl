@@ -1,0 +1,51 @@
+%% One attempt of a stream's caller to get a new cable. It may take seconds, so it runs in a process
+%% whose exit reason is the result.
+-module(epmesh_redial).
+
+-export([run/3]).
+
+-export_type([result/0]).
+
+-import(epmesh_times, [ms/1]).
+
+%% cable: it leads to the stream's target, and belongs to the carrier. cut: a rule stalls the pair.
+%% ended: a rule resets it, a peer knows no streams, or the target has lost the stream.
+-type result() ::
+    {cable, gen_tcp:socket(), Nonces :: binary(), epmesh_chunks:input()} | cut | failed | ended.
+
+-spec run(epmesh_inquiry:ends(), epmesh_opening:key(), Carrier :: pid()) -> no_return().
+run(Ends, Key, Carrier) ->
+    exit({redialled, dial(Ends, Key, Carrier)}).
+
+-spec dial(epmesh_inquiry:ends(), epmesh_opening:key(), pid()) -> result().
+dial(#{own := Own, other := Other}, Key, Carrier) ->
+    case epmesh_exchange:stream(Own, Other, resume, ms(join)) of
+        {stream, Socket, Early} ->
+            challenged(epmesh_opening:challenge(Socket, Early, Key), Socket, Other, Carrier);
+        {later, _Socket, _} -> cut;
+        {ended, _Socket, _} -> ended;
+        {error, {unknown_type, _}} -> ended;
+        _ -> failed
+    end.
+
+challenged({ok, Nonces, Input}, Socket, _Other, Carrier) ->
+    case gen_tcp:controlling_process(Socket, Carrier) of
+        ok -> {cable, Socket, Nonces, Input};
+        {error, _} -> failed
+    end;
+challenged(unknown, _Socket, Other, _Carrier) ->
+    %% A namesake on another host wins the name while the target's peer is down.
+    case is_contested(Other) of
+        true -> failed;
+        false -> ended
+    end;
+challenged({error, reset}, _Socket, _Other, _Carrier) ->
+    ended;
+challenged({error, _}, _Socket, _Other, _Carrier) ->
+    failed.
+
+is_contested(Node) ->
+    case epmesh_exchange:ask(<<>>, {lookup, Node}, ms(ask)) of
+        {ok, {_, _, Record}} -> map_get(conflicting, epmesh_codec:node_info(Record));
+        _ -> false
+    end.

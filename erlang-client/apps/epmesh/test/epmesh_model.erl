@@ -1,0 +1,376 @@
+%% Nodes on two hosts in virtual time. Their streams run the client's epmesh_stream, epmesh_resume
+%% and epmesh_ways. This module stands in for carriers, sessions and peers.
+%%
+%% A node is {Host, N}. An end is {Stream, caller | target}, and a stream {Caller, Target}. Each end
+%% sends the next number at some ticks, and checks that it gets the other's in order.
+-module(epmesh_model).
+
+-export([new/1, run/2, fault/2, statuses/1, attempts/1, undelivered/1]).
+
+%% The pause of a dial that gets no answer.
+-define(HUNG_MS, 6500).
+
+-record(side, {resume, stream, cable, is_heard = false}).
+%% mute: a peer on it hangs, and it holds these events. lost: that peer has been replaced.
+-record(cable, {stream, state = open :: open | {mute, list()} | lost | reset, arrives = 0}).
+
+-record(world, {
+    now = 0,
+    events = gb_sets:new(),
+    count = 0,
+    peers = #{1 => up, 2 => up},
+    %% linked | unlinked | ended
+    nodes,
+    ways,
+    sides = #{},
+    cables = #{},
+    sent = #{},
+    got = #{},
+    is_sending = true,
+    attempts = 0
+}).
+
+-opaque world() :: #world{}.
+-type name() :: {Host :: 1..2, pos_integer()}.
+-type fault() ::
+    {stop | hang | continue, Host :: 1..2}
+    %% Whether the mesh's entries of its nodes change meanwhile.
+    | {start, Host :: 1..2, HasNews :: boolean()}
+    | {break, Percent :: 1..100}
+    | {kill, name()}
+    | stop_sending.
+
+-export_type([world/0]).
+
+-spec new(Streams :: [{name(), name()}]) -> world().
+new(Streams) ->
+    Nodes = lists:usort([Node || {Caller, Target} <- Streams, Node <- [Caller, Target]]),
+    Each = fun(Value) -> maps:from_list([{Node, Value} || Node <- Nodes]) end,
+    lists:foldl(fun open/2, #world{nodes = Each(linked), ways = Each(epmesh_ways:new())}, Streams).
+
+open(Stream, Before) ->
+    {Cable, World} = new_cable(Stream, Before),
+    Add = fun(End, W) ->
+        Resume = epmesh_resume:new(Cable, false),
+        Side = #side{resume = Resume, stream = epmesh_stream:new(), cable = Cable},
+        later(rand:uniform(500), {tick, End}, put_side(End, Side, W))
+    end,
+    lists:foldl(Add, World, [{Stream, caller}, {Stream, target}]).
+
+-spec run(Ms :: non_neg_integer(), world()) -> world().
+run(Ms, #world{now = Now} = W) ->
+    until(Now + Ms, W).
+
+until(End, #world{events = Events} = W) ->
+    case gb_sets:is_empty(Events) orelse gb_sets:take_smallest(Events) of
+        {{At, _, Event}, Rest} when At =< End ->
+            until(End, happen(Event, W#world{now = At, events = Rest}));
+        _ ->
+            W#world{now = End}
+    end.
+
+later(Ms, Event, #world{now = Now, events = Events, count = Count} = W) ->
+    W#world{events = gb_sets:add({Now + Ms, Count, Event}, Events), count = Count + 1}.
+
+%% What the tests see.
+
+-spec statuses(world()) -> #{{name(), name()} => [epmesh_resume:status()]}.
+statuses(#world{sides = Sides} = W) ->
+    Add = fun({Stream, _} = End, #side{resume = Resume}, All) ->
+        Own = [epmesh_resume:status(Resume) || is_running(End, W)],
+        All#{Stream => Own ++ maps:get(Stream, All, [])}
+    end,
+    maps:fold(Add, #{}, Sides).
+
+-spec attempts(world()) -> non_neg_integer().
+attempts(#world{attempts = Attempts}) -> Attempts.
+
+-spec undelivered(world()) -> [{name(), name()}].
+undelivered(#world{sent = Sent, got = Got}) ->
+    [S || {{S, _} = End, Count} <- maps:to_list(Sent), maps:get(other(End), Got, 0) =/= Count].
+
+%% Faults.
+
+-spec fault(fault(), world()) -> world().
+fault({stop, Host}, W) ->
+    set_links(Host, unlinked, 0, each_cable(Host, fun reset/2, set_peer(Host, down, W)));
+fault({hang, Host}, W) ->
+    Mute = fun(Cable, Acc) -> change_cable(Cable, fun(open) -> {mute, []}; (S) -> S end, Acc) end,
+    later(4000, {notice_hang, Host}, each_cable(Host, Mute, set_peer(Host, hung, W)));
+fault({continue, Host}, W) ->
+    set_links(Host, {linked, true}, 300, each_cable(Host, fun unmute/2, set_peer(Host, up, W)));
+fault({start, Host, HasNews}, W) ->
+    %% A peer that hung returns at another address, so nothing resets its cables.
+    Lose = fun(Cable, Acc) -> change_cable(Cable, fun({mute, _}) -> lost; (S) -> S end, Acc) end,
+    Started = set_links(Host, unlinked, 0, each_cable(Host, Lose, set_peer(Host, up, W))),
+    set_links(Host, {linked, HasNews}, 300, Started);
+fault({break, Percent}, #world{cables = Cables} = W) ->
+    lists:foldl(fun reset/2, W, [C || C <- maps:keys(Cables), rand:uniform(100) =< Percent]);
+fault({kill, Node}, #world{nodes = Nodes, sides = Sides} = W) ->
+    Close = fun
+        (End, #side{cable = Cable}, Acc) when Cable =/= none ->
+            case node_of(End) of
+                Node -> pass(Cable, End, {notice, closed}, Acc);
+                _ -> Acc
+            end;
+        (_End, _Side, Acc) ->
+            Acc
+    end,
+    maps:fold(Close, W#world{nodes = Nodes#{Node := ended}}, Sides);
+fault(stop_sending, W) ->
+    W#world{is_sending = false}.
+
+set_peer(Host, State, #world{peers = Peers} = W) -> W#world{peers = Peers#{Host := State}}.
+
+set_links(Host, Link, WithinMs, #world{nodes = Nodes} = W) ->
+    Plan = fun(Node, Acc) -> later(rand:uniform(WithinMs + 1) - 1, {link, Node, Link}, Acc) end,
+    lists:foldl(Plan, W, [Node || {Its, _} = Node <- maps:keys(Nodes), Its =:= Host]).
+
+%% Cables.
+
+new_cable(Stream, #world{cables = Cables, count = Id} = W) ->
+    {Id, W#world{cables = Cables#{Id => #cable{stream = Stream}}, count = Id + 1}}.
+
+each_cable(Host, Change, #world{cables = Cables} = W) ->
+    Ids = [Id || {Id, #cable{stream = S}} <- maps:to_list(Cables), lists:member(Host, hosts(S))],
+    lists:foldl(Change, W, Ids).
+
+change_cable(Id, Change, #world{cables = Cables} = W) ->
+    #{Id := #cable{state = State} = Cable} = Cables,
+    W#world{cables = Cables#{Id := Cable#cable{state = Change(State)}}}.
+
+%% Bytes on their way are lost, and each end learns of it at its own time.
+reset(Id, #world{cables = Cables} = W) ->
+    case Cables of
+        #{Id := #cable{state = State, stream = Stream}} when State =/= lost, State =/= reset ->
+            Tell = fun(Role, Acc) -> later(rand:uniform(20), {reset, Id, {Stream, Role}}, Acc) end,
+            lists:foldl(Tell, change_cable(Id, fun(_) -> reset end, W), [caller, target]);
+        _ ->
+            W
+    end.
+
+unmute(Id, #world{cables = Cables} = W) ->
+    case Cables of
+        #{Id := #cable{state = {mute, Held}}} ->
+            Open = change_cable(Id, fun(_) -> open end, W),
+            lists:foldr(fun happen/2, Open, Held);
+        _ ->
+            W
+    end.
+
+pass(Id, From, What, #world{now = Now, cables = Cables} = W) ->
+    #{Id := #cable{arrives = Last} = Cable} = Cables,
+    At = max(Last, Now + rand:uniform(20)),
+    Passing = W#world{cables = Cables#{Id := Cable#cable{arrives = At}}},
+    later(At - Now, {arrive, Id, other(From), What}, Passing).
+
+%% Events.
+
+happen({proof, Id, End, Number}, #world{cables = Cables} = W) ->
+    case {(map_get(Id, Cables))#cable.state, is_running(End, W) andalso rand:uniform(30)} of
+        %% The target had read it before the reset.
+        {reset, Dice} when Dice =/= false -> later(1, {reset, Id, End}, offer(Id, End, Number, W));
+        %% The target has given up waiting for it.
+        {open, 1} -> pass(Id, End, {notice, closed}, W);
+        _ -> happen({arrive, Id, End, {offer, Number}}, W)
+    end;
+happen({arrive, Id, End, What} = Event, #world{cables = Cables} = W) ->
+    case (map_get(Id, Cables))#cable.state of
+        open -> if_running(End, fun() -> arrive(What, Id, End, W) end, W);
+        {mute, Held} -> change_cable(Id, fun(_) -> {mute, [Event | Held]} end, W);
+        _ -> W
+    end;
+happen({reset, Id, End}, W) ->
+    if_running(End, fun() -> arrive({notice, no_notice}, Id, End, W) end, W);
+happen({tick, End}, W) ->
+    if_running(End, fun() -> tick(End, later(500, {tick, End}, W)) end, W);
+happen({resume, End, Event}, W) ->
+    if_running(End, fun() -> resume(End, Event, W) end, W);
+happen({dialled, End, Result}, W) ->
+    if_running(End, fun() -> dialled(Result, End, W) end, W);
+happen({ways, Node, Event}, W) ->
+    ways(Node, Event, W);
+happen({wake, Node}, #world{now = Now, ways = Ways} = W) ->
+    case epmesh_ways:deadline(map_get(Node, Ways)) =< Now of
+        true -> ways(Node, wake, W);
+        false -> W
+    end;
+happen({notice_hang, Host}, #world{peers = Peers} = W) when map_get(Host, Peers) =:= hung ->
+    set_links(Host, unlinked, 0, W);
+happen({link, Node, Link}, #world{nodes = Nodes} = W) when map_get(Node, Nodes) =/= ended ->
+    link(Link, Node, W);
+happen(_Outdated, W) ->
+    W.
+
+link({linked, HasNews}, {Host, _} = Node, #world{nodes = Nodes, peers = Peers} = W) when
+    map_get(Host, Peers) =:= up
+->
+    Tell = fun(Other, Acc) -> later(rand:uniform(200), {ways, Other, {listed, [Node]}}, Acc) end,
+    Linked = ways(Node, {link, true}, W#world{nodes = Nodes#{Node := linked}}),
+    lists:foldl(Tell, Linked, [Other || HasNews, {Other, linked} <- maps:to_list(Nodes)]);
+link(_Down, Node, #world{nodes = Nodes} = W) ->
+    ways(Node, {link, false}, W#world{nodes = Nodes#{Node := unlinked}}).
+
+%% The carrier.
+
+tick(End, #world{sent = Sent} = W) ->
+    #side{stream = Stream, is_heard = IsHeard} = Side = side(End, W),
+    Ticked = resume(End, {tick, IsHeard}, put_side(End, Side#side{is_heard = false}, W)),
+    Count = maps:get(End, Sent, 0),
+    case epmesh_resume:status(Side#side.resume) =/= ended andalso rand:uniform(2) of
+        1 when W#world.is_sending ->
+            Counted = Ticked#world{sent = Sent#{End => Count + 1}},
+            write(End, epmesh_stream:send(<<Count:32>>, Stream), Counted);
+        false ->
+            Ticked;
+        _ ->
+            write(End, epmesh_stream:heartbeat(0, Stream), Ticked)
+    end.
+
+write(End, {Bytes, Stream}, W) ->
+    #side{cable = Cable} = Side = side(End, W),
+    Written = put_side(End, Side#side{stream = Stream}, W),
+    case iolist_to_binary(Bytes) of
+        Binary when Binary =:= <<>>; Cable =:= none -> Written;
+        Binary -> pass(Cable, End, {bytes, Binary}, Written)
+    end.
+
+offer(Id, End, Number, W) ->
+    resume(End, {offered, Id, Number, none}, W).
+
+arrive({offer, Number}, Id, End, W) ->
+    offer(Id, End, Number, W);
+arrive(What, Id, End, W) ->
+    case {side(End, W), What} of
+        {#side{cable = Id}, {notice, Notice}} -> resume(End, {cable_ended, Notice, true}, W);
+        {#side{cable = Id} = Side, {bytes, Bytes}} -> read(Bytes, End, Side, W);
+        _OfAnotherCable -> W
+    end.
+
+read(Bytes, End, #side{stream = Before} = Side, #world{got = Got} = W) ->
+    {more, Data, Reply, Stream} = epmesh_stream:read([Bytes], Before),
+    Next = fun(Number, Expected) when Number =:= Expected -> Number + 1 end,
+    Count = lists:foldl(Next, maps:get(End, Got, 0), [N || <<N:32>> <= iolist_to_binary(Data)]),
+    Counted = W#world{got = Got#{End => Count}},
+    Read = write(End, {Reply, Stream}, put_side(End, Side#side{is_heard = true}, Counted)),
+    case {epmesh_stream:phase(Before), epmesh_stream:phase(Stream)} of
+        {resuming, open} -> resume(End, continued, Read);
+        _ -> Read
+    end.
+
+dialled({cable, Id}, End, #world{cables = Cables} = W) ->
+    case (map_get(Id, Cables))#cable.state of
+        reset -> dialled(failed, End, W);
+        _ -> resume(End, {dialled, Id, none}, ways(node_of(End), {dialled, End, cable}, W))
+    end;
+dialled(ended, End, W) ->
+    resume(End, give_up, W);
+dialled(failed, End, W) ->
+    ways(node_of(End), {dialled, End, failed}, W).
+
+resume(End, Event, W) ->
+    #side{resume = Before} = Side = side(End, W),
+    {Effects, Resume} = epmesh_resume:step(Event, W#world.now, Before),
+    CarryOut = fun(Effect, Acc) -> carry_out(Effect, End, side(End, Acc), Acc) end,
+    lists:foldl(CarryOut, put_side(End, Side#side{resume = Resume}, W), Effects).
+
+carry_out({use, Id, Number, _}, {_, caller} = End, Side, #world{now = Now, cables = All} = W) ->
+    %% A slow cable is replaced before its proof has come.
+    Ms = rarely(3000),
+    Slowed = W#world{cables = All#{Id := (map_get(Id, All))#cable{arrives = Now + Ms}}},
+    use(Id, End, Side, later(Ms, {proof, Id, other(End), Number}, Slowed));
+carry_out({use, Id, _Number, _}, End, Side, W) ->
+    use(Id, End, Side, W);
+carry_out(detach, End, #side{stream = Stream} = Side, W) ->
+    put_side(End, Side#side{cable = none, stream = epmesh_stream:break(Stream)}, W);
+carry_out({reset, Id}, _End, _Side, #world{cables = Cables} = W) ->
+    case Cables of
+        #{Id := #cable{state = open}} -> reset(Id, W);
+        _ -> W
+    end;
+carry_out({close, Id}, End, _Side, W) ->
+    pass(Id, End, {notice, closed}, W);
+carry_out({report, flows}, End, _Side, W) ->
+    ways(node_of(End), {done, End}, W);
+carry_out({report, Status}, {_, Role} = End, _Side, W) ->
+    {Host, _} = Other = node_of(other(End)),
+    Ends = #{role => Role, own => node_of(End), other => Other, peer => Host},
+    ways(node_of(End), {Status, End, Ends}, W);
+carry_out({wake_after, Ms}, End, _Side, W) ->
+    later(Ms, {resume, End, wake}, W);
+carry_out(finish, End, Side, W) ->
+    ways(node_of(End), {done, End}, put_side(End, Side#side{cable = none}, W)).
+
+use(Id, End, #side{stream = Stream} = Side, W) ->
+    write(End, epmesh_stream:resume(Stream), put_side(End, Side#side{cable = Id}, W)).
+
+%% The server of a node's streams, and what its attempts and inquiries find.
+
+ways(Node, _Event, #world{nodes = Nodes} = W) when map_get(Node, Nodes) =:= ended ->
+    W;
+ways(Node, Event, #world{now = Now, ways = All} = W) ->
+    {Effects, Ways} = epmesh_ways:step(Event, Now, map_get(Node, All)),
+    CarryOut = fun(Effect, Acc) -> decided(Effect, Node, Acc) end,
+    Stepped = lists:foldl(CarryOut, W#world{ways = All#{Node := Ways}}, Effects),
+    case epmesh_ways:deadline(Ways) of
+        infinity -> Stepped;
+        At when At > Now -> later(At - Now, {wake, Node}, Stepped)
+    end.
+
+decided({dial, End}, _Node, #world{attempts = Attempts} = W) ->
+    dial(End, W#world{attempts = Attempts + 1});
+decided({give_up, End}, _Node, W) ->
+    later(0, {resume, End, give_up}, W);
+decided({inquire, #{nodes := Asked}}, {Own, _} = Node, #world{peers = Peers, nodes = Nodes} = W) ->
+    Missing = [
+        {Other, missing}
+     || #{other := Other, peer := Host} <- Asked,
+        {map_get(Own, Peers), map_get(Host, Peers)} =:= {up, up},
+        map_get(Other, Nodes) =/= linked
+    ],
+    Facts = #{patience => 90000, nodes => maps:from_list(Missing), reset => []},
+    later(rand:uniform(50), {ways, Node, {inquired, Facts}}, W);
+decided(hurry, _Node, W) ->
+    W.
+
+dial({{_, Target} = Stream, caller} = End, #world{peers = Peers, nodes = Nodes} = W) ->
+    Status = epmesh_resume:status((side({Stream, target}, W))#side.resume),
+    case {[map_get(Host, Peers) || Host <- hosts(Stream)] -- [up, up], map_get(Target, Nodes)} of
+        {[hung | _], _} ->
+            later(?HUNG_MS, {dialled, End, failed}, W);
+        {[], linked} when Status =:= ended ->
+            later(rand:uniform(20), {dialled, End, ended}, W);
+        {[], linked} ->
+            %% A slow attempt makes the next one overlap with it.
+            Ms = rarely(1500),
+            {Id, Dialled} = new_cable(Stream, W),
+            later(Ms, {dialled, End, {cable, Id}}, Dialled);
+        _ ->
+            later(rand:uniform(5), {dialled, End, failed}, W)
+    end.
+
+rarely(LongestMs) ->
+    case rand:uniform(10) of
+        1 -> rand:uniform(LongestMs);
+        _ -> rand:uniform(20)
+    end.
+
+side(End, #world{sides = Sides}) -> map_get(End, Sides).
+
+put_side(End, Side, #world{sides = Sides} = W) -> W#world{sides = Sides#{End => Side}}.
+
+if_running(End, Then, W) ->
+    case is_running(End, W) of
+        true -> Then();
+        false -> W
+    end.
+
+is_running(End, #world{nodes = Nodes}) -> map_get(node_of(End), Nodes) =/= ended.
+
+node_of({{Caller, _}, caller}) -> Caller;
+node_of({{_, Target}, target}) -> Target.
+
+other({Stream, caller}) -> {Stream, target};
+other({Stream, target}) -> {Stream, caller}.
+
+hosts({{Caller, _}, {Target, _}}) -> [Caller, Target].

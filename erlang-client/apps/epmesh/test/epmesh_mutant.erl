@@ -1,0 +1,22 @@
+%% Shows that seeds can fail: runs them on a module with one piece of its source replaced.
+-module(epmesh_mutant).
+
+-export([with/4]).
+
+-spec with(module(), Old :: string(), New :: string(), fun(() -> Result)) -> Result.
+with(Module, Old, New, Test) ->
+    Sources = filename:join(epmesh_tree:root(), "erlang-client/apps/epmesh/src"),
+    {ok, Source} = file:read_file(filename:join(Sources, lists:concat([Module, ".erl"]))),
+    [Before, After] = string:split(Source, Old, all),
+    File = filename:join(epmesh_world:tests(), "mutant.source"),
+    ok = file:write_file(File, [Before, New, After]),
+    {ok, Forms} = epp:parse_file(File, []),
+    {ok, Module, Code} = compile:forms(Forms),
+    _ = code:purge(Module),
+    {module, Module} = code:load_binary(Module, File, Code),
+    try
+        Test()
+    after
+        _ = code:purge(Module),
+        {module, Module} = code:load_file(Module)
+    end.

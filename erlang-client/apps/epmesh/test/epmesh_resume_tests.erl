@@ -1,0 +1,128 @@
+%% Streams through outages, by seeds in epmesh_model. That model fails at a byte that is doubled or
+%% out of order.
+-module(epmesh_resume_tests).
+
+-include_lib("eunit/include/eunit.hrl").
+
+-import(epmesh_model, [run/2, fault/2, attempts/1, statuses/1]).
+
+-define(SEEDS, 100).
+%% With the time to resume, that is below the 45 s which the default net_ticktime allows.
+-define(LONGEST_OUTAGE_MS, 36000).
+-define(RESUME_MS, 8000).
+
+outages_belowTheTickTime_loseNoStreamAndNoByte_test() ->
+    ?assertEqual(none, first_failure()).
+
+mutants_areCaught_test_() ->
+    Mutants = [
+        {epmesh_resume, "false}) -> broken", "false}) -> ended"},
+        {epmesh_resume, "true -> become(silent, [], S)", "true -> {[], S}"},
+        {epmesh_ways, "true -> renew(Id, Now, Now,", "true -> renew(Id, Now, infinity,"},
+        {epmesh_ways, "Now + pause(Key, Now - Since)}", "Now + 1 + 0 * Since}"}
+    ],
+    Seeds = fun first_failure/0,
+    [
+        {New, ?_assertMatch({seed, _, _}, epmesh_mutant:with(Module, Old, New, Seeds))}
+     || {Module, Old, New} <- Mutants
+    ].
+
+%% Twenty nodes on each host. Some attempts come before their target has registered again.
+restart_ofAFullMesh_takesFewAttempts_test() ->
+    Nodes = [{Host, N} || Host <- [1, 2], N <- lists:seq(1, 20)],
+    Streams = [{A, B} || A <- Nodes, B <- Nodes, A < B],
+    Broken = length([Stream || {_, {2, _}} = Stream <- Streams]),
+    with_usual_times(fun() ->
+        _ = rand:seed(exsss, 1),
+        Waiting = run(1000, fault({stop, 2}, run(1000, epmesh_model:new(Streams)))),
+        ?assert(attempts(Waiting) =< 10 * 20 + 3 * 20),
+        Back = run(?RESUME_MS, fault({start, 2, true}, Waiting)),
+        ?assertEqual([[flows, flows]], lists:usort(maps:values(statuses(Back)))),
+        ?assert(attempts(Back) - attempts(Waiting) < 2 * Broken)
+    end).
+
+notice_thatLeavesDoubt_endsTheStreamUnlessItResumes_test() ->
+    Grace = epmesh_times:ms(grace),
+    Doubt = fun(Notice, IsForwarded) ->
+        New = epmesh_resume:new(first, IsForwarded),
+        {Effects, Waiting} = epmesh_resume:step({cable_ended, Notice, true}, 0, New),
+        ?assert(lists:member({wake_after, Grace}, Effects)),
+        ?assertMatch({[finish], _}, epmesh_resume:step(wake, Grace, Waiting)),
+        {_, Resumed} = epmesh_resume:step({offered, second, 1, none}, 1, Waiting),
+        ?assertMatch({[], _}, epmesh_resume:step(wake, Grace, Resumed))
+    end,
+    Doubt(lost, false),
+    Doubt(closed, true).
+
+lateProof_doesNotDisplaceANewerCable_test() ->
+    {_, Newer} = epmesh_resume:step({offered, third, 2, none}, 0, epmesh_resume:new(first, false)),
+    ?assertMatch({[{close, second}], _}, epmesh_resume:step({offered, second, 1, none}, 0, Newer)).
+
+cable_endsBeforeTheHandshake_endsTheStream_test() ->
+    New = epmesh_resume:new(first, false),
+    ?assertMatch({[finish], _}, epmesh_resume:step({cable_ended, no_notice, false}, 0, New)).
+
+with_usual_times(Test) ->
+    {ok, Before} = application:get_env(epmesh, times),
+    ok = application:set_env(epmesh, times, []),
+    try
+        Test()
+    after
+        application:set_env(epmesh, times, Before)
+    end.
+
+first_failure() ->
+    with_usual_times(fun() -> first_failure(1) end).
+
+first_failure(Seed) when Seed > ?SEEDS ->
+    none;
+first_failure(Seed) ->
+    _ = rand:seed(exsss, Seed),
+    try scene() of
+        ok -> first_failure(Seed + 1)
+    catch
+        error:Reason:Stack -> {seed, Seed, {Reason, hd(Stack)}}
+    end.
+
+%% A pair may have a stream in each direction, as when both nodes dial at once.
+scene() ->
+    Nodes = [{Host, N} || Host <- [1, 2], N <- lists:seq(1, rand:uniform(3))],
+    Some = [{A, B} || A <- Nodes, B <- Nodes, A =/= B, rand:uniform(3) =:= 1],
+    Streams = lists:usort([{{1, 1}, {2, 1}} | Some]),
+    Victim = pick(lists:usort([Node || {A, B} <- Streams, Node <- [A, B]])),
+    Survive = fun(_, World) -> outage(fun(It) -> It end, Streams, World) end,
+    Survived = lists:foldl(Survive, run(1000, epmesh_model:new(Streams)), [1, 2, 3]),
+    Killed = outage(fun(World) -> fault({kill, Victim}, World) end, Streams, Survived),
+    %% Behind a silent cable, a node's end is hidden until the ticks have ended.
+    Last = run(92000, fault(stop_sending, Killed)),
+    {Orphans, Others} = lists:partition(fun({A, B}) -> lists:member(Victim, [A, B]) end, Streams),
+    Statuses = statuses(Last),
+    ?assertEqual([[ended] || _ <- Orphans], [map_get(Stream, Statuses) || Stream <- Orphans]),
+    ?assertEqual([[flows, flows] || _ <- Others], [map_get(Stream, Statuses) || Stream <- Others]),
+    ?assertEqual([], lists:usort(epmesh_model:undelivered(Last)) -- Orphans).
+
+outage(Meanwhile, Streams, Before) ->
+    Ms = rand:uniform(pick([300, 2000, 7000, ?LONGEST_OUTAGE_MS])),
+    Host = rand:uniform(2),
+    %% After a short outage the mesh may have the same entries as before.
+    Start = fun(Its) -> {start, Its, Ms > 3000 orelse rand:uniform(2) =:= 1} end,
+    {Begin, End} = pick([
+        {[{stop, Host}], [Start(Host)]},
+        {[{stop, 1}, {stop, 2}], [Start(Host), Start(3 - Host)]},
+        {[{hang, Host}], [{continue, Host}]},
+        {[{hang, Host}], [Start(Host)]},
+        {[{break, 100}], [{break, 50}]}
+    ]),
+    Apply = fun(Fault, World) -> run(rand:uniform(50), fault(Fault, World)) end,
+    Down = run(Ms, Meanwhile(lists:foldl(Apply, Before, Begin))),
+    %% Cables also break while their streams resume.
+    Up = lists:foldl(Apply, Down, End ++ [{break, 30} || rand:uniform(2) =:= 1]),
+    After = run(?RESUME_MS, Up),
+    Statuses = maps:values(statuses(After)),
+    ?assertEqual([], [Both || [_, _] = Both <- Statuses, Both =/= [flows, flows]]),
+    %% A node has at most two ways, whose scouts slow down from ten a second to one.
+    Scouts = 2 * length(lists:usort([Caller || {Caller, _} <- Streams])) * (35 + Ms div 1000),
+    ?assert(attempts(After) - attempts(Before) =< Scouts + 4 * length(Streams)),
+    After.
+
+pick(Choices) -> lists:nth(rand:uniform(length(Choices)), Choices).

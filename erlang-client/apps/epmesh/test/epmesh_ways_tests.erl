@@ -1,0 +1,97 @@
+%% When waiting streams dial and ask. epmesh_resume_tests has whole outages.
+-module(epmesh_ways_tests).
+
+-include_lib("eunit/include/eunit.hrl").
+
+silentCable_withoutNews_isDialledEverMoreRarely_test() ->
+    Times = [At || {At, {dial, a}} <- minute([{silent, a, ends(caller, a)}], fun fails/1)],
+    ?assertEqual([0, 100, 200, 400, 800, 1600, 3200, 6400, 12800, 25600, 40600, 55600], Times).
+
+manyStreams_waitAtTheCostOfOne_test() ->
+    Cost = fun(Count) ->
+        Ids = [{Role, N} || Role <- [caller, target], N <- lists:seq(1, Count)],
+        length(minute([{broken, Id, ends(Role, N)} || {Role, N} = Id <- Ids], fun fails/1))
+    end,
+    ?assertEqual(Cost(1), Cost(40)).
+
+ownPeerAway_allWaysHaveOneScout_test() ->
+    Streams = [{broken, N, (ends(caller, N))#{peer => N}} || N <- lists:seq(1, 40)],
+    Effects = minute([{link, false} | Streams], fun fails/1),
+    ?assertEqual(lists:seq(0, 60000, 1000), [At || {At, {dial, _}} <- Effects]).
+
+cutPairs_doNotDelayTheOthers_test() ->
+    Answer = fun
+        (free) -> failed;
+        (_) -> cut
+    end,
+    Effects = minute([{broken, Id, ends(caller, Id)} || Id <- [free | lists:seq(1, 9)]], Answer),
+    ?assertEqual(10, length([At || {At, {dial, free}} <- Effects, At > 50000])).
+
+openWay_isDialledByFourAtATime_test() ->
+    {[{dial, 1}], Waiting} = steps([{broken, N, ends(caller, N)} || N <- lists:seq(1, 9)], 0),
+    {Effects, Open} = epmesh_ways:step({dialled, 1, cable}, 1, Waiting),
+    ?assertEqual([{dial, N} || N <- [2, 3, 4, 5]], Effects),
+    ?assertMatch({[{dial, 6}], _}, epmesh_ways:step({dialled, 3, cable}, 2, Open)).
+
+targets_takeTurnsToAskForARule_test() ->
+    Effects = minute([{broken, Id, ends(target, Id)} || Id <- [a, b]], none),
+    ?assertMatch([a, b, a | _], [Id || {_, {inquire, #{rules := [{Id, _} | _]}}} <- Effects]).
+
+silentCable_hidesTheOtherNodesEnd_test() ->
+    Effects = minute([{silent, a, ends(target, a)}], none),
+    ?assertEqual([#{nodes => [], rules => []}], lists:usort([It || {_, {inquire, It}} <- Effects])).
+
+facts_ofAnEnd_giveUp_test() ->
+    {[], Waiting} = steps([{broken, a, (ends(target, a))#{creation => 7}}], 0),
+    Effects = fun(Facts) ->
+        element(1, epmesh_ways:step({inquired, maps:merge(nothing(), Facts)}, 9, Waiting))
+    end,
+    ?assertEqual([], Effects(#{nodes => #{a => {creation, 7}}, patience => 9})),
+    ?assertEqual([], Effects(#{nodes => #{a => missing}})),
+    [
+        ?assertEqual([{give_up, a}], Effects(Facts))
+     || Facts <- [#{nodes => #{a => {creation, 8}}}, #{reset => [a]}, #{patience => 8}]
+    ].
+
+missing_givesUpOnlyIfTheNodeIsNeverListedMeanwhile_test() ->
+    Limit = epmesh_times:ms(missing),
+    Effects = fun(Between) ->
+        Step = fun({At, Fact}, {_, Ways}) ->
+            epmesh_ways:step({inquired, (nothing())#{nodes := #{a => Fact}}}, At, Ways)
+        end,
+        Facts = [{1, missing}, {2, Between}, {Limit + 1, missing}],
+        element(1, lists:foldl(Step, steps([{broken, a, ends(target, a)}], 0), Facts))
+    end,
+    ?assertEqual([{give_up, a}], Effects(missing)),
+    ?assertEqual([], Effects(unknown)).
+
+ends(Role, Other) -> #{role => Role, own => own, other => Other, peer => far}.
+
+fails(_Id) -> failed.
+
+nothing() -> #{patience => infinity, nodes => #{}, reset => []}.
+
+steps(Events, Now) ->
+    Step = fun(Event, {Before, Ways}) ->
+        {Effects, Next} = epmesh_ways:step(Event, Now, Ways),
+        {Before ++ Effects, Next}
+    end,
+    lists:foldl(Step, {[], epmesh_ways:new()}, Events).
+
+%% The effects of a minute with their times, if each attempt and inquiry is answered at once.
+minute(Events, Answer) ->
+    minute(0, steps(Events, 0), Answer).
+
+minute(Now, {[], Ways}, Answer) ->
+    case epmesh_ways:deadline(Ways) of
+        At when At > 60000 -> [];
+        At when At > Now -> minute(At, epmesh_ways:step(wake, At, Ways), Answer)
+    end;
+minute(Now, {[Effect | Others], Ways}, Answer) ->
+    {More, Next} =
+        case Effect of
+            {dial, Id} -> epmesh_ways:step({dialled, Id, Answer(Id)}, Now, Ways);
+            {inquire, _} -> epmesh_ways:step({inquired, nothing()}, Now, Ways);
+            hurry -> {[], Ways}
+        end,
+    [{Now, Effect} | minute(Now, {Others ++ More, Next}, Answer)].
