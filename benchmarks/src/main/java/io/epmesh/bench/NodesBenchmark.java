@@ -5,7 +5,6 @@ import io.epmesh.bench.NodePath.Work;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -22,13 +21,7 @@ public final class NodesBenchmark {
     private static final int DIRECT_PORT = 9_001;
     private static final int PROXIED_PORT = 9_002;
 
-    /// Schedulers that spin while they wait would take the cores from the programs in between.
-    private static final String ERL =
-            "erl +S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none -noshell -start_epmd false"
-                    + " -setcookie bench -kernel logger_level error";
-
-    private final Path epmesh;
-    private final String client;
+    private final ContainerLab programs;
     private final Path directory;
     private final Path key;
     private final LabHost sending;
@@ -38,8 +31,6 @@ public final class NodesBenchmark {
 
     private NodesBenchmark(Path epmesh, String client, Path directory)
             throws IOException, InterruptedException {
-        this.epmesh = epmesh;
-        this.client = client;
         this.directory = directory;
         key = Machine.newKey(epmesh, directory.resolve("key.pem"));
         List<LabHost> hosts = new Lab(4).hosts(4, directory);
@@ -47,6 +38,7 @@ public final class NodesBenchmark {
         near = hosts.get(1);
         far = hosts.get(2);
         receiving = hosts.get(3);
+        programs = new ContainerLab(epmesh, client, directory, key, near);
     }
 
     /// Measures, and prints tables in Markdown.
@@ -142,52 +134,30 @@ public final class NodesBenchmark {
         String in = Haproxy.decrypting(key, at.apply(far), at.apply(receiving));
         List<Process> proxies =
                 List.of(
-                        start(near, Haproxy.command(directory.resolve("out.cfg"), out)),
-                        start(far, Haproxy.command(directory.resolve("in.cfg"), in)));
+                        programs.start(near, Haproxy.command(directory.resolve("out.cfg"), out)),
+                        programs.start(far, Haproxy.command(directory.resolve("in.cfg"), in)));
         return withoutEpmd("two HAProxys", near, PROXIED_PORT, proxies);
     }
 
     /// The receiver is named after the host that the sender must dial.
     private NodePath withoutEpmd(String title, LabHost dialled, int port, List<Process> between)
             throws IOException {
-        String erl = ERL + " -erl_epmd_port " + port;
+        String erl = ContainerLab.ERL + " -erl_epmd_port " + port;
         return path(title, "b@" + dialled.address(), erl, erl, between);
     }
 
     private NodePath throughPeers() throws IOException, InterruptedException {
-        List<Process> peers = List.of(peer(near, sending), peer(far, receiving));
+        List<Process> peers = List.of(programs.peer(near, sending), programs.peer(far, receiving));
         for (LabHost host : List.of(near, far)) {
-            awaitJoin(host);
+            programs.awaitJoin(host);
         }
-        Function<LabHost, String> erl =
-                peer ->
-                        "env EPMESH_PEER=%s %s -epmd_module epmesh_epmd"
-                                .formatted(peer.address(), ERL);
         // Only the peers know the way to this name.
-        return path("two peers", "b@container.invalid", erl.apply(near), erl.apply(far), peers);
-    }
-
-    /// `epmesh wait` would also wait for ordinary nodes to reread their hosts files.
-    private void awaitJoin(LabHost host) throws IOException, InterruptedException {
-        String loop =
-                "until \"$0\" status --format json | grep -q '\"joined\":true'; do sleep 0.1; done";
-        Machine.run(host.inside(List.of("timeout", "2m", "sh", "-c", loop, epmesh.toString())));
-    }
-
-    private Process peer(LabHost host, LabHost container) throws IOException {
-        return start(
-                host,
-                List.of(
-                        epmesh.toString(),
-                        "start",
-                        "--host-name=" + host.name(),
-                        "--gossip-address=" + host.address(),
-                        "--join=" + near.address(),
-                        "--key-file=" + key,
-                        "--relay=module",
-                        "--register-allow=" + container.address(),
-                        "--log-level=warning",
-                        "--data-dir=" + directory.resolve(host.name())));
+        return path(
+                "two peers",
+                "b@container.invalid",
+                ContainerLab.erlWithPeer(near),
+                ContainerLab.erlWithPeer(far),
+                peers);
     }
 
     private NodePath path(
@@ -197,24 +167,11 @@ public final class NodesBenchmark {
             String receiverErl,
             List<Process> between)
             throws IOException {
-        Process receiver = node(receiving, receiverErl + " -name " + target);
+        Process receiver = programs.node(receiving, receiverErl + " -name " + target);
         Process sender =
-                node(
+                programs.node(
                         sending,
                         senderErl + " -name a@sender.invalid -s epmesh_bench_nodes main " + target);
         return new NodePath(title, sender, receiver, between);
-    }
-
-    private Process node(LabHost host, String erl) throws IOException {
-        List<String> command = new ArrayList<>(List.of(erl.split(" ", -1)));
-        command.addAll(List.of("-pa", client, directory.toString()));
-        return start(host, command);
-    }
-
-    private Process start(LabHost host, List<String> command) throws IOException {
-        return new ProcessBuilder(host.inside(command))
-                .directory(directory.toFile())
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
     }
 }

@@ -1,0 +1,185 @@
+package io.epmesh.bench;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Measures what the restart of a peer costs a full mesh of Erlang nodes, half of which are in the
+/// containers of that peer, and half in those of another.
+public final class RestartBenchmark {
+    /// Before each restart, so that the peers have compiled what the last one has run.
+    private static final Duration REST = Duration.ofSeconds(5);
+
+    /// Each pair of nodes makes a call this often. In a larger mesh the calls would fill two cores.
+    private static final int PAUSE_MILLIS = 200;
+
+    private static final int LARGE_MESH = 20;
+    private static final int LARGE_PAUSE_MILLIS = 1_000;
+
+    /// @param ended connections, since the nodes have started
+    private record Calls(long longestMillis, long ended) {}
+
+    /// The processor times run from the stop until all calls are answered again.
+    private record Round(Calls calls, double nodesMillis, double peersMillis) {}
+
+    private final ContainerLab lab;
+    private final List<LabHost> hosts;
+    private final ProcessorTime clock = new ProcessorTime();
+    private final List<Process> nodes = new ArrayList<>();
+
+    /// @param hosts of the peer that stays and of the one that restarts, then of their containers
+    private RestartBenchmark(ContainerLab lab, List<LabHost> hosts) {
+        this.lab = lab;
+        this.hosts = hosts;
+    }
+
+    /// Measures, and prints a table in Markdown.
+    ///
+    /// @param args number of restarts, numbers of nodes such as `2,18`, path of
+    ///   `epmesh_bench_calls.erl`, and for each program the path of `epmesh` and its client's
+    ///   `ebin`
+    /// @throws IOException if a program cannot be started, or ends
+    /// @throws InterruptedException if the thread is interrupted
+    public static void main(String[] args) throws IOException, InterruptedException {
+        if (args.length < 5 || args.length % 2 == 0) {
+            throw new IllegalArgumentException(
+                    args.length + " arguments (expected: ROUNDS SIZES CALLER EPMESH EBIN...)");
+        }
+        int rounds = Integer.parseInt(args[0]);
+        List<LabHost> hosts = new Lab(4).hosts(4, Files.createTempDirectory("epmesh-bench"));
+        System.out.printf(
+                "Medians of %d restarts, %d s apart. Load average before: %s.%n%n",
+                rounds, REST.toSeconds(), Machine.loadAverage());
+        System.out.println(
+                "| program | nodes | longest pause, ms | connections ended | processor time of the"
+                        + " nodes, ms | of the peers |");
+        System.out.println("|---|--:|--:|--:|--:|--:|");
+        for (String size : args[1].split(",", -1)) {
+            for (int i = 3; i < args.length; i += 2) {
+                Path epmesh = Path.of(args[i]);
+                Path directory = Files.createTempDirectory("epmesh-bench");
+                Machine.run(List.of("erlc", "-o", directory.toString(), args[2]));
+                Path key = Machine.newKey(epmesh, directory.resolve("key.pem"));
+                ContainerLab lab =
+                        new ContainerLab(epmesh, args[i + 1], directory, key, hosts.getFirst());
+                int count = Integer.parseInt(size);
+                print(epmesh, count, new RestartBenchmark(lab, hosts).measure(count, rounds));
+            }
+        }
+    }
+
+    private static void print(Path epmesh, int count, List<Round> rounds) {
+        System.out.printf(
+                Locale.ROOT,
+                "| %s | %d | %,.0f | %d | %,.0f | %,.0f |%n",
+                epmesh,
+                count,
+                median(rounds, it -> it.calls().longestMillis()),
+                rounds.getLast().calls().ended(),
+                median(rounds, Round::nodesMillis),
+                median(rounds, Round::peersMillis));
+    }
+
+    private static double median(List<Round> rounds, ToDoubleFunction<Round> value) {
+        return Paired.median(rounds.stream().mapToDouble(value).toArray());
+    }
+
+    private List<Round> measure(int count, int restarts) throws IOException, InterruptedException {
+        Process staying = peer(0);
+        Process restarted = peer(1);
+        lab.awaitJoin(hosts.get(0));
+        lab.awaitJoin(hosts.get(1));
+        startNodes(count);
+        List<Round> rounds = new ArrayList<>();
+        for (int round = 0; round < restarts; round++) {
+            var _ = awaitCalls();
+            Thread.sleep(REST);
+            var _ = awaitCalls();
+            double nodesBefore = millis(nodes);
+            double peersBefore = millis(List.of(staying));
+            restarted.destroy();
+            restarted.waitFor();
+            restarted = peer(1);
+            Calls calls = awaitCalls();
+            double peers = millis(List.of(staying, restarted)) - peersBefore;
+            rounds.add(new Round(calls, millis(nodes) - nodesBefore, peers));
+        }
+        for (Process each : Stream.concat(nodes.stream(), Stream.of(staying, restarted)).toList()) {
+            each.destroyForcibly().waitFor();
+        }
+        return rounds;
+    }
+
+    private Process peer(int index) throws IOException {
+        return lab.peer(hosts.get(index), hosts.get(index + 2));
+    }
+
+    /// Only the peers know the way to these names. One node at a time, since `global` takes a
+    /// connection that is too slow for a partition.
+    private void startNodes(int count) throws IOException {
+        List<String> names =
+                IntStream.range(0, count).mapToObj("n%03d@container.invalid"::formatted).toList();
+        int pause = count > LARGE_MESH ? LARGE_PAUSE_MILLIS : PAUSE_MILLIS;
+        String calls =
+                "-run epmesh_bench_calls main %d %s".formatted(pause, String.join(" ", names));
+        for (int i = count - 1; i >= 0; i--) {
+            int host = 2 * i / count;
+            String erl = ContainerLab.erlWithPeer(hosts.get(host));
+            Process node =
+                    lab.node(
+                            hosts.get(host + 2),
+                            "%s -name %s %s".formatted(erl, names.get(i), calls));
+            nodes.add(node);
+            ask(node);
+            var _ = answer(node);
+        }
+    }
+
+    /// Waits until each pair has made one more call.
+    private Calls awaitCalls() throws IOException {
+        for (Process node : nodes) {
+            ask(node);
+        }
+        Calls all = new Calls(0, 0);
+        for (Process node : nodes) {
+            Calls its = answer(node);
+            all =
+                    new Calls(
+                            Math.max(all.longestMillis(), its.longestMillis()),
+                            all.ended() + its.ended());
+        }
+        return all;
+    }
+
+    private static void ask(Process node) throws IOException {
+        node.outputWriter(StandardCharsets.UTF_8).append('\n').flush();
+    }
+
+    /// Other lines are the node's log.
+    private static Calls answer(Process node) throws IOException {
+        String[] words =
+                node.inputReader(StandardCharsets.UTF_8)
+                        .lines()
+                        .filter(line -> line.matches("\\d+ \\d+"))
+                        .findFirst()
+                        .orElseThrow(() -> new IOException("a node has ended"))
+                        .split(" ", -1);
+        return new Calls(Long.parseLong(words[0]), Long.parseLong(words[1]));
+    }
+
+    private double millis(List<Process> processes) throws IOException {
+        long nanos = 0;
+        for (Process each : processes) {
+            nanos += clock.of(each.pid());
+        }
+        return nanos / 1e6;
+    }
+}
