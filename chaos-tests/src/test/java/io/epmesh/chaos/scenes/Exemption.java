@@ -27,11 +27,12 @@ enum Exemption {
         }
     },
 
-    /// The client dials the address of a mapping, whatever the host part resolves to.
+    /// The client dials the address of a mapping, whatever the host part resolves to. So does the
+    /// library at a port that the original would not know (`migrating.md`).
     CLIENT_DIALS_MAPPED_ADDRESS("client-connections.md#which-address-is-dialled") {
         @Override
         boolean applies(Scene scene, Way way, Call call) {
-            return way == Way.CLIENT && call.target().listing() instanceof MappedByAddress;
+            return !way.isOrdinary() && call.target().listing() instanceof MappedByAddress;
         }
 
         @Override
@@ -40,12 +41,12 @@ enum Exemption {
         }
     },
 
-    /// The client also dials a mapping by name without resolving the name. Such a mapping leads
+    /// Both also dial a mapping by name without resolving the name. Such a mapping leads
     /// where its writer resolved the name, or follows the address that the host advertises.
     CLIENT_DIALS_MAPPED_HOST("mappings.md#the-address-of-a-mapping") {
         @Override
         boolean applies(Scene scene, Way way, Call call) {
-            return way == Way.CLIENT && call.target().listing() instanceof MappedByName;
+            return !way.isOrdinary() && call.target().listing() instanceof MappedByName;
         }
 
         @Override
