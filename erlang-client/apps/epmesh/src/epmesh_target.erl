@@ -7,7 +7,7 @@
 %% After a refusal the relay dials distribution itself.
 -module(epmesh_target).
 
--export([accept/2, step/2]).
+-export([accept/2, step/2, listening/2]).
 
 -import(epmesh_times, [ms/1]).
 
@@ -80,11 +80,21 @@ open(_Near, _Far, error) ->
 bound() ->
     Kernel = whereis(net_kernel),
     case is_pid(Kernel) andalso {epmesh_own:listener(), process_info(Kernel, links)} of
-        {#{port := Port}, {links, Links}} ->
-            Names = [inet:sockname(Link) || Link <- Links, is_port(Link)],
-            lists:keyfind(Port, 2, [Name || {ok, Name} <- Names]);
-        _ ->
-            false
+        {#{port := Port}, {links, Links}} -> listening(Port, Links);
+        _ -> false
+    end.
+
+%% The sockets that a listener has accepted have its port too, at the address that was dialled.
+-spec listening(inet:port_number(), Links :: [pid() | port()]) ->
+    {inet:ip_address(), inet:port_number()} | false.
+listening(Port, Links) ->
+    Names = [inet:sockname(Link) || Link <- Links, is_listening(Link)],
+    lists:keyfind(Port, 2, [Name || {ok, Name} <- Names]).
+
+is_listening(Link) ->
+    case is_port(Link) andalso prim_inet:getstatus(Link) of
+        {ok, States} -> lists:member(listen, States);
+        _ -> false
     end.
 
 %% Distribution will see its own address in place of the relay's. That changes nothing if the relay
