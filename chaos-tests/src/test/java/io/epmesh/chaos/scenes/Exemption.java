@@ -41,8 +41,8 @@ enum Exemption {
         }
     },
 
-    /// Both also dial a mapping by name without resolving the name. Such a mapping leads
-    /// where its writer resolved the name, or follows the address that the host advertises.
+    /// Both also dial a mapping by name without resolving the name. Such a mapping leads where its
+    /// writer resolved the name, or follows the address that the host advertises.
     CLIENT_DIALS_MAPPED_HOST("mappings.md#the-address-of-a-mapping") {
         @Override
         boolean applies(Scene scene, Way way, Call call) {
