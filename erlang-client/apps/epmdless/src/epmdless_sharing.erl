@@ -152,13 +152,17 @@ make(Node, To, Old) ->
         made => os:system_time(millisecond),
         shared => false,
         logged => logged(To, Old),
-        before => epmesh_names:info(Node)
+        before => before(Node, To, Old)
     },
     case {write(Node, To, now, look()), To} of
         {{ok, Written, Look}, _} -> keep_shared(Node, Change#{to := Written}, Look);
         {{error, _}, #{address := undefined}} -> {error, nxdomain};
         {{error, Reason}, _} -> keep_unshared(Node, Change, Old, Reason)
     end.
+
+%% A repeated mapping replaces nothing, and the table's entry stays as it is.
+before(_Node, To, #{to := To, shared := {_, _}, before := Before}) -> Before;
+before(Node, _To, _Old) -> epmesh_names:info(Node).
 
 logged(To, #{to := To, logged := Logged}) -> Logged;
 logged(_To, _Old) -> [].

@@ -518,9 +518,9 @@ resolves_localhost(Node, Address) ->
 
 %% Waits until a node has heard of a name, and returns the address that the mesh has for it.
 in_table(Node, Name) ->
-    Endpoint = fun() -> epmesh_world:call(Node, {epmesh_names, endpoint, [Name]}) end,
-    epmesh_world:until(fun() -> Endpoint() =/= undefined end),
-    element(1, Endpoint()).
+    Entry = fun() -> epmesh_world:call(Node, {epmesh_names, info, [Name]}) end,
+    epmesh_world:until(fun() -> is_map(Entry()) end),
+    maps:get(address, Entry()).
 
 place(Node, Name) ->
     Ask = {epmdless_client, address_please, [Name, "localhost", inet]},
