@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -101,7 +102,7 @@ public final class RestartBenchmark {
         List<Round> rounds = new ArrayList<>();
         for (int round = 0; round < restarts; round++) {
             var _ = awaitCalls();
-            Thread.sleep(REST);
+            TimeUnit.SECONDS.sleep(REST.toSeconds());
             var _ = awaitCalls();
             double nodesBefore = millis(nodes);
             double peersBefore = millis(List.of(staying));

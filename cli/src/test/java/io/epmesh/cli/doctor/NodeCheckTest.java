@@ -1,12 +1,14 @@
 package io.epmesh.cli.doctor;
 
+import static io.epmesh.cli.doctor.Entries.entry;
+import static io.epmesh.cli.doctor.Entries.found;
+import static io.epmesh.cli.doctor.Entries.self;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.epmesh.base.network.Effect;
 import io.epmesh.epmd.client.EpmdResult;
 import io.epmesh.epmd.protocol.NamedPort;
-import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodePattern;
@@ -17,9 +19,7 @@ import io.epmesh.node.config.Setting;
 import io.epmesh.node.handshake.HandshakeResult;
 import io.epmesh.node.mesh.DivergenceTimes;
 import io.epmesh.node.mesh.Status;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -200,21 +200,6 @@ class NodeCheckTest {
                 .extracting(CheckResult::advice)
                 .asString()
                 .contains("in another network");
-    }
-
-    private static PeerEntry self() {
-        return new PeerEntry(
-                "0".repeat(32),
-                List.of("h2"),
-                PeerEntry.State.UP,
-                List.of("192.0.2.2"),
-                4369,
-                "192.0.2.2:4370",
-                "1",
-                1,
-                0,
-                Optional.of(Duration.ZERO),
-                true);
     }
 
     @Test
@@ -477,48 +462,5 @@ class NodeCheckTest {
 
     private List<CheckResult> results() {
         return NodeCheck.run(FullName.parse("b@h2"), 4369, Optional.empty(), inspector);
-    }
-
-    private static EpmdResult.Found found(int port) {
-        return new EpmdResult.Found(
-                new io.epmesh.epmd.protocol.NodeName("b"), PortInfo.ofErlangNode(port));
-    }
-
-    private static NodeEntry entry(int port, NodeEntry.State state) {
-        return entry(port, state, Optional.empty());
-    }
-
-    private static NodeEntry entry(
-            NodeEntry.Source source, NodeEntry.Type type, NodeEntry.Protocol protocol) {
-        NodeEntry entry = entry(9100, NodeEntry.State.UP);
-        return new NodeEntry(
-                entry.node(),
-                entry.hostIs(),
-                entry.address(),
-                entry.port(),
-                type,
-                source,
-                entry.state(),
-                entry.peer(),
-                entry.creation(),
-                entry.since(),
-                protocol,
-                entry.standing());
-    }
-
-    private static NodeEntry entry(int port, NodeEntry.State state, Optional<String> peer) {
-        return new NodeEntry(
-                FullName.parse("b@h2"),
-                NodeEntry.HostIs.VERIFIED,
-                InetAddress.ofLiteral("192.0.2.2").getHostAddress(),
-                port,
-                NodeEntry.Type.NORMAL,
-                NodeEntry.Source.LIVE,
-                state,
-                peer,
-                OptionalLong.empty(),
-                Instant.EPOCH,
-                NodeEntry.Protocol.MODERN,
-                NodeEntry.Standing.SOLE);
     }
 }
