@@ -14,7 +14,7 @@ const EVENTS = {
   settled: ['a name', 'is no longer in conflict'],
   mapped: ['a name', 'was mapped to an address'],
   unmapped: ['a name', 'is no longer mapped'],
-  'peer-up': ['a peer', 'joined the mesh'],
+  'peer-up': ['a peer', 'started or joined the mesh'],
   'peer-merged': ['a peer', 'can be reached again'],
   'peer-orphaned': ['a peer', 'stopped answering'],
   'peer-left': ['a peer', 'left the mesh'],

@@ -23,9 +23,11 @@ import org.jspecify.annotations.Nullable;
 public final class NameEvents {
     private final NameTable before;
     private final NameTable after;
+    private final PeerRuns runs;
     private final List<Draft> drafts = new ArrayList<>();
 
-    private NameEvents(NameTable before, NameTable after) {
+    private NameEvents(NameTable before, NameTable after, PeerRuns runs) {
+        this.runs = runs;
         this.before = before;
         this.after = after;
     }
@@ -35,8 +37,10 @@ public final class NameEvents {
     ///
     /// @param after the table that [NameTable#next] made from it
     /// @param changes the difference between their snapshots
-    public static List<Draft> between(NameTable before, NameTable after, Changes changes) {
-        NameEvents events = new NameEvents(before, after);
+    /// @param runs is updated; pass the same one each time
+    public static List<Draft> between(
+            NameTable before, NameTable after, Changes changes, PeerRuns runs) {
+        NameEvents events = new NameEvents(before, after, runs);
         if (before.snapshot().owners().isEmpty()) {
             events.addStartEvents();
         } else {
@@ -64,6 +68,11 @@ public final class NameEvents {
     private void peer(PeerId id) {
         OwnerView was = before.snapshot().owners().get(id);
         OwnerView is = after.snapshot().owners().get(id);
+        if (is == null || is.phase() == Phase.LEFT) {
+            runs.forget(id);
+        } else if (was != null && was.phase() == Phase.LIVING) {
+            runs.seenAlive(was);
+        }
         if (is == null && was != null && was.phase() != Phase.LEFT) {
             drafts.add(ofPeer(Kind.PEER_LEFT, id)); // an orphan was reaped
         }
@@ -74,20 +83,16 @@ public final class NameEvents {
         if (is.quarantined() != wasQuarantined) {
             drafts.add(ofPeer(is.quarantined() ? Kind.PEER_QUARANTINED : Kind.PEER_RELEASED, id));
         }
-        if (was == null || was.phase() != is.phase()) {
+        boolean isNewRun = is.phase() == Phase.LIVING && !runs.continues(is);
+        if (was == null || was.phase() != is.phase() || isNewRun) {
             phaseChanged(id, was, is);
         }
     }
 
     private void phaseChanged(PeerId id, @Nullable OwnerView was, OwnerView is) {
         switch (is.phase()) {
-            case LIVING -> {
-                boolean sameRun =
-                        was != null
-                                && was.phase() == Phase.ORPHANED
-                                && was.beat().incarnation() == is.beat().incarnation();
-                drafts.add(ofPeer(sameRun ? Kind.PEER_MERGED : Kind.PEER_UP, id));
-            }
+            case LIVING ->
+                    drafts.add(ofPeer(runs.continues(is) ? Kind.PEER_MERGED : Kind.PEER_UP, id));
             case ORPHANED -> {
                 // No event for a peer that this one has never seen alive.
                 if (was != null && was.phase() == Phase.LIVING) {

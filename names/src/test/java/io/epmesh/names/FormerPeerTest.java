@@ -38,7 +38,12 @@ class FormerPeerTest {
         mesh.drop(2);
         Changes changes = mesh.changes();
 
-        assertThat(NameEvents.between(table, table.next(mesh.snapshot(1), changes), changes))
+        assertThat(
+                        NameEvents.between(
+                                table,
+                                table.next(mesh.snapshot(1), changes),
+                                changes,
+                                new PeerRuns()))
                 .extracting(Event.Draft::kind)
                 .containsExactly(Event.Kind.PEER_LEFT);
     }

@@ -74,7 +74,7 @@ class MappingRulesTest {
         NameTable after = mesh.publish(before, 1);
         assertThat(after.entries(B)).extracting(NodeEntry::port).containsExactly(19000);
         assertThat(after.overriddenHere()).isEmpty();
-        assertThat(NameEvents.between(before, after, changes)).hasSize(1);
+        assertThat(NameEvents.between(before, after, changes, new PeerRuns())).hasSize(1);
         assertThat(mesh.table(2).entries(B)).extracting(NodeEntry::port).containsExactly(9000);
         assertThat(mesh.table(2).overriddenHere()).isEqualTo(Map.of(B, 19000));
     }

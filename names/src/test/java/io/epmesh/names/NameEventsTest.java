@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 /// Tests the events that peer 1, h1, reports; peer 2 is h2.
 class NameEventsTest {
     private final MeshState mesh = new MeshState();
+    private final PeerRuns runs = new PeerRuns();
     private NameTable table = NameTable.empty(MeshState.id(1));
 
     @BeforeEach
@@ -53,6 +54,25 @@ class NameEventsTest {
         moves(Phase.ORPHANED);
         mesh.restart(2);
         assertThat(moves(Phase.LIVING)).containsExactly(peer("peer-up"));
+    }
+
+    @Test
+    void peer_whoseNewRunIsHeardBeforeItsEntries_isUp() {
+        mesh.describe(2, "10.0.0.2", "h2");
+        events();
+        moves(Phase.ORPHANED);
+        mesh.restart(2);
+        assertThat(moves(Phase.ORPHANED)).isEmpty();
+        assertThat(moves(Phase.LIVING)).containsExactly(peer("peer-up"));
+    }
+
+    @Test
+    void peer_restartsBeforeItIsMissed_isUpOnce() {
+        mesh.describe(2, "10.0.0.2", "h2");
+        events();
+        mesh.restart(2);
+        assertThat(moves(Phase.LIVING)).containsExactly(peer("peer-up"));
+        assertThat(moves(Phase.LIVING)).isEmpty();
     }
 
     @Test
@@ -205,7 +225,7 @@ class NameEventsTest {
     private List<String> events() {
         Changes changes = mesh.changes();
         NameTable next = mesh.publish(table, 1);
-        List<Event.Draft> drafts = NameEvents.between(table, next, changes);
+        List<Event.Draft> drafts = NameEvents.between(table, next, changes, runs);
         table = next;
         return drafts.stream()
                 .map(draft ->

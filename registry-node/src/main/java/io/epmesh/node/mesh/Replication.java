@@ -17,6 +17,7 @@ import io.epmesh.names.NameEvents;
 import io.epmesh.names.NameHistory;
 import io.epmesh.names.NameTable;
 import io.epmesh.names.PeerDescription;
+import io.epmesh.names.PeerRuns;
 import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.local.LocalNodes;
 import io.epmesh.node.lookup.MeshView;
@@ -71,6 +72,7 @@ public final class Replication implements Gossip.Listener, MeshView, AutoCloseab
     private volatile DataDirectory data;
     private final SecureRandom random = new SecureRandom();
     private final EventLog events = new EventLog(random.nextInt());
+    private final PeerRuns runs = new PeerRuns();
     private final List<Runnable> nameListeners = new CopyOnWriteArrayList<>();
     private final List<BiConsumer<Snapshot, Changes>> snapshotListeners =
             new CopyOnWriteArrayList<>();
@@ -263,7 +265,7 @@ public final class Replication implements Gossip.Listener, MeshView, AutoCloseab
         history = before.next(before.table().next(snapshot, changes));
         remember(changes);
         nodes.namesakes(history.table().peerHosts().namesakesHere());
-        events.add(NameEvents.between(before.table(), history.table(), changes));
+        events.add(NameEvents.between(before.table(), history.table(), changes, runs));
         snapshotListeners.forEach(listener -> listener.accept(snapshot, changes));
         for (PeerId predecessor : Predecessors.find(history.table(), changes)) {
             var _ = running().forget(predecessor); // refused if it is running after all
