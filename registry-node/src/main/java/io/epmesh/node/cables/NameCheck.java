@@ -59,9 +59,10 @@ record NameCheck(NameTable names, StoppedNodes stopped, Set<NodeEntry> fresh) {
 
     private static String refusal(NodePattern pattern) {
         return pattern.isName()
-                ? "node %s is not known (expected: a node in the mesh, or a pattern)"
+                ? "node %s is not known (expected: a node that 'epmesh names' lists, or a pattern)"
                         .formatted(pattern)
-                : "host %s is not known (expected: a host in the mesh, a full name or a pattern)"
+                : ("host %s is not known (expected: a host that 'epmesh peers'"
+                                + " lists, a node as NAME@HOST, or a pattern)")
                         .formatted(pattern.host());
     }
 }

@@ -108,11 +108,14 @@ record RuleCommands(
                 new RuleResult.Report(Optional.empty(), fix.removed(), remaining));
     }
 
+    /// A peer forwards some connections although its relay is off, and rules apply to those too.
     private Optional<String> relayOff() {
-        return hasRelay || names.descriptions().values().stream().anyMatch(it -> it.relayPort() > 0)
+        return hasRelay
+                        || !cables.cables().isEmpty()
+                        || names.descriptions().values().stream().anyMatch(it -> it.relayPort() > 0)
                 ? Optional.empty()
                 : Optional.of(
-                        "relay: off (expected: relay = all or module on the hosts concerned)");
+                        "relay: off on all peers, so nodes connect directly. Restart the peers with '--relay all' (or relay = all in their configuration), and let the nodes connect again");
     }
 
     private Optional<String> tooMany(RulePlanner.Plan plan) {

@@ -256,13 +256,13 @@ class MeshRulesTest {
 
     @Test
     void rules_thatCannotBe_areRefusedAndChangeNothing() {
-        String unknown = "node x@h2 is not known (expected: a node in the mesh, or a pattern)";
+        String unknown =
+                "node x@h2 is not known (expected: a node that 'epmesh names' lists, or a pattern)";
         assertThat(outcome(cut("a@h1", "b@h2,x@h2"))).isEqualTo(RuleResult.refused(unknown));
         assertThat(outcome(cut("a@h1", "b")))
                 .isEqualTo(
                         RuleResult.refused(
-                                "host b is not known (expected: a host in the mesh, a full name or"
-                                        + " a pattern)"));
+                                "host b is not known (expected: a host that 'epmesh peers' lists, a node as NAME@HOST, or a pattern)"));
         assertThat(outcome(fix("a@h1", "x@h2"))).isEqualTo(RuleResult.refused(unknown));
         assertThat(done(cut("a@h1", "x@h2*"))).as("to come").hasSize(1);
         done(cut("h1", "h2"));
@@ -274,11 +274,8 @@ class MeshRulesTest {
         done(rules.fix(Optional.empty()));
         assertThat(outcome(rules.cables()).rules()).isEmpty();
         relay.on = false;
-        assertThat(outcome(cut("a@h1", "b@h2")))
-                .isEqualTo(
-                        RuleResult.refused(
-                                "relay: off (expected: relay = all or module on the hosts"
-                                        + " concerned)"));
+        assertThat(outcome(cut("a@h1", "b@h2")).toString())
+                .contains("Refused", "relay: off", "'--relay all'");
         assertThat(done(fix("a@h1", "b@h2"))).as("in doubt open").isEmpty();
     }
 
