@@ -6,6 +6,10 @@ package io.epmesh.gossip.discovery;
 /// @param text what fails
 /// @param advice what an operator can do
 public record JoinProblem(String target, String text, String advice) {
+    /// The advice for the port that users know best.
+    public static final String NOT_EPMD =
+            "that is the port of epmd: leave the port out of join, and restart this peer";
+
     private static final int MAX_LENGTH = 400;
 
     /// Makes the text one short line, since it may quote another program.

@@ -25,6 +25,7 @@ public final class JoinProblems {
     private static final int MAX_EXAMPLES = 3;
 
     private static final int MAX_OTHER_KEYS = 64;
+    private static final int EPMD_PORT = 4369;
 
     /// A partition stalls the one or two connections to a host. If more stall, small packets have
     /// opened new ones in between.
@@ -187,17 +188,25 @@ public final class JoinProblems {
                                 HostPort.text(
                                         address.getAddress().getHostAddress(), address.getPort()),
                                 failure.reason());
+        if (address.getPort() == EPMD_PORT && failure.step() != DialFailure.Step.KEY) {
+            return new JoinProblem(target, "no peer gossips at " + where, JoinProblem.NOT_EPMD);
+        }
         return switch (failure.step()) {
             case CONNECT ->
                     new JoinProblem(
                             target,
                             "cannot connect to " + where,
-                            "start the peer there, or open its gossip port to this host");
-            case TLS, KEY ->
+                            "start the peer there with the same key-file, or open its gossip port to this host");
+            case TLS ->
                     new JoinProblem(
                             target,
                             "connected, but TLS fails with " + where,
-                            "set key-file to the same key on all hosts");
+                            "make sure that this is a peer's gossip port (usually 4370), and that the peer there has a key-file");
+            case KEY ->
+                    new JoinProblem(
+                            target,
+                            "connected, but TLS fails with " + where,
+                            "the keys differ: copy one key-file to all hosts, and restart this peer");
             case ANSWER ->
                     new JoinProblem(
                             target,
