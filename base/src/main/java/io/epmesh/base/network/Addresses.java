@@ -1,5 +1,6 @@
 package io.epmesh.base.network;
 
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
@@ -73,5 +74,13 @@ public final class Addresses {
     /// Formats `ADDRESS:PORT`, with an IPv6 address in brackets.
     public static String text(InetSocketAddress address) {
         return HostPort.text(text(address.getAddress()), address.getPort());
+    }
+
+    /// {@return the URL at which this host reaches an HTTP server that is bound to an address}
+    public static String httpUrl(InetSocketAddress bound) {
+        InetAddress loopback =
+                bound.getAddress() instanceof Inet6Address ? LOOPBACK_V6 : LOOPBACK_V4;
+        InetAddress host = bound.getAddress().isAnyLocalAddress() ? loopback : bound.getAddress();
+        return "http://" + text(new InetSocketAddress(host, bound.getPort())) + "/";
     }
 }

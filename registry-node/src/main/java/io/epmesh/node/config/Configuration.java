@@ -51,6 +51,10 @@ public record Configuration(
     /// EPMD's registered port.
     public static final int EPMD_PORT = 4369;
 
+    /// What users must know about a peer that gossips on loopback because it has no key.
+    public static final String WITHOUT_KEY =
+            "no other host can join this peer, because it has no key. For a mesh, run 'epmesh keys new FILE', and start each peer with a copy in --key-file";
+
     /// The UDP port of multicast discovery. All peers share it, whatever their gossip ports.
     static final int BEACON_PORT = 4370;
 

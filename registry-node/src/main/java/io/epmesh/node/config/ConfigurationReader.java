@@ -40,23 +40,17 @@ final class ConfigurationReader {
     Configuration read() throws ConfigurationException {
         Configuration.Epmd epmd =
                 new Configuration.Epmd(
-                        value(
-                                ConfigurationKey.EPMD_PORT,
-                                "" + Configuration.EPMD_PORT,
-                                Syntax.LISTEN_PORT),
-                        value(ConfigurationKey.EPMD_ADDRESS, Syntax.ALL, Syntax.ADDRESSES),
-                        value(ConfigurationKey.EPMD_ALLOW, Syntax.ANY, Syntax.LOOKUPS_ALLOWED),
-                        value(ConfigurationKey.MESH_READ_ALLOW, Syntax.ANY, Syntax.LOOKUPS_ALLOWED),
-                        value(
-                                ConfigurationKey.REGISTER_ALLOW,
-                                "local",
-                                Syntax.REGISTRATIONS_ALLOWED),
-                        value(ConfigurationKey.REMOTE_ACCESS, "true", Syntax.BOOLEAN),
-                        value(ConfigurationKey.PACKET_TIMEOUT, "60s", Syntax.TIME),
-                        value(ConfigurationKey.REPLY_DELAY, Syntax.NONE, Syntax.DELAY),
-                        value(ConfigurationKey.RELAXED_COMMAND_CHECK, "false", Syntax.BOOLEAN),
-                        value(ConfigurationKey.STOP_ON_KILL, "true", Syntax.BOOLEAN),
-                        value(ConfigurationKey.ASK_NODES, "true", Syntax.BOOLEAN));
+                        value(ConfigurationKey.EPMD_PORT, Syntax.LISTEN_PORT),
+                        value(ConfigurationKey.EPMD_ADDRESS, Syntax.ADDRESSES),
+                        value(ConfigurationKey.EPMD_ALLOW, Syntax.LOOKUPS_ALLOWED),
+                        value(ConfigurationKey.MESH_READ_ALLOW, Syntax.LOOKUPS_ALLOWED),
+                        value(ConfigurationKey.REGISTER_ALLOW, Syntax.REGISTRATIONS_ALLOWED),
+                        value(ConfigurationKey.REMOTE_ACCESS, Syntax.BOOLEAN),
+                        value(ConfigurationKey.PACKET_TIMEOUT, Syntax.TIME),
+                        value(ConfigurationKey.REPLY_DELAY, Syntax.DELAY),
+                        value(ConfigurationKey.RELAXED_COMMAND_CHECK, Syntax.BOOLEAN),
+                        value(ConfigurationKey.STOP_ON_KILL, Syntax.BOOLEAN),
+                        value(ConfigurationKey.ASK_NODES, Syntax.BOOLEAN));
         List<String> names = hostNames();
         int base = value(ConfigurationKey.PORT_BASE, "" + PortBase.USUAL, Syntax.PORT_BASE);
         Configuration.Gossip gossip = gossip(base);
@@ -74,24 +68,23 @@ final class ConfigurationReader {
                                 .orElse(List.of(loopback))),
                 gossip,
                 nodeTls(gossip),
-                value(ConfigurationKey.LEAVE_ON_STOP, "false", Syntax.BOOLEAN),
+                value(ConfigurationKey.LEAVE_ON_STOP, Syntax.BOOLEAN),
                 file(ConfigurationKey.OPERATOR_FILE),
                 directory(ConfigurationKey.DATA_DIR, facts.stateDir()),
                 loopbackByDefault(
                         ConfigurationKey.HTTP, base + PortBase.HTTP, Syntax.LISTEN_ADDRESS),
-                value(ConfigurationKey.METRICS, Syntax.OFF, Syntax.LISTEN_ADDRESS).stream()
-                        .findFirst(),
+                value(ConfigurationKey.METRICS, Syntax.LISTEN_ADDRESS).stream().findFirst(),
                 loopbackByDefault(ConfigurationKey.DNS, base + PortBase.DNS, Syntax.LOOPBACK_PORT),
                 relay(names, base),
-                value(ConfigurationKey.STATIC_PORT, Syntax.NONE, Syntax.STATIC_PORTS),
-                value(ConfigurationKey.LOG_LEVEL, "info", Syntax.LEVEL),
+                value(ConfigurationKey.STATIC_PORT, Syntax.STATIC_PORTS),
+                value(ConfigurationKey.LOG_LEVEL, Syntax.LEVEL),
                 file(ConfigurationKey.LOG_FILE),
-                value(ConfigurationKey.LOG_FORMAT, "text", Syntax.LOG_FORMAT),
+                value(ConfigurationKey.LOG_FORMAT, Syntax.LOG_FORMAT),
                 settingsInKeyOrder());
     }
 
     private boolean nodeTls(Configuration.Gossip gossip) throws ConfigurationException {
-        boolean on = value(ConfigurationKey.NODE_TLS, "false", Syntax.BOOLEAN);
+        boolean on = value(ConfigurationKey.NODE_TLS, Syntax.BOOLEAN);
         if (on && gossip.key().isEmpty()) {
             throw new ConfigurationException(
                     ("node-tls: the nodes' certificates are derived from the mesh's key (expected:"
@@ -107,7 +100,7 @@ final class ConfigurationReader {
         List<JoinTarget> join =
                 value(ConfigurationKey.JOIN, Syntax.NONE, Syntax.join(port, base, password));
         Optional<KeySource> key = key();
-        boolean insecure = value(ConfigurationKey.INSECURE_GOSSIP, "false", Syntax.BOOLEAN);
+        boolean insecure = value(ConfigurationKey.INSECURE_GOSSIP, Syntax.BOOLEAN);
         Optional<StackSettings> stack = stack(insecure);
         boolean mayUseNetwork = insecure || key.isPresent();
         boolean loopbackOnly =
@@ -147,7 +140,7 @@ final class ConfigurationReader {
                                     .origin()
                             + ")");
         }
-        String mesh = value(ConfigurationKey.MESH_NAME, "epmesh", Syntax.MESH_NAME);
+        String mesh = value(ConfigurationKey.MESH_NAME, Syntax.MESH_NAME);
         Optional<InetSocketAddress> advertised =
                 value(
                                 ConfigurationKey.GOSSIP_ADVERTISE,
@@ -189,8 +182,8 @@ final class ConfigurationReader {
 
     private Configuration.Relay relay(List<String> hostNames, int base)
             throws ConfigurationException {
-        RelayMode mode = value(ConfigurationKey.RELAY, Syntax.OFF, Syntax.RELAY_MODE);
-        List<String> names = value(ConfigurationKey.MESH_HOST, Syntax.NONE, Syntax.MESH_HOST);
+        RelayMode mode = value(ConfigurationKey.RELAY, Syntax.RELAY_MODE);
+        List<String> names = value(ConfigurationKey.MESH_HOST, Syntax.MESH_HOST);
         int port =
                 value(
                         ConfigurationKey.RELAY_PORT,
@@ -222,7 +215,7 @@ final class ConfigurationReader {
                 mode,
                 names.isEmpty() ? Optional.empty() : Optional.of(new MeshHost(names, addresses)),
                 port,
-                value(ConfigurationKey.CABLE_PORTS, "any", Syntax.PORT_RANGE));
+                value(ConfigurationKey.CABLE_PORTS, Syntax.PORT_RANGE));
     }
 
     private Optional<InetSocketAddress> loopbackByDefault(
@@ -252,6 +245,11 @@ final class ConfigurationReader {
         return Stream.concat(
                         facts.names().stream(), facts.addresses().stream().map(Configuration::text))
                 .collect(Collectors.joining(","));
+    }
+
+    /// For a key whose default is the same everywhere.
+    private <T> T value(ConfigurationKey key, Syntax<T> syntax) throws ConfigurationException {
+        return value(key, key.byDefault(), syntax);
     }
 
     private <T> T value(ConfigurationKey key, String byDefault, Syntax<T> syntax)

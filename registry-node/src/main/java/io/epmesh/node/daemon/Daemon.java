@@ -306,6 +306,7 @@ public final class Daemon {
         followIntroduction();
         followHostName();
         verifyOrphans();
+        logFirstSteps(http);
         LOG.log(
                 Level.INFO,
                 "epmesh {0} is up: epmd port {1}, gossip {2}, http {3}, relay {4}, peer {5}",
@@ -317,6 +318,16 @@ public final class Daemon {
                 replication.identity().peer());
         up.accept(new Ports(epmd.port(), http.address()));
         return lifetime.await(() -> close(List.of(http, epmd)));
+    }
+
+    private void logFirstSteps(HttpPorts http) {
+        http.address()
+                .ifPresent(
+                        it -> LOG.log(Level.INFO, "the dashboard is at " + Addresses.httpUrl(it)));
+        Configuration.Gossip gossip = configuration.gossip();
+        if (gossip.key().isEmpty() && !gossip.insecure()) {
+            LOG.log(Level.INFO, Configuration.WITHOUT_KEY);
+        }
     }
 
     private Readiness readiness(Optional<String> host) {
