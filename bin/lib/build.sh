@@ -86,8 +86,8 @@ build_if_needed() {
     app=$(cd "$build_run/current" && pwd -P)
 }
 
-# Compiles the Erlang client into $app/erlang, for "run" and "env --client", unless it is current.
-# Without Erlang nothing could use it.
+# Compiles the Erlang client into $app/erlang, for "run", "demo" and "env --client", unless it is
+# current. Without Erlang nothing could use it.
 build_client() (
     command -v erlc >/dev/null 2>&1 || return 0
     exec 9<"$app" && build_lock
@@ -102,7 +102,10 @@ build_client() (
 build_for_command() {
     app=${EPMESH_APP:-}
     [ -n "$app" ] || build_if_needed || return
-    case "$* " in run\ * | env\ *--client*) build_client || return ;; esac
+    case "$* " in
+    run\ * | env\ *--client*) build_client || return ;;
+    demo\ *) [ ! -w "$app" ] || build_client || : ;; # it says so if it must do without
+    esac
     printf '%s\n' "$app"
 }
 

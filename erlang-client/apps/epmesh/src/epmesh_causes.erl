@@ -69,7 +69,7 @@ text(name_kind, Node, #{own := long} = Facts) ->
 text(unresolved_host, Node, #{reason := Reason, in_mesh := true}) ->
     {
         "The host of ~ts does not resolve here (~0p), but the mesh knows the node. Start this node"
-        " with 'epmesh env', or with -epmd_module epmesh_epmd.",
+        " after: eval \"$(epmesh env --client)\"",
         [Node, Reason]
     };
 text(unresolved_host, Node, #{reason := Reason}) ->
@@ -208,5 +208,7 @@ fix_arguments(#{order := #{rule := Id}}) -> ["--rule ", Id];
 fix_arguments(#{order := #{low := Low, high := High}}) -> [$", Low, "\" \"", High, $"];
 fix_arguments(_) -> "--all".
 
-mesh_hint(#{in_mesh := true}) -> " With -epmd_module epmesh_epmd the mesh would find the node.";
-mesh_hint(#{in_mesh := false}) -> "".
+mesh_hint(#{in_mesh := true}) ->
+    " The mesh knows the node, so start this one after: eval \"$(epmesh env --client)\"";
+mesh_hint(#{in_mesh := false}) ->
+    "".

@@ -163,7 +163,8 @@ public final class Epmesh {
         String program = (PROGRAM + " " + group).strip();
         List<String> rest = words.subList(group.isEmpty() ? 0 : 1, words.size());
         if (rest.isEmpty()) {
-            return usageError(new UsageException("missing command"), program);
+            terminal.err().print(overview(group));
+            return ExitCode.USAGE;
         }
         // The value of a misplaced option may be a secret.
         String word = rest.getFirst().replaceFirst("(?s)=.*", "");

@@ -137,7 +137,8 @@ class EpmeshTest {
     @Test
     void writes_reachTheMesh() {
         assertThat(run("add-node", "b@h2", "8002")).isZero();
-        assertThat(out()).startsWith("added b@h2 at 8002\nnote: only nodes with -epmd_module");
+        assertThat(out())
+                .startsWith("added b@h2 at 8002\nTo reach it, start the calling nodes after: eval");
         assertThat(run("add-node", "b@h2", "db.test:8002", "--format=json")).isZero();
         assertThat(out()).isEqualTo("{\"result\":\"done\"}\n");
         assertThat(run("add-node", "b@h2", "[2001:db8::9]:8002")).isZero();
@@ -183,12 +184,13 @@ class EpmeshTest {
         assertThat(out())
                 .isEqualTo(
                         """
-                        cut 2 pairs for 10m
+                        cut 1 of 2 pairs for 10m
                         no cable: a@h1 b@h2
                         not attributed: unknown@h1 -> c@h2
                         silent: h3 (ffeeddccbbaa99887766554433221100)
-                        Ordinary nodes need relay = all on both hosts. If they connected before \
-                        that, they have no cable until they reconnect: restart one of the two, or \
+                        A connection gets a cable if the called node's peer runs with '--relay all'. \
+                        If the caller has the Erlang client, its own peer needs that instead.
+                        Nodes that connected before must reconnect: restart one of the two, or \
                         type in the shell of a@h1: erlang:disconnect_node('b@h2').
                         Name unknown@h1 as a side to include such connections. A peer can tell \
                         nodes with TLS apart if each has its own user or systemd unit.
@@ -259,6 +261,7 @@ class EpmeshTest {
 
     @Test
     void partition_bridge_cutsOnlyItsEnds() {
+        mesh.ruleResult = CompletableFuture.completedFuture(RuleResult.done(List.of()));
         run("partition", "a@h1,h2", "h2,c@h3", "--reset", "--for=100ms");
         assertThat(out()).startsWith("cut 1 pair for 100ms\n");
         assertThat(mesh.writes).containsExactly("reset a@h1,*@h2 | *@h2,c@h3 <-> PT0.1S");
@@ -288,7 +291,7 @@ class EpmeshTest {
                         RELAY  SOURCE  TARGET  STATE   TO TARGET  TO SOURCE  AGE  BYTES TO  BYTES FROM  ON RESTART
                         h1     ?@h1    b@h2    broken  open       stall      7s   258       65537       ends
                         silent: h3 (ffeeddccbbaa99887766554433221100)
-                        orphaned: ffeeddccbbaa99887766554433221100 (if it has cables, they are not listed)
+                        orphaned: ffeeddccbbaa99887766554433221100 (not answering, so its cables are not listed)
                         """);
         assertThat(run("cables", "--format=json")).isZero();
         assertThat(out()).startsWith("{\"cuts\":[{\"low\":\"*@h2\"");
@@ -361,7 +364,7 @@ class EpmeshTest {
                 "names -- --match | unexpected argument '--match'; ",
                 "events --follow=yes | --follow=yes (expected: --follow alone); ",
                 "events -f --follow | --follow: given twice (expected: once); ",
-                "lookup | missing NODE: full name, or short name on the peer's host; ",
+                "lookup | missing NODE: NAME@HOST, or only NAME for a node of this host; ",
                 "add-node b 8002 | node name: 'b' (expected: exactly one @, as in name@host)",
                 "add-node b@h2 0 | '0' (expected: [HOST:]PORT, port 1..65535, IPv6 address in"
                         + " brackets); ",
@@ -371,7 +374,6 @@ class EpmeshTest {
                 "add-node b@h2 host | 'host' (expected: ",
                 "add-node b@h2 | missing [HOST:]PORT: where the node listens; IPv6",
                 "remove-node @h | name part of node name: '' (expected: 1..255 characters, got 0)",
-                "config | missing command; see 'epmesh config --help'",
                 "keys old | unknown command 'keys old'; see 'epmesh keys --help'",
                 "start --relays module | unknown option '--relays'. Did you mean '--relay'? See ",
                 "start stray | unexpected argument 'stray'; ",

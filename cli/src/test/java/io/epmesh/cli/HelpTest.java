@@ -50,9 +50,9 @@ class HelpTest {
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
     @Test
-    void noCommand_is2() {
+    void noCommand_listsTheCommands_andIs2() {
         assertThat(run()).isEqualTo(2);
-        assertThat(text(err).lines()).hasSize(1);
+        assertThat(text(err)).contains("add-node", "status");
     }
 
     @Test
@@ -115,7 +115,7 @@ class HelpTest {
 
                           --relaxed-command-check[=BOOLEAN]
                                                           allow epmd -stop, and epmd -kill while nodes
-                                                          are registered
+                                                          are registered (default: false)
                         """);
     }
 
@@ -164,7 +164,8 @@ class HelpTest {
             Epmesh.Call call = program().call(List.of(words)).orElseThrow();
             assertThat(call.name()).isEqualTo(command);
             call.command().usage().read(call.words());
-            if (!ONLY_READ.contains(command)) {
+            // Only the launcher knows where the client is.
+            if (!ONLY_READ.contains(command) && !example.equals("env --client")) {
                 assertThat(runWithoutPeer(data, words))
                         .as("%s: %s", example, text(err))
                         .isIn(ExitCode.OK, ExitCode.NO_PEER, STARTED);

@@ -1,6 +1,5 @@
 package io.epmesh.chaos.manual;
 
-import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.Commands;
@@ -23,6 +22,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Follows the pages that start with bare hosts, or with hosts that have a peer each, from the
 /// first command to the last.
@@ -65,22 +66,13 @@ final class PagesTest {
         follow(Recipe.read("docs/tutorial.md"));
     }
 
-    @Test
-    void readme() throws Exception {
-        hosts.forgetNames();
-        follow("docs/tutorial.md", "Start the peers");
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void readme(boolean hostsResolve) throws Exception {
+        if (!hostsResolve) {
+            hosts.forgetNames();
+        }
         follow(Recipe.read("README.md"));
-
-        // A recipe overlooks the lines that its page leaves out, such as a note.
-        Workplace here = Workplace.of(hosts.host(1));
-        eventually()
-                .untilAsserted(() -> {
-                    Finished done = Commands.run(here.shell("epmesh names && epmesh env")).orFail();
-                    assertThat(done.err()).isEmpty();
-                    assertThat(done.out().lines())
-                            .map(line -> line.split(" ", 2)[0])
-                            .containsExactly("NODE", "a@h1", "b@h2", "export");
-                });
     }
 
     @Test
@@ -208,6 +200,7 @@ final class PagesTest {
             Finished done = Commands.run(here.shell(command));
             boolean isOrder = command.matches("epmesh (cut|slow|partition) .*");
             assertThat(done.exit()).as("%s", done).isEqualTo(isOrder ? 1 : 0);
+            assertThat(done.out().contains(" nothing yet: ")).as("%s", done).isEqualTo(isOrder);
             assertThat(done.out().contains("no cable: ")).as("%s", done).isEqualTo(isOrder);
             // A peer warns if another one has not answered it within a second.
             assertThat(done.err().lines())

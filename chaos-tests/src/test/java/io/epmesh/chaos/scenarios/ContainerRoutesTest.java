@@ -199,7 +199,7 @@ final class ContainerRoutesTest {
         inContainer(container(2), "far@172.17.0.2", PORT);
 
         assertThat(host(1).epmesh("doctor", "far@172.17.0.2").orFail().out())
-                .contains("far@172.17.0.2 answers there", "ordinary nodes find no epmd");
+                .contains("far@172.17.0.2 answers there", "nodes without it find no epmd");
     }
 
     @Test

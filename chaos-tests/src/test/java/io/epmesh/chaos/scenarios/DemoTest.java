@@ -32,7 +32,7 @@ final class DemoTest {
             assertThat(demo.out().lines().map(String::strip).filter(it -> it.matches("p[ao]ng")))
                     .containsExactly("pang", "pong", "pong", "pong", "pang", "pong");
             assertThat(demo.out()).containsSubsequence("epmesh cut", "pang", "doctor", "WRONG cut");
-            assertThat(demo.out()).containsOnlyOnce("WRONG");
+            assertThat(demo.out()).containsOnlyOnce("WRONG").containsOnlyOnce("note:");
             assertThat(demo.err()).isEmpty();
             assertThat(host.epmdOf("127.0.0.1").names()).isEmpty();
             checkNothingLeft(directory);

@@ -104,7 +104,7 @@ h2$ ^C
 h2$ epmesh start --insecure-gossip --join 10.0.0.1
 h2$ epmesh wait --timeout HANG && grep -q ' h1$' data/hosts
 h2$ epmesh status
-converged; orphaned: h1
+converged …h1 may have other data)
 h2$ epmesh forget h1
 h2$ epmesh peers
 …h1 left…

@@ -196,7 +196,7 @@ final class RightsTest {
 
     @Test
     void doctor_notesRemoteAccess_onlyWhereItIsOn() {
-        assertThat(hosts.host(1).epmesh("doctor").out()).contains("note  remote-access: is on");
+        assertThat(hosts.host(1).epmesh("doctor").out()).contains("- remote-access: is on");
         assertThat(hosts.host(2).epmesh("doctor").out())
                 .contains("epmd-allow")
                 .doesNotContain("remote-access");

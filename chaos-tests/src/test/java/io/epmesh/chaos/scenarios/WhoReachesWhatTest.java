@@ -154,10 +154,10 @@ final class WhoReachesWhatTest {
     @CsvSource({
         "c@h2, , false",
         "d@h3, , false",
-        "e@legacy, need 'epmesh env' to resolve legacy, true",
+        "e@legacy, epmesh env --client, true",
         "f@h2, , true",
-        "i@lost, They connect through their peer, true",
-        "j@h3, only nodes with -epmd_module epmesh_epmd can use it: no epmd at, true"
+        "i@lost, epmesh env --client, true",
+        "j@h3, epmesh env --client, true"
     })
     void addNode_saysWhatIsLeftToDo(String node, @Nullable String way, boolean namesFlag) {
         Target target =

@@ -9,8 +9,9 @@ public final class HelpText {
     /// Shown in every help text that mentions cables.
     public static final String CABLE =
             "A cable is a connection between two nodes that runs through a peer's relay. Only"
-                    + " cables can be cut or slowed. The relay is off by default; 'epmesh start"
-                    + " --relay all' turns it on.";
+                    + " cables can be cut or slowed. The relay is off by default:"
+                    + " start the peers with '--relay all' before the nodes"
+                    + " connect.";
 
     private static final int WIDTH = 80;
     private static final int MAX_LEFT_WIDTH = 30;

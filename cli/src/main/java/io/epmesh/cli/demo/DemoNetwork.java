@@ -35,6 +35,10 @@ final class DemoNetwork implements Closeable {
     /// The operator token of all peers, in the demo's directory.
     static final String TOKEN_FILE = "token";
 
+    /// The variables that load the Erlang client. The hosts with a peer read it before each
+    /// command.
+    static final String CLIENT_FILE = "client";
+
     private static final int SECRET_BYTES = 16;
     private static final byte PORT_PLEASE2_REQ = 122;
     private static final byte NAMES_REQ = 110;
@@ -59,6 +63,7 @@ final class DemoNetwork implements Closeable {
         int gossipPort = ports.removeLast();
         int dnsPort = ports.removeLast();
         dashboardPort = ports.removeLast();
+        Files.createFile(home.resolve(CLIENT_FILE));
         writeSecret(home.resolve(TOKEN_FILE));
         writeSecret(home.resolve(".erlang.cookie")); // Erlang's own would be easy to guess
         for (Host host : hosts) {
@@ -136,6 +141,7 @@ final class DemoNetwork implements Closeable {
                 export EPMESH_OPERATOR_FILE="$HOME/%8$s" EPMESH_REMOTE_ACCESS=false
                 export EPMESH_STOP_ON_KILL=false
                 export EPMESH_JAVA_OPTIONS=-Djdk.net.hosts.file=/dev/null
+                . "$HOME/%9$s"
                 """
                         .formatted(
                                 host.name(),
@@ -145,7 +151,8 @@ final class DemoNetwork implements Closeable {
                                 gossipPort,
                                 dnsPort,
                                 dashboardPort,
-                                TOKEN_FILE);
+                                TOKEN_FILE,
+                                CLIENT_FILE);
         return withPeers().contains(host) ? nodeVariables + peerVariables : nodeVariables;
     }
 

@@ -1,9 +1,12 @@
 package io.epmesh.cli.demo;
 
+import io.epmesh.cli.terminal.Words;
 import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.session.MeshClient;
 import io.epmesh.node.session.MeshClientException;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -54,6 +57,9 @@ final class Tour {
         startPeers(network.withPeers());
 
         transcript.heading("2. A node registers on its host, and every peer knows it.");
+        if (hasErlang) {
+            loadClient();
+        }
         Node a = startNode("a@" + h1.name(), h1);
         Node b = startNode("b@" + h2.name(), h2);
         showWhenMatching(h3, "epmesh names", a.name() + " .* live", b.name() + " .* live");
@@ -87,6 +93,24 @@ final class Tour {
         showDiagnosis(h1, "epmesh doctor " + b.name(), "WRONG cut");
         showCommand(h3, "epmesh fix %s %s".formatted(a.name(), b.name()));
         expectPong(a, b);
+    }
+
+    /// Gives the hosts' shells the Erlang client, if this machine's Erlang can load it. Its flags
+    /// are the same on all hosts, and the shells have the other variables already.
+    private void loadClient() throws IOException, InterruptedException, DemoException {
+        String env = "epmesh env --client";
+        String variables = sandbox.run(env, h1.process(sandbox, env)).output();
+        Path file = h1.home().resolve(DemoNetwork.CLIENT_FILE);
+        Files.write(
+                file, variables.lines().filter(it -> it.startsWith("export ERL_AFLAGS=")).toList());
+        String probe = "erl +Bi -noshell -s epmesh_epmd module_info -s erlang halt";
+        if (sandbox.run(probe, h1.process(sandbox, probe)).exit() == 0) {
+            List.of(h1, h2).forEach(it -> transcript.command(it.name() + "$", Words.CLIENT_LINE));
+        } else {
+            Files.writeString(file, "");
+            transcript.remark(
+                    "this Erlang cannot load epmesh's client, so the nodes do without it");
+        }
     }
 
     private void startPeers(List<Host> hosts)

@@ -7,8 +7,19 @@ package io.epmesh.cli.doctor;
 /// @param isChecked false if the step says nothing about whether its subject works
 /// @param text what was found, or why nothing was, as a clause
 /// @param advice what to fix or improve; empty if there is nothing to do
+/// @param isHardening whether the advice only makes something safer that works
 public record CheckResult(
-        String step, boolean isOk, boolean isChecked, String text, String advice) {
+        String step,
+        boolean isOk,
+        boolean isChecked,
+        String text,
+        String advice,
+        boolean isHardening) {
+    /// A result that is not about hardening.
+    public CheckResult(String step, boolean isOk, boolean isChecked, String text, String advice) {
+        this(step, isOk, isChecked, text, advice, false);
+    }
+
     /// The result of a step that was checked.
     public CheckResult(String step, boolean isOk, String text, String advice) {
         this(step, isOk, true, text, advice);

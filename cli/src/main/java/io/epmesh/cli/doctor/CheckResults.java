@@ -20,6 +20,11 @@ final class CheckResults {
         add(new CheckResult(step, true, text, advice));
     }
 
+    /// Records something that works, but could be safer.
+    void hardening(String step, String text, String advice) {
+        add(new CheckResult(step, true, true, text, advice, true));
+    }
+
     /// Records a step that cannot be checked from here, which is no mistake.
     void skipped(String step, String text, String advice) {
         add(new CheckResult(step, true, false, text, advice));
@@ -35,11 +40,15 @@ final class CheckResults {
         try {
             check.run();
         } catch (QueryException e) {
-            failed(
-                    step,
-                    "not checked: " + e.getMessage(),
-                    "try again; if that fails too, check the peer's log");
+            unanswered(step, e);
         }
+    }
+
+    void unanswered(String step, QueryException e) {
+        failed(
+                step,
+                "not checked: " + e.getMessage(),
+                "try again; if that fails too, check the peer's log");
     }
 
     void add(CheckResult result) {

@@ -7,7 +7,7 @@ import java.net.InetSocketAddress;
 record ContainerCheck(NodeEntry entry, PortCheck ports, CheckResults results) {
     private static final String STEP = "container";
     private static final String REMEDIES =
-            "set relay = module on the peers of both hosts; or name the node by its host's address,"
+            "set relay = module on the peers of both hosts, so that they carry the connections of nodes with the Erlang client; or name the node by its host's address,"
                     + " and publish its port under the same number";
 
     /// Reports the way of a node with the client, through this host's relay.
@@ -27,7 +27,7 @@ record ContainerCheck(NodeEntry entry, PortCheck ports, CheckResults results) {
                 "nodes with the Erlang client connect through the peers",
                 isOrdinaryToo
                         ? "'epmesh cables' says which connections survive a restart of a peer"
-                        : "from other networks, ordinary nodes find no epmd in a container:"
+                        : "from other networks, nodes without it find no epmd in a container:"
                                 + " they need 'epmesh env'"
                                 + " if the node has its container's host name, or relay = all"
                                 + " there if it has its host's");
@@ -44,7 +44,7 @@ record ContainerCheck(NodeEntry entry, PortCheck ports, CheckResults results) {
                         "let the node listen on that address (inet_dist_use_interface), and open its port to this host");
         results.add(reached);
         String text =
-                "%s is not an address of the node's host; other hosts cannot reach it if it is in a bridge network"
+                "%s is not an address of the node's host; other hosts cannot reach it if it is in a bridge network, or behind NAT without a forwarded port"
                         .formatted(entry.address());
         if (isHere) {
             results.note(STEP, text, REMEDIES);

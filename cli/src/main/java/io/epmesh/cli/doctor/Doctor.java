@@ -67,8 +67,7 @@ public final class Doctor {
     /// @param epmdPort the EPMD port of all hosts
     /// @param dataDir of this host's peer, which may have a certificate for nodes
     /// @param cookie is compared with the node's
-    public List<CheckResult> node(
-            FullName node, int epmdPort, Path dataDir, Optional<Cookie> cookie) {
+    public Report node(FullName node, int epmdPort, Path dataDir, Optional<Cookie> cookie) {
         try (SystemInspector inspector = SystemInspector.withNodeCertificate(dataDir, deadlines)) {
             return NodeCheck.run(node, epmdPort, cookie, inspector);
         }

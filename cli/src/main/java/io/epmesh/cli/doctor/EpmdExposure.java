@@ -12,11 +12,11 @@ record EpmdExposure(Configuration.Epmd epmd, List<InetAddress> bound, CheckResul
     void run(PortOccupant.Peer peer) {
         lookups(peer);
         if (epmd.remoteAccess()) {
-            results.note(
+            results.hardening(
                     "remote-access",
-                    "is on, so anyone who reaches port %d from loopback, also through a proxy or ssh, can connect to the mesh's nodes"
+                    "is on, so anyone who can forward port %d, as with ssh, reaches all nodes"
                             .formatted(epmd.port()),
-                    "set remote-access = false, unless somebody uses EPMESH_VIA with this host");
+                    "set remote-access = false, unless you open shells that way");
         }
     }
 
@@ -24,7 +24,7 @@ record EpmdExposure(Configuration.Epmd epmd, List<InetAddress> bound, CheckResul
         List<InetAddress> wanted = epmd.addresses();
         if (!wanted.isEmpty()
                 && bound.stream().anyMatch(it -> !it.isLoopbackAddress() && !wanted.contains(it))) {
-            results.note(
+            results.hardening(
                     "epmd-address",
                     "port %d is open on more addresses than %s"
                             .formatted(epmd.port(), peer.value("epmd-address")),
@@ -37,11 +37,10 @@ record EpmdExposure(Configuration.Epmd epmd, List<InetAddress> bound, CheckResul
         if (!peer.value("epmd-allow").equals("any")) {
             results.ok("epmd-allow", "only allowed hosts can list this host's nodes");
         } else if (!isLoopback(wanted)) {
-            results.note(
+            results.hardening(
                     "epmd-allow",
                     "any host that can reach this one can list its nodes",
-                    "epmd-allow = peers, once all hosts of the cluster have a peer; until then"
-                            + " their network, such as 10.0.0.0/8");
+                    "set epmd-allow = peers, and add the networks of any hosts without a peer");
         }
     }
 

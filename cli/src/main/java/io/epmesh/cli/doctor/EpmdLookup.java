@@ -1,9 +1,11 @@
 package io.epmesh.cli.doctor;
 
+import io.epmesh.cli.terminal.Words;
 import io.epmesh.epmd.client.EpmdResult;
 import io.epmesh.epmd.protocol.NamedPort;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NaturalOrder;
+import io.epmesh.names.PeerEntry;
 import io.epmesh.node.local.HostAliases;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -37,13 +39,12 @@ record EpmdLookup(NodeWalk walk, MeshKnowledge known, Inspector inspector) {
                             STEP,
                             true,
                             "%s has no epmd, as is usual for a container".formatted(node.host()),
-                            "only nodes with -epmd_module epmesh_epmd reach the node");
+                            Words.USE_CLIENT);
             case EpmdResult.NotFound _, EpmdResult.Unavailable _ when known.isMapped() ->
                     wrong(
-                            "ordinary nodes ask at %s, where no epmd knows '%s'"
+                            "nodes without epmesh's Erlang client ask at %s, where no epmd knows '%s'"
                                     .formatted(host.getHostAddress(), node.name()),
-                            "only nodes with -epmd_module epmesh_epmd can use this mapping, unless"
-                                    + " the node's own host has that address and a peer");
+                            Words.USE_CLIENT);
             case EpmdResult.NotFound()
                     when known.entry().isPresent()
                             && !known.isRegisteredHere()
@@ -79,10 +80,21 @@ record EpmdLookup(NodeWalk walk, MeshKnowledge known, Inspector inspector) {
             case EpmdResult.Unavailable(String reason) ->
                     wrong(
                             "port %d of %s: %s".formatted(walk.epmdPort, node.host(), reason),
-                            "start a peer there, or open the port; nodes with"
-                                    + " -epmd_module epmesh_epmd do not need it. If a peer runs"
-                                    + " there, it may hang: run 'epmesh doctor' on that host");
+                            closedAdvice());
         };
+    }
+
+    private String closedAdvice() {
+        if (known.peerOfHost().filter(it -> it.state() == PeerEntry.State.UP).isPresent()) {
+            return "the peer there runs, so open or forward that port to this host, or "
+                    + Words.USE_CLIENT;
+        }
+        return known.peerOfHost().isPresent()
+                ? "start the peer there; if it runs, 'epmesh doctor' on that host"
+                        + " says what is wrong"
+                : ("if the node runs without epmd, add it: 'epmesh add-node %s"
+                                + " HOST:PORT'; otherwise start it, or open that port")
+                        .formatted(walk.node);
     }
 
     private String otherNodes(InetSocketAddress epmd) {

@@ -1,5 +1,6 @@
 package io.epmesh.cli.doctor;
 
+import io.epmesh.cli.terminal.Words;
 import io.epmesh.names.NaturalOrder;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.node.config.AddressSelector;
@@ -203,13 +204,13 @@ final class HostCheck {
             results.note(
                     "host name",
                     "the system does not resolve '%s', so only the mesh knows it".formatted(host),
-                    "ordinary nodes on other hosts need 'epmesh env', or a line in DNS or their hosts file");
+                    "on other hosts, " + Words.USE_CLIENT);
         } else if (addresses.isEmpty()) {
             wrong(
                     "host name",
                     "'%s' does not resolve".formatted(host),
-                    "start the nodes with 'epmesh env', add it to DNS or to the hosts file on all"
-                            + " hosts, or set host-name to the name that the nodes use");
+                    "add it to DNS, set host-name to the name that the nodes use, or "
+                            + Words.USE_CLIENT);
         } else if (addresses.stream().noneMatch(inspector::isOwn)) {
             wrong(
                     "host name",
@@ -257,7 +258,7 @@ final class HostCheck {
                 .run(peer);
         Configuration.Gossip gossip = configuration.gossip();
         if (gossip.key().isEmpty() && !gossip.address().isLoopbackAddress()) {
-            results.note(
+            results.hardening(
                     "insecure-gossip",
                     "any host that can reach port %d can read and change the names of the mesh"
                             .formatted(gossip.port()),
@@ -292,8 +293,8 @@ final class HostCheck {
                     "hosts file",
                     "is full, so nodes with 'epmesh env' may not resolve %d of the mesh's hosts"
                             .formatted(omitted),
-                    "it leaves out the oldest mappings first: remove those that are not needed, or"
-                            + " start the nodes with -epmd_module epmesh_epmd");
+                    "it leaves out the oldest mappings first: remove those that are not needed, or "
+                            + Words.USE_CLIENT);
         }
     }
 
@@ -319,9 +320,10 @@ final class HostCheck {
                     "nodes on this host run in another network namespace, as in a container, and no"
                             + " peer knows them: "
                             + String.join(", ", unknown),
-                    "ignore this if they do not belong to this mesh. An ordinary node registers"
+                    "ignore this if they do not belong to this mesh. A node usually registers"
                             + " only on its own loopback: run a peer in its"
-                            + " network, or the node in the host's; with epmesh_epmd it can"
+                            + " network, or the node in the host's; with 'epmesh"
+                            + " env --client' it can"
                             + " register here: set register-allow to its network, and EPMESH_PEER"
                             + " to an address of this host");
         } else if (!elsewhere.isEmpty()) {

@@ -125,7 +125,10 @@ final class HostFiles {
             checkReadableByPeer("operator-file", file, "holds a token");
         } catch (IOException e) {
             reportReadFailure(
-                    "operator-file", file, e, "see 'Who may write' in docs/configuration.md");
+                    "operator-file",
+                    file,
+                    e,
+                    "create it with '(umask 077; head -c 32 /dev/urandom | base64 > FILE)', and let only the peer's user and group read it");
         }
     }
 

@@ -1,10 +1,10 @@
 package io.epmesh.cli.doctor;
 
+import io.epmesh.cli.terminal.Words;
 import io.epmesh.cli.way.OrdinaryWay;
 import io.epmesh.node.dns.DnsClient;
 import io.epmesh.node.local.HostAliases;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +30,7 @@ record HostLookup(String host, Inspector inspector) {
         }
         List<InetAddress> addresses = way.hosts();
         if (addresses.isEmpty()) {
-            return resolveInMesh(known.dns());
+            return resolveInMesh(known);
         }
         boolean leadsToNode =
                 known.entry()
@@ -41,9 +41,7 @@ record HostLookup(String host, Inspector inspector) {
             return wrong(
                     "'%s' resolves to %s only because of a wildcard in DNS, as any name there does"
                             .formatted(host, addresses.getFirst().getHostAddress()),
-                    "give it a record in DNS or a line in the hosts file, or start the nodes with"
-                            + " -epmd_module epmesh_epmd; 'epmesh env' does not override the"
-                            + " system's answers");
+                    "give it a record in DNS or a line in the hosts file, or " + Words.USE_CLIENT);
         }
         return ok(addresses.getFirst());
     }
@@ -62,10 +60,13 @@ record HostLookup(String host, Inspector inspector) {
         return !isAddress && !Collections.disjoint(inspector.resolve(sibling), addresses);
     }
 
-    private Finding resolveInMesh(Optional<InetSocketAddress> dns) {
+    private Finding resolveInMesh(MeshKnowledge known) {
         Optional<InetAddress> found;
         try {
-            found = dns.flatMap(server -> inspector.resolveAt(server, host).stream().findFirst());
+            found =
+                    known.dns()
+                            .flatMap(server ->
+                                    inspector.resolveAt(server, host).stream().findFirst());
         } catch (QueryException e) {
             return new Finding(
                     CheckResult.failed(
@@ -77,10 +78,10 @@ record HostLookup(String host, Inspector inspector) {
         }
         if (found.isEmpty()) {
             return unknown(
-                    "nodes with 'epmesh env' resolve it once it has a peer or a mapping"
-                            + (dns.isEmpty() ? ", and this host a peer with dns" : "")
-                            + "; or add it to DNS or to the hosts file, or start the nodes with"
-                            + " -epmd_module epmesh_epmd, which needs no DNS");
+                    known.entry().isPresent()
+                            ? "add it to DNS or to the hosts file, or " + Words.USE_CLIENT
+                            : "check its spelling; the mesh knows a host once it"
+                                    + " has a peer or a mapping");
         }
         CheckResult result =
                 new CheckResult(
@@ -88,11 +89,12 @@ record HostLookup(String host, Inspector inspector) {
                         true,
                         "only the mesh knows %s, as %s"
                                 .formatted(host, found.get().getHostAddress()),
-                        "ordinary nodes need 'epmesh env'"
-                                + (HostAliases.isAlias(found.get())
-                                        ? "; they connect through this peer, and lose the"
-                                                + " connection if the peer stops"
-                                        : ""));
+                        HostAliases.isAlias(found.get())
+                                ? "with plain 'epmesh env', nodes connect through"
+                                        + " this peer, and lose the connection if the"
+                                        + " peer stops; to connect directly, "
+                                        + Words.USE_CLIENT
+                                : Words.USE_CLIENT);
         return new Finding(result, found);
     }
 

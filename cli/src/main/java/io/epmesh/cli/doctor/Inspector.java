@@ -84,6 +84,9 @@ interface Inspector extends OrdinaryWay.Probes {
     /// Completes a distribution handshake with a node that [#identify] has found there.
     CookieResult checkCookie(InetSocketAddress at, HandshakeResult.Identified node, Cookie cookie);
 
+    /// Whether this command has the variables of `epmesh env --client`.
+    boolean shellHasClient();
+
     /// Whether [#identify] has a certificate for nodes with TLS.
     boolean hasNodeCertificate();
 

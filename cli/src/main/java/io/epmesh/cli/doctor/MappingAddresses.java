@@ -116,7 +116,7 @@ final class MappingAddresses {
                                                     Addresses.compress(mapping.address()),
                                                     host,
                                                     other),
-                                    "ordinary nodes use the system's address; if that is out of date, correct DNS or the hosts file"));
+                                    "nodes without the Erlang client use the system's address; if that is out of date, correct DNS or the hosts file"));
         }
     }
 

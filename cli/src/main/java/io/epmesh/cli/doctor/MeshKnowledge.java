@@ -1,9 +1,13 @@
 package io.epmesh.cli.doctor;
 
+import io.epmesh.base.network.Addresses;
+import io.epmesh.base.network.HostPort;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -46,6 +50,7 @@ record MeshKnowledge(FullName node, Optional<PortOccupant.Peer> peer, Optional<N
     /// Whether the node registered from another address than its peer's, where no epmd is expected.
     boolean isInContainer() {
         return entry.isPresent()
+                && !isNoContainer()
                 && owner().anyMatch(it ->
                         !it.advertise().contains(entry.get().address())
                                 && !it.hosts().contains(entry.get().address())
@@ -54,7 +59,37 @@ record MeshKnowledge(FullName node, Optional<PortOccupant.Peer> peer, Optional<N
 
     /// See [Owners#hasOtherAddress].
     boolean hasContainerAddress() {
-        return entry.filter(new Owners(peers())::hasOtherAddress).isPresent();
+        return entry.filter(new Owners(peers())::hasOtherAddress).isPresent() && !isNoContainer();
+    }
+
+    /// A node that is named by a public address has a foreign address too. It is in no container if
+    /// none may register, or if its peer is reached at the same address and has no relay.
+    private boolean isNoContainer() {
+        boolean isLocalOnly =
+                peer.filter(it -> it.value("register-allow").equals("local")).isPresent();
+        return (isRegisteredHere() && isLocalOnly)
+                || (owner().allMatch(it -> it.relayPort() == 0)
+                        && gossipOfOwner().map(InetSocketAddress::getAddress).equals(address()));
+    }
+
+    /// Where the mesh says that the node listens.
+    Optional<InetAddress> address() {
+        return entry.flatMap(it -> Addresses.parseRemote(it.address()));
+    }
+
+    Optional<InetSocketAddress> gossipOfOwner() {
+        return owner().findFirst().flatMap(it -> HostPort.parseAddress(it.gossipAddress()));
+    }
+
+    /// The peer with which the node has registered, or otherwise the one on the host in its name.
+    Optional<PeerEntry> peerOfHost() {
+        return owner().findFirst()
+                .or(() ->
+                        peers().stream()
+                                .filter(it ->
+                                        it.state() != PeerEntry.State.LEFT
+                                                && it.hosts().contains(node.host()))
+                                .min(Comparator.comparing(PeerEntry::state)));
     }
 
     private boolean hasSource(NodeEntry.Source source) {

@@ -1,11 +1,14 @@
 package io.epmesh.cli.doctor;
 
 import io.epmesh.base.network.Effect;
+import io.epmesh.cli.terminal.Words;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
+import io.epmesh.names.PeerEntry;
+import io.epmesh.names.Scope;
 import io.epmesh.names.rules.NodePair;
 import io.epmesh.names.rules.RuleEntry;
-import io.epmesh.names.rules.SortedRules;
+import io.epmesh.node.config.Spelling;
 import io.epmesh.node.mesh.Readiness;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +17,8 @@ import java.util.Optional;
 record MeshLookup(FullName node, int epmdPort, Inspector inspector, CheckResults results) {
     /// OTP 25 and newer require this version.
     private static final int MIN_DISTRIBUTION_VERSION = 6;
+
+    private static final int MAX_NAMESAKES = 3;
 
     /// @param answers whether the node has given its name where its host's epmd leads
     void report(MeshKnowledge known, boolean answers) {
@@ -32,7 +37,12 @@ record MeshLookup(FullName node, int epmdPort, Inspector inspector, CheckResults
                     "this peer has not joined its mesh, and does not know %s".formatted(node),
                     notJoined.get().reason());
         } else if (found.isEmpty()) {
-            reportUnlisted(answers);
+            results.add(
+                    new CheckResult(
+                            "mesh",
+                            answers,
+                            "no peer knows " + node,
+                            unlistedAdvice(known, answers)));
         } else {
             reportEntry(found.get());
         }
@@ -43,24 +53,45 @@ record MeshLookup(FullName node, int epmdPort, Inspector inspector, CheckResults
         cables(hostNames(known.peer().get(), found));
     }
 
-    private void reportUnlisted(boolean answers) {
-        String advice =
-                answers
-                        ? "it is reached through its host's epmd, but 'epmesh names' and names in"
-                                + " DNS lack it until a peer there joins"
-                        : "if it is running: this peer has not met the one on its host ('epmesh"
-                                + " doctor' there), or its name is different ('epmesh names');"
-                                + " otherwise start it, or add it: 'epmesh add-node %s HOST:PORT'"
-                                        .formatted(node);
-        results.add(new CheckResult("mesh", answers, "no peer knows " + node, advice));
+    private String unlistedAdvice(MeshKnowledge known, boolean answers) {
+        if (answers) {
+            return "it is reached through its host's epmd, but 'epmesh names' and"
+                    + " names in DNS lack it until a peer there joins";
+        }
+        if (node.hasLoopbackHost()) {
+            return ("'%s' always means this host: start the node here, or, if it runs"
+                            + " on another host, restart it with that host's name or address after"
+                            + " the @")
+                    .formatted(node.host());
+        }
+        List<String> namesakes =
+                inspector.nodes(epmdPort, Scope.MESH).stream()
+                        .map(it -> it.node().toString())
+                        .distinct()
+                        .filter(it -> it.startsWith(node.name() + "@"))
+                        .limit(MAX_NAMESAKES)
+                        .toList();
+        String guess = Spelling.question(namesakes).map(it -> it + " Otherwise ").orElse("");
+        String add =
+                "if it runs without epmd, add it: 'epmesh add-node %s HOST:PORT'".formatted(node);
+        return guess
+                + known.peerOfHost()
+                        .map(it ->
+                                it.state() == PeerEntry.State.UP
+                                        ? "start it under this name; " + add
+                                        : "check the peer on %s, which is not answering"
+                                                .formatted(node.host()))
+                        .orElse(
+                                "%s; or let a peer on %s join this mesh"
+                                        .formatted(add, node.host()));
     }
 
     private void reportEntry(NodeEntry entry) {
         if (entry.state() == NodeEntry.State.ORPHANED) {
             results.wrong(
                     "mesh",
-                    "%s is known, but the peer of its host is silent".formatted(node),
-                    "check that host; the name is withdrawn when the node no longer answers");
+                    "%s is known, but the peer of its host is not answering".formatted(node),
+                    "start that peer, or run 'epmesh doctor' there");
         } else if (node.hasLoopbackHost()) {
             results.note(
                     "mesh",
@@ -87,11 +118,10 @@ record MeshLookup(FullName node, int epmdPort, Inspector inspector, CheckResults
             NodePair pair = cut.pair();
             if (pair.low().matches(node, hostNames) || pair.high().matches(node, hostNames)) {
                 Effect effect = cut.lowToHigh().or(cut.highToLow());
-                String sides = String.join(" and ", SortedRules.sides(cut));
-                String text =
-                        "a rule made on %s applies between %s: %s"
-                                .formatted(cut.writer(), sides, effect);
-                String advice = "'epmesh cables' shows when it ends, and 'epmesh fix' ends it now";
+                String text = "%s, by a rule made on %s".formatted(Words.rule(cut), cut.writer());
+                String advice =
+                        "end it with 'epmesh fix %s'"
+                                .formatted(cut.rule().map(it -> "--rule " + it).orElse("--all"));
                 switch (effect) {
                     case Effect.Open _ -> {}
                     case Effect.Slow _ -> results.note("cut", text, advice);

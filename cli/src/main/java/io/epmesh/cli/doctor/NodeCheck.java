@@ -1,11 +1,13 @@
 package io.epmesh.cli.doctor;
 
 import io.epmesh.base.network.Addresses;
+import io.epmesh.cli.terminal.Words;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
 import io.epmesh.node.handshake.Cookie;
 import io.epmesh.node.local.HostAliases;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,12 +36,17 @@ final class NodeCheck {
     }
 
     /// @param epmdPort of this host's peer, and of all hosts
-    static List<CheckResult> run(
-            FullName node, int epmdPort, Optional<Cookie> cookie, Inspector inspector) {
+    static Report run(FullName node, int epmdPort, Optional<Cookie> cookie, Inspector inspector) {
         CheckResults results = new CheckResults();
-        results.attempt(
-                "mesh", () -> new NodeCheck(node, epmdPort, inspector, results).report(cookie));
-        return results.all();
+        try {
+            NodeCheck check = new NodeCheck(node, epmdPort, inspector, results);
+            check.report(cookie);
+            Callers callers = new Callers(check.walk, check.byEpmd, results.all());
+            return new Report(results.all(), Optional.of(callers.sentence()));
+        } catch (QueryException e) {
+            results.unanswered("mesh", e);
+            return new Report(results.all(), Optional.of(Callers.UNKNOWN));
+        }
     }
 
     private void report(Optional<Cookie> cookie) {
@@ -58,7 +65,7 @@ final class NodeCheck {
         if (known.hasContainerAddress() && !known.usesMeshHost() && byMesh.isPresent()) {
             reportContainer(ports, byMesh.get());
         } else {
-            ordinarySteps().forEach(results::add);
+            ordinarySteps().stream().map(this::forThisShell).forEach(results::add);
             reportPorts(ports, byMesh);
         }
         ports.checkRequirements(
@@ -88,6 +95,17 @@ final class NodeCheck {
     private List<CheckResult> ordinarySteps() {
         Optional<CheckResult> epmd = host.address().map(new EpmdLookup(walk, known, inspector)::at);
         return Stream.concat(Stream.of(host.result()), epmd.stream()).toList();
+    }
+
+    /// A step whose remedy is the client is no fault in a shell that has taken that advice.
+    private CheckResult forThisShell(CheckResult step) {
+        return inspector.shellHasClient()
+                        && known.entry().isPresent()
+                        && step.advice().endsWith(Words.CLIENT_LINE)
+                ? CheckResult.ok(
+                        step.step(),
+                        step.text() + "; nodes from this shell have the client, and ask the mesh")
+                : step;
     }
 
     /// Checks the port that the mesh gives, and also the one from epmd if that differs.
@@ -126,7 +144,10 @@ final class NodeCheck {
                                 ports.identify("relay", at, "check the log of this host's peer"));
         for (CheckResult step : ordinary) {
             if (!step.isOk() && relay.filter(CheckResult::isOk).isPresent()) {
-                results.note(step.step(), step.text(), "this affects only ordinary nodes");
+                results.note(
+                        step.step(),
+                        step.text(),
+                        "this affects only nodes without the Erlang client");
             } else {
                 results.add(step);
             }
@@ -178,14 +199,31 @@ final class NodeCheck {
                 + " instead of the nodes' own ports";
     }
 
+    /// The advice for a registered node whose port does not answer.
     private String refusedAdvice() {
-        return known.isRegisteredHere()
-                ? "it is registered here, so it is running, but in another network (a container),"
-                        + " or it listens on another address (inet_dist_use_interface); publish the"
-                        + " port under the same number, or run a peer in its network"
-                : "open the port to this host (inet_dist_listen_min and _max set the range), make"
-                        + " the node listen on that address (inet_dist_use_interface), or correct"
-                        + " advertise on the peer there; a container must publish the port"
-                        + " under the same number";
+        String listen = "let the node listen on that address (inet_dist_use_interface)";
+        String range = " (inet_dist_listen_min and _max fix its number)";
+        if (known.hasContainerAddress()) {
+            return "it runs in another network, such as a container's: publish the"
+                    + " port under the same number, or "
+                    + listen;
+        }
+        if (known.isRegisteredHere()) {
+            return known.address().filter(inspector::isOwn).isPresent()
+                    ? listen + "; if it runs in another network, publish its port"
+                    : ("that is not an address of this host: behind NAT, forward"
+                                    + " the port%s, and check from another host; otherwise correct"
+                                    + " advertise")
+                            .formatted(range);
+        }
+        Optional<InetAddress> gossip = known.gossipOfOwner().map(InetSocketAddress::getAddress);
+        String open =
+                "open the port to this host, or forward it if that host is behind NAT%s, and %s"
+                        .formatted(range, listen);
+        return gossip.isEmpty() || gossip.equals(known.address())
+                ? open
+                : ("if this host reaches that one only at %1$s, set advertise ="
+                                + " %1$s for its peer; %2$s")
+                        .formatted(Addresses.text(gossip.get()), open);
     }
 }

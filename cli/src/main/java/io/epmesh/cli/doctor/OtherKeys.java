@@ -12,7 +12,7 @@ import java.util.Optional;
 /// read the key, and even if they never were in the mesh.
 final class OtherKeys {
     static final String ADVICE =
-            "copy one key file to all hosts; for a new one, follow 'Keys' in docs/operations.md";
+            "copy one key file to all hosts; a running peer reads it within seconds";
 
     private OtherKeys() {}
 

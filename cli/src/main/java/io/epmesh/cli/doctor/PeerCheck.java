@@ -122,6 +122,10 @@ final class PeerCheck {
 
     private void report(
             String step, InetSocketAddress gossip, KeyResult answer, Optional<Path> key) {
+        if (gossip.getPort() == Configuration.EPMD_PORT && answer != KeyResult.SAME) {
+            wrong(step, "no peer gossips at " + Addresses.text(gossip), JoinProblem.NOT_EPMD);
+            return;
+        }
         if (key.isEmpty() && answer != KeyResult.UNREACHABLE) {
             if (configuration.gossip().key().isPresent()) {
                 results.skipped(
@@ -158,7 +162,7 @@ final class PeerCheck {
                 step,
                 "port %d of %s cannot be reached"
                         .formatted(gossip.getPort(), gossip.getAddress().getHostAddress()),
-                "start the peer there, or open its gossip port to this host; if that host has"
+                "start the peer there with the same key-file, or open its gossip port to this host; if that host has"
                         + " several addresses, give it the same join, or set its gossip-address");
     }
 
@@ -277,13 +281,14 @@ final class PeerCheck {
                     step,
                     "%s cannot be reached from here: %s"
                             .formatted(other.gossipAddress(), failure.get()),
-                    "if it is running, open its gossip port to this host, or correct"
+                    "start the peer there; if it is running, open its gossip port to this host, or correct"
                             + " gossip-advertise there; if it is gone for good: 'epmesh forget %s'"
                                     .formatted(other.id().substring(0, 8)));
         } else if (other.state() == PeerEntry.State.ORPHANED) {
             wrong(
                     step,
-                    "is silent, although %s accepts connections".formatted(other.gossipAddress()),
+                    "is not answering, although %s accepts connections"
+                            .formatted(other.gossipAddress()),
                     "run 'epmesh doctor' there to see whether it can reach this host's gossip port;"
                             + " if it can, the peer hangs: check its log");
         } else if (isSilent) {
@@ -332,7 +337,7 @@ final class PeerCheck {
                     "advertise",
                     "%s does not answer, so other hosts reach this host's nodes only through a relay"
                             .formatted(Addresses.text(at)),
-                    "publish that port if ordinary nodes of other hosts must look them up");
+                    "publish that port if nodes without the Erlang client must look them up");
         }
     }
 
@@ -367,11 +372,15 @@ final class PeerCheck {
                                             JoinTarget.Multicast _ ->
                                             true;
                                 });
-        if (hasSeeds) {
+        boolean isExplained =
+                results.all().stream().anyMatch(it -> !it.isOk() && it.step().startsWith("join "));
+        if (hasSeeds && isExplained) {
+            wrong("peers", "no other peer found, although join is set", "see join above");
+        } else if (hasSeeds) {
             wrong(
                     "peers",
                     "no other peer found, although join is set",
-                    "this takes a few seconds after a start; if join is ok above, make sure that"
+                    "this takes a few seconds after a start; otherwise make sure that"
                             + " mesh-name and key-file are the same on all hosts, and that this"
                             + " host's gossip port is open to them at "
                             + Addresses.text(own.getLast()));

@@ -72,7 +72,7 @@ record PeerNetworks(int epmdPort, Inspector inspector, CheckResults results) {
                         results.note(
                                 STEP,
                                 text,
-                                "if they must use the same network as ordinary nodes, set advertise on that host to the address of its name"));
+                                "if they must use the same network as nodes without the client, set advertise on that host to the address of its name"));
         long late = answers.stream().filter(Future::isCancelled).count();
         if (late > 0) {
             results.skipped(

@@ -77,20 +77,13 @@ final class PortCheck {
                     "open that port, and try again");
         }
         return switch (walk.dial(at).handshake()) {
-            case Identified _ when walk.dial(at).identity().isPresent() -> {
-                String hint = "; if a node still cannot connect, check its cookie";
-                yield CheckResult.ok(
-                        step, node + " answers there" + (cookie.isEmpty() ? hint : ""));
-            }
+            case Identified _ when walk.dial(at).identity().isPresent() ->
+                    CheckResult.ok(step, node + " answers there");
             case Identified found ->
                     CheckResult.wrong(
                             step,
                             "the node on port %d is %s".formatted(port, found.fullName()),
-                            found.fullName().startsWith(node.name() + "@")
-                                    ? "use that name; nodes with -name and nodes with -sname never"
-                                            + " connect to each other"
-                                    : "the name is out of date: remove the mapping, or restart the"
-                                            + " node");
+                            otherNameAdvice(found.fullName(), at));
             case HandshakeResult.Encrypted() -> {
                 obstacle = "this user has no certificate that the node accepts";
                 yield CheckResult.ok(
@@ -127,6 +120,39 @@ final class PortCheck {
                                     .formatted(port, at.getAddress().getHostAddress(), reason),
                             familyAdvice(at).orElse(refusedAdvice));
         };
+    }
+
+    /// Erlang connects to a node only by its exact name.
+    private String otherNameAdvice(String found, InetSocketAddress at) {
+        Optional<FullName> real = FullName.read(found).filter(it -> it.name().equals(node.name()));
+        if (real.isEmpty()) {
+            return isMapped()
+                    ? ("map %s to its own port with 'epmesh add-node', or remove"
+                                    + " it: 'epmesh remove-node %s'")
+                            .formatted(node, node)
+                    : "the name is out of date: restart " + node;
+        }
+        if (real.get().hasLoopbackHost() && !inspector.isOwn(at.getAddress())) {
+            return "other hosts cannot call a node by that name: restart it with '%s %s'"
+                    .formatted(nameFlag(node), node);
+        }
+        String step =
+                isMapped()
+                        ? "map that name instead: 'epmesh add-node %s %s'"
+                                .formatted(
+                                        found, Addresses.text(walk.byMesh().findFirst().orElse(at)))
+                        : "use that name, which 'epmesh doctor %s' checks".formatted(found);
+        return isLong(real.get()) == isLong(node)
+                ? step
+                : step + "; nodes with -name and nodes with -sname never connect to each other";
+    }
+
+    private boolean isMapped() {
+        return walk.entry.filter(it -> it.source() == NodeEntry.Source.MAPPING).isPresent();
+    }
+
+    static String nameFlag(FullName name) {
+        return isLong(name) ? "-name" : "-sname";
     }
 
     /// The advice if the node listens in the other address family.

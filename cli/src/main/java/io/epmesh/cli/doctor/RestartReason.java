@@ -1,5 +1,6 @@
 package io.epmesh.cli.doctor;
 
+import io.epmesh.cli.terminal.Words;
 import io.epmesh.relay.Obstacle;
 
 /// The words for why a connection would end with a peer that carries it.
@@ -14,7 +15,7 @@ record RestartReason(String cause, String remedy) {
             case SOURCE_WITHOUT_CLIENT ->
                     new RestartReason(
                             "the caller connected without the Erlang client",
-                            "start both nodes with -epmd_module epmesh_epmd");
+                            "start both nodes after: " + Words.CLIENT_LINE);
             case SOURCE_DECLINED ->
                     new RestartReason(
                             "the caller's client did not ask for resumption",
@@ -40,7 +41,8 @@ record RestartReason(String cause, String remedy) {
                             "connect the two nodes again");
             case TARGET_WITHOUT_RELAY ->
                     new RestartReason(
-                            "the called node's peer has no relay", "set relay = module there");
+                            "the called node's peer has no relay",
+                            "set relay = module there, which carries the connections of nodes with the Erlang client");
             case TARGET_IN_OTHER_NETWORK ->
                     new RestartReason(
                             "the called node is named by an address at which its"

@@ -29,7 +29,9 @@ record Restarts(List<CableEntry> cables, CheckResults results) {
                     "relay",
                     "connections between nodes that survive a restart of this peer: " + surviving);
         }
-        if (own.size() > surviving || (hasRelay && own.isEmpty())) {
+        if (hasRelay && own.isEmpty()) {
+            results.ok("relay", "carries no connection between nodes now");
+        } else if (own.size() > surviving) {
             results.note(
                     "relay",
                     "connections between nodes that end if this peer stops: "

@@ -93,7 +93,7 @@ final class StackCheck {
         results.wrong(
                 step,
                 "exceeds the limits for one peer",
-                "see 'A peer is quarantined' in docs/troubleshooting.md");
+                "on that host, stop the program that registers names in a loop; 'epmd -names' lists them");
     }
 
     void alone() {

@@ -341,6 +341,11 @@ final class SystemInspector implements Inspector, AutoCloseable {
     }
 
     @Override
+    public boolean shellHasClient() {
+        return System.getenv().getOrDefault("ERL_AFLAGS", "").contains("-epmd_module epmesh_epmd");
+    }
+
+    @Override
     public boolean hasNodeCertificate() {
         return nodeTls.isPresent();
     }

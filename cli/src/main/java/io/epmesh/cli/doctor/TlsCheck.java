@@ -139,7 +139,7 @@ record TlsCheck(
     private void exposure(List<NodeEntry> clear, List<NodeEntry> encrypted) {
         List<NodeEntry> contained = clear.stream().filter(this::isOnlyInItsNetwork).toList();
         if (!contained.isEmpty()) {
-            results.note(
+            results.hardening(
                     "clear text",
                     "nodes in containers that accept clear text from their own network: "
                             + list(contained),
@@ -148,7 +148,7 @@ record TlsCheck(
         List<NodeEntry> exposed =
                 clear.stream().filter(it -> isExposed(it) && !contained.contains(it)).toList();
         if (!exposed.isEmpty()) {
-            results.note(
+            results.hardening(
                     "clear text",
                     "nodes that accept clear text from other hosts: " + list(exposed),
                     "anybody with the cookie can run code there, and the network sees all"
@@ -186,7 +186,7 @@ record TlsCheck(
                     "nodes accept clear text from other hosts while others of the same name use"
                             + " TLS: "
                             + list(open),
-                    "restart them with -args_file tls/vm.args of data-dir, see docs/tls.md, and"
+                    "restart them with -args_file tls/vm.args of data-dir, and"
                             + " check that no script overwrites ERL_AFLAGS");
         } else if (!clear.isEmpty() && !encrypted.isEmpty()) {
             results.note(

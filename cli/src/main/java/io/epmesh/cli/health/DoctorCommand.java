@@ -8,6 +8,7 @@ import io.epmesh.cli.command.UsageException;
 import io.epmesh.cli.doctor.CheckResult;
 import io.epmesh.cli.doctor.CheckResultJson;
 import io.epmesh.cli.doctor.Doctor;
+import io.epmesh.cli.doctor.Report;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Table;
 import io.epmesh.cli.terminal.Terminal;
@@ -57,15 +58,16 @@ public final class DoctorCommand implements Command {
 
     @Override
     public int run() throws IOException {
-        List<CheckResult> results = results();
+        Report report = report();
+        List<CheckResult> results = report.results();
         switch (peer.format) {
             case JSON -> peer.json(out -> CheckResultJson.write(out, results));
-            case TABLE -> results.forEach(this::print);
+            case TABLE -> print(report);
         }
         return results.stream().allMatch(CheckResult::isOk) ? ExitCode.OK : ExitCode.NO;
     }
 
-    private List<CheckResult> results() {
+    private Report report() {
         try {
             String name = node == null ? "" : node.replaceFirst("\\.$", "");
             if (node != null && (name.contains("@") || !DnsClient.isInMeshZone(name))) {
@@ -74,13 +76,13 @@ public final class DoctorCommand implements Command {
             if (cookieFile != null) {
                 throw new UsageException("--cookie-file needs NODE, the name of one node");
             }
-            return node == null ? host() : peer.doctor().discovery(name, peer.port());
+            return Report.of(node == null ? host() : peer.doctor().discovery(name, peer.port()));
         } catch (ConfigurationException e) {
-            return Doctor.host(e);
+            return Report.of(Doctor.host(e));
         }
     }
 
-    private List<CheckResult> node(FullName name) throws ConfigurationException {
+    private Report node(FullName name) throws ConfigurationException {
         Optional<Cookie> cookie =
                 Optional.ofNullable(cookieFile)
                         .map(it -> Arguments.cookie(it, peer.terminal().environment()));
@@ -90,16 +92,28 @@ public final class DoctorCommand implements Command {
                 .node(name, peer.port(), Configuration.of(sources, facts).dataDir(), cookie);
     }
 
-    private void print(CheckResult result) {
-        peer.terminal()
-                .out()
-                .println(
-                        Table.printable(
-                                "%-5s %s: %s"
-                                        .formatted(label(result), result.step(), result.text())));
-        if (!result.advice().isEmpty()) {
-            peer.terminal().out().println("      -> " + Table.printable(result.advice()));
+    private void print(Report report) {
+        report.results().stream().filter(it -> !it.isHardening()).forEach(this::print);
+        List<CheckResult> hardening =
+                report.results().stream().filter(CheckResult::isHardening).toList();
+        if (!hardening.isEmpty()) {
+            printLine("");
+            printLine("To harden this host:");
+            hardening.forEach(
+                    it -> printLine("- %s: %s; %s".formatted(it.step(), it.text(), it.advice())));
         }
+        report.callers().ifPresent(this::printLine);
+    }
+
+    private void print(CheckResult result) {
+        printLine("%-5s %s: %s".formatted(label(result), result.step(), result.text()));
+        if (!result.advice().isEmpty()) {
+            printLine("      -> " + result.advice());
+        }
+    }
+
+    private void printLine(String line) {
+        peer.terminal().out().println(Table.printable(line));
     }
 
     /// A short name belongs to this host, as in `lookup`.

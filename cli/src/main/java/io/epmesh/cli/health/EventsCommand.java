@@ -4,16 +4,22 @@ import io.epmesh.cli.command.Command;
 import io.epmesh.cli.command.ExitCode;
 import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.session.PeerOptions;
+import io.epmesh.cli.terminal.Format;
 import io.epmesh.cli.terminal.Terminal;
+import io.epmesh.cli.terminal.Words;
 import io.epmesh.names.Event;
 import io.epmesh.node.http.EventJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /// The command `events`.
 public final class EventsCommand implements Command {
     private final PeerOptions peer;
+    private final Set<String> kindsSeen = new HashSet<>();
     private boolean follow;
 
     public EventsCommand(Terminal terminal) {
@@ -49,6 +55,9 @@ public final class EventsCommand implements Command {
         try {
             for (Event event : events) {
                 peer.line(event.at() + " " + event, out -> EventJson.write(out, event));
+                if (peer.format == Format.TABLE && kindsSeen.add(event.kind())) {
+                    Words.explain(Stream.of(event.kind()), peer.terminal());
+                }
             }
             return !peer.terminal().out().checkError();
         } catch (IOException e) {

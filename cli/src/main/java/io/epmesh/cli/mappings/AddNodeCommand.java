@@ -1,5 +1,6 @@
 package io.epmesh.cli.mappings;
 
+import io.epmesh.base.network.HostPort;
 import io.epmesh.cli.command.Arguments;
 import io.epmesh.cli.command.Command;
 import io.epmesh.cli.command.EndpointArgument;
@@ -51,6 +52,8 @@ public final class AddNodeCommand implements Command {
                         "[HOST:]PORT",
                         "where the node listens; IPv6 addresses in brackets",
                         text -> endpoint = text)
+                .note(
+                        "A mapping tells all peers where a node without epmd listens. Nodes reach it if they load the Erlang client: see 'epmesh help env'.")
                 .example("epmesh add-node db@h2 10.0.0.2:9001");
     }
 
@@ -82,8 +85,8 @@ public final class AddNodeCommand implements Command {
         try {
             Optional<NodeEntry> found = client.lookup(name.toString());
             if (found.isPresent() && found.get().source() == NodeEntry.Source.MAPPING) {
-                return reach(client).notes(found.get(), hidesRegistration).stream()
-                        .map(sentence -> "\nnote: " + sentence)
+                return reach(client).advice(found.get(), hidesRegistration).stream()
+                        .map(line -> "\n" + line)
                         .collect(Collectors.joining());
             }
             return found.filter(entry -> entry.conflicting() && !override)
@@ -92,7 +95,9 @@ public final class AddNodeCommand implements Command {
         } catch (MeshClientException e) {
             return "\nnote: cannot tell which nodes can use it: "
                     + Table.printable(String.valueOf(e.getMessage()))
-                    + "\nnote: "
+                    + "\n"
+                    + MappingReach.USE_CLIENT
+                    + "\n"
                     + MappingReach.connectAll(name);
         }
     }
@@ -109,15 +114,27 @@ public final class AddNodeCommand implements Command {
     }
 
     private MappingReach reach(MeshClient client) throws MeshClientException {
-        List<PeerEntry> peers = client.peers();
-        int epmdPort = peers.stream().filter(PeerEntry::self).findFirst().orElseThrow().epmdPort();
+
         Duration timeout = peer.timing().limit(MappingProbes.TIMEOUT);
-        return new MappingReach(
-                client.settings(), peers, new MappingProbes(client, epmdPort, timeout));
+        return new MappingReach(client.settings(), client.peers(), new MappingProbes(timeout));
     }
 
-    private static String loopbackNote(MappingRequest request) {
-        return request.sharesLoopback()
+    /// Several peers on loopback, as in the demo, share one machine and need no tunnel.
+    private static boolean isOneMachine(MeshClient client) {
+        try {
+            List<PeerEntry> peers = client.peers();
+            return peers.size() > 1
+                    && peers.stream()
+                            .map(it -> HostPort.parseAddress(it.gossipAddress()))
+                            .allMatch(it ->
+                                    it.isPresent() && it.get().getAddress().isLoopbackAddress());
+        } catch (MeshClientException e) {
+            return false; // not known, so the note is printed
+        }
+    }
+
+    private static String loopbackNote(MeshClient client, MappingRequest request) {
+        return request.sharesLoopback() && !isOneMachine(client)
                 ? ("\nnote: %s is a loopback address, so each host that uses the mapping"
                                 + " needs its own tunnel there")
                         .formatted(request.hostName())
@@ -143,7 +160,7 @@ public final class AddNodeCommand implements Command {
                         peer.done(
                                 "added %s at %s".formatted(name, endpoint)
                                         + notes(client, name)
-                                        + loopbackNote(request)
+                                        + loopbackNote(client, request)
                                         + awaitHostsFile(client, name.host())),
                 client ->
                         override

@@ -6,14 +6,21 @@ import io.epmesh.cli.command.ExitCode;
 import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Terminal;
+import io.epmesh.names.NaturalOrder;
 import io.epmesh.names.NodeEntry;
+import io.epmesh.names.Scope;
+import io.epmesh.node.config.Spelling;
 import io.epmesh.node.http.MeshJson;
+import io.epmesh.node.session.MeshClient;
+import io.epmesh.node.session.MeshClientException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
 /// The command `lookup`.
 public final class LookupCommand implements Command {
+    private static final int MAX_NAMESAKES = 3;
+
     private final PeerOptions peer;
     private String node = "";
 
@@ -24,7 +31,10 @@ public final class LookupCommand implements Command {
     @Override
     public Usage usage() {
         return peer.usage("Shows one node.")
-                .operand("NODE", "full name, or short name on the peer's host", text -> node = text)
+                .operand(
+                        "NODE",
+                        "NAME@HOST, or only NAME for a node of this host",
+                        text -> node = text)
                 .example("epmesh lookup rabbit@h2");
     }
 
@@ -35,7 +45,7 @@ public final class LookupCommand implements Command {
         return peer.query(client -> {
             Optional<NodeEntry> found = client.lookup(node);
             if (found.isEmpty()) {
-                peer.terminal().error("node %s not found".formatted(node));
+                peer.terminal().error(notFound(client));
                 return ExitCode.NO;
             }
             NodeEntry entry = found.get();
@@ -43,5 +53,19 @@ public final class LookupCommand implements Command {
                     NodeRows.of(List.of(entry), client.peers()), out -> MeshJson.node(out, entry));
             return ExitCode.OK;
         });
+    }
+
+    private String notFound(MeshClient client) throws MeshClientException {
+        String name = node.split("@", 2)[0];
+        List<String> namesakes =
+                client.names(Scope.MESH, Optional.of(name + "@*")).stream()
+                        .map(it -> it.node().toString())
+                        .distinct()
+                        .sorted(NaturalOrder.TEXTS)
+                        .limit(MAX_NAMESAKES)
+                        .toList();
+        String where = node.contains("@") ? "" : " on this host";
+        return "node %s not found".formatted(node)
+                + Spelling.question(namesakes).map(it -> where + ". " + it).orElse("");
     }
 }

@@ -7,6 +7,7 @@ import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Table;
 import io.epmesh.cli.terminal.Terminal;
+import io.epmesh.cli.terminal.Words;
 import io.epmesh.names.NaturalOrder;
 import io.epmesh.names.rules.RuleEntry;
 import io.epmesh.names.rules.RuleId;
@@ -50,7 +51,7 @@ public final class CablesCommand implements Command {
             CableList list = client.cables();
             List<PeerRef> orphaned = Status.orphaned(client.peers().iterator());
             switch (peer.format) {
-                case TABLE -> tables(list, orphaned, peer.terminal().out());
+                case TABLE -> print(list, orphaned);
                 case JSON -> peer.json(out -> CableJson.cables(out, list, orphaned));
             }
             return ExitCode.OK;
@@ -84,9 +85,7 @@ public final class CablesCommand implements Command {
         return rules;
     }
 
-    private static void tables(CableList list, List<PeerRef> orphaned, PrintStream out) {
-        table(list.rules()).print(out);
-        out.println();
+    private static Table cableTable(CableList list) {
         Table cables =
                 new Table(
                         "RELAY",
@@ -117,13 +116,31 @@ public final class CablesCommand implements Command {
                     Long.toString(cable.bytesToSource()),
                     cable.resumable() ? "survives" : "ends");
         }
-        cables.print(out);
+        return cables;
+    }
+
+    private void print(CableList list, List<PeerRef> orphaned) {
+        PrintStream out = peer.terminal().out();
+        Table rules = table(list.rules());
+        if (list.rules().isEmpty()) {
+            out.println("nothing is cut or slowed");
+        } else {
+            rules.print(out);
+        }
+        out.println();
+        if (list.cables().isEmpty()) {
+            out.println(
+                    "no cables: no connection between nodes passes through a relay. See 'epmesh help cut'");
+        } else {
+            cableTable(list).print(out);
+        }
+        Words.explain(rules.cells(), peer.terminal());
         list.silent().stream()
                 .sorted(NaturalOrder.TEXTS)
                 .forEach(silent -> out.println("silent: " + Table.printable(silent)));
         for (PeerRef each : NaturalOrder.sorted(orphaned, PeerRef::name)) {
             out.printf(
-                    "orphaned: %s (if it has cables, they are not listed)%n",
+                    "orphaned: %s (not answering, so its cables are not listed)%n",
                     Table.printable(each.name()));
         }
     }

@@ -5,9 +5,11 @@ import io.epmesh.cli.command.Arguments;
 import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.command.UsageException;
 import io.epmesh.cli.session.PeerOptions;
+import io.epmesh.cli.terminal.Words;
 import io.epmesh.names.rules.Links;
 import io.epmesh.names.rules.Partition;
 import io.epmesh.names.rules.RuleRequest;
+import io.epmesh.names.rules.RuleResult;
 import io.epmesh.names.rules.Sides;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -41,11 +43,11 @@ final class RuleOptions {
     Usage addTreatmentsTo(Usage usage) {
         return usage.flag(
                         List.of("--stall"),
-                        "nothing passes, and neither end is notified (default)",
+                        "block the traffic, and notify neither node (default)",
                         () -> choose(Effect.stall()))
                 .flag(
                         List.of("--reset"),
-                        "resets both ends, and any new cables",
+                        "close the connections at once, and any new ones",
                         () -> choose(Effect.reset()));
     }
 
@@ -87,12 +89,27 @@ final class RuleOptions {
                 Arguments.checked(() ->
                         new RuleRequest(
                                 links.get(), effect.get(), oneWay, RuleRequest.lasts(duration)));
+        return peer.changeRules(
+                result -> headline(done, request, result), client -> client.cut(request));
+    }
+
+    /// Counts only the pairs that have a cable, since the rule does not affect the others yet.
+    private String headline(String done, RuleRequest request, RuleResult result) {
         int pairs = request.links().all().size();
+        if (pairs == 0) {
+            return "cut nothing: any two of these nodes share a group";
+        }
+        long idle =
+                result.remarks().stream()
+                        .filter(it -> it.kind() == RuleResult.Remark.Kind.NO_CABLE)
+                        .count();
         String time = request.lasts().isPresent() ? "for " + duration : "until fixed";
-        String text =
-                pairs == 0
-                        ? "cut nothing: any two of these nodes share a group"
-                        : "%s %d %s %s".formatted(done, pairs, pairs == 1 ? "pair" : "pairs", time);
-        return peer.changeRules(_ -> text, client -> client.cut(request));
+        if (idle >= pairs) {
+            return ("%s nothing yet: no cable (a connection through a peer) is known"
+                            + " between these nodes. The rule stays %s")
+                    .formatted(done, time);
+        }
+        String part = idle == 0 ? "" : (pairs - idle) + " of ";
+        return "%s %s%s %s".formatted(done, part, Words.count(pairs, "pair"), time);
     }
 }

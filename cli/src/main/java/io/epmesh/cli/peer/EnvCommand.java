@@ -8,6 +8,7 @@ import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Format;
 import io.epmesh.cli.terminal.Terminal;
+import io.epmesh.cli.terminal.Words;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationException;
 import io.epmesh.node.config.ConfigurationKey;
@@ -50,7 +51,7 @@ public final class EnvCommand implements Command {
 
     @Override
     public Usage usage() {
-        return peer.usage("Prints the variables with which ordinary nodes use the whole mesh.")
+        return peer.usage("Prints the variables with which nodes use the whole mesh.")
                 .option(
                         "--extend",
                         "FILE",
@@ -58,13 +59,16 @@ public final class EnvCommand implements Command {
                         text -> extended = Arguments.file("--extend", text))
                 .flag(
                         List.of("--client"),
-                        "nodes load the Erlang client, without a rebuild",
+                        "recommended: nodes load epmesh's Erlang client, and reach every node and mapping directly. Needs OTP 25 or newer, and no rebuild",
                         () -> client = true)
                 .flag(
                         List.of("--tls"),
                         "nodes encrypt their connections with this host's certificate",
                         () -> tls = true)
                 .flag(List.of("--ipv6"), "with --tls: nodes connect over IPv6", () -> ipv6 = true)
+                .note(
+                        "Without --client, nodes only learn the mesh's host names. They cannot reach a mapped node whose host is in DNS but has no epmd. Either way, only nodes that start afterwards in this shell are affected.")
+                .example(Words.CLIENT_LINE)
                 .example("eval \"$(epmesh env)\"");
     }
 

@@ -98,10 +98,11 @@ public final class StartCommand implements Command {
 
     private void add(ConfigurationKey key, Usage usage) {
         String name = "--" + key.key();
+        String meaning = "%s (default: %s)".formatted(key.meaning(), key.byDefault());
         if (key.label().equals("BOOLEAN")) {
-            usage.optional(name, key.label(), key.meaning(), text -> flags.put(key, text));
+            usage.optional(name, key.label(), meaning, text -> flags.put(key, text));
         } else {
-            usage.option(name, key.label(), key.meaning(), text -> flags.put(key, text));
+            usage.option(name, key.label(), meaning, text -> flags.put(key, text));
         }
     }
 

@@ -10,6 +10,7 @@ import io.epmesh.cli.terminal.Format;
 import io.epmesh.cli.terminal.Table;
 import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.cli.terminal.Timing;
+import io.epmesh.cli.terminal.Words;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.rules.RuleResult;
 import io.epmesh.node.config.ConfigurationException;
@@ -180,7 +181,10 @@ public final class PeerOptions {
     /// Writes a result in the requested format.
     public void print(Table table, Json json) throws IOException {
         switch (format) {
-            case TABLE -> table.print(terminal.out());
+            case TABLE -> {
+                table.print(terminal.out());
+                Words.explain(table.cells(), terminal);
+            }
             case JSON -> json(json);
         }
     }

@@ -74,8 +74,10 @@ final class RuleOutput {
         String one = Table.printable(remark.one());
         String other = Table.printable(remark.other());
         boolean isPair = !(one + other).matches(".*[*?].*");
-        return "Ordinary nodes need relay = all on both hosts. If they connected before that, they"
-                + " have no cable until they reconnect: restart one of the two,"
+        return "A connection gets a cable if the called node's peer runs with '--relay"
+                + " all'. If the caller has the Erlang client, its own peer needs that"
+                + " instead.\n"
+                + "Nodes that connected before must reconnect: restart one of the two,"
                 + " or type in the shell of %s:".formatted(isPair ? one : "one")
                 + " erlang:disconnect_node('%s')."
                         .formatted(isPair ? other : "NAME@HOST of the other");

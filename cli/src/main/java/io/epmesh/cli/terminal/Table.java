@@ -4,6 +4,7 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Rows of text in aligned columns. Columns without any text are left out.
 public final class Table {
@@ -17,6 +18,11 @@ public final class Table {
 
     public void row(String... cells) {
         rows.add(IntStream.range(0, cells.length).mapToObj(i -> printable(cells[i])).toList());
+    }
+
+    /// {@return the cells of all rows}
+    public Stream<String> cells() {
+        return rows.stream().flatMap(List::stream);
     }
 
     public void print(PrintStream out) {

@@ -49,6 +49,7 @@ final class FakeInspector implements Inspector {
     final Set<Integer> withoutSsl = new HashSet<>();
     CookieResult cookieResult = CookieResult.UNKNOWN;
     boolean hasNodeCertificate;
+    boolean shellHasClient;
     boolean isSlow;
     Optional<String> withoutNativeTls = Optional.empty();
     Optional<Readiness> readiness = Optional.empty();
@@ -193,6 +194,11 @@ final class FakeInspector implements Inspector {
     public CookieResult checkCookie(
             InetSocketAddress at, HandshakeResult.Identified node, Cookie cookie) {
         return cookieResult;
+    }
+
+    @Override
+    public boolean shellHasClient() {
+        return shellHasClient;
     }
 
     @Override

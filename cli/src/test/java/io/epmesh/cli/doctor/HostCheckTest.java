@@ -284,7 +284,7 @@ class HostCheckTest {
         assertThat(wrong()).as("a fresh installation").isEmpty();
         assertThat(advice())
                 .singleElement()
-                .satisfies(it -> assertThat(it.advice()).startsWith("epmd-allow = peers"));
+                .satisfies(it -> assertThat(it.advice()).startsWith("set epmd-allow = peers"));
     }
 
     @Test
@@ -305,7 +305,7 @@ class HostCheckTest {
                 .extracting(it -> it.step() + ": " + it.text())
                 .containsExactly(
                         "peer h3: 192.0.2.3:4370 cannot be reached from here: Connection refused",
-                        "peer h4: is silent, although 192.0.2.4:4370 accepts connections");
+                        "peer h4: is not answering, although 192.0.2.4:4370 accepts connections");
     }
 
     @Test

@@ -128,7 +128,7 @@ final class MappingAddressesTest {
                         List.of(),
                         PEERS,
                         new Status("", true, List.of(), List.of(), DivergenceTimes.Summary.NONE));
-        return NodeCheck.run(FullName.parse(node), 4369, Optional.empty(), inspector);
+        return NodeCheck.run(FullName.parse(node), 4369, Optional.empty(), inspector).results();
     }
 
     private void resolves(String host, String address) {

@@ -41,8 +41,8 @@ class NameResultsTest {
     }
 
     @Test
-    void host_thatNobodyKnows_namesTheVariable() {
-        assertThat(host("b@h2").advice()).contains("'epmesh env'");
+    void host_thatNobodyKnows_isNotBlamedOnTheVariable() {
+        assertThat(host("b@h2").advice()).contains("check its spelling");
     }
 
     @Test
@@ -79,6 +79,6 @@ class NameResultsTest {
     }
 
     private List<CheckResult> node(String node) {
-        return NodeCheck.run(FullName.parse(node), 4369, Optional.empty(), inspector);
+        return NodeCheck.run(FullName.parse(node), 4369, Optional.empty(), inspector).results();
     }
 }

@@ -56,8 +56,7 @@ class NodeCheckTest {
                         "mesh: b@h2 is at 192.0.2.2 port 9100",
                         "host: h2 is 192.0.2.2",
                         "epmd: its host's epmd says port 9100",
-                        "distribution port: b@h2 answers there; if a node still cannot connect,"
-                                + " check its cookie");
+                        "distribution port: b@h2 answers there");
     }
 
     @Test
@@ -120,7 +119,13 @@ class NodeCheckTest {
                 FakeInspector.at("127.0.0.1", 9100),
                 new HandshakeResult.Identified("b@localhost", OptionalLong.of(1)));
 
-        assertThat(NodeCheck.run(FullName.parse("b@localhost"), 4369, Optional.empty(), inspector))
+        assertThat(
+                        NodeCheck.run(
+                                        FullName.parse("b@localhost"),
+                                        4369,
+                                        Optional.empty(),
+                                        inspector)
+                                .results())
                 .allMatch(CheckResult::isOk)
                 .anyMatch(it -> it.advice().contains("other hosts do not see it"));
     }
@@ -155,7 +160,7 @@ class NodeCheckTest {
     void run_orphaned_isSaid() {
         inspector.nodes.put("b@h2", entry(9100, NodeEntry.State.ORPHANED));
         assertThat(wrong())
-                .containsExactly("mesh: b@h2 is known, but the peer of its host is silent");
+                .containsExactly("mesh: b@h2 is known, but the peer of its host is not answering");
     }
 
     @Test
@@ -194,6 +199,7 @@ class NodeCheckTest {
                 .extracting(CheckResult::advice)
                 .asString()
                 .contains("open the");
+        inspector.own.add(PORT.getAddress());
         inspector.nodes.put("b@h2", entry(9100, NodeEntry.State.UP, Optional.of(self.id())));
         assertThat(results())
                 .last()
@@ -305,7 +311,7 @@ class NodeCheckTest {
         inspector.nodes.put("b@h2", entry(9200, NodeEntry.State.ORPHANED));
         assertThat(wrong())
                 .containsExactly(
-                        "mesh: b@h2 is known, but the peer of its host is silent",
+                        "mesh: b@h2 is known, but the peer of its host is not answering",
                         "distribution port: port 9200 of 192.0.2.2: Connection refused",
                         "agreement: the mesh says port 9200, but the epmd on its host says 9100");
     }
@@ -351,7 +357,8 @@ class NodeCheckTest {
                             Instant.EPOCH));
         }
         assertThat(wrong())
-                .containsExactly("cut: a rule made on h1 applies between *@h1 and *@h2: stall");
+                .containsExactly(
+                        "cut: traffic blocked one way between *@h1 and *@h2, by a rule made on h1");
     }
 
     @Test
@@ -382,7 +389,7 @@ class NodeCheckTest {
         assertThat(results().toString()).contains("answers there").doesNotContain("not running");
         map();
         assertThat(results().toString())
-                .contains("only nodes with -epmd_module")
+                .contains("epmesh env --client")
                 .doesNotContain("not running");
     }
 
@@ -461,6 +468,6 @@ class NodeCheckTest {
     }
 
     private List<CheckResult> results() {
-        return NodeCheck.run(FullName.parse("b@h2"), 4369, Optional.empty(), inspector);
+        return NodeCheck.run(FullName.parse("b@h2"), 4369, Optional.empty(), inspector).results();
     }
 }

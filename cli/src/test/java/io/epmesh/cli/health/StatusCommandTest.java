@@ -36,21 +36,30 @@ class StatusCommandTest {
         assertThat(out.toString(UTF_8))
                 .isEqualTo(
                         """
-                        DIGEST      PEERS
-                        cafe        h1
-                        f00d        h2
-                        (silent)    0123456789abcdef0123456789abcdef
-                        (orphaned)  ffeeddccbbaa99887766554433221100
-
                         PEER  UPTIME  ROUND-TRIP  MEMORY  CLOCK
                         h1    ?                   ?
                         h2    60 min  1.3 ms      72 MiB  -3 ms
 
+                        Peers with the same digest have the same data:
+                        DIGEST  PEERS
+                        cafe    h1
+                        f00d    h2
+
                         h2 lacks 4 changes in the names of h1
                         h2 lacks 1 change and is 2 changes ahead in the mappings and cuts
                         h2 disagrees on the state of the names of ffeeddccbbaa99887766554433221100
-                        not converged for 0.8 s; earlier disagreements: 2, of which the last took \
-                        1.2 s, and 99 % at most 2.5 s; orphaned: ffeeddccbbaa99887766554433221100
+                        this peer  h1, joined
+                        hosts      2 of 4 up; not answering: 0123456789abcdef0123456789abcdef \
+                        ffeeddccbbaa99887766554433221100
+                        nodes      1 registered
+                        mappings   1; 1 name in conflict, see 'epmesh mappings'
+                        cuts       1 in force; 'epmesh cables' lists them, 'epmesh fix --all' ends them
+                                   traffic blocked one way between *@h2 and a@h1, 9 min left
+                        dashboard  off
+
+                        not converged for 0.8 s (the peers that answer disagree; \
+                        0123456789abcdef0123456789abcdef ffeeddccbbaa99887766554433221100 \
+                        may have other data)
                         """);
         mesh.status =
                 CompletableFuture.completedFuture(
@@ -61,6 +70,11 @@ class StatusCommandTest {
                                 List.of(),
                                 DivergenceTimes.Summary.NONE));
         assertThat(run("status")).isZero();
+        assertThat(out.toString(UTF_8).lines())
+                .last()
+                .asString()
+                .startsWith("converged ")
+                .endsWith("may have other data)");
         assertThat(run("status", "--format=json")).isZero();
         assertThat(out.toString(UTF_8))
                 .contains("\"converged\":true")
@@ -81,7 +95,7 @@ class StatusCommandTest {
         mesh.readiness = _ -> Samples.NOT_JOINED;
         assertThat(run("status")).isZero();
         assertThat(out.toString(UTF_8))
-                .contains("(orphaned)", "join h1: is down: start it", "not joined")
+                .contains("not answering: ffee", "join h1: is down: start it", "not joined")
                 .doesNotContain("converged");
         assertThat(run("status", "--format=json")).isZero();
         assertThat(out.toString(UTF_8))
@@ -103,8 +117,9 @@ class StatusCommandTest {
                                 List.of(new Status.PeerRef("b".repeat(32), "h5")),
                                 DivergenceTimes.Summary.NONE));
         assertThat(run("status")).isEqualTo(1);
-        assertThat(out.toString(UTF_8).lines())
-                .contains("cafe        h1 h5(aaaaaaaa)", "(silent)    h5(bbbbbbbb)");
+        assertThat(out.toString(UTF_8))
+                .contains("2 of 4 up", "h5(bbbbbbbb) may have other data")
+                .doesNotContain("cafe");
     }
 
     @Test
@@ -120,7 +135,10 @@ class StatusCommandTest {
                                 DivergenceTimes.Summary.NONE));
         mesh.peers = List.of(Samples.SELF, Samples.NEWCOMER);
         assertThat(run("status")).isEqualTo(1);
-        assertThat(out.toString(UTF_8).lines()).contains("(silent)  h9", "not converged");
+        assertThat(out.toString(UTF_8).lines())
+                .contains(
+                        "hosts      1 of 2 up; not answering: h9",
+                        "not converged (the peers that answer agree; h9 may have other data)");
     }
 
     private int run(String... arguments) {

@@ -2,11 +2,14 @@ package io.epmesh.cli.mappings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.cli.terminal.Words;
+import io.epmesh.cli.way.OrdinaryWay;
 import io.epmesh.epmd.client.EpmdResult;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
+import io.epmesh.names.PeerEntry;
 import io.epmesh.node.Samples;
 import io.epmesh.node.config.Setting;
 import java.net.InetAddress;
@@ -23,62 +26,67 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The peer's host is h1, at 10.0.0.1. The epmds list the nodes called `listed`.
-class MappingReachTest implements MappingReach.Surroundings {
+class MappingReachTest implements OrdinaryWay.Probes {
     private static final String FLAG = "'-connect_all false'";
     private static final Map<String, String> SYSTEM =
-            Map.of("10.0.0.7", "10.0.0.7", "known", "10.0.0.8");
+            Map.of("10.0.0.7", "10.0.0.7", "known", "10.0.0.8", "h1", "10.0.0.1", "h9", "10.0.0.9");
 
-    private final List<NodeEntry> mapped = new ArrayList<>();
-    private Setting dns = new Setting("dns", "127.0.0.1:4373", "default");
+    private final List<PeerEntry> peers = new ArrayList<>(List.of(Samples.SELF));
 
     @ParameterizedTest
     @CsvSource({"listed@known, 10.0.0.8", "listed@10.0.0.7, 10.0.0.7"})
-    void notes_hostWithDnsAndEpmd_areNone(String node, String address) throws Exception {
+    void notes_hostWithDnsAndEpmd_areNone(String node, String address) {
         assertThat(add(node, address, false)).isEmpty();
     }
 
     @Test
-    void notes_overrideOnItsOwnHost_areNone() throws Exception {
+    void notes_overrideOnItsOwnHost_areNone() {
         assertThat(add("x@h1", "10.0.0.1", true)).isEmpty();
     }
 
     @ParameterizedTest
     @CsvSource({"x@mesh, 10.0.0.9", "x@h1, 10.0.0.1"})
-    void notes_allNodesReachIt_nameOnlyTheFlag(String node, String address) throws Exception {
+    void notes_allNodesReachIt_nameOnlyTheFlag(String node, String address) {
         assertThat(add(node, address, false)).singleElement().asString().contains(FLAG);
     }
 
     @ParameterizedTest
     @CsvSource({
-        "x@h1, 10.0.0.9, can use it: for all others h1 is 10.0.0.1",
-        "listed@known, 10.0.0.9, can use it: for all others known is 10.0.0.8",
-        "x@10.0.0.7, 10.0.0.7, can use it: no epmd at 10.0.0.7 lists x at that port",
-        "x@h3, 10.0.0.3, connect through their peer",
-        "listed@h3, 10.0.0.3, need 'epmesh env' to resolve h3"
+        "x@h1, 10.0.0.9",
+        "listed@known, 10.0.0.9",
+        "x@10.0.0.7, 10.0.0.7",
+        "x@h3, 10.0.0.3",
+        "listed@h3, 10.0.0.3"
     })
-    void notes_notAllNodesReachIt_sayWhichDo(String node, String address, String expected)
-            throws Exception {
+    void notes_notAllNodesReachIt_leadWithTheLineToPaste(String node, String address) {
         assertThat(add(node, address, false))
                 .satisfiesExactly(
-                        it -> assertThat(it).contains(expected),
+                        it -> assertThat(it).endsWith(Words.CLIENT_LINE),
                         it -> assertThat(it).contains(FLAG));
     }
 
-    @Test
-    void notes_epmdLacksAnotherMappedNode_sayThatThePeerForwards() throws Exception {
-        var _ = add("stopped@h3", "10.0.0.3", false);
-        assertThat(add("listed@h3", "10.0.0.3", false).getFirst()).contains("through their peer");
-    }
-
     @ParameterizedTest
-    @CsvSource({"flag, this peer has dns = off", "default, through their peer"})
-    void notes_noNameServer_dependOnTheHostsFile(String origin, String expected) throws Exception {
-        dns = new Setting("dns", "off", origin);
-        assertThat(add("x@h3", "10.0.0.3", false).getFirst()).contains(expected);
+    @CsvSource({"h9, UP, 0", "h9, ORPHANED, 1", "unresolved, UP, 1"})
+    void notes_hostWithAPeer_needTheClientUnlessItRunsAndResolves(
+            String host, PeerEntry.State state, int lines) {
+        peers.add(
+                new PeerEntry(
+                        "9".repeat(32),
+                        List.of(host),
+                        state,
+                        List.of("10.0.0.9"),
+                        4369,
+                        "10.0.0.9:4370",
+                        "1",
+                        1,
+                        0,
+                        Optional.empty(),
+                        false));
+        assertThat(add("x@" + host, "10.0.0.9", true)).hasSize(lines);
     }
 
-    private List<String> add(String node, String address, boolean overrides) throws Exception {
-        mapped.add(
+    private List<String> add(String node, String address, boolean overrides) {
+        NodeEntry mapping =
                 new NodeEntry(
                         FullName.parse(node),
                         NodeEntry.HostIs.ASSUMED,
@@ -91,10 +99,9 @@ class MappingReachTest implements MappingReach.Surroundings {
                         OptionalLong.empty(),
                         Instant.EPOCH,
                         NodeEntry.Protocol.UNREGISTERED,
-                        NodeEntry.Standing.SOLE));
-        List<Setting> settings = List.of(dns, new Setting("mesh-host", "mesh", "flag"));
-        return new MappingReach(settings, List.of(Samples.SELF), this)
-                .notes(mapped.getLast(), overrides);
+                        NodeEntry.Standing.SOLE);
+        List<Setting> settings = List.of(new Setting("mesh-host", "mesh", "flag"));
+        return new MappingReach(settings, peers, this).advice(mapping, overrides);
     }
 
     @Override
@@ -103,24 +110,9 @@ class MappingReachTest implements MappingReach.Surroundings {
     }
 
     @Override
-    public int epmdPort() {
-        return 4369;
-    }
-
-    @Override
     public EpmdResult.OfLookup port(InetSocketAddress epmd, String name) {
         return name.equals("listed")
                 ? new EpmdResult.Found(new NodeName(name), PortInfo.ofErlangNode(9100))
                 : new EpmdResult.NotFound();
-    }
-
-    @Override
-    public List<NodeEntry> mappedOn(String host) {
-        return mapped.stream().filter(it -> it.node().host().equals(host)).toList();
-    }
-
-    @Override
-    public boolean hasEpmd(List<NodeEntry> nodes) {
-        return nodes.stream().allMatch(it -> it.node().name().equals("listed"));
     }
 }

@@ -61,25 +61,18 @@ public final class MappedHosts {
 
     /// Whether an epmd at the mapped address knows all of the host's nodes. Blocks.
     boolean hasEpmd(HostRoute.Mapped host) {
-        return hasEpmd(host.nodes(), epmdPort, EPMD_TIMEOUT);
-    }
-
-    /// {@return whether one epmd lists all of these mapped nodes, at their address and ports}
-    /// Blocks.
-    ///
-    /// @param nodes at least one
-    public static boolean hasEpmd(List<NodeEntry> nodes, int epmdPort, Duration timeout) {
+        List<NodeEntry> nodes = host.nodes();
         Optional<InetAddress> address = Addresses.parseRemote(nodes.getFirst().address());
         return address.isPresent()
                 && nodes.size() < HostNodes.SAMPLE
                 && nodes.stream().map(NodeEntry::address).distinct().count() == 1
-                && names(new InetSocketAddress(address.get(), epmdPort), timeout)
+                && names(new InetSocketAddress(address.get(), epmdPort))
                         instanceof EpmdResult.Listed(int _, List<NamedPort> listed)
                 && nodes.stream().allMatch(node -> isListed(node, listed));
     }
 
-    private static EpmdResult.OfNames names(InetSocketAddress epmd, Duration timeout) {
-        return new EpmdClient(epmd, timeout).names();
+    private static EpmdResult.OfNames names(InetSocketAddress epmd) {
+        return new EpmdClient(epmd, EPMD_TIMEOUT).names();
     }
 
     private static boolean isListed(NodeEntry node, List<NamedPort> listed) {
