@@ -47,7 +47,10 @@ final class StackException extends IOException {
         return new JoinProblem(
                 SETTING,
                 "%s does not start (%s)".formatted(stack, messages(failure)),
-                "correct that; the peer tries again every few seconds");
+                (messages(failure).contains("not recognized")
+                                ? "correct or remove those attributes"
+                                : "correct that")
+                        + "; the peer tries again every few seconds");
     }
 
     /// JGroups names the attribute in the outer exception, and the reason in the innermost.

@@ -12,12 +12,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jgroups.conf.ProtocolConfiguration;
 import org.jgroups.conf.XmlConfigurator;
 import org.jgroups.protocols.Discovery;
 import org.jgroups.protocols.TP;
 import org.jgroups.protocols.pbcast.GMS;
 import org.jgroups.stack.Protocol;
+import org.jgroups.util.Util;
 
 /// Reads a stack in JGroups' XML, with its variables replaced.
 final class StackFile {
@@ -25,6 +28,12 @@ final class StackFile {
 
     /// JGroups' parser takes these for elements.
     private static final String DECLARATIONS = "(?s)<\\?.*?\\?>";
+
+    private static final String COMMENTS = "(?s)<!--.*?-->";
+
+    /// Also matches comments, so that an `<include>` inside one is skipped.
+    private static final Pattern INCLUDE =
+            Pattern.compile(COMMENTS + "|(<include\\b[^>]*?\\sfile\\s*=\\s*\")([^\"]*)");
 
     private StackFile() {}
 
@@ -51,9 +60,13 @@ final class StackFile {
     /// The protocols, the transport first.
     static List<Layer> read(String name) throws StackException {
         List<Layer> layers = new ArrayList<>();
-        for (ProtocolConfiguration protocol : parse(name, text(name))) {
+        List<ProtocolConfiguration> protocols = parse(name, text(name));
+        List<String> names =
+                protocols.stream().map(ProtocolConfiguration::getProtocolName).toList();
+        for (ProtocolConfiguration protocol : protocols) {
             protocol.substituteVariables();
-            layers.add(new Layer(load(name, protocol), protocol));
+            layers.add(new Layer(load(name, protocol, names), protocol));
+            FileAdvice.refuseDataSource(layers.getLast());
         }
         if (layers.isEmpty()
                 || !layers.getFirst().is(TP.class)
@@ -61,7 +74,7 @@ final class StackFile {
                 || layers.stream().noneMatch(it -> it.is(GMS.class))) {
             throw new StackException(
                     name + " is not a whole stack",
-                    "begin it with a transport, and add a discovery protocol and pbcast.GMS");
+                    "begin it with a transport such as <TCP/>, and add a discovery protocol such as <TCPPING/>, and <pbcast.GMS/>");
         }
         return layers;
     }
@@ -88,14 +101,15 @@ final class StackFile {
         String advice =
                 "give it one <config> element with an element for each protocol, and put values in double quotes";
         String elements = text.replaceAll(DECLARATIONS, "");
+        FileAdvice.refuseOtherProducts(name, elements.replaceAll(COMMENTS, ""));
         // JGroups would drop such a value, or give it to another attribute.
         if (elements.replaceAll("(?s)<!--.*?-->|=\\s*\"(?:[^\"\\\\]++|\\\\.)*+\"", "").contains("=")
                 || !elements.contains("</config")) {
             throw new StackException(name + " is not in JGroups' XML", advice);
         }
+        byte[] located = locateIncludes(name, elements).getBytes(StandardCharsets.UTF_8);
         try {
-            return XmlConfigurator.getInstance(
-                            new ByteArrayInputStream(elements.getBytes(StandardCharsets.UTF_8)))
+            return XmlConfigurator.getInstance(new ByteArrayInputStream(located))
                     .getProtocolStack();
         } catch (IOException e) {
             throw new StackException(
@@ -103,14 +117,45 @@ final class StackFile {
         }
     }
 
-    private static Class<? extends Protocol> load(String name, ProtocolConfiguration protocol)
-            throws StackException {
+    /// JGroups would look only in the working directory and in its jars.
+    private static String locateIncludes(String name, String elements) throws StackException {
+        StringBuilder located = new StringBuilder();
+        Matcher include = INCLUDE.matcher(elements);
+        while (include.find()) {
+            String written = include.group(2);
+            if (written != null) {
+                String file = Objects.requireNonNullElse(Util.substituteVariable(written), written);
+                include.appendReplacement(
+                        located, "$1" + Matcher.quoteReplacement(locate(name, file)));
+            }
+        }
+        return include.appendTail(located).toString();
+    }
+
+    private static String locate(String name, String included) throws StackException {
+        Path sibling = Path.of(name).resolveSibling(included);
+        if (Files.isReadable(sibling)) {
+            return sibling.toUri().toASCIIString(); // JGroups' parser garbles other characters
+        }
+        boolean isElsewhere =
+                included.contains(":") // a URL
+                        || Files.isReadable(Path.of(included))
+                        || Thread.currentThread().getContextClassLoader().getResource(included)
+                                != null;
+        if (isElsewhere && !Files.exists(sibling)) {
+            return included;
+        }
+        throw new StackException(
+                "%s includes %s, which cannot be read".formatted(name, included),
+                "put it at %s, readable for the peer's user".formatted(sibling));
+    }
+
+    private static Class<? extends Protocol> load(
+            String name, ProtocolConfiguration protocol, List<String> all) throws StackException {
         try {
             return protocol.loadProtocolClass(StackFile.class).asSubclass(Protocol.class);
         } catch (Exception unknown) { // JGroups declares nothing narrower
-            throw new StackException(
-                    "%s has the unknown protocol %s".formatted(name, protocol.getProtocolName()),
-                    "correct the name, or put its jars into gossip-plugins and restart the peer");
+            throw FileAdvice.unknown(name, protocol.getProtocolName(), all);
         }
     }
 }
