@@ -9,9 +9,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
+import org.jgroups.stack.Protocol;
 
 /// Loads the jars of `gossip-plugins`. A plug-in registers its ids with JGroups once for the whole
 /// process, so a directory keeps its first loader.
@@ -43,6 +45,13 @@ final class Plugins {
                                         new URLClassLoader(
                                                 jars.toArray(URL[]::new),
                                                 Plugins.class.getClassLoader())));
+    }
+
+    /// Whether a protocol comes from outside JGroups' jar. Plug-ins use its package names too. Code
+    /// sources do not tell, since they differ for the classes of a class archive.
+    static boolean isPlugin(Class<?> protocol) {
+        return !Objects.equals(protocol.getClassLoader(), Protocol.class.getClassLoader())
+                || !protocol.getName().startsWith("org.jgroups.");
     }
 
     /// A class loader skips a bad jar without a word.

@@ -7,22 +7,17 @@ import io.epmesh.gossip.stack.StackFile.Layer;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jgroups.JChannel;
 import org.jgroups.conf.ProtocolConfiguration;
 import org.jgroups.conf.ProtocolStackConfigurator;
-import org.jgroups.protocols.BPING;
 import org.jgroups.protocols.FD_SOCK;
 import org.jgroups.protocols.FD_SOCK2;
-import org.jgroups.protocols.MPING;
 import org.jgroups.protocols.TCP;
 import org.jgroups.protocols.TCPPING;
 import org.jgroups.protocols.TP;
 import org.jgroups.protocols.TUNNEL;
 import org.jgroups.protocols.pbcast.GMS;
-import org.jgroups.protocols.relay.RELAY;
 import org.jgroups.stack.Protocol;
 import org.jgroups.util.SocketFactory;
 import org.jgroups.util.Util;
@@ -31,8 +26,6 @@ import org.jgroups.util.Util;
 /// would let a stranger past the mesh's key is removed or refused. It does not change once it is
 /// made.
 final class StackPlan {
-    private static final String ALLOW =
-            "or set insecure-gossip = true if you trust the whole network";
 
     /// What the hosts of `join` are to a stack.
     enum JoinRole {
@@ -79,7 +72,7 @@ final class StackPlan {
     /// Whether the transport gets all its connections from JGroups' socket factory.
     private boolean takesSockets() {
         return (transport.is(TCP.class) || transport.is(TUNNEL.class))
-                && bypass(transport).isEmpty();
+                && AllowedProtocols.bypassingAttributes(transport).isEmpty();
     }
 
     boolean hasTls() {
@@ -103,21 +96,17 @@ final class StackPlan {
     }
 
     private void secure(boolean hasKey) throws StackException {
-        if (!transport.is(TCP.class) && !isTunnel()) {
+        if (!AllowedProtocols.contains(transport.type())) {
             throw new StackException(
                     "the mesh's key cannot protect gossip over " + transport.name(),
-                    "use TCP or TUNNEL, " + ALLOW);
+                    FileAdvice.USE_TCP + ", " + AllowedProtocols.OR_INSECURE);
         }
         if (!hasKey) {
             throw new StackException(
                     "gossip is neither encrypted nor authenticated without a key",
-                    "set key-file, " + ALLOW);
+                    "set key-file, " + AllowedProtocols.OR_INSECURE);
         }
         for (Layer layer : List.copyOf(layers)) {
-            Optional<String> bypass = bypass(layer);
-            if (bypass.isPresent()) {
-                throw bypassing(bypass.get());
-            }
             // Most stacks have one, and the transport's own connections give the same hint.
             if (watchesSockets(layer)) {
                 layers.remove(layer);
@@ -127,27 +116,11 @@ final class StackPlan {
                         "remove it from the file");
             }
         }
+        AllowedProtocols.check(layers);
     }
 
     private static boolean watchesSockets(Layer layer) {
         return layer.is(FD_SOCK.class) || layer.is(FD_SOCK2.class);
-    }
-
-    static StackException bypassing(String what) {
-        return new StackException(
-                what + " would bypass the mesh's key", "remove it from the stack, " + ALLOW);
-    }
-
-    /// What takes in messages without the socket factory's TLS.
-    private static Optional<String> bypass(Layer layer) {
-        if (layer.is(MPING.class) || layer.is(BPING.class) || layer.is(RELAY.class)) {
-            return Optional.of(layer.name());
-        }
-        return Stream.concat(
-                        Stream.of("use_nio", "tls.enabled").filter(layer::isOn),
-                        Stream.of("local_transport_class").filter(layer.attributes()::containsKey))
-                .findFirst()
-                .map(it -> it + " of " + layer.name());
     }
 
     private void bind(NetworkSettings.Place place) {

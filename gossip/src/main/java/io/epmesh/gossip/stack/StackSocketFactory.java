@@ -48,7 +48,8 @@ final class StackSocketFactory implements InvocationHandler {
             } else if (TUNNEL_NUMBER.equals(arguments[0])) {
                 return new DatagramSocket(0, OwnAddresses.loopback());
             } else if (!settings.insecure()) {
-                throw StackPlan.bypassing("the socket " + arguments[0]);
+                throw AllowedProtocols.bypassing(
+                        "the socket " + arguments[0], "remove its protocol from the stack");
             }
         }
         try {

@@ -141,6 +141,9 @@ class StackNetworkTest {
                     <UDP/><PING/>                          | cannot protect gossip over UDP
                     <TCP_NIO2/><TCPPING/>                  | cannot protect gossip over TCP_NIO2
                     <TCP/><MPING/>                         | MPING would bypass
+                    <TCP/><MPING/>                         | replace MPING with <TCPPING/>
+                    <TCP/><MPING/><TCPPING/><FORK/>        | remove MPING, remove FORK
+                    <TCP/><TCPGOSSIP/>                     | TCPGOSSIP would bypass
                     <TUNNEL use_nio="${unset:true}"/><PING/> | use_nio of TUNNEL would bypass
                     <TCP tls.enabled="true"/><TCPPING/>    | tls.enabled of TCP would bypass
                     <TCP/><TCPPONG/>                       | unknown protocol TCPPONG
