@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /// Chooses among several addresses of this host the one that other hosts most likely reach. It asks
@@ -74,6 +75,11 @@ public record AddressPreference(
                                         it -> own.getOrDefault(it, Assignment.GONE).rank())
                                 .thenComparing(InetAddress::getAddress, Arrays::compareUnsigned))
                 .orElseThrow();
+    }
+
+    /// {@return the interface of an address, if it is one for containers or virtual machines}
+    public static Optional<String> guestInterface(InetAddress address) {
+        return OwnAddresses.interfaceOf(address).filter(FOR_GUESTS.asMatchPredicate());
     }
 
     /// {@return the candidates whose interfaces lead to one of some hosts; all, if none does}

@@ -26,7 +26,7 @@ public sealed interface JoinTarget {
     /// One host.
     ///
     /// @param host name or address literal
-    /// @param port gossip port, 1..65535
+    /// @param port gossip port, 1..65535, or 0 for [the default][Seeds#setDefaultPort]
     /// @param otherPort where its peer listens if it has another port base
     record Peer(String host, int port, OptionalInt otherPort) implements JoinTarget {
         /// A host that is tried at one port only.
@@ -37,7 +37,7 @@ public sealed interface JoinTarget {
 
     /// All addresses of a DNS name, resolved again each time.
     ///
-    /// @param port gossip port of all of them, 1..65535
+    /// @param port gossip port of all of them, 1..65535, or 0 as for a [Peer]
     /// @param otherPort where those with another port base listen
     record DnsName(String name, int port, OptionalInt otherPort) implements JoinTarget {
         /// A name whose addresses are tried at one port only.

@@ -6,7 +6,6 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +25,11 @@ public final class Seeds implements AutoCloseable {
     private final Duration timeout;
     private final Map<JoinTarget, List<InetSocketAddress>> found = new LinkedHashMap<>();
     private Map<InetSocketAddress, InetSocketAddress> alternatives = Map.of();
-    private final Set<JoinTarget> answered = new HashSet<>();
+    private int defaultPort;
+
+    /// The last answer of each target, before the default port is filled in.
+    private final Map<JoinTarget, List<InetSocketAddress>> answered = new HashMap<>();
+
     private final List<Poller> resolvers = new ArrayList<>(); // owned by the thread gossip-join
 
     /// Seeds that are not resolved yet.
@@ -68,14 +71,28 @@ public final class Seeds implements AutoCloseable {
                 target.label(), source, timeout, addresses -> offer(target, addresses), problems);
     }
 
+    /// Sets the port of the targets whose port is 0. With a stack file, it is known only when the
+    /// transport has bound it.
+    public synchronized void setDefaultPort(int port) {
+        defaultPort = port;
+        Map.copyOf(answered).forEach(this::offer);
+    }
+
     /// Replaces the addresses of a target. All single hosts count as one source, so that they share
     /// its rate of attempts.
-    public synchronized void offer(JoinTarget target, List<InetSocketAddress> addresses) {
+    public synchronized void offer(JoinTarget target, List<InetSocketAddress> answer) {
+        List<InetSocketAddress> addresses =
+                answer.stream()
+                        .map(it ->
+                                it.getPort() == 0
+                                        ? new InetSocketAddress(it.getAddress(), defaultPort)
+                                        : it)
+                        .toList();
         if (!addresses.equals(found.put(target, addresses))) {
             alternatives = findAlternatives();
             book.alternatives(alternatives);
         }
-        answered.add(target);
+        answered.put(target, answer);
         if (target instanceof JoinTarget.Peer) {
             book.offer("hosts", of(JoinTarget.Peer.class::isInstance));
         } else {
@@ -119,7 +136,7 @@ public final class Seeds implements AutoCloseable {
     /// The addresses of the targets that have answered at least once.
     public synchronized Map<JoinTarget, List<InetSocketAddress>> answers() {
         Map<JoinTarget, List<InetSocketAddress>> answers = all();
-        answers.keySet().retainAll(answered);
+        answers.keySet().retainAll(answered.keySet());
         return answers;
     }
 

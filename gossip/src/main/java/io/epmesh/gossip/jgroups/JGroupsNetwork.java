@@ -31,6 +31,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jgroups.Address;
@@ -82,7 +83,7 @@ public final class JGroupsNetwork implements MeshNetwork {
 
     private final Timing timing;
     private final NetworkSettings settings;
-    private final Consumer<InetSocketAddress> onBound;
+    private final BiConsumer<InetSocketAddress, InetSocketAddress> onBound;
     private final Consumer<MeshKey> onKey;
     private final PeerSearch search;
     private final AddressBook book;
@@ -111,19 +112,19 @@ public final class JGroupsNetwork implements MeshNetwork {
     ///
     /// @param settings which mesh to join, and as which peer
     /// @param onBound called on the thread `gossip-join` each time the port is bound, with the
-    ///   address that others dial
+    ///   bound address and the one that others dial
     /// @param onKey called on the thread `gossip-join` with each key that is used, if there is a
     ///   key file
     public JGroupsNetwork(
             NetworkSettings settings,
-            Consumer<InetSocketAddress> onBound,
+            BiConsumer<InetSocketAddress, InetSocketAddress> onBound,
             Consumer<MeshKey> onKey) {
         this(settings, onBound, onKey, Timing.DEFAULTS);
     }
 
     JGroupsNetwork(
             NetworkSettings settings,
-            Consumer<InetSocketAddress> onBound,
+            BiConsumer<InetSocketAddress, InetSocketAddress> onBound,
             Consumer<MeshKey> onKey,
             Timing timing) {
         this.timing = timing;
@@ -281,7 +282,9 @@ public final class JGroupsNetwork implements MeshNetwork {
             transport = bottom;
             listening = bottom.port().address();
             search.listens(bottom.port().address(), bottom.listens());
-            onBound.accept(bottom.listens());
+            onBound.accept(
+                    new InetSocketAddress(place.address(), bottom.port().address().getPort()),
+                    bottom.listens());
             MembershipProtocol top = new MembershipProtocol(book, listener);
             try (GossipChannel channel = new GossipChannel(settings, bottom, top, seeds)) {
                 joined = top;

@@ -6,6 +6,7 @@ import io.epmesh.gossip.jgroups.JGroupsNetwork;
 import io.epmesh.gossip.transport.MeshKey;
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /// Chooses a peer's network.
@@ -19,7 +20,7 @@ public final class Networks {
     public static MeshNetwork create(
             Optional<StackSettings> stack,
             NetworkSettings settings,
-            Consumer<InetSocketAddress> onBound,
+            BiConsumer<InetSocketAddress, InetSocketAddress> onBound,
             Consumer<MeshKey> onKey) {
         return stack.isEmpty()
                 ? new JGroupsNetwork(settings, onBound, onKey)

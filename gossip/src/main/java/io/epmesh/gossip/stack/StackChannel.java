@@ -6,6 +6,7 @@ import io.epmesh.gossip.discovery.JoinProblems;
 import io.epmesh.gossip.discovery.NetworkSettings;
 import io.epmesh.gossip.jgroups.JGroupsNetwork;
 import io.epmesh.gossip.transport.PortCounters;
+import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,7 +16,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.IntConsumer;
 import org.jgroups.Address;
 import org.jgroups.BytesMessage;
 import org.jgroups.Event;
@@ -77,8 +77,8 @@ final class StackChannel implements AutoCloseable {
 
     /// Opens the ports, and joins the group or founds one. That may take many seconds.
     ///
-    /// @param onBound gets the transport's port as soon as messages can flow
-    void connect(String mesh, IntConsumer onBound) throws Exception {
+    /// @param onBound runs as soon as messages can flow
+    void connect(String mesh, Runnable onBound) throws Exception {
         ProtocolStack protocols = channel.getProtocolStack();
         if (protocols.findProtocol(FailureDetection.class) instanceof FailureDetection heartbeats) {
             sockets.limitSilence(heartbeats.getTimeout() + 2 * heartbeats.getInterval());
@@ -91,11 +91,22 @@ final class StackChannel implements AutoCloseable {
         }
         protocols.insertProtocolInStack(
                 new Suspicions(onBound), judge, ProtocolStack.Position.BELOW);
-        channel.connect(mesh);
+        try {
+            channel.connect(mesh);
+        } catch (Exception e) { // UDP throws nothing narrower
+            throw e instanceof BindException
+                            || String.valueOf(e.getMessage()).contains("BindException")
+                    ? plan.cannotBind(e)
+                    : e;
+        }
     }
 
     StackPlan plan() {
         return plan;
+    }
+
+    TP transport() {
+        return transport;
     }
 
     Group group() {
@@ -208,19 +219,16 @@ final class StackChannel implements AutoCloseable {
 
     /// Sees suspicions before JGroups verifies them. Our membership does its own verifying.
     private final class Suspicions extends Protocol {
-        private final IntConsumer onBound;
+        private final Runnable onBound;
 
-        Suspicions(IntConsumer onBound) {
+        Suspicions(Runnable onBound) {
             this.onBound = onBound;
         }
 
         /// Protocols start from the bottom, so the transport is bound.
         @Override
         public void start() {
-            onBound.accept(
-                    transport.localPhysicalAddress() instanceof IpAddress bound
-                            ? bound.getPort()
-                            : 0);
+            onBound.run();
         }
 
         @Override

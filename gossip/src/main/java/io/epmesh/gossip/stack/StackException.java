@@ -2,7 +2,6 @@ package io.epmesh.gossip.stack;
 
 import io.epmesh.gossip.discovery.JoinProblem;
 import java.io.IOException;
-import java.net.BindException;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
@@ -36,12 +35,6 @@ final class StackException extends IOException {
                         SETTING,
                         "%s needs the class %s".formatted(stack, each.getMessage()),
                         "put all jars that the plug-in needs into gossip-plugins, and restart the peer");
-            }
-            if (each instanceof BindException) {
-                return new JoinProblem(
-                        SETTING,
-                        "%s cannot open a port (%s)".formatted(stack, each.getMessage()),
-                        "stop the program that has it, or correct gossip-port or gossip-address");
             }
         }
         return new JoinProblem(

@@ -1,5 +1,6 @@
 package io.epmesh.gossip.stack;
 
+import io.epmesh.base.network.Addresses;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.discovery.AddressBook;
 import io.epmesh.gossip.discovery.JoinProblem;
@@ -26,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +54,7 @@ final class StackNetwork implements MeshNetwork {
 
     private final StackSettings stack;
     private final NetworkSettings settings;
-    private final Consumer<InetSocketAddress> onBound;
+    private final BiConsumer<InetSocketAddress, InetSocketAddress> onBound;
     private final Consumer<MeshKey> onKey;
     private final PeerSearch search;
     private final PortCounters counters = new PortCounters();
@@ -65,15 +67,19 @@ final class StackNetwork implements MeshNetwork {
     /// Why the stack does not run, or finds nobody.
     private volatile Optional<JoinProblem> problem = Optional.empty();
 
+    /// Why other hosts may not reach the address that the stack has bound.
+    private volatile Optional<JoinProblem> misplaced = Optional.empty();
+
     private volatile boolean isOnlySeed;
     private List<JoinProblem> ignored = List.of(); // owned by the thread gossip-join
+    private @Nullable Binding logged; // owned by the thread gossip-join
     private int pollsAtRouter; // owned by the thread gossip-join
     private @Nullable Thread join; // guarded by this
 
     StackNetwork(
             StackSettings stack,
             NetworkSettings settings,
-            Consumer<InetSocketAddress> onBound,
+            BiConsumer<InetSocketAddress, InetSocketAddress> onBound,
             Consumer<MeshKey> onKey) {
         this.stack = stack;
         this.settings = settings;
@@ -134,13 +140,18 @@ final class StackNetwork implements MeshNetwork {
     @Override
     public NetworkReport report() {
         NetworkReport found = search.report();
+        List<JoinProblem> problems = new ArrayList<>(problem.stream().toList());
+        // A peer that has met others may be meant to run where it does.
+        boolean isAlone = search.book().living().isEmpty();
+        misplaced.filter(_ -> isAlone).ifPresent(problems::add);
+        problems.addAll(found.problems());
         return new NetworkReport(
-                Stream.concat(problem.stream(), found.problems().stream()).toList(),
+                problems,
                 found.otherKeys(),
-                channel.map(StackNetwork::describe));
+                channel.map(it -> describe(it, misplaced.filter(_ -> !isAlone).stream())));
     }
 
-    private static NetworkReport.Stack describe(StackChannel running) {
+    private static NetworkReport.Stack describe(StackChannel running, Stream<JoinProblem> notes) {
         List<String> view =
                 running.group().view().stream()
                         .map(it ->
@@ -148,7 +159,10 @@ final class StackNetwork implements MeshNetwork {
                                         .map(run -> run.peer().toString())
                                         .orElseGet(it::toString))
                         .toList();
-        return new NetworkReport.Stack(running.plan().protocols(), view, running.plan().ignored());
+        return new NetworkReport.Stack(
+                running.plan().protocols(),
+                view,
+                Stream.concat(running.plan().ignored().stream(), notes).toList());
     }
 
     @Override
@@ -223,6 +237,7 @@ final class StackNetwork implements MeshNetwork {
     /// Runs the stack until [#close], or until this peer's address or its routers change.
     private void run(Listener listener, StackLog log) throws Exception {
         NetworkSettings.Place place = settings.place().get();
+        search.seeds().setDefaultPort(place.port());
         List<InetSocketAddress> seeds = seeds();
         KeyFile key = settings.key().isPresent() ? KeyFile.open(settings.key().get()) : null;
         StackPlan plan = plan(place, seeds);
@@ -231,17 +246,14 @@ final class StackNetwork implements MeshNetwork {
             if (key != null) {
                 use(key.key(), opened);
             }
-            discover(opened);
             opened.connect(
                     settings.meshName(),
-                    port -> {
-                        onBound.accept(place.listens(bound(place, plan, port)));
+                    () -> {
+                        bound(opened, place);
+                        discover(opened);
                         channel = Optional.of(opened);
                         listener.listening();
                     });
-            InetSocketAddress own =
-                    new InetSocketAddress(place.address(), plan.isTunnel() ? 0 : place.port());
-            search.listens(own, plan.isTunnel() ? own : place.listens(own));
             problem = Optional.empty();
             pollsAtRouter = 0;
             do {
@@ -273,9 +285,33 @@ final class StackNetwork implements MeshNetwork {
         return plan;
     }
 
-    /// Other peers find this one's relay at its gossip address, so a tunnel needs one too.
-    private static InetSocketAddress bound(NetworkSettings.Place place, StackPlan plan, int port) {
-        return new InetSocketAddress(place.address(), plan.isTunnel() ? place.port() : port);
+    private void bound(StackChannel opened, NetworkSettings.Place place) {
+        Binding binding = Binding.of(opened.transport(), place);
+        search.seeds().setDefaultPort(binding.joinPort());
+        if (opened.plan().isTunnel()) { // no router of join is this peer, whatever its port
+            InetSocketAddress nowhere = new InetSocketAddress(binding.bound().getAddress(), 0);
+            search.listens(nowhere, nowhere);
+        } else {
+            search.listens(binding.bound(), binding.advertised());
+        }
+        Optional<JoinProblem> warning =
+                Binding.warning(
+                        opened.transport(),
+                        place,
+                        stack.given().contains("gossip-address")
+                                || !settings.join().targets().isEmpty());
+        if (!warning.equals(misplaced)) {
+            warning.ifPresent(StackNetwork::warn);
+        }
+        misplaced = warning;
+        if (!binding.equals(logged)) {
+            logged = binding;
+            LOG.log(
+                    Level.INFO,
+                    "gossip-stack: the gossip address is {0}",
+                    Addresses.text(binding.advertised()));
+        }
+        onBound.accept(binding.bound(), binding.advertised());
     }
 
     private void use(MeshKey key, StackChannel running) throws IOException {

@@ -4,9 +4,11 @@ import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.gossip.discovery.JoinTarget;
 import io.epmesh.gossip.discovery.NetworkSettings;
 import io.epmesh.gossip.stack.StackFile.Layer;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.jgroups.JChannel;
 import org.jgroups.conf.ProtocolConfiguration;
@@ -38,6 +40,11 @@ final class StackPlan {
     private final List<Layer> layers;
     private final Layer transport;
     private final List<JoinProblem> ignored = new ArrayList<>();
+
+    /// The transport's attributes as the file has them.
+    private final Map<String, String> written;
+
+    private final InetAddress address;
     private final boolean hasTls;
     private final JoinRole joinRole;
 
@@ -51,6 +58,8 @@ final class StackPlan {
         this.stack = stack;
         layers = StackFile.read(stack.name());
         transport = layers.getFirst();
+        written = Map.copyOf(transport.attributes());
+        address = place.address();
         hasTls = settings.key().isPresent() && takesSockets();
         if (!stack.insecure()) {
             secure(settings.key().isPresent());
@@ -62,6 +71,7 @@ final class StackPlan {
         }
         bind(place);
         joinRole = join(settings.join().targets(), seeds);
+        layers.forEach(this::checkHosts);
         // JGroups' diagnostics let any caller invoke methods, and the banner would go to stdout.
         transport.attributes().put("diag.enabled", "false");
         layers.stream()
@@ -138,7 +148,9 @@ final class StackPlan {
         place.advertised()
                 .ifPresent(it -> {
                     fill("external_addr", "gossip-advertise", it.getAddress().getHostAddress());
-                    fill("external_port", "gossip-advertise", Integer.toString(it.getPort()));
+                    if (it.getPort() != 0) {
+                        fill("external_port", "gossip-advertise", Integer.toString(it.getPort()));
+                    }
                 });
     }
 
@@ -150,6 +162,22 @@ final class StackPlan {
                     "is ignored by the stack, which has %s=\"%s\"".formatted(attribute, own),
                     "remove one of them");
         }
+    }
+
+    /// Names the attribute or the setting, whichever has chosen the port and the address.
+    StackException cannotBind(Exception cause) {
+        return new StackException(
+                "%s cannot open a port (%s)".formatted(stack.name(), cause.getMessage()),
+                "stop the program that has it, or correct %s or %s"
+                        .formatted(
+                                origin("bind_port", "gossip-port"),
+                                origin("bind_addr", "gossip-address")));
+    }
+
+    private String origin(String attribute, String setting) {
+        return written.containsKey(attribute)
+                ? "%s=\"%s\" in the stack".formatted(attribute, written.get(attribute))
+                : setting;
     }
 
     private JoinRole join(List<JoinTarget> targets, List<InetSocketAddress> seeds)
@@ -193,6 +221,19 @@ final class StackPlan {
         return role;
     }
 
+    /// JGroups' own files name `localhost`, unless a system property says otherwise.
+    private void checkHosts(Layer layer) {
+        for (String attribute : List.of("initial_hosts", "gossip_router_hosts")) {
+            String hosts = layer.attributes().getOrDefault(attribute, "");
+            if (hosts.matches("(localhost[^,.]*,? *)+") && !address.isLoopbackAddress()) {
+                ignore(
+                        "%s=\"%s\"".formatted(attribute, hosts),
+                        "names no other host",
+                        "name the hosts there, or remove it and name them in join");
+            }
+        }
+    }
+
     private static boolean lacksHosts(Layer layer) {
         return layer.is(TCPPING.class)
                 && !layer.attributes().containsKey("initial_hosts")
@@ -222,6 +263,11 @@ final class StackPlan {
                     public void afterCreation(Protocol protocol) {
                         if (protocol instanceof TP && takesSockets()) {
                             protocol.setSocketFactory(sockets);
+                        }
+                        if (protocol instanceof TP made
+                                && made.getBindAddr().isAnyLocalAddress()
+                                && made.getExternalAddr() == null) {
+                            made.setExternalAddr(address); // or it tells others to dial 0.0.0.0
                         }
                     }
                 });

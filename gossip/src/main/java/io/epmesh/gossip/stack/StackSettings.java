@@ -21,6 +21,11 @@ public record StackSettings(
         given = Set.copyOf(given);
     }
 
+    /// Whether the operator wrote the stack, so that it may choose its own address and port.
+    public boolean isFile() {
+        return !SHIPPED.contains(name);
+    }
+
     /// Whether peers are known to accept connections at their gossip addresses, and `join` to name
     /// peers.
     public boolean dialsPeers() {

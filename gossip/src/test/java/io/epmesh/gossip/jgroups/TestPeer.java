@@ -63,7 +63,7 @@ final class TestPeer implements Network.Listener, AutoCloseable {
     private TestPeer(NetworkSettings settings, Timing timing) {
         this.settings = settings;
         id = settings.self();
-        network = new JGroupsNetwork(settings, _ -> {}, _ -> keys.incrementAndGet(), timing);
+        network = new JGroupsNetwork(settings, (_, _) -> {}, _ -> keys.incrementAndGet(), timing);
         network.start(this);
         var _ = talker.scheduleWithFixedDelay(this::talk, 0, HELLO_MILLIS, TimeUnit.MILLISECONDS);
     }

@@ -88,7 +88,8 @@ class LargeStateTest {
         return Gossip.of(
                 new Identity(id, 1, false),
                 Optional.empty(),
-                new JGroupsNetwork(settings, bound::complete, _ -> {}),
+                new JGroupsNetwork(
+                        settings, (_, advertised) -> bound.complete(advertised), _ -> {}),
                 new Self(own),
                 new SplittableRandom(id.low()),
                 new Shown(shown));

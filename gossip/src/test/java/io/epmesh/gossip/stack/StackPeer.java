@@ -45,7 +45,7 @@ final class StackPeer implements Network.Listener, AutoCloseable {
                                 () -> place,
                                 new NetworkSettings.Join(targets, Optional.empty()),
                                 key.map(KeySource::of)),
-                        _ -> {},
+                        (_, _) -> {},
                         _ -> {});
         network.start(this);
     }

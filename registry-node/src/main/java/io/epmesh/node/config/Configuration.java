@@ -193,6 +193,12 @@ public record Configuration(
         return with(newHost, gossip.withAddress(address), newValues);
     }
 
+    /// A copy that shows the bound port as the default of `gossip-port`.
+    public Configuration boundTo(int port) {
+        ConfigurationKey key = ConfigurationKey.GOSSIP_PORT;
+        return isDefault(key) ? with(host, gossip, Map.of(key.key(), "" + port)) : this;
+    }
+
     /// A copy for after the interface or network of `advertise` has got other addresses.
     public Configuration advertising(List<InetAddress> addresses) {
         return with(new Host(host.names(), addresses), gossip, Map.of());

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -97,11 +98,20 @@ final class ConfigurationReader {
     private Configuration.Gossip gossip(int base) throws ConfigurationException {
         int port = value(ConfigurationKey.GOSSIP_PORT, "" + base, Syntax.LISTEN_PORT);
         Optional<Path> password = file(ConfigurationKey.JOIN_PASSWORD_FILE);
-        List<JoinTarget> join =
-                value(ConfigurationKey.JOIN, Syntax.NONE, Syntax.join(port, base, password));
-        Optional<KeySource> key = key();
         boolean insecure = value(ConfigurationKey.INSECURE_GOSSIP, Syntax.BOOLEAN);
         Optional<StackSettings> stack = stack(insecure);
+        // A stack file may bind another port, so the network fills it in.
+        int ownPort = stack.filter(StackSettings::isFile).isPresent() ? 0 : port;
+        OptionalInt otherPort =
+                port == 0 || port == base
+                        ? OptionalInt.of(PortBase.other(base))
+                        : OptionalInt.empty();
+        List<JoinTarget> join =
+                value(
+                        ConfigurationKey.JOIN,
+                        Syntax.NONE,
+                        Syntax.join(port == 0 ? base : ownPort, otherPort, password));
+        Optional<KeySource> key = key();
         boolean mayUseNetwork = insecure || key.isPresent();
         boolean loopbackOnly =
                 mayUseNetwork
@@ -145,7 +155,7 @@ final class ConfigurationReader {
                 value(
                                 ConfigurationKey.GOSSIP_ADVERTISE,
                                 Syntax.GOSSIP_ADDRESS,
-                                Syntax.gossipAdvertise(port))
+                                Syntax.gossipAdvertise(ownPort))
                         .stream()
                         .findFirst();
         return new Configuration.Gossip(

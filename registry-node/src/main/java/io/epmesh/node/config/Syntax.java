@@ -198,13 +198,10 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
                 : Optional.empty();
     }
 
+    /// @param defaultPort 0 stands for the port that gets bound
+    /// @param otherPort where hosts without a port are tried too
     static Syntax<List<JoinTarget>> join(
-            int gossipPort, int portBase, Optional<Path> passwordFile) {
-        int defaultPort = gossipPort == 0 ? portBase : gossipPort;
-        OptionalInt otherPort =
-                defaultPort == portBase
-                        ? OptionalInt.of(PortBase.other(portBase))
-                        : OptionalInt.empty();
+            int defaultPort, OptionalInt otherPort, Optional<Path> passwordFile) {
         Function<String, Optional<JoinTarget>> target =
                 item ->
                         discoveryTarget(item, passwordFile)

@@ -312,7 +312,7 @@ public final class Daemon {
                 "epmesh {0} is up: epmd port {1}, gossip {2}, http {3}, relay {4}, peer {5}",
                 SoftwareVersion.text(),
                 Integer.toString(epmd.port()),
-                PeerNetwork.gossipAddress(configuration),
+                PeerNetwork.gossipSummary(configuration),
                 http.address().map(Addresses::text).orElse("off"),
                 relay.address().map(Addresses::text).orElse("off"),
                 replication.identity().peer());

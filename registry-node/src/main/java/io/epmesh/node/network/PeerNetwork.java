@@ -53,9 +53,6 @@ public final class PeerNetwork {
     /// The configuration, with defaults that follow this host's names and addresses.
     private final AtomicReference<Configuration> effective;
 
-    /// The address of the last [#place].
-    private volatile InetAddress chosen;
-
     /// The network of the current identity; empty before the first.
     private volatile Optional<MeshNetwork> network = Optional.empty();
 
@@ -63,8 +60,7 @@ public final class PeerNetwork {
         this.configuration = configuration;
         this.effective = new AtomicReference<>(configuration);
         this.nodes = nodes;
-        this.chosen = configuration.gossip().address();
-        this.byDefault = new DefaultGossipAddress(chosen);
+        this.byDefault = new DefaultGossipAddress(configuration.gossip().address());
         this.forGossip = new SelectedAddresses(configuration, ConfigurationKey.GOSSIP_ADDRESS);
         this.forNodes = new SelectedAddresses(configuration, ConfigurationKey.ADVERTISE);
     }
@@ -141,7 +137,7 @@ public final class PeerNetwork {
         forGossip.follow(self, network.orElseThrow());
         forNodes.follow(self, network.orElseThrow());
         forNodes.current().ifPresent(this::advertise);
-        chosen = chooseAddress();
+        InetAddress chosen = chooseAddress();
         if (gossip.follows() && configuration.isDefault(ConfigurationKey.ADVERTISE)) {
             advertise(byDefault.forNodes(effective().gossip().address()));
         }
@@ -172,18 +168,21 @@ public final class PeerNetwork {
         }
     }
 
-    /// Publishes the bound address. The port may have been chosen by the system, and the address
-    /// may have changed since the start.
-    private void gossipBound(InetSocketAddress listens) {
-        InetAddress address = chosen;
-        if (!address.isLoopbackAddress() && !address.equals(effective().gossip().address())) {
+    /// Publishes the bound address. The port may have been chosen by the system, the address may
+    /// have changed since the start, and a stack file may have chosen both.
+    private void gossipBound(InetSocketAddress bound, InetSocketAddress listens) {
+        InetAddress address = bound.getAddress();
+        if (configuration.gossip().stack().isEmpty() // a stack logs its own address
+                && !address.isLoopbackAddress()
+                && !address.equals(effective().gossip().address())) {
             LOG.log(
                     Level.INFO,
                     "other hosts reach this one at {0}, not at {1}",
                     Addresses.text(address),
                     Addresses.text(effective().gossip().address()));
         }
-        effective.updateAndGet(it -> it.movedTo(address, OwnAddresses.nonLoopback()));
+        effective.updateAndGet(
+                it -> it.movedTo(address, OwnAddresses.nonLoopback()).boundTo(bound.getPort()));
         nodes.describe(it -> withEffectiveHost(it.withGossipAddress(Addresses.text(listens))));
         listeners.forEach(listener -> listener.accept(address));
     }
@@ -213,11 +212,21 @@ public final class PeerNetwork {
         return configuration.host().advertise().stream().map(InetAddress::getHostAddress).toList();
     }
 
-    public static String gossipAddress(Configuration configuration) {
+    /// Where gossip runs, for the log. A stack file's address is not known before it is bound.
+    public static String gossipSummary(Configuration configuration) {
+        return configuration
+                .gossip()
+                .stack()
+                .filter(it -> it.isFile())
+                .map(it -> "over " + it.name())
+                .orElseGet(() -> gossipAddress(configuration));
+    }
+
+    private static String gossipAddress(Configuration configuration) {
         Configuration.Gossip gossip = configuration.gossip();
+        var place = new NetworkSettings.Place(gossip.address(), gossip.port(), gossip.advertised());
         return Addresses.text(
-                gossip.advertised()
-                        .orElseGet(() -> new InetSocketAddress(gossip.address(), gossip.port())));
+                place.listens(new InetSocketAddress(gossip.address(), gossip.port())));
     }
 
     /// Passes the changed gossip addresses of other peers to the network. A peer talks to few
