@@ -111,6 +111,11 @@ public final class JoinProblems {
                 .collect(Collectors.toSet());
     }
 
+    /// The addresses to which the last dial could not connect.
+    public List<InetSocketAddress> unconnected() {
+        return dials.asMap().keySet().stream().filter(it -> !failedAfterConnecting(it)).toList();
+    }
+
     /// A connection to or from a host failed, because that has another key.
     public void otherKey(InetAddress host) {
         otherKeys.put(host, Addresses.text(host));

@@ -2,6 +2,9 @@ package io.epmesh.gossip.stack;
 
 import io.epmesh.base.files.FileErrors;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -14,10 +17,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import org.jgroups.stack.Protocol;
+import org.jgroups.util.Util;
 
 /// Loads the jars of `gossip-plugins`. A plug-in registers its ids with JGroups once for the whole
 /// process, so a directory keeps its first loader.
 final class Plugins {
+    private static final System.Logger LOG = System.getLogger(Plugins.class.getName());
     private static final Map<Path, ClassLoader> LOADERS = new ConcurrentHashMap<>();
 
     private Plugins() {}
@@ -52,6 +57,26 @@ final class Plugins {
     static boolean isPlugin(Class<?> protocol) {
         return !Objects.equals(protocol.getClassLoader(), Protocol.class.getClassLoader())
                 || !protocol.getName().startsWith("org.jgroups.");
+    }
+
+    /// Closes the clients in the fields of a plug-in whose channel has ended. `aws.S3_PING` never
+    /// does, which leaves a pool of connections to the garbage collector at each retry.
+    static void closeClients(Protocol protocol) {
+        for (Class<?> type = protocol.getClass();
+                type != null && isPlugin(type);
+                type = type.getSuperclass()) {
+            for (Field field : type.getDeclaredFields()) {
+                if (!Modifier.isStatic(field.getModifiers())
+                        && field.getType().getName().endsWith("Client")
+                        && Util.getField(field, protocol) instanceof AutoCloseable client) {
+                    try {
+                        client.close();
+                    } catch (Exception e) {
+                        LOG.log(Level.DEBUG, "gossip-plugins: cannot close {0}: {1}", field, e);
+                    }
+                }
+            }
+        }
     }
 
     /// A class loader skips a bad jar without a word.

@@ -6,6 +6,7 @@ import io.epmesh.gossip.discovery.JoinProblems;
 import io.epmesh.gossip.discovery.NetworkSettings;
 import io.epmesh.gossip.jgroups.JGroupsNetwork;
 import io.epmesh.gossip.transport.PortCounters;
+import java.lang.System.Logger.Level;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -24,34 +25,44 @@ import org.jgroups.Message;
 import org.jgroups.Message.Flag;
 import org.jgroups.Receiver;
 import org.jgroups.View;
+import org.jgroups.protocols.Discovery;
 import org.jgroups.protocols.FailureDetection;
 import org.jgroups.protocols.NoBundler;
+import org.jgroups.protocols.PingData;
+import org.jgroups.protocols.PingHeader;
 import org.jgroups.protocols.TCP;
 import org.jgroups.protocols.TCPPING;
 import org.jgroups.protocols.TP;
+import org.jgroups.protocols.TpHeader;
 import org.jgroups.protocols.VERIFY_SUSPECT;
 import org.jgroups.protocols.VERIFY_SUSPECT2;
 import org.jgroups.protocols.pbcast.GMS;
 import org.jgroups.stack.IpAddress;
 import org.jgroups.stack.Protocol;
 import org.jgroups.stack.ProtocolStack;
+import org.jgroups.util.ByteArrayDataOutputStream;
 import org.jgroups.util.MessageBatch;
+import org.jgroups.util.Util;
 
 /// A JGroups channel with the operator's stack. It carries messages, and turns JGroups' views and
 /// suspicions into hints. The thread `gossip-join` connects and closes it; any thread may send.
 ///
 /// Messages bypass JGroups' reliable protocols, so they also flow between peers whose views differ.
 final class StackChannel implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(StackChannel.class.getName());
+
     /// Vacant addresses that are tried in one turn.
     private static final int MAX_ATTEMPTS = 3;
 
     private final StackPlan plan;
     private final Network.Listener listener;
     private final PeerId self;
+    private final String mesh;
     private final Address own;
     private final Group group = new Group();
     private final StackSockets sockets;
     private final Senders senders;
+    private final Senders requests;
     private final JChannel channel;
     private final TP transport;
 
@@ -66,19 +77,24 @@ final class StackChannel implements AutoCloseable {
         this.plan = plan;
         this.listener = listener;
         self = settings.self();
+        mesh = settings.meshName();
         own = Run.newAddress(self, settings.incarnation());
 
         sockets = new StackSockets(problems, counters, this::unreachable);
         senders = new Senders(counters, this::transmit);
-        channel = plan.newChannel(StackSocketFactory.of(sockets, stack));
+        requests = new Senders(counters, (to, _) -> transmitRequest(to));
+        channel = new ChannelMaker(plan, StackSocketFactory.of(sockets, stack), mesh).make();
         transport = channel.getProtocolStack().getTransport();
+        if (transport instanceof TCP tcp) {
+            tcp.useLockToSend(true); // a bundler turns it off, but is not the only writer
+        }
         channel.name(self.toString()).addAddressGenerator(() -> own).setReceiver(new Events());
     }
 
     /// Opens the ports, and joins the group or founds one. That may take many seconds.
     ///
     /// @param onBound runs as soon as messages can flow
-    void connect(String mesh, Runnable onBound) throws Exception {
+    void connect(Runnable onBound) throws Exception {
         ProtocolStack protocols = channel.getProtocolStack();
         if (protocols.findProtocol(FailureDetection.class) instanceof FailureDetection heartbeats) {
             sockets.limitSilence(heartbeats.getTimeout() + 2 * heartbeats.getInterval());
@@ -115,6 +131,44 @@ final class StackChannel implements AutoCloseable {
 
     StackSockets sockets() {
         return sockets;
+    }
+
+    boolean isCoordinator() {
+        return group.view().stream().limit(1).anyMatch(own::equals);
+    }
+
+    List<Discovery> discovery() {
+        return channel.getProtocolStack().getProtocols().stream()
+                .filter(Discovery.class::isInstance)
+                .map(Discovery.class::cast)
+                .toList();
+    }
+
+    /// Sends a discovery request to an address that the stack's source may not list. All discovery
+    /// protocols answer it, and both transports then know each other. Never blocks.
+    void ask(InetSocketAddress host) {
+        requests.send(new IpAddress(host), new byte[0]);
+    }
+
+    /// Bypasses the bundler, whose one thread would wait for each host that is down.
+    private void transmitRequest(Address to) {
+        PingData sender =
+                new PingData(own, false, self.toString(), transport.localPhysicalAddress());
+        Message request =
+                new BytesMessage(to, Discovery.marshal(sender))
+                        .setSrc(own)
+                        .setFlag(Flag.OOB)
+                        .putHeader(
+                                discovery().getFirst().getId(),
+                                new PingHeader(PingHeader.GET_MBRS_REQ).clusterName(mesh))
+                        .putHeader(transport.getId(), new TpHeader(mesh));
+        var frame = new ByteArrayDataOutputStream();
+        try {
+            Util.writeMessage(request, frame, false);
+            transport.doSend(frame.buffer(), 0, frame.position(), to);
+        } catch (Exception e) { // JGroups declares nothing narrower
+            LOG.log(Level.DEBUG, "gossip-stack: cannot ask {0}: {1}", to, e);
+        }
     }
 
     /// Sets where `TCPPING` asks.
@@ -176,6 +230,8 @@ final class StackChannel implements AutoCloseable {
     public void close() {
         try (sockets) {
             channel.close();
+        } finally {
+            discovery().forEach(Plugins::closeClients);
         }
     }
 

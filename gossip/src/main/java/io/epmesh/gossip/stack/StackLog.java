@@ -53,8 +53,8 @@ final class StackLog extends Handler implements AutoCloseable {
                 .or(() -> complaint);
     }
 
-    /// The peer has found others, so earlier complaints no longer matter. Those of a plug-in do:
-    /// without its server, no further peer can join.
+    /// The peer has found others or its source, so earlier complaints no longer matter. Those of a
+    /// plug-in do: without its server, no further peer can join.
     void clear() {
         complaint = Optional.empty();
     }

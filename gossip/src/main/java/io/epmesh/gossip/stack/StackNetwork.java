@@ -1,6 +1,7 @@
 package io.epmesh.gossip.stack;
 
 import io.epmesh.base.network.Addresses;
+import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.discovery.AddressBook;
 import io.epmesh.gossip.discovery.JoinProblem;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
@@ -36,6 +38,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The thread `gossip-join` reads the stack, and connects and closes its [StackChannel]. No other
 /// caller waits for JGroups. A stack that cannot run is reported, and read again every few seconds.
+/// If it lacks only its source of addresses, it runs without that meanwhile, and meets the peers
+/// that it remembers.
 final class StackNetwork implements MeshNetwork {
     private static final System.Logger LOG = System.getLogger(StackNetwork.class.getName());
 
@@ -114,7 +118,15 @@ final class StackNetwork implements MeshNetwork {
 
     @Override
     public void sendToVacantAddresses(byte[] message) {
-        channel.ifPresent(it -> it.sendToVacant(search.book().living(), message));
+        channel.ifPresent(it -> {
+            it.sendToVacant(search.book().living(), message);
+            if (it.plan().dialsByItself()) {
+                List<InetSocketAddress> due = search.book().dueAddresses();
+                due.stream()
+                        .filter(address -> search.book().met().contains(address))
+                        .forEach(it::ask);
+            }
+        });
     }
 
     @Override
@@ -145,6 +157,18 @@ final class StackNetwork implements MeshNetwork {
         boolean isAlone = search.book().living().isEmpty();
         misplaced.filter(_ -> isAlone).ifPresent(problems::add);
         problems.addAll(found.problems());
+        if (problems.isEmpty()
+                && isAlone
+                && !mayStartAlone()
+                && channel.filter(it -> it.plan().joinRole() == JoinRole.NONE).isPresent()) {
+            problems.addAll(
+                    search.problems()
+                            .ofDials(
+                                    StackException.SETTING,
+                                    search.problems().unconnected().stream()
+                                            .filter(it -> !OwnAddresses.contains(it.getAddress()))
+                                            .toList()));
+        }
         return new NetworkReport(
                 problems,
                 found.otherKeys(),
@@ -205,7 +229,7 @@ final class StackNetwork implements MeshNetwork {
             search.start();
             boolean hasRun;
             do {
-                hasRun = attempt(listener, log);
+                hasRun = attempt(listener, log, null);
             } while (!closing.await(hasRun ? 0 : RETRY.toMillis(), TimeUnit.MILLISECONDS));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -213,9 +237,12 @@ final class StackNetwork implements MeshNetwork {
     }
 
     /// Returns whether the stack has run. It has stopped by then.
-    private boolean attempt(Listener listener, StackLog log) throws InterruptedException {
+    ///
+    /// @param absent the source to do without, if any
+    private boolean attempt(Listener listener, StackLog log, @Nullable SourceException absent)
+            throws InterruptedException {
         try {
-            run(listener, log);
+            run(listener, log, absent);
             return true;
         } catch (InterruptedException e) {
             throw e;
@@ -223,38 +250,51 @@ final class StackNetwork implements MeshNetwork {
                 | LinkageError
                 | ServiceConfigurationError e) { // plug-ins throw any of them
             failedJoins.increment();
+            if (absent != null) {
+                return false; // the source stays the reported problem
+            }
             Optional<JoinProblem> found = Optional.of(StackException.explain(stack.name(), e));
             if (!found.equals(problem) && closing.getCount() > 0) {
                 warn(found.get());
             }
             problem = found;
-            return false;
+            return e instanceof SourceException source
+                    && !search.book().met().isEmpty()
+                    && attempt(listener, log, source);
         } finally {
             channel = Optional.empty();
         }
     }
 
-    /// Runs the stack until [#close], or until this peer's address or its routers change.
-    private void run(Listener listener, StackLog log) throws Exception {
+    /// Runs the stack until [#close], until this peer's address or its routers change, or until the
+    /// absent source is back.
+    private void run(Listener listener, StackLog log, @Nullable SourceException absent)
+            throws Exception {
         NetworkSettings.Place place = settings.place().get();
         search.seeds().setDefaultPort(place.port());
         List<InetSocketAddress> seeds = seeds();
         KeyFile key = settings.key().isPresent() ? KeyFile.open(settings.key().get()) : null;
         StackPlan plan = plan(place, seeds);
-        try (StackChannel opened =
-                new StackChannel(plan, stack, settings, search.problems(), counters, listener)) {
+        if (absent != null) {
+            plan.standInFor(absent);
+        }
+        try (StackChannel opened = open(plan, listener);
+                SourceWatch watch =
+                        absent == null
+                                ? watchSources(opened, log)
+                                : new SourceWatch(() -> canOpen(place, listener))) {
             if (key != null) {
                 use(key.key(), opened);
             }
-            opened.connect(
-                    settings.meshName(),
-                    () -> {
-                        bound(opened, place);
-                        discover(opened);
-                        channel = Optional.of(opened);
-                        listener.listening();
-                    });
-            problem = Optional.empty();
+            opened.connect(() -> {
+                bound(opened, place);
+                discover(opened);
+                channel = Optional.of(opened);
+                listener.listening();
+            });
+            if (absent == null) {
+                problem = Optional.empty();
+            }
             pollsAtRouter = 0;
             do {
                 if (key != null && key.isChanged()) {
@@ -264,11 +304,37 @@ final class StackNetwork implements MeshNetwork {
                 if (discover(opened)) {
                     opened.discoverNow();
                 }
-                review(opened, log);
+                askOutsider(opened);
+                search.review();
+                if (absent == null) {
+                    review(opened, watch, log);
+                } else if (watch.isConfirmed()) {
+                    return;
+                }
             } while (!closing.await(POLL.toMillis(), TimeUnit.MILLISECONDS)
                     && settings.place().get().equals(place)
                     && (plan.joinRole() != JoinRole.ROUTERS || seeds.containsAll(seeds())));
             search.review();
+        }
+    }
+
+    private StackChannel open(StackPlan plan, Listener listener) throws Exception {
+        return new StackChannel(plan, stack, settings, search.problems(), counters, listener);
+    }
+
+    private SourceWatch watchSources(StackChannel running, StackLog log) {
+        return new SourceWatch(
+                new StackSources(running, search.initial()::isSelf, log::clear)::review);
+    }
+
+    /// Tries the whole stack without opening a port. Runs on the thread of a [SourceWatch].
+    private boolean canOpen(NetworkSettings.Place place, Listener listener) {
+        try {
+            open(new StackPlan(stack, settings, place, seeds()), listener).close();
+            return true;
+        } catch (Exception e) { // JGroups declares nothing narrower
+            problem = Optional.of(StackException.explain(stack.name(), e));
+            return false;
         }
     }
 
@@ -356,16 +422,33 @@ final class StackNetwork implements MeshNetwork {
         return !unfound.isEmpty();
     }
 
-    /// JGroups does not tell a failed discovery from an empty one. So a new peer is the first of
-    /// its mesh only if `join` or a router says so.
-    private void review(StackChannel running, StackLog log) {
-        search.review();
+    /// Asks one peer that gossip knows and JGroups' view lacks. So the transport learns its
+    /// address, and the views merge even while the stack's source is away.
+    private void askOutsider(StackChannel running) {
+        if (!running.plan().dialsByItself()) {
+            return;
+        }
+        Group group = running.group();
+        List<Destination> outsiders =
+                search.book().living().stream()
+                        .filter(it -> group.find(it).filter(group.view()::contains).isEmpty())
+                        .flatMap(it -> search.book().find(it).stream())
+                        .toList();
+        if (!outsiders.isEmpty()) {
+            running.ask(
+                    outsiders.get(ThreadLocalRandom.current().nextInt(outsiders.size())).listens());
+        }
+    }
+
+    /// A new peer is the first of its mesh only if `join`, a router or the [StackSources] say so.
+    private void review(StackChannel running, SourceWatch sources, StackLog log) {
         boolean isAlone = running.group().view().size() == 1;
         pollsAtRouter =
                 isAlone && running.plan().isTunnel() && running.sockets().isAnswered()
                         ? pollsAtRouter + 1
                         : 0;
         if (pollsAtRouter >= POLLS_AT_ROUTER
+                || (isAlone && sources.isConfirmed())
                 || (running.plan().joinRole() == JoinRole.PEERS && search.initial().isOnlySeed())) {
             isOnlySeed = true;
         }

@@ -7,26 +7,21 @@ import io.epmesh.gossip.stack.StackFile.Layer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.jgroups.JChannel;
 import org.jgroups.conf.ProtocolConfiguration;
-import org.jgroups.conf.ProtocolStackConfigurator;
 import org.jgroups.protocols.FD_SOCK;
 import org.jgroups.protocols.FD_SOCK2;
 import org.jgroups.protocols.TCP;
 import org.jgroups.protocols.TCPPING;
-import org.jgroups.protocols.TP;
 import org.jgroups.protocols.TUNNEL;
 import org.jgroups.protocols.pbcast.GMS;
-import org.jgroups.stack.Protocol;
-import org.jgroups.util.SocketFactory;
-import org.jgroups.util.Util;
 
 /// Fits a stack to a peer. The peer's settings fill in what the file leaves open, and whatever
-/// would let a stranger past the mesh's key is removed or refused. It does not change once it is
-/// made.
+/// would let a stranger past the mesh's key is removed or refused. It serves one channel, and does
+/// not change once that is made.
 final class StackPlan {
 
     /// What the hosts of `join` are to a stack.
@@ -80,7 +75,7 @@ final class StackPlan {
     }
 
     /// Whether the transport gets all its connections from JGroups' socket factory.
-    private boolean takesSockets() {
+    boolean takesSockets() {
         return (transport.is(TCP.class) || transport.is(TUNNEL.class))
                 && AllowedProtocols.bypassingAttributes(transport).isEmpty();
     }
@@ -93,8 +88,17 @@ final class StackPlan {
         return transport.is(TUNNEL.class);
     }
 
+    /// Whether the transport dials peers, and discovery takes no addresses from this peer.
+    boolean dialsByItself() {
+        return joinRole == JoinRole.NONE && !isTunnel();
+    }
+
     JoinRole joinRole() {
         return joinRole;
+    }
+
+    List<Layer> layers() {
+        return List.copyOf(layers);
     }
 
     List<String> protocols() {
@@ -174,6 +178,13 @@ final class StackPlan {
                                 origin("bind_addr", "gossip-address")));
     }
 
+    StackException lacksAddress(Exception cause) {
+        return new StackException(
+                "%s finds no address to bind (%s)"
+                        .formatted(stack.name(), StackException.messages(cause)),
+                "correct or remove " + origin("bind_addr", "gossip-address"));
+    }
+
     private String origin(String attribute, String setting) {
         return written.containsKey(attribute)
                 ? "%s=\"%s\" in the stack".formatted(attribute, written.get(attribute))
@@ -244,32 +255,12 @@ final class StackPlan {
         ignored.add(new JoinProblem(StackException.SETTING, subject + " " + text, advice));
     }
 
-    /// Creates the protocols. None has started yet.
-    JChannel newChannel(SocketFactory sockets) throws Exception {
-        Util.resetCachedAddresses(true, true); // the host may have got its address since
-        return new JChannel(
-                new ProtocolStackConfigurator() {
-                    @Override
-                    public List<ProtocolConfiguration> getProtocolStack() {
-                        return layers.stream().map(Layer::configuration).toList();
-                    }
-
-                    @Override
-                    public String getProtocolStackString() {
-                        return String.join(":", protocols()); // attributes may be passwords
-                    }
-
-                    @Override
-                    public void afterCreation(Protocol protocol) {
-                        if (protocol instanceof TP && takesSockets()) {
-                            protocol.setSocketFactory(sockets);
-                        }
-                        if (protocol instanceof TP made
-                                && made.getBindAddr().isAnyLocalAddress()
-                                && made.getExternalAddr() == null) {
-                            made.setExternalAddr(address); // or it tells others to dial 0.0.0.0
-                        }
-                    }
-                });
+    /// Replaces a source with a protocol that needs none. It gets the same number, so it still
+    /// exchanges discovery messages with the other peers.
+    void standInFor(SourceException absent) {
+        var standIn =
+                new ProtocolConfiguration("TCPPING", new HashMap<>(Map.of("id", "" + absent.id())));
+        layers.replaceAll(
+                it -> it.type() == absent.type() ? new Layer(TCPPING.class, standIn) : it);
     }
 }

@@ -150,6 +150,7 @@ class StackNetworkTest {
                     <TCP/><java.lang.String/>              | unknown protocol java.lang.String
                     <TCP/>                                 | is not a whole stack
                     <TCP bind_prot="1"/><TCPPING/>         | bind_prot
+                    <TCP bind_addr="0.0.0.0"/><TCPPING/>   | remove bind_addr="0.0.0.0"
                     <TCP bind_port='1'/><TCPPING/>         | double quotes
                     """)
     void stack_badOrUnprotected_doesNotRunAndSaysWhy(String lower, String reason) throws Exception {

@@ -27,6 +27,15 @@ final class StackPeer implements Network.Listener, AutoCloseable {
 
     /// @param join ports of loopback
     StackPeer(StackSettings stack, Optional<Path> key, int port, int... join) {
+        this(stack, key, Optional.empty(), port, join);
+    }
+
+    StackPeer(
+            StackSettings stack,
+            Optional<Path> key,
+            Optional<Path> remembered,
+            int port,
+            int... join) {
         id = new PeerId(port, port);
         var place =
                 new NetworkSettings.Place(
@@ -43,7 +52,7 @@ final class StackPeer implements Network.Listener, AutoCloseable {
                                 id,
                                 1,
                                 () -> place,
-                                new NetworkSettings.Join(targets, Optional.empty()),
+                                new NetworkSettings.Join(targets, remembered),
                                 key.map(KeySource::of)),
                         (_, _) -> {},
                         _ -> {});

@@ -1,0 +1,52 @@
+package io.epmesh.gossip.stack;
+
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/// Asks a stack's source of addresses every few seconds, until it is closed. It does so on its own
+/// thread `join-source`, since a database or a share may hang.
+final class SourceWatch implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(SourceWatch.class.getName());
+
+    /// Also before the first question, since hosts that start together appear one by one.
+    private static final Duration PAUSE = Duration.ofSeconds(3);
+
+    private final CountDownLatch closing = new CountDownLatch(1);
+    private volatile boolean isConfirmed;
+
+    SourceWatch(Callable<Boolean> question) {
+        Thread.ofPlatform().daemon().name("join-source").start(() -> run(question));
+    }
+
+    /// Whether the last answer was yes.
+    boolean isConfirmed() {
+        return isConfirmed;
+    }
+
+    private void run(Callable<Boolean> question) {
+        try {
+            while (!closing.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
+                isConfirmed = ask(question);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static boolean ask(Callable<Boolean> question) {
+        try {
+            return question.call();
+        } catch (Exception | LinkageError e) { // plug-ins throw either
+            LOG.log(Level.DEBUG, "gossip-stack: discovery fails: {0}", StackException.messages(e));
+            return false;
+        }
+    }
+
+    @Override
+    public void close() {
+        closing.countDown();
+    }
+}

@@ -1,0 +1,128 @@
+package io.epmesh.gossip.stack;
+
+import java.lang.reflect.Method;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.jgroups.Address;
+import org.jgroups.protocols.Discovery;
+import org.jgroups.protocols.FILE_PING;
+import org.jgroups.protocols.JDBC_PING;
+import org.jgroups.protocols.JDBC_PING2;
+import org.jgroups.protocols.TCPPING;
+import org.jgroups.protocols.dns.DNSResolver;
+import org.jgroups.protocols.dns.DNS_PING;
+import org.jgroups.stack.IpAddress;
+import org.jgroups.util.Responses;
+
+/// The sources of a file's own discovery: shared lists, DNS and fixed hosts. Confined to the thread
+/// of a [SourceWatch].
+///
+/// JGroups does not tell a failed search from an empty one. But a source that names this peer has
+/// evidently answered.
+final class StackSources {
+    private final StackChannel running;
+    private final Predicate<InetSocketAddress> isSelf;
+    private final Runnable onListed;
+    private final Set<FILE_PING> listing = new HashSet<>();
+
+    /// @param onListed runs when a shared list begins to name this peer
+    StackSources(StackChannel running, Predicate<InetSocketAddress> isSelf, Runnable onListed) {
+        this.running = running;
+        this.isSelf = isSelf;
+        this.onListed = onListed;
+    }
+
+    /// Keeps a coordinator in its shared lists. Returns whether all sources name only this peer.
+    boolean review() throws Exception {
+        if (!running.isCoordinator()) {
+            return false;
+        }
+        boolean isOnly = true;
+        for (Discovery source : running.discovery()) {
+            List<InetSocketAddress> named =
+                    switch (source) {
+                        case FILE_PING list -> keepListed(list);
+                        case DNS_PING dns when running.group().view().size() == 1 -> resolve(dns);
+                        case TCPPING fixed
+                                when running.plan().joinRole() == StackPlan.JoinRole.NONE ->
+                                hosts(fixed);
+                        default -> List.of(); // its silence proves nothing
+                    };
+            isOnly &= !named.isEmpty() && named.stream().allMatch(isSelf);
+        }
+        return isOnly;
+    }
+
+    /// JGroups creates a table only at its start, and writes to a list only if that is empty or the
+    /// view changes. So a source that was away at that moment would never lead to this peer.
+    private List<InetSocketAddress> keepListed(FILE_PING list) throws Exception {
+        Responses entries = read(list);
+        if (entries.findResponseFrom(list.getAddress()) == null) {
+            listing.remove(list);
+            if (list instanceof JDBC_PING || list instanceof JDBC_PING2) {
+                list.init();
+            }
+            list.writeInfo();
+            return List.of();
+        }
+        if (listing.add(list)) {
+            onListed.run();
+        }
+        List<InetSocketAddress> named = new ArrayList<>();
+        entries.forEach(it -> named.add(socketAddress(it.getPhysicalAddr())));
+        return named;
+    }
+
+    /// The public `findMembers` would also dial each entry, and hold up a bundler at the dead ones.
+    private static Responses read(FILE_PING list) throws ReflectiveOperationException {
+        Method readAll =
+                FILE_PING.class.getDeclaredMethod(
+                        "readAll", List.class, String.class, Responses.class);
+        readAll.setAccessible(true);
+        Responses entries = new Responses(false);
+        readAll.invoke(list, null, list.getClusterName(), entries);
+        return entries;
+    }
+
+    private List<InetSocketAddress> resolve(DNS_PING dns) {
+        var type = DNSResolver.DNSRecordType.valueOf(dns.dnsRecordType());
+        List<InetSocketAddress> named = new ArrayList<>();
+        for (String query : dns.dnsQuery().split(",", -1)) {
+            List<Address> answer = dns.dnsResolver().resolveIps(query.strip(), type);
+            if (answer == null || answer.isEmpty()) {
+                return List.of();
+            }
+            answer.forEach(it -> named.add(socketAddress(it)));
+        }
+        return named;
+    }
+
+    /// Leaves out the ports after this peer's own, which `port_range` has added.
+    private List<InetSocketAddress> hosts(TCPPING fixed) {
+        if (!((Collection<?>) fixed.getValue("unresolved_hosts")).isEmpty()) {
+            return List.of();
+        }
+        return fixed.getInitialHosts().stream()
+                .map(this::socketAddress)
+                .filter(it ->
+                        IntStream.range(
+                                        Math.max(1, it.getPort() - fixed.getPortRange()),
+                                        it.getPort())
+                                .noneMatch(port ->
+                                        isSelf.test(new InetSocketAddress(it.getAddress(), port))))
+                .toList();
+    }
+
+    private InetSocketAddress socketAddress(Address physical) {
+        IpAddress ip = (IpAddress) physical;
+        return new InetSocketAddress(
+                ip.getIpAddress(),
+                ip.getPort() == 0 ? running.transport().getBindPort() : ip.getPort());
+    }
+}
