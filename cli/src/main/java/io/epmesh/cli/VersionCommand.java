@@ -26,7 +26,8 @@ final class VersionCommand implements Command {
 
     @Override
     public Usage usage() {
-        return peer.usage("Shows the version of this command, and of the peer if one answers.")
+        return peer.usage(
+                        "Shows the version of this command, of its Java, and of the peer if one answers.")
                 .example("epmesh version");
     }
 
@@ -46,9 +47,12 @@ final class VersionCommand implements Command {
             versions.put("peerVersion", w.software());
             versions.put("mesh", w.mesh());
         });
+        String java = Runtime.version().toString();
+        versions.put("java", java);
         Table table = new Table("", "VERSION", "PEER", "MESH");
         table.row("epmesh", SoftwareVersion.text(), "", "");
         welcome.ifPresent(w -> table.row("peer", w.software(), w.peer(), w.mesh()));
+        table.row("java", java, "", "");
         peer.print(table, out -> MeshJson.texts(out, versions));
         return ExitCode.OK;
     }

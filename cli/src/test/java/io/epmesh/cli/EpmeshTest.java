@@ -314,10 +314,14 @@ class EpmeshTest {
         assertThat(out())
                 .startsWith("{\"version\":\"")
                 .contains("\"peerVersion\":\"0.1.0\"")
+                .contains("\"java\":\"" + Runtime.version())
                 .doesNotContain("${");
         environment.put("EPMESH_PEER", "127.0.0.1:" + freePort());
         assertThat(run("version")).isZero();
-        assertThat(out()).contains("epmesh").doesNotContain(Samples.ID_1);
+        assertThat(out())
+                .contains("epmesh")
+                .contains("" + Runtime.version())
+                .doesNotContain(Samples.ID_1);
     }
 
     @Test
