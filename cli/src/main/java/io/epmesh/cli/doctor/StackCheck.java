@@ -103,7 +103,7 @@ final class StackCheck {
         results.wrong(
                 "peers",
                 "the stack has found no other peer",
-                "start a second one, with the same gossip-stack, mesh-name and key-file");
+                "start a second one, with the same gossip-stack, mesh-name and key-file. If one runs, discovery does not reach it, as with multicast across networks: set gossip-stack = tcp and name it in join");
     }
 
     private static String host(PeerEntry entry) {
