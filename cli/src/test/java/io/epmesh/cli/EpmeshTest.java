@@ -318,10 +318,7 @@ class EpmeshTest {
                 .doesNotContain("${");
         environment.put("EPMESH_PEER", "127.0.0.1:" + freePort());
         assertThat(run("version")).isZero();
-        assertThat(out())
-                .contains("epmesh")
-                .contains("" + Runtime.version())
-                .doesNotContain(Samples.ID_1);
+        assertThat(out()).contains("epmesh", "" + Runtime.version()).doesNotContain(Samples.ID_1);
     }
 
     @Test
