@@ -6,7 +6,6 @@ import io.epmesh.chaos.history.History;
 import io.epmesh.chaos.history.Operation;
 import io.epmesh.chaos.hosts.Commands;
 import io.epmesh.chaos.hosts.Containers;
-import io.epmesh.chaos.nemesis.Fault;
 import io.epmesh.chaos.report.Report;
 import io.epmesh.chaos.report.Summary;
 import io.epmesh.chaos.workloads.Workload;
@@ -14,61 +13,43 @@ import io.epmesh.chaos.workloads.Workloads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /// The program behind `bin/chaos`: makes a run, or judges the history of an old one again. Exits
 /// with 0 if the run is valid, 1 if it is invalid or broke off, 2 if it proves nothing.
 final class Chaos {
-    /// Whether limits of time `decide` a verdict, or only `report`.
-    private static final String LIMITS = System.getProperty("epmesh.limits", "decide");
+    private static final DateTimeFormatter STAMP =
+            DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss").withZone(ZoneOffset.UTC);
 
-    private Chaos() {}
+    private final ChaosFlags flags;
 
-    /// Runs the command.
-    ///
-    /// @param arguments `run WORKLOAD HOSTS SECONDS SEED KINDS STACK DIRECTORY`, `check DIRECTORY
-    ///   SECONDS`, with the second at which the timeline begins, or `summary DIRECTORY`
-    public static void main(String[] arguments) throws Exception {
-        List<String> words = List.of(arguments);
-        int outcome =
-                switch (words.isEmpty() ? "" : words.getFirst() + " " + words.size()) {
-                    case "run 8" -> run(words.subList(1, 8));
-                    case "check 3" ->
-                            check(Path.of(words.get(1)), Long.parseLong(words.get(2)) * 1_000_000);
-                    case "summary 2" -> summarize(Path.of(words.get(1)));
-                    default ->
-                            throw new IllegalArgumentException(
-                                    "unexpected arguments; use bin/chaos: " + words);
-                };
-        System.exit(outcome);
+    private Chaos(ChaosFlags flags) {
+        this.flags = flags;
     }
 
-    private static int run(List<String> words) throws Exception {
-        String name = words.get(0);
-        Workload workload = Workloads.named(name);
-        Set<Fault.Kind> kinds =
-                words.get(4).equals("all") ? workload.faults() : Fault.Kind.parse(words.get(4));
-        if (!workload.faults().containsAll(kinds)) {
-            System.err.printf(
-                    "chaos: --nemesis: %s (expected for %s: some of %s)%n",
-                    words.get(4), name, workload.faults().stream().map(Fault.Kind::word).toList());
-            return 2;
+    /// Runs the command with the flags of `bin/chaos`.
+    public static void main(String[] arguments) throws Exception {
+        ChaosFlags flags = new ChaosFlags(arguments);
+        Chaos chaos = new Chaos(flags);
+        if (flags.check.isPresent()) {
+            System.exit(chaos.check(flags.check.get(), flags.from.toNanos() / 1_000));
         }
-        ChaosRun.Options options =
-                new ChaosRun.Options(
-                        workload,
-                        Integer.parseInt(words.get(1)),
-                        Duration.ofSeconds(Long.parseLong(words.get(2))),
-                        Long.parseLong(words.get(3)),
-                        kinds,
-                        words.get(5));
-        Path directory = Files.createDirectories(Path.of(words.get(6)));
-        Map<String, String> about = about(name, options, words.get(4));
+        System.exit(flags.summary.isPresent() ? summarize(flags.summary.get()) : chaos.run());
+    }
+
+    private int run() throws Exception {
+        ChaosRun.Options options = flags.run;
+        String name = options.seed() + "-" + STAMP.format(Instant.now());
+        Path directory =
+                Files.createDirectories(
+                        Path.of(System.getProperty("epmesh.results"), flags.workload, name));
+        System.err.printf("chaos: seed %d, results in %s%n", options.seed(), directory);
+        Map<String, String> about = about(flags.workload, options, flags.nemesis);
         List<Operation> history;
         try (Containers hosts = Containers.start(options.hosts())) {
             history = new ChaosRun(options, directory, Chaos::say).run(hosts, about);
@@ -76,7 +57,7 @@ final class Chaos {
         return judge(about, options.workload(), history, directory, 0);
     }
 
-    private static int check(Path directory, long from) throws IOException {
+    private int check(Path directory, long from) throws IOException {
         List<Operation> history = History.read(directory.resolve("history.jsonl"));
         Map<String, String> about =
                 history.stream()
@@ -88,7 +69,7 @@ final class Chaos {
         return judge(about, workload, history, directory, from);
     }
 
-    private static int judge(
+    private int judge(
             Map<String, String> about,
             Workload workload,
             List<Operation> history,
@@ -98,10 +79,10 @@ final class Chaos {
         List<Result> results =
                 workload.checkers().stream()
                         .map(checker -> checker.check(history))
-                        .map(it -> LIMITS.equals("report") ? it.withLimitsReported() : it)
+                        .map(it -> flags.limits.equals("report") ? it.withLimitsReported() : it)
                         .toList();
         Map<String, String> judged = new LinkedHashMap<>(about);
-        judged.put("limits", LIMITS);
+        judged.put("limits", flags.limits);
         Report report = new Report(judged, history, results);
         report.write(directory, from);
         System.out.println();

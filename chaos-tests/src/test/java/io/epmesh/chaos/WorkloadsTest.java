@@ -6,12 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.epmesh.chaos.check.Checker;
 import io.epmesh.chaos.check.Verdict;
 import io.epmesh.chaos.hosts.Peer;
-import io.epmesh.chaos.nemesis.Fault;
 import io.epmesh.chaos.workloads.Workloads;
 import java.nio.file.Files;
 import java.util.HashSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class WorkloadsTest {
     @Test
@@ -26,12 +27,22 @@ class WorkloadsTest {
         assertThat(Files.readString(Peer.ROOT.resolve("bin/lib/chaos.sh"))).contains(words);
     }
 
-    @Test
-    void faults_areThoseThatTheCommandKnows() throws Exception {
-        String script = Files.readString(Peer.ROOT.resolve("bin/lib/chaos.sh"));
-        String list = script.replaceFirst("(?s).*\nchaos_faults=\"([^\"]*)\".*", "$1");
-        assertThat(Fault.Kind.parse(list.replaceAll("[\\s\\\\]+", ",")))
-                .isEqualTo(Fault.Kind.parse("all"));
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--nemesis gold",
+                "--hosts 2",
+                "--time 0s",
+                "--time 4",
+                "--seed -1",
+                "--seed",
+                "--from 9s",
+                "--limit report",
+                "--check /nowhere"
+            })
+    void flag_thatIsWrong_isNamed(String line) {
+        String[] words = line.split(" ", -1);
+        assertThatThrownBy(() -> new ChaosFlags(words)).hasMessageContaining(words[0]);
     }
 
     @Test
