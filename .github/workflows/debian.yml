@@ -41,6 +41,20 @@ jobs:
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
+      # Under cgroup v2, only a group without processes can hand controllers to its children, and
+      # Docker needs them for memory limits. So all processes move to a child group first.
+      - name: Let Docker's engine run inside this container
+        shell: bash
+        run: |
+          cd /sys/fs/cgroup
+          [[ -f cgroup.controllers ]] || exit 0
+          mkdir -p job
+          mapfile -t processes <cgroup.procs
+          for process in "${processes[@]}"; do
+            echo "$process" >job/cgroup.procs || [[ ! -d /proc/$process ]]
+          done
+          read -ra controllers <cgroup.controllers
+          echo "${controllers[@]/#/+}" >cgroup.subtree_control
       - env:
           COMMAND: ${{ inputs.command }}
         run: bash -e -o pipefail -c "$COMMAND"
