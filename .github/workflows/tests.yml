@@ -61,12 +61,16 @@ jobs:
       - run: |
           "$RUNNER_TEMP/bin/epmesh" demo --once
 
-  # All layers: over half an hour on two cores, as root.
+  # The layers of bin/verify --all, side by side, as root.
   verify:
+    strategy:
+      fail-fast: false
+      matrix:
+        layer: [checks, integration, erlang, hosts, faults]
     uses: ./.github/workflows/debian.yml
     with:
-      name: verify
+      name: verify-${{ matrix.layer }}
       # A layer that did not run fails the job.
       command: |
-        .ci/run | tee /tmp/verify.out
+        bin/verify --all ${{ matrix.layer }} | tee /tmp/verify.out
         ! grep '^INCOMPLETE:' /tmp/verify.out
