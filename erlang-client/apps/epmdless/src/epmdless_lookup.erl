@@ -52,7 +52,7 @@ place(Name, Host, Family, Fallback, InMesh) ->
 %% A port other than the entry's is that of a relay, which must not be bypassed.
 by_name(Name, Host, Family, Fallback, {ok, _, Port, _} = InMesh) ->
     {ok, Node} = epmesh_text:full_name(Name, Host),
-    case not epmesh_own:is_forwarded() andalso epmesh_directory:lookup(Node) of
+    case not epmesh_self:is_forwarded() andalso epmesh_directory:lookup(Node) of
         {ok, #{port := Port} = Entry} -> against_name(Entry, Host, Family, Fallback, InMesh);
         _ -> InMesh
     end;
@@ -101,7 +101,7 @@ named(Host, Port, Version, Family) ->
 
 %% A node that dials itself waits for net_setuptime.
 not_own({ok, Address, Port, _} = Found) ->
-    case epmesh_own:listener() of
+    case epmesh_self:listener() of
         #{port := Port} ->
             case listens_at(Address) of
                 true -> {error, noport};
@@ -197,7 +197,7 @@ own(Name, Host, Family) ->
 
 %% With EPMESH_VIA only the peer can reach other nodes.
 change(Name, Host) ->
-    case not epmesh_own:is_forwarded() andalso epmesh_text:full_name(Name, Host) of
+    case not epmesh_self:is_forwarded() andalso epmesh_text:full_name(Name, Host) of
         {ok, Node} -> change(Node);
         _ -> undefined
     end.

@@ -92,7 +92,7 @@ list() ->
 as_dialled(Mappings) ->
     Fallback = epmdless_port:fallback(net_kernel:epmd_module()),
     Family =
-        case epmesh_own:listener() of
+        case epmesh_self:listener() of
             #{family := Own} -> Own;
             undefined -> inet
         end,
@@ -149,7 +149,7 @@ with_mappings(Do) ->
     end.
 
 has_own() ->
-    whereis(epmesh_sup) =/= undefined andalso epmesh_own:is_epmdless().
+    whereis(epmesh_sup) =/= undefined andalso epmesh_self:is_epmdless().
 
 parse(Node) ->
     case epmesh_text:to_binary(Node) of
@@ -179,7 +179,7 @@ resolve(Name, [Family | Others]) ->
     end.
 
 uses_inet6() ->
-    case epmesh_own:listener() of
+    case epmesh_self:listener() of
         #{family := inet} -> false;
         _ -> true
     end.

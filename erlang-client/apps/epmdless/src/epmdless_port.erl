@@ -29,7 +29,7 @@ fallback(epmdless_client) ->
         {error, _} -> none
     end;
 fallback(epmdless_static) ->
-    case first([dist(), epmesh_own:listen_port(), flag()]) of
+    case first([dist(), epmesh_self:listen_port(), flag()]) of
         {ok, Port} when Port > 0 -> {fixed, Port};
         _ -> none
     end.

@@ -181,7 +181,7 @@ info() ->
         end,
     maps:merge(
         (epmesh_session:info())#{asks => Peer},
-        (epmesh_roster:info())#{registration => epmesh_registration:info()}
+        (epmesh_streams_api:info())#{registration => epmesh_registration:info()}
     ).
 
 %% @doc Finds out why this node cannot connect to another, without connecting the two. The finding

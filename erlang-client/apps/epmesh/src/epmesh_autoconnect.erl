@@ -153,7 +153,7 @@ poll_peer(Deadline, State) ->
 %% engine forwards looks the same until the peer listens.
 is_ready() ->
     case {epmesh_session:has_joined(), epmesh_session:info()} of
-        {true, _} -> epmesh_standing:belongs();
+        {true, _} -> epmesh_name_status:belongs();
         {false, #{outage := plain_epmd}} -> not epmesh_container:is_inside();
         {false, _} -> false
     end.
@@ -179,7 +179,7 @@ report_setting({invalid, Setting, Given}) ->
         Setting, Given, ?MOST_WAIT_SECONDS, ?WAIT_SECONDS
     ]).
 
-%% report_link/2 and epmesh_standing log the other reasons.
+%% report_link/2 and epmesh_name_status log the other reasons.
 report_unjoined(#{link := Link}) ->
     Link =:= up andalso not epmesh_session:has_joined() andalso
         logger:warning(
@@ -229,7 +229,7 @@ tick(#state{targets = Targets, dialler = Dialler} = State) ->
 
 dial_due(Targets, Dialler) ->
     Now = now_ms(),
-    Belongs = map_size(Targets) > 0 andalso epmesh_standing:belongs(),
+    Belongs = map_size(Targets) > 0 andalso epmesh_name_status:belongs(),
     Connected = epmesh_dial:connected(Dialler),
     Dial = fun
         (_, #target{next = Due} = Target) when Belongs, is_integer(Due), Due =< Now ->

@@ -26,7 +26,7 @@ ensure_connecting() ->
 
 is_wanted() ->
     epmesh_auto_variable:is_on() andalso
-        epmesh_own:listener() =/= undefined andalso not epmesh_own:is_tool().
+        epmesh_self:listener() =/= undefined andalso not epmesh_self:is_tool().
 
 start_holding(Kernel) ->
     {Holder, Monitor} = spawn_monitor(fun() -> hold(Kernel) end),
@@ -53,7 +53,7 @@ before_applications() ->
 displaced() ->
     Given = lists:usort([Module || {epmd_module, [Module | _]} <- init:get_arguments()]),
     Running = ["epmesh_epmd", atom_to_list(net_kernel:epmd_module())],
-    [Module || not epmesh_own:is_tool(), Module <- Given -- Running].
+    [Module || not epmesh_self:is_tool(), Module <- Given -- Running].
 
 report_displaced(Module) ->
     logger:warning(
@@ -74,7 +74,7 @@ boot_process() ->
     ].
 
 await_kernel(Kernel) ->
-    case {is_process_alive(Kernel), is_alive() andalso epmesh_own:is_kernel_started()} of
+    case {is_process_alive(Kernel), is_alive() andalso epmesh_self:is_kernel_started()} of
         {true, false} ->
             timer:sleep(ms(boot_poll)),
             await_kernel(Kernel);
@@ -83,7 +83,7 @@ await_kernel(Kernel) ->
     end.
 
 start_child() ->
-    case epmesh_auto_variable:skips(epmesh_own:name()) of
+    case epmesh_auto_variable:skips(epmesh_self:name()) of
         true ->
             ok = epmesh_mistakes:report_loopback_name(),
             ignore;

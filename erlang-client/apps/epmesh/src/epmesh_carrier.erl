@@ -276,7 +276,7 @@ borrow(Change, #state{near = Near, far = Far, stream = Stream, window = Window} 
     Sending = max(epmesh_stream:unacknowledged(Stream), epmesh_socket:queued(Far)),
     Held = max(Sending, epmesh_socket:queued(Near)),
     Wish = epmesh_budget:wish(Change, Window, Held),
-    ok = epmesh_roster:borrow(Wish, Held),
+    ok = epmesh_streams_api:borrow(Wish, Held),
     State#state{has_loan = max(Wish, Held) > epmesh_budget:least()}.
 
 resize(Window, #state{window = Window} = State) ->
@@ -302,7 +302,7 @@ near_closed(#state{far = Far} = State) ->
 finish(#state{near = Near, far = Far, resume = Resume} = State) ->
     ok = epmesh_socket:close(Far),
     ok = epmesh_socket:shutdown(Near),
-    ok = epmesh_roster:leave(),
+    ok = epmesh_streams_api:leave(),
     Ended = epmesh_resume:ended(Resume),
     drain(State#state{far = none, stream = epmesh_stream:new(), resume = Ended}).
 
@@ -344,23 +344,23 @@ enrol(undefined, State) ->
 enrol(Registry, #state{registry = Registry} = State) ->
     State;
 enrol(Registry, #state{ends = Ends, key = Key, resume = Resume} = State) ->
-    ok = epmesh_roster:rejoin(Ends, Key),
+    ok = epmesh_streams_api:rejoin(Ends, Key),
     carry_out({report, epmesh_resume:status(Resume)}, State#state{registry = Registry}).
 
 cable_ended(Notice, #state{stream = Stream} = State) ->
     step({cable_ended, Notice, epmesh_stream:received(Stream) > 0}, State).
 
 redialled({cable, Far, Nonces, Input}, State) ->
-    ok = epmesh_roster:dialled(cable),
+    ok = epmesh_streams_api:dialled(cable),
     step({dialled, Far, {Nonces, Input}}, State);
 redialled(ended, State) ->
     step(give_up, State);
 redialled(Refusal, State) ->
-    ok = epmesh_roster:dialled(Refusal),
+    ok = epmesh_streams_api:dialled(Refusal),
     State.
 
 resumed(State) ->
-    ok = epmesh_roster:resumed(),
+    ok = epmesh_streams_api:resumed(),
     %% What was sent again may fill the window.
     ping(step(continued, State)).
 
@@ -383,7 +383,7 @@ carry_out({close, Port}, State) ->
     ok = gen_tcp:close(Port),
     State;
 carry_out({report, Status}, #state{ends = Ends} = State) ->
-    ok = epmesh_roster:report(Status, Ends),
+    ok = epmesh_streams_api:report(Status, Ends),
     State;
 carry_out({wake_after, Ms}, State) ->
     _ = erlang:send_after(Ms, self(), wake),

@@ -20,7 +20,7 @@ is_inside() ->
 %% Uses no resolver, which may hang while the peer's container is down.
 -spec detect() -> boolean().
 detect() ->
-    IsNamed = os:getenv("EPMESH_PEER", "") =/= "" andalso not epmesh_own:is_forwarded(),
+    IsNamed = os:getenv("EPMESH_PEER", "") =/= "" andalso not epmesh_self:is_forwarded(),
     case IsNamed andalso epmesh_connector:peer() of
         {ok, {[Address], _}} when is_tuple(Address) -> not is_own_address(Address);
         {ok, {[Name], _}} -> not is_own_host(unicode:characters_to_binary(Name));
@@ -90,9 +90,9 @@ has_own_host(Node) ->
 -spec is_reserved(binary()) -> boolean().
 is_reserved(Node) ->
     IsNamedAfter = lists:suffix(
-        [$- | binary_to_list(Node)], binary_to_list(epmesh_own:name())
+        [$- | binary_to_list(Node)], binary_to_list(epmesh_self:name())
     ),
-    epmesh_own:is_tool() andalso
+    epmesh_self:is_tool() andalso
         (has_own_host(Node) orelse IsNamedAfter andalso not runs_with_another_host(Node)).
 
 %% Then the user has pointed the command at another replica on purpose.

@@ -165,7 +165,7 @@ protocol(Host) ->
 %% The address and the port that distribution would connect to.
 find(Node, Name, Host, Family) ->
     Epmd = net_kernel:epmd_module(),
-    IsEpmdless = epmesh_own:is_epmdless() andalso erlang:function_exported(Epmd, plain_address, 3),
+    IsEpmdless = epmesh_self:is_epmdless() andalso erlang:function_exported(Epmd, plain_address, 3),
     Found =
         case erlang:function_exported(Epmd, address_please, 3) of
             true when Epmd =:= epmesh_epmd -> epmesh_lookup:plain_address(Name, Host, Family);
@@ -225,7 +225,7 @@ ask_epmd(Epmd, Node, Name, Address) ->
 %% erl_epmd drops the node's type, and the mesh does not know the nodes of hosts without a peer.
 check_type(Name, Address) ->
     Endpoint = {Address, epmesh_connector:epmd_port()},
-    case not epmesh_own:is_forwarded() andalso epmesh_plain:node_type(Endpoint, Name) of
+    case not epmesh_self:is_forwarded() andalso epmesh_plain:node_type(Endpoint, Name) of
         hidden -> unknown(not_beam, #{});
         _ -> ok
     end.
@@ -263,8 +263,8 @@ check_via(Node) ->
     end.
 
 is_carried(Node) ->
-    epmesh_own:is_forwarded() orelse
-        (epmesh_own:is_relayed() andalso epmesh_via:carries(entry(Node))).
+    epmesh_self:is_forwarded() orelse
+        (epmesh_self:is_relayed() andalso epmesh_via:carries(entry(Node))).
 
 %% No node has the empty name, so this stops before the cookie.
 -spec try_clear_text(binary(), epmesh_handshake:endpoint()) -> no_return().

@@ -32,7 +32,7 @@ ask_with_lag(Request, Check, Timeout) ->
 -spec ask_as_node(epmesh_codec:request(), Timeout :: pos_integer()) ->
     {ok, term()} | {error, epmesh_session:failure()}.
 ask_as_node(Request, Timeout) ->
-    closed(exchange(epmesh_own:name(), <<>>, Request, fun any_peer/1, Timeout)).
+    closed(exchange(epmesh_self:name(), <<>>, Request, fun any_peer/1, Timeout)).
 
 closed({ok, Socket, Answer, _Rest}) ->
     ok = gen_tcp:close(Socket),
@@ -45,7 +45,7 @@ closed(Error) ->
     {ok, term()} | {error, epmesh_session:failure()}.
 ask_over(Socket, Request, Timeout) ->
     Deadline = erlang:monotonic_time(millisecond) + Timeout,
-    case greet(Socket, epmesh_own:name(), <<>>, Request, fun any_peer/1, Deadline) of
+    case greet(Socket, epmesh_self:name(), <<>>, Request, fun any_peer/1, Deadline) of
         {ok, Received} ->
             case answer(Socket, Received, [], Deadline) of
                 {{ok, Answer, _Rest}, _Warnings} -> {ok, Answer};
@@ -69,7 +69,7 @@ hold(Token, Request, Check, Timeout) ->
 -spec connect(Node :: binary(), Timeout :: pos_integer()) ->
     {ok, gen_tcp:socket(), Early :: binary()} | {error, epmesh_session:failure()}.
 connect(Node, Timeout) ->
-    case exchange(epmesh_own:name(), <<>>, {connect, Node}, fun any_peer/1, Timeout) of
+    case exchange(epmesh_self:name(), <<>>, {connect, Node}, fun any_peer/1, Timeout) of
         {ok, Socket, _Done, Early} -> {ok, Socket, Early};
         Error -> Error
     end.
@@ -91,9 +91,9 @@ stream(Own, Node, Mode, Timeout) ->
 
 %% Shows that this node runs on the peer's host, and so needs no remote-access.
 ticket() ->
-    case epmesh_own:is_relayed() of
+    case epmesh_self:is_relayed() of
         true -> undefined;
-        false -> epmesh_roster:ticket()
+        false -> epmesh_streams_api:ticket()
     end.
 
 any_peer(_Welcome) -> ok.

@@ -17,7 +17,7 @@
     stream_address := inet:ip_address() | undefined
 }.
 -type registration() :: {epmesh_codec:registration() | undefined, inet | inet6}.
--type standing() :: {epmesh_own:listener(), epmesh_standing:standing()}.
+-type standing() :: {epmesh_self:listener(), epmesh_name_status:standing()}.
 -type mistakes() :: [{Owner :: pid(), [epmesh_mistakes:mistake()]}].
 
 -spec create() -> ok.
@@ -78,7 +78,7 @@ set_registration(Registration) -> set(registration, Registration).
 -spec registration() -> registration().
 registration() -> get(registration, {undefined, inet}).
 
-%% epmesh_standing writes.
+%% epmesh_name_status writes.
 
 -spec set_standing(standing()) -> ok.
 set_standing(Standing) -> set(standing, Standing).

@@ -25,17 +25,17 @@ register_node(Name, Port, Driver) ->
     end.
 
 register_own(Node, Port, Family, Creation) ->
-    case {epmesh_own:is_forwarded(), self() =:= whereis(net_kernel)} of
+    case {epmesh_self:is_forwarded(), self() =:= whereis(net_kernel)} of
         {true, _} -> {ok, -1};
         {false, true} -> register_starting(Node, Port, Family, Creation);
         {false, false} -> epmesh_registration:register(Node, Port, Family, on_taken())
     end.
 
 register_starting(Node, Port, Family, Creation) ->
-    ok = epmesh_own:remember(#{node => Node, port => Port, family => Family, creation => Creation}),
+    ok = epmesh_self:remember(#{node => Node, port => Port, family => Family, creation => Creation}),
     Result =
         case epmesh_container:is_inside() of
-            true -> register_in_container(Node, Port, Family, epmesh_own:is_tool());
+            true -> register_in_container(Node, Port, Family, epmesh_self:is_tool());
             false -> epmesh_registration:register(Node, Port, Family, on_taken())
         end,
     _ = element(1, Result) =:= ok andalso epmesh_boot:connect(),
@@ -61,7 +61,7 @@ family(Family) -> Family.
 
 %% A node with a fixed port starts whatever epmd says, as with erl_epmd. So does any with epmdless.
 on_taken() ->
-    case {init:get_argument(erl_epmd_port), epmesh_own:listen_port(), epmesh_own:is_epmdless()} of
+    case {init:get_argument(erl_epmd_port), epmesh_self:listen_port(), epmesh_self:is_epmdless()} of
         {error, undefined, false} -> fail;
         _ -> start
     end.
@@ -79,7 +79,7 @@ own_creation() ->
 -spec listen_port_please(name(), host()) -> {ok, inet:port_number()}.
 listen_port_please(Name, Host) ->
     _ = remember_host(Name, Host),
-    case {erl_epmd:listen_port_please(Name, Host), epmesh_own:listen_port()} of
+    case {erl_epmd:listen_port_please(Name, Host), epmesh_self:listen_port()} of
         {Given, undefined} -> Given;
         {_, Fixed} -> Fixed
     end.

@@ -15,7 +15,7 @@
 start_link() ->
     gen_server:start_link({local, ?MODULE}, ?MODULE, [], []).
 
-%% Registers epmesh_own:listener(). wait: returns after the first attempt.
+%% Registers epmesh_self:listener(). wait: returns after the first attempt.
 -spec register(wait | background) -> ok.
 register(background) ->
     gen_server:cast(?MODULE, register);
@@ -40,7 +40,7 @@ handle_cast(register, State) ->
 handle_info({tcp_closed, Socket}, #state{socket = Socket}) ->
     {noreply, retry_after(ms(local_again))};
 handle_info({timeout, Timer, retry}, #state{retry = Timer}) ->
-    {noreply, attempt(epmesh_own:listener())};
+    {noreply, attempt(epmesh_self:listener())};
 handle_info(_, State) ->
     {noreply, State}.
 
@@ -48,7 +48,7 @@ terminate(Reason, _State) ->
     epmesh_restarter:exit_quietly(Reason).
 
 begin_registration(#state{socket = undefined, retry = undefined} = State) ->
-    case epmesh_own:listener() of
+    case epmesh_self:listener() of
         undefined ->
             State;
         Listener ->

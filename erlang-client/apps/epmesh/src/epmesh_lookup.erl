@@ -32,7 +32,7 @@ best({outage, Node, Outage, Direct}, Family) ->
     epmesh_route:await(Node, Family, Outage, Take);
 best({stream, Node, Listener}, Family) ->
     %% Rules need the name of a node that has none yet. A listener reads its host.
-    case node() =/= nonode@nohost andalso epmesh_roster:have_room() of
+    case node() =/= nonode@nohost andalso epmesh_streams_api:have_room() of
         true -> via(Node, Family);
         false -> Listener
     end;
@@ -49,7 +49,7 @@ plain_address(Name, Host, Family) ->
     end.
 
 find(Name, Host, Family) ->
-    case {epmesh_text:full_name(Name, Host), epmesh_own:is_forwarded()} of
+    case {epmesh_text:full_name(Name, Host), epmesh_self:is_forwarded()} of
         {{ok, Node}, true} ->
             via(Node, Family);
         {{ok, Node}, false} ->
@@ -89,7 +89,7 @@ in_container(Node) ->
 %% Rules apply between two applications of one container too, so they use the relay as long as it
 %% leads to that very node.
 is_relayed(Node, {_, Port, _}) ->
-    MayBe = epmesh_own:is_relayed() andalso not epmesh_own:is_tool(),
+    MayBe = epmesh_self:is_relayed() andalso not epmesh_self:is_tool(),
     case MayBe andalso {epmesh_session:info(), epmesh_names:info(Node)} of
         {#{peer := Peer}, #{peer := Peer, port := Port, address := At, conflicting := false}} ->
             lists:member(At, epmesh_container:addresses());
@@ -140,7 +140,7 @@ host_part(<<_, Rest/bits>>) -> host_part(Rest).
 listed(Node, Endpoint, Family) ->
     case epmesh_kept:asks_for_routes() of
         true ->
-            case epmesh_own:is_relayed() andalso is_carried(Node) of
+            case epmesh_self:is_relayed() andalso is_carried(Node) of
                 true -> via(Node, Family);
                 false -> led(Node, Family, reach(Endpoint, Family))
             end;
@@ -266,7 +266,7 @@ port_in_mesh(Node, Name, Host, Timeout) ->
     end.
 
 plain_port(Name, Host, Timeout) ->
-    case {epmesh_text:to_binary(Name), epmesh_own:listen_port()} of
+    case {epmesh_text:to_binary(Name), epmesh_self:listen_port()} of
         {{ok, _}, {ok, Port}} when Port > 0 ->
             {port, Port, 6};
         {{ok, Short}, _} ->

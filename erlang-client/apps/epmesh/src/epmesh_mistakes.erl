@@ -1,5 +1,5 @@
 %% Finds the mistakes that keep epmesh_autoconnect from connecting. Each cause is logged once, and
-%% epmesh_standing tells the peer for as long as it lasts.
+%% epmesh_name_status tells the peer for as long as it lasts.
 %%
 %% Outages are not among them: they end by themselves, and the peer sees them too.
 -module(epmesh_mistakes).
@@ -77,7 +77,7 @@ diagnosed(_Monitor, _Reason, Search) ->
 %% Reports what has changed. Scripts read the output of tools, so those report nothing.
 -spec review([target()], Connected :: [node()], search()) -> search().
 review(Targets, Connected, #search{has_matched = HasMatched} = Before) ->
-    case is_alive() andalso not epmesh_own:is_tool() of
+    case is_alive() andalso not epmesh_self:is_tool() of
         true ->
             Refusing = [
                 {{hd(Names), Entry}, min(Refusals, ?MOST_DIAGNOSES)}
@@ -110,7 +110,7 @@ by_refusal(_Search) -> [].
 by_pattern(#search{has_matched = true}) ->
     [];
 by_pattern(#search{patterns = Patterns}) ->
-    Own = epmesh_own:name(),
+    Own = epmesh_self:name(),
     Texts = epmesh_pattern:texts(Patterns),
     [Short | _] = binary:split(Own, <<"@">>),
     [
@@ -141,7 +141,7 @@ by_name(Connected, #search{unfit = Unfit}) ->
     ].
 
 from_finding(#{cause := Cause, node := Node, text := Text}) ->
-    mistake(Cause, [epmesh_own:name(), " cannot connect to ", Node], [
+    mistake(Cause, [epmesh_self:name(), " cannot connect to ", Node], [
         Text, " If it belongs to another cluster, narrow the pattern."
     ]).
 
@@ -151,7 +151,7 @@ report_loopback_name() ->
     Mistake = mistake(
         loopback_name,
         [
-            epmesh_own:name(),
+            epmesh_self:name(),
             " has a loopback name, which other hosts cannot find, so EPMESH_AUTO_CONNECT leaves it"
             " out"
         ],
@@ -159,7 +159,7 @@ report_loopback_name() ->
         " RELEASE_DISTRIBUTION=sname, and RELEASE_NODE to that part."
     ),
     ok = log(Mistake),
-    epmesh_standing:set_mistakes(whereis(net_kernel), [Mistake]).
+    epmesh_name_status:set_mistakes(whereis(net_kernel), [Mistake]).
 
 mistake(Cause, Text, Advice) ->
     {Cause, shortened(Text), shortened(Advice)}.
@@ -173,7 +173,7 @@ report(All, #search{logged = Logged} = Search) ->
     Found = lists:ukeysort(1, All),
     New = [Mistake || {Cause, _, _} = Mistake <- Found, not lists:member(Cause, Logged)],
     lists:foreach(fun log/1, New),
-    ok = epmesh_standing:set_mistakes(self(), Found),
+    ok = epmesh_name_status:set_mistakes(self(), Found),
     Search#search{found = Found, logged = [Cause || {Cause, _, _} <- New] ++ Logged}.
 
 log({_Cause, Text, Advice}) ->

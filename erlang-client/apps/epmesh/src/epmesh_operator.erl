@@ -58,7 +58,7 @@ file() ->
 %% The setting is only known once the application is loaded. Loading waits while any application
 %% stops, and that stop may wait for the caller. A peer that wants the token then refuses the write.
 ensure_loaded() ->
-    application:get_key(epmesh, vsn) =/= undefined orelse epmesh_own:is_stopping() orelse
+    application:get_key(epmesh, vsn) =/= undefined orelse epmesh_self:is_stopping() orelse
         rpc:call(node(), application, load, [epmesh], ms(load)).
 
 token(File) ->

@@ -82,7 +82,7 @@ detach(Pid, #state{attached = Attached} = State) ->
 %% names and the subscribers in the tables.
 forget_node(#state{attached = Attached} = State) ->
     IsNeeded = Attached =/= #{} orelse epmesh_watch:has_subscribers(),
-    case IsNeeded andalso not epmesh_own:is_stopping() of
+    case IsNeeded andalso not epmesh_self:is_stopping() of
         true ->
             ok = epmesh_registration:forget(),
             start_tree(State);

@@ -197,7 +197,7 @@ try_now(#state{link = {down, {unreachable, _} = Reason}} = State) ->
     answer({ok, -1}, State#state{refusal = Reason});
 try_now(#state{link = {down, _}, family = Family} = State) ->
     %% A plain registration has no port for streams, and an older peer cannot replace it.
-    case epmesh_roster:exist() of
+    case epmesh_streams_api:exist() of
         true ->
             State;
         false ->
@@ -217,12 +217,12 @@ can_replace(#state{link = Link}) ->
     Link =:= up andalso epmesh_kept:replaces_plain().
 
 ask(Own) ->
-    Streams = epmesh_roster:listen(epmesh_kept:stream_address()),
+    Streams = epmesh_streams_api:listen(epmesh_kept:stream_address()),
     Register = {register, Own#{creation := creation(Own), streams => Streams}},
     epmesh_session:request_async(Register, ms(register)).
 
 creation(#{creation := Given}) ->
-    case {is_alive(), epmesh_own:listener()} of
+    case {is_alive(), epmesh_self:listener()} of
         {true, _} -> erlang:system_info(creation);
         {false, _} when is_integer(Given) -> Given;
         {false, #{creation := Chosen}} -> Chosen;

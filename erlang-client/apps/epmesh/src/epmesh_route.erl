@@ -48,12 +48,12 @@ await(Node, Family, Answer, Take, Deadline) ->
 
 choose({outage, Whose, Way}, Node, Family, Take, HasTime) ->
     Peer = peer(Whose, Node),
-    case HasTime andalso epmesh_roster:awaits(Peer) of
+    case HasTime andalso epmesh_streams_api:awaits(Peer) of
         true ->
             _ = Whose =:= own andalso epmesh_session:hurry(),
             again;
         false ->
-            ok = epmesh_roster:give_up(Peer),
+            ok = epmesh_streams_api:give_up(Peer),
             Take(without(Whose, Way, Node, Family), false)
     end;
 choose(Way, _Node, _Family, Take, HasTime) ->
@@ -67,7 +67,7 @@ without(own, direct, Node, _Family) ->
 without(target, Way, Node, Family) ->
     %% The peer allows a direct connection only to a caller whose rules it can check.
     Request = {route, Node, Family},
-    case epmesh_roster:is_on() andalso epmesh_exchange:ask_as_node(Request, ms(ask)) of
+    case epmesh_streams_api:is_on() andalso epmesh_exchange:ask_as_node(Request, ms(ask)) of
         {ok, {outage, direct, _}} -> direct;
         {ok, {outage, relay, Address}} -> {last, Address};
         {ok, {stream_route, Address}} -> {last, Address};
@@ -94,7 +94,7 @@ peer(target, Node) ->
     end.
 
 back(Node, Way) ->
-    ok = epmesh_roster:back([own, peer(target, Node)]),
+    ok = epmesh_streams_api:back([own, peer(target, Node)]),
     Way.
 
 %% The target's peer has the same rules as this node's own. It tells any reader whether they keep a

@@ -181,7 +181,7 @@ handle_info({tcp, Socket, Data}, #state{link = {_, Socket}, received = Before} =
 handle_info({tcp_closed, Socket}, #state{link = {greeting, Socket}, received = <<>>} = State) ->
     %% A forwarded port closes like a C epmd while the peer behind it restarts. So may a peer
     %% that stops, and streams cannot wait for the slow way back.
-    case epmesh_own:is_forwarded() orelse epmesh_roster:exist() of
+    case epmesh_self:is_forwarded() orelse epmesh_streams_api:exist() of
         true -> {noreply, fail(closed, State)};
         false -> {noreply, fail(plain_epmd, State)}
     end;
@@ -233,12 +233,12 @@ greet(Socket, State) ->
     Greeting = start_timer(ms(welcome), no_welcome, State#state{
         link = {greeting, Socket}, received = <<>>
     }),
-    send(epmesh_codec:hello(epmesh_own:name(), <<>>), Greeting).
+    send(epmesh_codec:hello(epmesh_self:name(), <<>>), Greeting).
 
 timer(connect, State) ->
     connect(State);
 timer(ask_plainly, State) ->
-    {_Pid, Mon} = epmesh_plain:start(epmesh_own:name()),
+    {_Pid, Mon} = epmesh_plain:start(epmesh_self:name()),
     State#state{question = Mon};
 timer(no_welcome, State) ->
     fail(hangs, State);
@@ -265,7 +265,7 @@ plain(_, State) ->
 welcome(Welcome, #state{link = {greeting, Socket}, forget = Forget} = State) ->
     _ = is_reference(Forget) andalso erlang:cancel_timer(Forget),
     Features = maps:with([ask_for_routes, through_peer, replaces_plain], Welcome),
-    ok = epmesh_kept:set_peer(Features#{stream_address => epmesh_roster:address(Welcome, Socket)}),
+    ok = epmesh_kept:set_peer(Features#{stream_address => epmesh_streams_api:address(Welcome, Socket)}),
     Up = State#state{
         link = {up, Socket},
         welcome = Welcome,
@@ -310,7 +310,7 @@ fail(Cause, #state{link = {Was, Socket}, requests = Requests, retry_ms = Ms} = S
     end).
 
 hurried(RetryMs) ->
-    case epmesh_roster:are_waiting() of
+    case epmesh_streams_api:are_waiting() of
         true -> min(RetryMs, ms(hurried_retry));
         false -> RetryMs
     end.
@@ -331,7 +331,7 @@ link_of(_) -> connecting.
 
 announce(State) ->
     gen_server:cast(epmesh_registration, {link, link_of(State)}),
-    ok = epmesh_roster:linked(link_of(State) =:= up),
+    ok = epmesh_streams_api:linked(link_of(State) =:= up),
     State.
 
 start_timer(Ms, Event, State) ->
@@ -421,7 +421,7 @@ message(Other, #state{link = {greeting, _}} = State) ->
 message({answer, Number, {watched, Kind, More, Version, Nodes, Gone}}, State) ->
     Watched = {watched, Kind, More, Version, from_here(Nodes, State), Gone},
     {Requests, Next} = epmesh_watch:watched(Number, Watched, State#state.watch),
-    ok = epmesh_roster:listed([Node || {Node, _, _} <- Nodes]),
+    ok = epmesh_streams_api:listed([Node || {Node, _, _} <- Nodes]),
     lists:foldl(fun tell/2, State#state{watch = Next}, Requests);
 message({answer, Number, {found, {Node, _, _} = Found}}, State) ->
     answer(Number, {found, hd(from_here([Found], State))}, found(Node, State));
@@ -434,7 +434,7 @@ message({warning, Text, _Lag}, State) ->
     ok = epmesh_answer:warn(Text),
     State;
 message(stop_question, State) ->
-    tell({stopping, epmesh_own:is_stopping() orelse epmesh_signal:is_told_to_stop()}, State);
+    tell({stopping, epmesh_self:is_stopping() orelse epmesh_signal:is_told_to_stop()}, State);
 message(_Unknown, State) ->
     %% From a later version, which lets clients skip it.
     State.

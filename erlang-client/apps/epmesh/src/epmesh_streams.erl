@@ -1,6 +1,6 @@
 %% Knows this node's streams and what they have borrowed from the epmesh_budget, and owns the port
 %% at which its peer's relay brings their cables. It runs epmesh_ways for those that wait. Its
-%% requests are in epmesh_roster.
+%% requests are in epmesh_streams_api.
 -module(epmesh_streams).
 
 -behaviour(gen_server).
@@ -116,7 +116,7 @@ handle_info({timeout, Timer, wake}, #state{timer = Timer} = State) ->
 handle_info({timeout, Timer, given_up}, #state{given_up = GivenUp} = State) ->
     {noreply, State#state{given_up = maps:filter(fun(_, Its) -> Its =/= Timer end, GivenUp)}};
 handle_info(check, State) ->
-    _ = epmesh_roster:check_setting() =:= later andalso erlang:send_after(ms(poll), self(), check),
+    _ = epmesh_streams_api:check_setting() =:= later andalso erlang:send_after(ms(poll), self(), check),
     {noreply, State};
 handle_info(accept, State) ->
     {noreply, accept(State)};

@@ -16,7 +16,7 @@ init([]) ->
     InContainer = epmesh_container:detect(),
     ok = epmesh_kept:set_in_container(InContainer),
     Servers =
-        [epmesh_streams, epmesh_session, epmesh_registration, epmesh_standing] ++
+        [epmesh_streams, epmesh_session, epmesh_registration, epmesh_name_status] ++
             [epmesh_local_registration || InContainer],
     Children = resolver() ++ lists:map(fun epmesh_restarter:child_spec/1, Servers),
     {ok, {#{strategy => one_for_one, intensity => 1000000, period => 1}, Children}}.

@@ -23,7 +23,7 @@ accept(Listener, Ticket) ->
 step(accept, Listener) ->
     gen_tcp:accept(Listener);
 step({serve, Ticket}, {ok, Far}) ->
-    ok = epmesh_roster:accepted(),
+    ok = epmesh_streams_api:accepted(),
     serve(mode(gen_tcp:recv(Far, ?QUESTION_BYTES, ms(greeting)), Ticket), Far);
 step({serve, _Ticket}, {error, _}) ->
     ok.
@@ -39,13 +39,13 @@ serve(false, _Far) ->
 serve(0, Far) ->
     answer(Far, 1);
 serve(1, Far) ->
-    case epmesh_roster:join() of
+    case epmesh_streams_api:join() of
         true -> offer(connect(inet:peername(Far), inet:sockname(Far), bound()), Far);
         false -> answer(Far, 2)
     end;
 serve(2, Far) ->
     answer(Far, 1),
-    case epmesh_opening:verify(Far, fun epmesh_roster:find/1) of
+    case epmesh_opening:verify(Far, fun epmesh_streams_api:find/1) of
         {ok, Carrier, Number, Input} -> epmesh_carrier:offer(Carrier, Far, Number, Input);
         error -> ok
     end;
@@ -64,10 +64,10 @@ answer(Far, Ok) ->
     ok.
 
 open(Near, Far, {ok, Key, #{node := Node, creation := Creation, forwarded := Forwarded}, Input}) ->
-    case epmesh_roster:publish(Key) of
+    case epmesh_streams_api:publish(Key) of
         true ->
             ok = epmesh_flush:watch(self()),
-            Ends = #{role => target, own => epmesh_own:name(), other => Node, creation => Creation},
+            Ends = #{role => target, own => epmesh_self:name(), other => Node, creation => Creation},
             Identity = #{ends => Ends, key => Key, forwarded => Forwarded},
             epmesh_carrier:stream(Near, Far, Input, Identity);
         false ->
@@ -79,7 +79,7 @@ open(_Near, _Far, error) ->
 %% Where distribution listens. At another address the same port may belong to another program.
 bound() ->
     Kernel = whereis(net_kernel),
-    case is_pid(Kernel) andalso {epmesh_own:listener(), process_info(Kernel, links)} of
+    case is_pid(Kernel) andalso {epmesh_self:listener(), process_info(Kernel, links)} of
         {#{port := Port}, {links, Links}} -> listening(Port, Links);
         _ -> false
     end.

@@ -15,9 +15,9 @@
 %% where only a static-port rule or its own resolver knows the way.
 -spec carries(epmesh:entry() | undefined) -> boolean().
 carries(#{source := Source, address := Address}) when Source =/= static, is_tuple(Address) ->
-    epmesh_own:needs_peer();
+    epmesh_self:needs_peer();
 carries(_) ->
-    epmesh_own:is_forwarded().
+    epmesh_self:is_forwarded().
 
 %% Whether the peer reaches a node's port.
 -spec check(Node :: binary()) -> ok | {error, epmesh_session:failure()}.
@@ -63,12 +63,12 @@ accept(Listener, Node) ->
 
 %% This process owns both sockets, so they close when it ends.
 join(Near, Node) ->
-    Own = epmesh_own:name(),
-    NewKey = epmesh_roster:join() andalso epmesh_opening:new_key(),
+    Own = epmesh_self:name(),
+    NewKey = epmesh_streams_api:join() andalso epmesh_opening:new_key(),
     case open(Own, Node, NewKey) of
         {stream, Far, Early, Key} ->
             Creation = erlang:system_info(creation),
-            Caller = #{node => Own, creation => Creation, forwarded => epmesh_own:is_forwarded()},
+            Caller = #{node => Own, creation => Creation, forwarded => epmesh_self:is_forwarded()},
             %% The carrier notices a failure.
             _ = gen_tcp:send(Far, epmesh_opening:first(Key, Caller)),
             Ends = #{role => caller, own => Own, other => Node},
@@ -77,7 +77,7 @@ join(Near, Node) ->
             Identity = #{ends => Ends, key => Key, forwarded => false},
             epmesh_carrier:stream(Near, Far, Input, Identity);
         {ok, Far, Early} ->
-            ok = epmesh_roster:leave(),
+            ok = epmesh_streams_api:leave(),
             ok = epmesh_flush:watch(self()),
             epmesh_carrier:copy(Near, Far, Early);
         {error, Reason} ->
@@ -86,7 +86,7 @@ join(Near, Node) ->
 
 %% A node that needs its peer has no other way, and does not wait for it.
 open(Own, Node, Key) ->
-    case epmesh_own:needs_peer() of
+    case epmesh_self:needs_peer() of
         true ->
             connect(Own, Node, Key);
         false ->
@@ -154,7 +154,7 @@ join_ms() ->
 %% VM before the logger has written anything. A container stays as silent as any node, since it may
 %% try again for days; epmesh:diagnose/1 has the reason.
 report(Node, Reason) ->
-    case epmesh_own:is_forwarded() of
+    case epmesh_self:is_forwarded() of
         true -> io:put_chars(standard_error, [explain(Node, Reason), $\n]);
         false -> ok
     end.
@@ -163,7 +163,7 @@ report(Node, Reason) ->
 -spec explain(Node :: binary(), epmesh_session:failure() | {listen, term()}) -> unicode:chardata().
 explain(Node, Reason) ->
     {Variable, Text} =
-        case epmesh_own:is_forwarded() of
+        case epmesh_self:is_forwarded() of
             true -> {"EPMESH_VIA", reason(Reason)};
             false -> {"EPMESH_PEER", container_reason(Reason)}
         end,

@@ -37,16 +37,16 @@ handle_event(sigterm, {Module, Function, Args}) ->
         {'DOWN', Monitor, process, _, _} -> remove_handler
     end.
 
-%% Asks epmesh_standing during a stop, right after its first check.
+%% Asks epmesh_name_status during a stop, right after its first check.
 -spec belongs_in_stop() -> boolean().
 belongs_in_stop() ->
     ok = application:start(epmesh),
-    Standing = whereis(epmesh_standing),
+    Standing = whereis(epmesh_name_status),
     ok = sys:suspend(Standing, ?HANG),
     epmesh_world:until(fun() -> process_info(Standing, messages) =:= {messages, [check]} end),
     Ask = fun() ->
         ok = sys:resume(Standing, ?HANG),
-        epmesh_standing:belongs()
+        epmesh_name_status:belongs()
     end,
     apply_in_stop({erlang, apply, [Ask, []]}).
 

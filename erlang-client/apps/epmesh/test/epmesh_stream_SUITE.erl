@@ -192,7 +192,7 @@ ordinaryNode_getsAPlainCable(Config) ->
 %% This test plays the relay and the caller, to know what an observer would see.
 stranger_cannotContinueAStream(Config) ->
     B = node(h2, #{args => ["-kernel", "net_setuptime", "120"]}, Config),
-    {Port, Ticket} = call(B, {epmesh_roster, listen, [{127, 0, 0, 1}]}),
+    {Port, Ticket} = call(B, {epmesh_streams_api, listen, [{127, 0, 0, 1}]}),
     Dial = fun(Mode, Bytes) ->
         {ok, Socket} = gen_tcp:connect({127, 0, 0, 1}, Port, [binary, {active, false}]),
         ok = gen_tcp:send(Socket, ["epmesh-stream?", Mode, Ticket, chunk(Bytes)]),

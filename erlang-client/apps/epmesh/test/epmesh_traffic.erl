@@ -90,12 +90,12 @@ carried_bytes() ->
 
 %% Takes the places of this many streams.
 fill(Count) ->
-    Hold = fun() -> epmesh_roster:join() andalso next() end,
+    Hold = fun() -> epmesh_streams_api:join() andalso next() end,
     lists:foreach(fun(_) -> spawn(Hold) end, lists:seq(1, Count)).
 
 %% Asks for a new stream as a relay at From would, which has dialled To.
 knock(From, To, Ticket) ->
-    {Port, Own} = epmesh_roster:listen(To),
+    {Port, Own} = epmesh_streams_api:listen(To),
     {ok, Socket} = gen_tcp:connect(To, Port, [binary, {active, false}, {ip, From}]),
     ok = gen_tcp:send(Socket, ["epmesh-stream?", 1, maps:get(Ticket, #{own => Own}, Ticket)]),
     case gen_tcp:recv(Socket, 15) of

@@ -23,16 +23,16 @@ public final class ChurnBenchmark {
     private static final String TARGET = "b@h2";
     private static final long DRAIN_SECONDS = 30;
 
-    private final Passage passage;
+    private final PassThroughBenchmark passage;
     private final RelayedPeers peers;
     private final CableTable table = new CableTable(RelayedPeers.HTTP_PORT);
-    private final Queue<Passage.Ends> open = new ArrayDeque<>();
+    private final Queue<PassThroughBenchmark.Ends> open = new ArrayDeque<>();
     private int opened;
 
     /// Invariant: modulo ten, this is the number of the oldest cable and of the next one.
     private int turn;
 
-    private ChurnBenchmark(Passage passage, RelayedPeers peers) {
+    private ChurnBenchmark(PassThroughBenchmark passage, RelayedPeers peers) {
         this.passage = passage;
         this.peers = peers;
     }
@@ -53,11 +53,13 @@ public final class ChurnBenchmark {
                 ServerSocketChannel.open()
                         .bind(
                                 new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0),
-                                Between.MANY)) {
+                                Intermediary.MANY)) {
             int port = ((InetSocketAddress) target.getLocalAddress()).getPort();
             Path key = Machine.newKey(epmesh, directory.resolve("key.pem"));
             try (RelayedPeers peers = RelayedPeers.start(directory, args[1], epmesh, key, port)) {
-                new ChurnBenchmark(new Passage(target, () -> RelayedPeers.lookUp(TARGET)), peers)
+                new ChurnBenchmark(
+                                new PassThroughBenchmark(target, () -> RelayedPeers.lookUp(TARGET)),
+                                peers)
                         .run(Integer.parseInt(args[0]));
             }
         } finally {
@@ -123,7 +125,7 @@ public final class ChurnBenchmark {
     private void exchange(boolean isCut) throws IOException {
         long until = System.nanoTime() + STEP_NANOS;
         while (System.nanoTime() < until) {
-            Passage.Ends oldest = open.remove();
+            PassThroughBenchmark.Ends oldest = open.remove();
             if (isCut && isOfAHundred(turn)) { // a new one would not get through
                 open.add(oldest);
                 turn++;

@@ -1,6 +1,6 @@
 package io.epmesh.bench;
 
-import io.epmesh.bench.Sighting.State;
+import io.epmesh.bench.Observation.State;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,7 +23,7 @@ final class NameWatch implements AutoCloseable {
 
     private final Connector peer;
     private final int number;
-    private final Consumer<Sighting> listener;
+    private final Consumer<Observation> listener;
     private final Map<String, State> names = new ConcurrentHashMap<>();
     private final Thread thread;
     private volatile boolean closed;
@@ -36,7 +36,7 @@ final class NameWatch implements AutoCloseable {
 
     /// @param number of the host, for the sightings
     /// @param listener called on the watch's thread
-    NameWatch(Connector peer, int number, Consumer<Sighting> listener) {
+    NameWatch(Connector peer, int number, Consumer<Observation> listener) {
         this.peer = peer;
         this.number = number;
         this.listener = listener;
@@ -113,7 +113,7 @@ final class NameWatch implements AutoCloseable {
         } else {
             names.put(name, state);
         }
-        listener.accept(new Sighting(number, name, state, now));
+        listener.accept(new Observation(number, name, state, now));
     }
 
     private static String string(ByteBuffer from) {

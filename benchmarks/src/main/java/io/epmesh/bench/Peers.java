@@ -1,6 +1,6 @@
 package io.epmesh.bench;
 
-import io.epmesh.bench.Sighting.State;
+import io.epmesh.bench.Observation.State;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

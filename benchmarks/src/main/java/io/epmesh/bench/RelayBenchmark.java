@@ -44,7 +44,7 @@ public final class RelayBenchmark {
                 ServerSocketChannel.open()
                         .bind(
                                 new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0),
-                                Between.MANY)) {
+                                Intermediary.MANY)) {
             int direct = ((InetSocketAddress) target.getLocalAddress()).getPort();
             try (NameServer _ = haproxy(directory, core, "near", plain(direct), HAPROXY_PORT);
                     NameServer _ =
@@ -67,19 +67,27 @@ public final class RelayBenchmark {
     private static void measure(
             ServerSocketChannel target, int direct, int rounds, long nanos, String load)
             throws IOException, InterruptedException {
-        Between nothing = new Between("nothing", new Passage(target, () -> direct));
-        Between haproxy = new Between("HAProxy", new Passage(target, () -> HAPROXY_PORT));
-        Between splicing = new Between("HAProxy, splice", new Passage(target, () -> SPLICING_PORT));
-        Between relay =
-                new Between("the relay", new Passage(target, () -> RelayedPeers.lookUp("b")));
-        Between two =
-                new Between("two HAProxy, mutual TLS", new Passage(target, () -> ENCRYPTING_PORT));
-        Between tunnel =
-                new Between(
+        Intermediary nothing =
+                new Intermediary("nothing", new PassThroughBenchmark(target, () -> direct));
+        Intermediary haproxy =
+                new Intermediary("HAProxy", new PassThroughBenchmark(target, () -> HAPROXY_PORT));
+        Intermediary splicing =
+                new Intermediary(
+                        "HAProxy, splice", new PassThroughBenchmark(target, () -> SPLICING_PORT));
+        Intermediary relay =
+                new Intermediary(
+                        "the relay",
+                        new PassThroughBenchmark(target, () -> RelayedPeers.lookUp("b")));
+        Intermediary two =
+                new Intermediary(
+                        "two HAProxy, mutual TLS",
+                        new PassThroughBenchmark(target, () -> ENCRYPTING_PORT));
+        Intermediary tunnel =
+                new Intermediary(
                         "two relays, a tunnel",
-                        new Passage(target, () -> RelayedPeers.lookUp("b@h2")));
-        List<Between> all = List.of(nothing, haproxy, splicing, relay, two, tunnel);
-        for (Between each : all) {
+                        new PassThroughBenchmark(target, () -> RelayedPeers.lookUp("b@h2")));
+        List<Intermediary> all = List.of(nothing, haproxy, splicing, relay, two, tunnel);
+        for (Intermediary each : all) {
             each.warmUp();
         }
         for (int round = 0; round < rounds; round++) {
@@ -94,17 +102,17 @@ public final class RelayBenchmark {
                         + " bytes each way, in µs. Load average before: %s.%n%n",
                 rounds,
                 nanos / 1e9,
-                Between.QUESTION_BYTES,
+                Intermediary.QUESTION_BYTES,
                 load);
         System.out.printf(
-                "| between | MiB/s, 1 connection | MiB/s, %d | p50 | p99 |%n", Between.MANY);
+                "| between | MiB/s, 1 connection | MiB/s, %d | p50 | p99 |%n", Intermediary.MANY);
         System.out.println("|---|--:|--:|--:|--:|");
-        all.forEach(Between::print);
+        all.forEach(Intermediary::print);
         System.out.println("\nRatios within rounds: median and confidence interval (sign test).\n");
         System.out.printf(
                 "| what | against | throughput, 1 connection | throughput, %d | added median"
                         + " latency |%n",
-                Between.MANY);
+                Intermediary.MANY);
         System.out.println("|---|---|--:|--:|--:|");
         relay.printAgainst(haproxy, nothing);
         relay.printAgainst(splicing, nothing);

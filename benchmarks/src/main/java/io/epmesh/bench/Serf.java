@@ -1,6 +1,6 @@
 package io.epmesh.bench;
 
-import io.epmesh.bench.Sighting.State;
+import io.epmesh.bench.Observation.State;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -98,12 +98,12 @@ final class Serf implements Cluster {
         }
     }
 
-    private static Sighting sighting(int host, Matcher event, long now) {
+    private static Observation sighting(int host, Matcher event, long now) {
         if (event.group(1) != null) {
-            return new Sighting(host, event.group(1), State.UP, now);
+            return new Observation(host, event.group(1), State.UP, now);
         }
         State state = event.group(2).equals("Join") ? State.UP : State.GONE;
-        return new Sighting(host, event.group(3), state, now);
+        return new Observation(host, event.group(3), state, now);
     }
 
     /// Sends a user event, timed from the first agent's log line to the last. It has no end.

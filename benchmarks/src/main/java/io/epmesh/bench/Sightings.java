@@ -1,6 +1,6 @@
 package io.epmesh.bench;
 
-import io.epmesh.bench.Sighting.State;
+import io.epmesh.bench.Observation.State;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,10 +16,10 @@ import java.util.function.BooleanSupplier;
 /// What the clients of all hosts have learned, in the order of arrival. Watches add to it; one
 /// thread takes from it.
 final class Sightings {
-    private final BlockingQueue<Sighting> queue = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Observation> queue = new LinkedBlockingQueue<>();
     private long firstNanos;
 
-    void add(Sighting sighting) {
+    void add(Observation sighting) {
         queue.add(sighting);
     }
 
@@ -39,7 +39,7 @@ final class Sightings {
         long last = Long.MIN_VALUE;
         firstNanos = Long.MAX_VALUE;
         while (!missing.isEmpty()) {
-            Sighting next = queue.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+            Observation next = queue.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
             if (next == null) {
                 return OptionalLong.empty();
             }
@@ -64,7 +64,7 @@ final class Sightings {
         long deadline = System.nanoTime() + patience.toNanos();
         long last = Long.MIN_VALUE;
         while (!missing.isEmpty()) {
-            Sighting next = queue.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+            Observation next = queue.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
             if (next == null) {
                 throw new TimeoutException(
                         "only %d of %d hosts know all names after %d s"
@@ -101,7 +101,7 @@ final class Sightings {
         long deadline = System.nanoTime() + patience.toNanos();
         long last = System.nanoTime();
         while (!now.getAsBoolean()) {
-            Sighting next = queue.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+            Observation next = queue.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
             if (next == null) {
                 return OptionalLong.empty();
             }
@@ -113,7 +113,7 @@ final class Sightings {
     /// How often a state is among the sightings that are left. Removes all of them.
     long count(State state) {
         long count = 0;
-        for (Sighting next = queue.poll(); next != null; next = queue.poll()) {
+        for (Observation next = queue.poll(); next != null; next = queue.poll()) {
             count += next.state() == state ? 1 : 0;
         }
         return count;

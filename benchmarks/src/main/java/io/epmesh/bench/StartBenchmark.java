@@ -29,9 +29,9 @@ public final class StartBenchmark {
     private final int rounds;
     private final Path directory;
     private final ProcessorTime processor = new ProcessorTime();
-    private final Map<String, List<Timing>> timings = new LinkedHashMap<>();
+    private final Map<String, List<StartCost>> timings = new LinkedHashMap<>();
 
-    private record Timing(double wallMillis, double cpuMillis) {}
+    private record StartCost(double wallMillis, double cpuMillis) {}
 
     private StartBenchmark(String epmesh, int rounds, Path directory) {
         this.epmesh = epmesh;
@@ -181,15 +181,15 @@ public final class StartBenchmark {
 
     private void add(String what, long wallNanos, long cpuNanos) {
         timings.computeIfAbsent(what, _ -> new ArrayList<>())
-                .add(new Timing(wallNanos / 1e6, cpuNanos / 1e6));
+                .add(new StartCost(wallNanos / 1e6, cpuNanos / 1e6));
     }
 
     private void print() {
         System.out.println("| what | N | median ms | minimum | median CPU ms | minimum |");
         System.out.println("|---|--:|--:|--:|--:|--:|");
         timings.forEach((what, all) -> {
-            double[] wall = all.stream().mapToDouble(Timing::wallMillis).toArray();
-            double[] cpu = all.stream().mapToDouble(Timing::cpuMillis).toArray();
+            double[] wall = all.stream().mapToDouble(StartCost::wallMillis).toArray();
+            double[] cpu = all.stream().mapToDouble(StartCost::cpuMillis).toArray();
             System.out.printf(
                     Locale.ROOT,
                     "| %s | %d | %,.0f | %,.0f | %,.0f | %,.0f |%n",

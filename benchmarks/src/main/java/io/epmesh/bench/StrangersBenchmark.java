@@ -101,7 +101,8 @@ public final class StrangersBenchmark {
         double before = seed.residentKib() / 1024.0;
         double[] millis = new double[joins];
         Watch watch = new Watch();
-        try (Haunting _ = new Haunting(scenario.kinds(), MeshOfThree.gossip(1), loot)) {
+        try (BackgroundAttack _ =
+                new BackgroundAttack(scenario.kinds(), MeshOfThree.gossip(1), loot)) {
             Thread looking = Thread.ofVirtual().name("watch").start(watch);
             TimeUnit.SECONDS.sleep(REST_SECONDS);
             for (int i = 0; i < joins; i++) {

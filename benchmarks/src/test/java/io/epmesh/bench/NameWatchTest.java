@@ -2,7 +2,7 @@ package io.epmesh.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.bench.Sighting.State;
+import io.epmesh.bench.Observation.State;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -27,7 +27,7 @@ class NameWatchTest {
     /// Only bounds a hang.
     private static final Duration HANG = Duration.ofMinutes(2);
 
-    private final BlockingQueue<Sighting> seen = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Observation> seen = new LinkedBlockingQueue<>();
 
     @Test
     void watch_snapshotAndChanges_areSeenAndKnown() throws Exception {
@@ -53,7 +53,7 @@ class NameWatchTest {
     }
 
     private void assertSeen(String name, State state) throws InterruptedException {
-        Sighting next = seen.poll(HANG.toSeconds(), TimeUnit.SECONDS);
+        Observation next = seen.poll(HANG.toSeconds(), TimeUnit.SECONDS);
         assertThat(next).as("a sighting in time").isNotNull();
         assertThat(next.host()).isEqualTo(3);
         assertThat(next.name()).isEqualTo(name);

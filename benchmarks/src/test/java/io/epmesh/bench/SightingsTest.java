@@ -3,7 +3,7 @@ package io.epmesh.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.epmesh.bench.Sighting.State;
+import io.epmesh.bench.Observation.State;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
@@ -20,11 +20,11 @@ class SightingsTest {
 
     @Test
     void last_isTheFirstSightingOfTheLastHost() throws Exception {
-        sightings.add(new Sighting(1, "a", State.ORPHANED, 10));
-        sightings.add(new Sighting(1, "a", State.UP, 20));
-        sightings.add(new Sighting(2, "b", State.UP, 25));
-        sightings.add(new Sighting(1, "a", State.UP, 30));
-        sightings.add(new Sighting(2, "a", State.UP, 15));
+        sightings.add(new Observation(1, "a", State.ORPHANED, 10));
+        sightings.add(new Observation(1, "a", State.UP, 20));
+        sightings.add(new Observation(2, "b", State.UP, 25));
+        sightings.add(new Observation(1, "a", State.UP, 30));
+        sightings.add(new Observation(2, "a", State.UP, 15));
 
         assertThat(sightings.last(Set.of(1, 2), "a", UP, HANG)).hasValue(20);
         assertThat(sightings.firstNanos()).isEqualTo(15);
@@ -32,27 +32,27 @@ class SightingsTest {
 
     @Test
     void last_hostThatSeesNothing_isNothing() throws Exception {
-        sightings.add(new Sighting(1, "a", State.UP, 20));
+        sightings.add(new Observation(1, "a", State.UP, 20));
 
         assertThat(sightings.last(Set.of(1, 2), "a", UP, Duration.ofMillis(1))).isEmpty();
     }
 
     @Test
     void meeting_isWhenTheLastHostKnowsTheLastName() throws Exception {
-        sightings.add(new Sighting(1, "a", State.UP, 10));
-        sightings.add(new Sighting(1, "b", State.UP, 20));
-        sightings.add(new Sighting(2, "b", State.UP, 30));
-        sightings.add(new Sighting(1, "a", State.ORPHANED, 40));
-        sightings.add(new Sighting(2, "a", State.UP, 50));
-        sightings.add(new Sighting(2, "other", State.UP, 60));
-        sightings.add(new Sighting(1, "a", State.UP, 70));
+        sightings.add(new Observation(1, "a", State.UP, 10));
+        sightings.add(new Observation(1, "b", State.UP, 20));
+        sightings.add(new Observation(2, "b", State.UP, 30));
+        sightings.add(new Observation(1, "a", State.ORPHANED, 40));
+        sightings.add(new Observation(2, "a", State.UP, 50));
+        sightings.add(new Observation(2, "other", State.UP, 60));
+        sightings.add(new Observation(1, "a", State.UP, 70));
 
         assertThat(sightings.meeting(Set.of(1, 2), Set.of("a", "b"), HANG)).isEqualTo(70);
     }
 
     @Test
     void meeting_withAHostThatMissesOne_saysHowFarTheyCame() {
-        sightings.add(new Sighting(1, "a", State.UP, 10));
+        sightings.add(new Observation(1, "a", State.UP, 10));
 
         assertThatThrownBy(() -> sightings.meeting(Set.of(1, 2), Set.of("a"), Duration.ofMillis(1)))
                 .isInstanceOf(TimeoutException.class)
@@ -61,8 +61,8 @@ class SightingsTest {
 
     @Test
     void count_takesAll() {
-        sightings.add(new Sighting(1, "a", State.ORPHANED, 10));
-        sightings.add(new Sighting(1, "a", State.UP, 20));
+        sightings.add(new Observation(1, "a", State.ORPHANED, 10));
+        sightings.add(new Observation(1, "a", State.UP, 20));
 
         assertThat(sightings.count(State.ORPHANED)).isEqualTo(1);
         assertThat(sightings.count(State.ORPHANED)).isZero();

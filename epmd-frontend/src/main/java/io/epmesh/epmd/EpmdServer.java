@@ -66,7 +66,7 @@ public final class EpmdServer implements AutoCloseable {
     private final Registry registry;
     private final RequestCounters counters;
     private final ServiceManager manager;
-    private final Timing timing;
+    private final ServerTiming timing;
 
     private EpmdServer(
             IoThread group,
@@ -76,7 +76,7 @@ public final class EpmdServer implements AutoCloseable {
             Registry registry,
             RequestCounters counters,
             ServiceManager manager,
-            Timing timing) {
+            ServerTiming timing) {
         this.group = group;
         this.channels = channels;
         this.listeners = listeners;
@@ -107,7 +107,7 @@ public final class EpmdServer implements AutoCloseable {
         EpmdThread thread = EpmdThread.of(Transport.best(), settings.limits(), 0, NodeHost.PLAIN);
         StartResult result = start(settings, directory, extensions, thread, List.of());
         if (!(result instanceof StartResult.Started)) {
-            thread.stop(Timing.REAL.closing());
+            thread.stop(ServerTiming.REAL.closing());
         }
         return result;
     }
@@ -137,7 +137,7 @@ public final class EpmdServer implements AutoCloseable {
                         ? started
                         : new ServiceManager(
                                 new InheritedSockets.Descriptors(sockets), started.notifySocket());
-        return start(settings, directory, extensions, thread, manager, Timing.REAL);
+        return start(settings, directory, extensions, thread, manager, ServerTiming.REAL);
     }
 
     static StartResult start(
@@ -146,7 +146,7 @@ public final class EpmdServer implements AutoCloseable {
             Map<Integer, Extension> extensions,
             EpmdThread thread,
             ServiceManager manager,
-            Timing timing) {
+            ServerTiming timing) {
         checkOpcodes(extensions);
         LongSupplier nanoTime = timing.nanoTime();
         IoThread group = thread.group();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// Tests the rows of the table "where epmesh differs" in `docs/internals/epmd-protocol.md` that a
 /// client can observe, on epmesh, and on the C program so that the table stays true. Tests such as
-/// `ClaimsTest` and `PendingConnectionsTest` cover the others.
+/// `ClaimRulesTest` and `PendingConnectionsTest` cover the others.
 @Timeout(240)
 @Tag("integration")
 class DeviationTest {

@@ -16,7 +16,7 @@ public final class Servers {
     public static final Settings ANY_PORT = new Settings(EpmdSettings.DEFAULTS.withPort(0));
 
     /// A test that ends with connections open does not wait for their answers.
-    static final Timing STILL = new Timing(() -> 0, Duration.ZERO, HANG);
+    static final ServerTiming STILL = new ServerTiming(() -> 0, Duration.ZERO, HANG);
 
     private Servers() {}
 

@@ -38,7 +38,7 @@ class TimeoutsTest {
                         Map.of(0xe0, EpmdServerTest::echo),
                         EpmdThread.of(transport, limits, 0, NodeHost.PLAIN),
                         ServiceManager.NONE,
-                        new Timing(clock, lastAnswers, HANG)));
+                        new ServerTiming(clock, lastAnswers, HANG)));
     }
 
     @ParameterizedTest
@@ -101,7 +101,7 @@ class TimeoutsTest {
 
     @Test
     void close_silentClient_isWaitedForAWhileOnly() throws Exception {
-        EpmdServer server = start(LIMITS, Transport.best(), Timing.REAL.lastAnswers());
+        EpmdServer server = start(LIMITS, Transport.best(), ServerTiming.REAL.lastAnswers());
         try (Wire silent = Wire.to(server).send("00")) {
             Wire.awaitAccepted(server, 1);
             server.close();

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// end is stalled, the cable stays until it opens, and is then reset.
 ///
 /// Both directions withhold their data until the [HandshakeCheck] has seen a node's first message.
-/// The cable of a [stream][Purpose] needs no such check, see [StreamCall].
+/// The cable of a [stream][ConnectMode] needs no such check, see [StreamCall].
 final class Cable {
     /// Keeps the cables of a relay.
     interface Owner {
@@ -63,7 +63,7 @@ final class Cable {
     private Treatment treatment;
     private boolean seeking;
     private boolean isStream;
-    private Obstacle obstacle = Obstacle.UNKNOWN;
+    private NotResumableReason obstacle = NotResumableReason.UNKNOWN;
     private boolean isOver;
 
     /// @param seek called once, to connect the target
@@ -130,8 +130,8 @@ final class Cable {
     }
 
     /// Notes why it carries no stream. The first known reason stays.
-    void explain(Obstacle found) {
-        if (obstacle == Obstacle.UNKNOWN) {
+    void explain(NotResumableReason found) {
+        if (obstacle == NotResumableReason.UNKNOWN) {
             obstacle = found;
         }
     }
@@ -274,14 +274,14 @@ final class Cable {
     }
 
     /// An end will send no more data.
-    void ended(Channel end, Notice why) {
+    void ended(Channel end, CloseReason why) {
         Direction incoming = from(end);
         Direction outgoing = to(end);
         if (isOver) {
             FrameWriter.closeFlushed(end);
         } else if (incoming == null || outgoing == null) {
             reset(); // the source gave up before there was a target
-        } else if (why == Notice.RESET) {
+        } else if (why == CloseReason.RESET) {
             resetForGood();
         } else if (outgoing.discards()) {
             abort(end); // once a write has taken the error, a reset reads like a normal end
@@ -320,8 +320,8 @@ final class Cable {
     private void probed(Direction fromNode, StreamCall.Result result) {
         switch (result) {
             case ACCEPTED, DECLINED, FULL -> reset(); // the node runs, so it can resume
-            case ABSENT -> fromNode.ended(Notice.CLOSED);
-            case SILENT -> fromNode.ended(Notice.LOST);
+            case ABSENT -> fromNode.ended(CloseReason.CLOSED);
+            case SILENT -> fromNode.ended(CloseReason.LOST);
         }
     }
 
@@ -407,7 +407,7 @@ final class Cable {
     /// Keeps reading for a while, because closing with unread data would destroy the notice.
     private static void sendReset(Channel channel) {
         if (channel.isOpen()) {
-            FrameWriter.finish(channel, Notice.RESET);
+            FrameWriter.finish(channel, CloseReason.RESET);
             channel.config().setAutoRead(true);
             var _ =
                     channel.eventLoop()
@@ -448,6 +448,6 @@ final class Cable {
                 toTarget.passedBytes(),
                 toSource == null ? 0 : toSource.passedBytes(),
                 isStream,
-                isStream ? Obstacle.UNKNOWN : obstacle);
+                isStream ? NotResumableReason.UNKNOWN : obstacle);
     }
 }

@@ -36,8 +36,8 @@ final class CableEnd extends ChannelInboundHandlerAdapter {
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof ChannelInputShutdownEvent) {
-            cable.ended(context.channel(), Notice.CLOSED);
-        } else if (event instanceof Notice notice) {
+            cable.ended(context.channel(), CloseReason.CLOSED);
+        } else if (event instanceof CloseReason notice) {
             cable.ended(context.channel(), notice);
         }
     }

@@ -10,7 +10,8 @@ import java.time.Duration;
 /// @param age since its connection was accepted
 /// @param bytesToTarget forwarded so far
 /// @param bytesToSource forwarded so far
-/// @param resumable whether it carries a [stream][Purpose], which outlives a restart of the peers
+/// @param resumable whether it carries a [stream][ConnectMode], which outlives a restart of the
+///   peers
 /// @param obstacle why it is not resumable
 public record CableView(
         String source,
@@ -21,7 +22,7 @@ public record CableView(
         long bytesToTarget,
         long bytesToSource,
         boolean resumable,
-        Obstacle obstacle) {
+        NotResumableReason obstacle) {
     /// A cable without a known obstacle.
     public CableView(
             String source,
@@ -41,7 +42,7 @@ public record CableView(
                 bytesToTarget,
                 bytesToSource,
                 resumable,
-                Obstacle.UNKNOWN);
+                NotResumableReason.UNKNOWN);
     }
 
     public enum State {

@@ -62,25 +62,28 @@ final class Connector {
         return deadlines.of(CALL_PATIENCE);
     }
 
-    void connect(Cable cable, Place place, Purpose purpose, Listener listener) {
+    void connect(Cable cable, Target place, ConnectMode purpose, Listener listener) {
         switch (place) {
-            case Place.Near near when purpose != Purpose.PLAIN && near.streams().isPresent() ->
+            case Target.Direct near
+                    when purpose != ConnectMode.PLAIN && near.streams().isPresent() ->
                     stream(cable, near, purpose, listener);
-            case Place.Near near when purpose == Purpose.OPEN_STREAM && near.later().isPresent() ->
+            case Target.Direct near
+                    when purpose == ConnectMode.OPEN_STREAM && near.later().isPresent() ->
                     awaitReturn(cable, near, deadlines.of(RETURN_PATIENCE), listener);
-            case Place.Near near -> withoutStream(cable, near, purpose, listener);
-            case Place.Far(InetSocketAddress tunnel) -> far(cable, tunnel, purpose, listener);
+            case Target.Direct near -> withoutStream(cable, near, purpose, listener);
+            case Target.Tunnelled(InetSocketAddress tunnel) ->
+                    far(cable, tunnel, purpose, listener);
         }
     }
 
     /// A plain cable to a node that has not registered again yet would end at the next restart.
-    private void awaitReturn(Cable cable, Place.Near before, Duration left, Listener listener) {
-        Place.Near place = before.later().orElseThrow().get();
+    private void awaitReturn(Cable cable, Target.Direct before, Duration left, Listener listener) {
+        Target.Direct place = before.later().orElseThrow().get();
         if (place.later().isEmpty()) {
-            connect(cable, place, Purpose.OPEN_STREAM, listener);
+            connect(cable, place, ConnectMode.OPEN_STREAM, listener);
         } else if (!left.isPositive() || cable.isOver()) {
-            cable.explain(Obstacle.TARGET_PEER_AWAY);
-            withoutStream(cable, place, Purpose.OPEN_STREAM, listener);
+            cable.explain(NotResumableReason.TARGET_PEER_AWAY);
+            withoutStream(cable, place, ConnectMode.OPEN_STREAM, listener);
         } else {
             var _ =
                     cable.sourceEnd()
@@ -103,7 +106,7 @@ final class Connector {
                 StreamCall.start(
                         bootstrap,
                         port,
-                        StreamCall.Question.ALIVE,
+                        StreamCall.Greeting.ALIVE,
                         patience,
                         (result, channel) -> {
                             if (result == StreamCall.Result.ACCEPTED) {
@@ -119,13 +122,13 @@ final class Connector {
                 node.map(it -> probe(it, PROBE_PATIENCE)).orElse(StreamEnd.Probe.NONE));
     }
 
-    private void stream(Cable cable, Place.Near place, Purpose purpose, Listener listener) {
+    private void stream(Cable cable, Target.Direct place, ConnectMode purpose, Listener listener) {
         StreamCall.start(
                 bootstrap,
                 place.streams().orElseThrow(),
-                purpose == Purpose.OPEN_STREAM
-                        ? StreamCall.Question.OPEN
-                        : StreamCall.Question.RESUME,
+                purpose == ConnectMode.OPEN_STREAM
+                        ? StreamCall.Greeting.OPEN
+                        : StreamCall.Greeting.RESUME,
                 callPatience(),
                 (result, channel) -> {
                     if (result == StreamCall.Result.ACCEPTED) {
@@ -139,21 +142,22 @@ final class Connector {
                 });
     }
 
-    private static Obstacle obstacle(StreamCall.Result result) {
+    private static NotResumableReason obstacle(StreamCall.Result result) {
         return switch (result) {
-            case ACCEPTED -> Obstacle.UNKNOWN;
-            case DECLINED -> Obstacle.TARGET_DECLINED;
-            case FULL -> Obstacle.TARGET_FULL;
-            case ABSENT, SILENT -> Obstacle.PORT_NOT_REACHED;
+            case ACCEPTED -> NotResumableReason.UNKNOWN;
+            case DECLINED -> NotResumableReason.TARGET_DECLINED;
+            case FULL -> NotResumableReason.TARGET_FULL;
+            case ABSENT, SILENT -> NotResumableReason.PORT_NOT_REACHED;
         };
     }
 
-    private void withoutStream(Cable cable, Place.Near place, Purpose purpose, Listener listener) {
-        if (purpose == Purpose.RESUME_STREAM) {
+    private void withoutStream(
+            Cable cable, Target.Direct place, ConnectMode purpose, Listener listener) {
+        if (purpose == ConnectMode.RESUME_STREAM) {
             fail(cable, TunnelAnswer.NOT_REACHED, listener);
         } else if (!cable.isOver()) {
-            if (purpose == Purpose.OPEN_STREAM) {
-                cable.explain(Obstacle.TARGET_WITHOUT_PORT);
+            if (purpose == ConnectMode.OPEN_STREAM) {
+                cable.explain(NotResumableReason.TARGET_WITHOUT_PORT);
             }
             near(cable, place.addresses().iterator(), listener);
         }
@@ -180,14 +184,15 @@ final class Connector {
                         });
     }
 
-    private void far(Cable cable, InetSocketAddress tunnel, Purpose purpose, Listener listener) {
+    private void far(
+            Cable cable, InetSocketAddress tunnel, ConnectMode purpose, Listener listener) {
         TunnelRequest.Join request =
                 new TunnelRequest.Join(cable.source(), cable.target(), purpose);
         Supplier<ChannelHandler> answer = () -> new Answered(cable, tunnel, purpose, listener);
         Runnable refuse = () -> fail(cable, TunnelAnswer.NOT_REACHED, listener);
         Supplier<CompletionStage<Boolean>> call =
                 () -> tunnels.call(tunnel, request, deadlineNanos, answer, refuse);
-        if (purpose == Purpose.RESUME_STREAM) {
+        if (purpose == ConnectMode.RESUME_STREAM) {
             resumptions.add(tunnel, request, new ResumeQueue.Attempt(call, refuse));
         } else {
             var _ = call.get();
@@ -223,11 +228,11 @@ final class Connector {
     private final class Answered extends ChannelInboundHandlerAdapter {
         private final Cable cable;
         private final InetSocketAddress tunnel;
-        private final Purpose purpose;
+        private final ConnectMode purpose;
         private final Listener listener;
         private boolean isRefused;
 
-        Answered(Cable cable, InetSocketAddress tunnel, Purpose purpose, Listener listener) {
+        Answered(Cable cable, InetSocketAddress tunnel, ConnectMode purpose, Listener listener) {
             this.cable = cable;
             this.tunnel = tunnel;
             this.purpose = purpose;
@@ -236,10 +241,10 @@ final class Connector {
 
         private void refused(byte code) {
             boolean isOlder = code == TunnelAnswer.MALFORMED.code();
-            if (isOlder && purpose == Purpose.OPEN_STREAM) {
-                cable.explain(Obstacle.OLD_RELAY);
-                far(cable, tunnel, Purpose.PLAIN, listener);
-            } else if (purpose == Purpose.RESUME_STREAM
+            if (isOlder && purpose == ConnectMode.OPEN_STREAM) {
+                cable.explain(NotResumableReason.OLD_RELAY);
+                far(cable, tunnel, ConnectMode.PLAIN, listener);
+            } else if (purpose == ConnectMode.RESUME_STREAM
                     && (isOlder || code == TunnelAnswer.ENDED.code())) {
                 fail(cable, TunnelAnswer.ENDED, listener);
             } else {
@@ -255,7 +260,7 @@ final class Connector {
                 return;
             }
             byte code = bytes.readByte();
-            if (code == TunnelAnswer.STREAM.code() && purpose != Purpose.PLAIN) {
+            if (code == TunnelAnswer.STREAM.code() && purpose != ConnectMode.PLAIN) {
                 cable.carryStream();
             } else if (code != TunnelAnswer.JOINED.code()) {
                 isRefused = true;

@@ -65,7 +65,7 @@ final class Direction {
     private long lastDue;
     private @Nullable Future<?> timer;
     private Stage stage = Stage.WITHHELD;
-    private Notice ending = Notice.CLOSED;
+    private CloseReason ending = CloseReason.CLOSED;
 
     /// Whether a write to the receiver is on the stack.
     private boolean writing;
@@ -225,7 +225,7 @@ final class Direction {
     }
 
     /// The sender will send no more data.
-    void ended(Notice why) {
+    void ended(CloseReason why) {
         if (isEnded()) {
             return;
         }

@@ -9,8 +9,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.DuplexChannel;
 
-/// Sends data as frames, `length:32 bytes[length]`, and a [Notice] after the last one. Owned by the
-/// event loop.
+/// Sends data as frames, `length:32 bytes[length]`, and a [CloseReason] after the last one. Owned
+/// by the event loop.
 sealed class FrameWriter extends ChannelDuplexHandler permits StreamEnd, TunnelFrames {
     /// Far more than one read.
     static final int MAX_FRAME_BYTES = 1 << 20;
@@ -20,7 +20,7 @@ sealed class FrameWriter extends ChannelDuplexHandler permits StreamEnd, TunnelF
 
     /// Ends the data for a channel, after all that was written before: with the notice if it has
     /// frames, otherwise with TCP's FIN.
-    static void finish(Channel channel, Notice notice) {
+    static void finish(Channel channel, CloseReason notice) {
         if (channel.pipeline().get(FrameWriter.class) != null) {
             var _ = channel.writeAndFlush(notice);
         } else {
@@ -42,7 +42,7 @@ sealed class FrameWriter extends ChannelDuplexHandler permits StreamEnd, TunnelF
 
     @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
-        if (message instanceof Notice notice) {
+        if (message instanceof CloseReason notice) {
             var _ = context.write(Unpooled.copyInt(notice.code()), promise);
         } else if (message instanceof ByteBuf bytes && bytes.isReadable()) {
             while (bytes.readableBytes() > MAX_FRAME_BYTES) {

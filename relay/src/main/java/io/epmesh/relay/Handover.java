@@ -21,9 +21,9 @@ public record Handover(
         Channel channel,
         String source,
         String target,
-        Place place,
-        Purpose purpose,
-        Obstacle obstacle,
+        Target place,
+        ConnectMode purpose,
+        NotResumableReason obstacle,
         Optional<StreamPort> sourcePort,
         Function<Outcome, byte[]> reply) {
     /// What the reply says. A connection that a policy or a limit resets gets none.

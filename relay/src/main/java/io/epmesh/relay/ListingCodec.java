@@ -66,7 +66,7 @@ final class ListingCodec {
                 .writeLong(cable.bytesToSource());
         if (cable.resumable()) {
             out.writeBoolean(true);
-        } else if (cable.obstacle() != Obstacle.UNKNOWN) {
+        } else if (cable.obstacle() != NotResumableReason.UNKNOWN) {
             out.writeBoolean(false).writeByte(cable.obstacle().code());
         }
         out.setShort(start, out.writerIndex() - start - 2);
@@ -123,7 +123,9 @@ final class ListingCodec {
                 in.readLong(),
                 in.readLong(),
                 in.isReadable() && in.readBoolean(),
-                in.isReadable() ? Obstacle.of(in.readUnsignedByte()) : Obstacle.UNKNOWN);
+                in.isReadable()
+                        ? NotResumableReason.of(in.readUnsignedByte())
+                        : NotResumableReason.UNKNOWN);
     }
 
     private static Treatment treatment(ByteBuf in) {

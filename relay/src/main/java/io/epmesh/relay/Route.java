@@ -14,20 +14,20 @@ import java.util.Optional;
 public record Route(
         InetAddress listenOn,
         String target,
-        Place place,
+        Target place,
         Optional<String> source,
         String fallback,
         PortRange ports,
-        Obstacle obstacle) {
+        NotResumableReason obstacle) {
     /// A route without a known obstacle.
     public Route(
             InetAddress listenOn,
             String target,
-            Place place,
+            Target place,
             Optional<String> source,
             String fallback,
             PortRange ports) {
-        this(listenOn, target, place, source, fallback, ports, Obstacle.UNKNOWN);
+        this(listenOn, target, place, source, fallback, ports, NotResumableReason.UNKNOWN);
     }
 
     public Route {
@@ -36,10 +36,10 @@ public record Route(
         TunnelCodec.checkName("fallback", fallback);
     }
 
-    static Policy.Span span(Place place) {
+    static Policy.Span span(Target place) {
         return switch (place) {
-            case Place.Near _ -> Policy.Span.WHOLE;
-            case Place.Far _ -> Policy.Span.HALF;
+            case Target.Direct _ -> Policy.Span.WHOLE;
+            case Target.Tunnelled _ -> Policy.Span.HALF;
         };
     }
 }

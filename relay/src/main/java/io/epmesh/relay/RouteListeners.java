@@ -230,7 +230,7 @@ final class RouteListeners {
                             Route.span(route.place()),
                             cable ->
                                     connector.connect(
-                                            cable, route.place(), Purpose.PLAIN, new Silent()))
+                                            cable, route.place(), ConnectMode.PLAIN, new Silent()))
                     .ifPresentOrElse(
                             cable -> {
                                 cable.explain(route.obstacle());

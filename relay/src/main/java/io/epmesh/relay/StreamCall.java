@@ -25,14 +25,14 @@ import java.util.function.BiConsumer;
 /// answer    "epmesh-stream!" accepted:8          1 yes, 2 it has too many streams, otherwise no
 /// ```
 final class StreamCall extends ByteToMessageDecoder {
-    enum Question {
+    enum Greeting {
         ALIVE(0),
         OPEN(1),
         RESUME(2);
 
         private final int code;
 
-        Question(int code) {
+        Greeting(int code) {
             this.code = code;
         }
     }
@@ -67,7 +67,7 @@ final class StreamCall extends ByteToMessageDecoder {
     static void start(
             Bootstrap bootstrap,
             StreamPort port,
-            Question question,
+            Greeting question,
             Duration patience,
             BiConsumer<Result, Channel> done) {
         StreamCall call = new StreamCall(GREETING + (char) question.code + port.ticket(), done);

@@ -6,8 +6,8 @@ import io.netty.util.AttributeKey;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// A node's connection in the cable of a stream. The node gets frames, so that a [Notice] can tell
-/// it a real end from the loss of a relay. Owned by the event loop.
+/// A node's connection in the cable of a stream. The node gets frames, so that a [CloseReason] can
+/// tell it a real end from the loss of a relay. Owned by the event loop.
 final class StreamEnd extends FrameWriter {
     /// Finds out whether the node still runs.
     interface Probe {

@@ -4,7 +4,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 
-/// Where a node's Erlang client accepts [streams][Purpose]. Immutable.
+/// Where a node's Erlang client accepts [streams][ConnectMode]. Immutable.
 ///
 /// @param ticket the secret by which the client knows its own peer: 32 hexadecimal digits
 public record StreamPort(InetSocketAddress address, String ticket) {

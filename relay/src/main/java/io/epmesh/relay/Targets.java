@@ -7,5 +7,5 @@ import java.util.Optional;
 @FunctionalInterface
 public interface Targets {
     /// Looks up a node by its name in the other relay's route. Empty if this host has no such node.
-    Optional<Place.Near> find(String target);
+    Optional<Target.Direct> find(String target);
 }

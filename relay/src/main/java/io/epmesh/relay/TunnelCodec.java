@@ -64,7 +64,7 @@ final class TunnelCodec {
     static void encode(TunnelRequest request, int version, ByteBuf out) {
         out.writeShort(MAGIC).writeByte(version);
         switch (request) {
-            case TunnelRequest.Join(String source, String target, Purpose purpose) -> {
+            case TunnelRequest.Join(String source, String target, ConnectMode purpose) -> {
                 out.writeByte(
                         switch (purpose) {
                             case PLAIN -> JOIN;
@@ -104,9 +104,9 @@ final class TunnelCodec {
         int kind = seen.readUnsignedByte();
         Optional<TunnelRequest> request =
                 switch (kind) {
-                    case JOIN -> join(seen, Purpose.PLAIN);
-                    case OPEN_STREAM -> join(seen, Purpose.OPEN_STREAM);
-                    case RESUME_STREAM -> join(seen, Purpose.RESUME_STREAM);
+                    case JOIN -> join(seen, ConnectMode.PLAIN);
+                    case OPEN_STREAM -> join(seen, ConnectMode.OPEN_STREAM);
+                    case RESUME_STREAM -> join(seen, ConnectMode.RESUME_STREAM);
                     case LIST_CABLES -> Optional.of(new TunnelRequest.ListCables());
                     case FIND_SOURCE -> findSource(seen);
                     default ->
@@ -118,7 +118,7 @@ final class TunnelCodec {
         return request;
     }
 
-    private static Optional<TunnelRequest> join(ByteBuf in, Purpose purpose) {
+    private static Optional<TunnelRequest> join(ByteBuf in, ConnectMode purpose) {
         Optional<String> source = name(in);
         Optional<String> target = source.isEmpty() ? Optional.empty() : name(in);
         return target.map(name -> new TunnelRequest.Join(source.orElseThrow(), name, purpose));

@@ -6,12 +6,12 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.CorruptedFrameException;
 import java.util.List;
 
-/// Reads and writes the frames of a joined tunnel. A [Notice] ends the data of one side. TLS has no
-/// half-close, and without that mark a lost relay would look like one.
+/// Reads and writes the frames of a joined tunnel. A [CloseReason] ends the data of one side. TLS
+/// has no half-close, and without that mark a lost relay would look like one.
 ///
 /// A frame is forwarded as it arrives, never assembled. Owned by the event loop.
 final class TunnelFrames extends FrameWriter {
-    private final List<Notice> notices;
+    private final List<CloseReason> notices;
     private int nextLength; // complete once lengthBytes is 4
     private int lengthBytes;
     private int remaining; // of the current frame
@@ -19,15 +19,17 @@ final class TunnelFrames extends FrameWriter {
 
     /// For a cable without a stream.
     TunnelFrames() {
-        this(List.of(Notice.CLOSED));
+        this(List.of(CloseReason.CLOSED));
     }
 
-    private TunnelFrames(List<Notice> notices) {
+    private TunnelFrames(List<CloseReason> notices) {
         this.notices = notices;
     }
 
     static TunnelFrames of(Cable cable) {
-        return cable.isStream() ? new TunnelFrames(List.of(Notice.values())) : new TunnelFrames();
+        return cable.isStream()
+                ? new TunnelFrames(List.of(CloseReason.values()))
+                : new TunnelFrames();
     }
 
     @Override
@@ -73,11 +75,13 @@ final class TunnelFrames extends FrameWriter {
         }
         lengthBytes = 0;
         if (nextLength <= 0) {
-            for (Notice notice : notices) {
+            for (CloseReason notice : notices) {
                 if (notice.code() == nextLength) {
                     hasEnded = true;
                     context.fireUserEventTriggered(
-                            notice == Notice.CLOSED ? ChannelInputShutdownEvent.INSTANCE : notice);
+                            notice == CloseReason.CLOSED
+                                    ? ChannelInputShutdownEvent.INSTANCE
+                                    : notice);
                     return;
                 }
             }

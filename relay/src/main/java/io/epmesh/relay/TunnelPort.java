@@ -71,7 +71,7 @@ final class TunnelPort extends ChannelInitializer<Channel> {
             return;
         }
         channel.config().setAutoRead(false);
-        if (request.purpose() == Purpose.RESUME_STREAM) {
+        if (request.purpose() == ConnectMode.RESUME_STREAM) {
             Treatment now =
                     cables.policy().between(request.source(), request.target(), Policy.Span.HALF);
             if (now.stalls() || now.equals(Treatment.RESET)) {
@@ -79,7 +79,7 @@ final class TunnelPort extends ChannelInitializer<Channel> {
                 return;
             }
         }
-        Optional<Place.Near> place = settings.targets().find(request.target());
+        Optional<Target.Direct> place = settings.targets().find(request.target());
         if (place.isEmpty()) {
             answer(channel, TunnelAnswer.NO_SUCH_NODE);
             return;

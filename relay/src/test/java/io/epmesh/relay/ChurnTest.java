@@ -50,7 +50,7 @@ class ChurnTest {
                 new Route(
                         LOOPBACK,
                         "b@h1",
-                        new Place.Near(List.of(address(target))),
+                        new Target.Direct(List.of(address(target))),
                         Optional.empty(),
                         "unknown@h1",
                         PortRange.ANY);

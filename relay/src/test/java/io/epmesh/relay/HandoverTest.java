@@ -56,7 +56,7 @@ class HandoverTest {
         Channel listener =
                 server.accepting()
                         .childOption(ChannelOption.AUTO_READ, false)
-                        .childHandler(new HandingOver(new Place.Near(List.of(address(target)))))
+                        .childHandler(new HandingOver(new Target.Direct(List.of(address(target)))))
                         .bind(new InetSocketAddress(Nodes.LOOPBACK, 0))
                         .syncUninterruptibly()
                         .channel();
@@ -158,9 +158,9 @@ class HandoverTest {
 
     @Sharable
     private final class HandingOver extends ChannelInboundHandlerAdapter {
-        private final Place place;
+        private final Target place;
 
-        HandingOver(Place place) {
+        HandingOver(Target place) {
             this.place = place;
         }
 
@@ -173,8 +173,8 @@ class HandoverTest {
                             "me@laptop",
                             "x@h2",
                             place,
-                            Purpose.PLAIN,
-                            Obstacle.UNKNOWN,
+                            ConnectMode.PLAIN,
+                            NotResumableReason.UNKNOWN,
                             Optional.empty(),
                             outcome -> outcome.name().getBytes(StandardCharsets.UTF_8)));
         }

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ParameterizedClass
 @ValueSource(booleans = {false, true})
 class OtherProtocolsTest {
-    @Parameter boolean isFar;
+    @Parameter boolean isInOtherNamespace;
 
     private final CompletableFuture<Boolean> tlsIsAllowed = new CompletableFuture<>();
     private final NotingGatekeeper keeper = new NotingGatekeeper(tlsIsAllowed);
@@ -49,7 +49,7 @@ class OtherProtocolsTest {
     @BeforeEach
     void join() throws Exception {
         service = Nodes.listening();
-        Place.Near near = new Place.Near(List.of(address(service)));
+        Target.Direct near = new Target.Direct(List.of(address(service)));
         TunnelSettings tunnel =
                 new TunnelSettings(
                         new InetSocketAddress(LOOPBACK, 0),
@@ -59,7 +59,10 @@ class OtherProtocolsTest {
         there =
                 Relays.start(
                         new ManualIoThread(), Optional.of(tunnel), RelayLimits.DEFAULTS, keeper);
-        Place place = isFar ? new Place.Far(there.tunnelAddress().orElseThrow()) : near;
+        Target place =
+                isInOtherNamespace
+                        ? new Target.Tunnelled(there.tunnelAddress().orElseThrow())
+                        : near;
         Route route =
                 new Route(LOOPBACK, "b@h2", place, Optional.of("a@h1"), "?@h1", PortRange.ANY);
         source = Nodes.connect(((OpenResult.Opened) get(here.open(route))).port());
@@ -135,7 +138,7 @@ class OtherProtocolsTest {
     void resetTunnels_endsOnlyTunnels() throws Exception {
         Nodes.shakeHands(source, target);
         here.resetTunnels(Set.of(LOOPBACK));
-        assertThat(get(here.cables())).hasSize(isFar ? 0 : 1);
+        assertThat(get(here.cables())).hasSize(isInOtherNamespace ? 0 : 1);
     }
 
     private void greet(byte[] bytes) throws IOException {

@@ -379,7 +379,7 @@ class RelayTest {
                 new Route(
                         LOOPBACK,
                         name,
-                        new Place.Near(List.of(address(target))),
+                        new Target.Direct(List.of(address(target))),
                         Optional.empty(),
                         "unknown@h1",
                         ports);

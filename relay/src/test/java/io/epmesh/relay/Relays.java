@@ -25,7 +25,7 @@ final class Relays implements AutoCloseable {
     private final ManualIoThread hereLoop = new ManualIoThread();
     private final ManualIoThread thereLoop = new ManualIoThread();
     private final ServerSocket node = Nodes.listening();
-    private final Place.Near near = new Place.Near(List.of(Nodes.address(node)));
+    private final Target.Direct near = new Target.Direct(List.of(Nodes.address(node)));
     private final List<Socket> sockets = new ArrayList<>();
 
     Relays(Optional<TunnelSettings.Tls> key, RelayLimits limits, Gatekeeper keeper)
@@ -87,10 +87,10 @@ final class Relays implements AutoCloseable {
     }
 
     Socket connect(Policy.Span span) throws Exception {
-        Place place =
+        Target place =
                 span == Policy.Span.WHOLE
                         ? near
-                        : new Place.Far(there.tunnelAddress().orElseThrow());
+                        : new Target.Tunnelled(there.tunnelAddress().orElseThrow());
         Route route =
                 new Route(LOOPBACK, "b@h2", place, Optional.of("a@h1"), "?@h1", PortRange.ANY);
         sockets.add(Nodes.connect(((OpenResult.Opened) get(here.open(route))).port()));

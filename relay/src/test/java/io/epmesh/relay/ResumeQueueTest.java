@@ -60,7 +60,7 @@ class ResumeQueueTest {
         CompletableFuture<Boolean> sent = new CompletableFuture<>();
         queue.add(
                 new InetSocketAddress(Nodes.LOOPBACK, port),
-                new TunnelRequest.Join(source, "target", Purpose.RESUME_STREAM),
+                new TunnelRequest.Join(source, "target", ConnectMode.RESUME_STREAM),
                 new ResumeQueue.Attempt(
                         () -> {
                             events.add("called " + source + number);

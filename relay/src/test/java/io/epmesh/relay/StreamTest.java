@@ -52,11 +52,11 @@ class StreamTest {
     private final ManualIoThread lastLoop = new ManualIoThread();
     private final Relay first;
     private final Relay last;
-    private Place place;
+    private Target place;
 
     StreamTest(Policy.Span span) throws IOException {
-        Place.Near node =
-                new Place.Near(
+        Target.Direct node =
+                new Target.Direct(
                         List.of(Nodes.address(distribution)),
                         Optional.of(new StreamPort(Nodes.address(streams), TICKET)));
         TunnelSettings tunnel =
@@ -72,7 +72,7 @@ class StreamTest {
         place =
                 span == Policy.Span.WHOLE
                         ? node
-                        : new Place.Far(last.tunnelAddress().orElseThrow());
+                        : new Target.Tunnelled(last.tunnelAddress().orElseThrow());
     }
 
     @AfterEach
@@ -196,11 +196,11 @@ class StreamTest {
     @ParameterizedTest
     @ValueSource(strings = {"epmesh-stream!\0", "epmesh-stream?\1", "220"})
     void portThatDoesNotAccept_getsNoByteOfTheSource(String answer) throws Exception {
-        Socket resuming = connect(Purpose.RESUME_STREAM);
+        Socket resuming = connect(ConnectMode.RESUME_STREAM);
         assertThat(answer(2, answer).getInputStream().read()).isEqualTo(-1);
         assertThat(read(resuming, 100)).isEqualTo("NOT_REACHED");
 
-        Socket opening = connect(Purpose.OPEN_STREAM);
+        Socket opening = connect(ConnectMode.OPEN_STREAM);
         assertThat(answer(1, answer).getInputStream().read()).isEqualTo(-1);
         assertThat(read(opening, 6)).isEqualTo("JOINED");
         send(opening, "GET / HTTP/1.0\r\n\r\n");
@@ -209,13 +209,14 @@ class StreamTest {
 
     @Test
     void resume_followsTheRulesOfTheOtherRelay() throws Exception {
-        place = new Place.Far(last.tunnelAddress().orElseThrow());
+        place = new Target.Tunnelled(last.tunnelAddress().orElseThrow());
         try (Relay other = Relays.start(Optional.empty(), SourceFinder.NONE)) {
             govern(last, new Treatment(Effect.open(), Effect.stall()));
-            assertThat(read(connect(other, Purpose.RESUME_STREAM), 100)).isEqualTo("NOT_REACHED");
+            assertThat(read(connect(other, ConnectMode.RESUME_STREAM), 100))
+                    .isEqualTo("NOT_REACHED");
             assertSilent(streams);
             govern(last, Treatment.RESET);
-            assertThat(read(connect(other, Purpose.RESUME_STREAM), 100)).isEqualTo("ENDED");
+            assertThat(read(connect(other, ConnectMode.RESUME_STREAM), 100)).isEqualTo("ENDED");
         }
     }
 
@@ -223,12 +224,12 @@ class StreamTest {
     @Tag("integration")
     void resume_manyAtASlowRelay_beginsOnlyAFewHandshakes(@TempDir Path keys) throws Exception {
         Optional<TunnelSettings.Tls> tls = Optional.of(TunnelKeys.make(keys, "mesh"));
-        place = new Place.Far(Nodes.address(distribution));
+        place = new Target.Tunnelled(Nodes.address(distribution));
         try (Relay other =
                 Relays.startWithoutTunnel(
                         new ManualIoThread(), tls, RelayLimits.DEFAULTS, Nodes.ANY_TLS)) {
             for (int i = 0; i < 20; i++) {
-                connect(other, Purpose.RESUME_STREAM);
+                connect(other, ConnectMode.RESUME_STREAM);
             }
 
             for (int i = 0; i < ResumeQueue.MAX_CONNECTING; i++) {
@@ -240,10 +241,10 @@ class StreamTest {
 
     @Test
     void resume_ofNodesThatDoNotAnswer_holdsUpNoOther() throws Exception {
-        Socket oldest = connect(Purpose.RESUME_STREAM);
+        Socket oldest = connect(ConnectMode.RESUME_STREAM);
         Socket itsTarget = answer(2, "");
         for (int i = 0; i < 8; i++) {
-            connect(Purpose.RESUME_STREAM);
+            connect(ConnectMode.RESUME_STREAM);
             answer(2, "");
         }
 
@@ -254,8 +255,8 @@ class StreamTest {
 
     @Test
     void olderRelay_isAskedForAPlainCable() throws Exception {
-        place = new Place.Far(Nodes.address(distribution));
-        Socket source = connect(Purpose.OPEN_STREAM);
+        place = new Target.Tunnelled(Nodes.address(distribution));
+        Socket source = connect(ConnectMode.OPEN_STREAM);
 
         answerAsRelay("er\1\4", "\3");
         answerAsRelay("er\1\1", "\0");
@@ -263,13 +264,13 @@ class StreamTest {
         assertThat(read(source, 6)).isEqualTo("JOINED");
         assertThat(get(first.cables()))
                 .map(CableView::obstacle)
-                .containsExactly(Obstacle.OLD_RELAY);
+                .containsExactly(NotResumableReason.OLD_RELAY);
     }
 
     @Test
     void plainCable_isListedWithTheAnswerOfThePort() throws Exception {
         for (String answer : List.of("epmesh-stream!\0", "epmesh-stream!\2", "220")) {
-            Socket source = connect(Purpose.OPEN_STREAM);
+            Socket source = connect(ConnectMode.OPEN_STREAM);
             answer(1, answer);
             assertThat(read(source, 6)).isEqualTo("JOINED");
         }
@@ -277,7 +278,9 @@ class StreamTest {
         assertThat(get(first.cablesOf(last.tunnelAddress().orElseThrow())).orElseThrow().cables())
                 .map(CableView::obstacle)
                 .containsExactly(
-                        Obstacle.TARGET_DECLINED, Obstacle.TARGET_FULL, Obstacle.PORT_NOT_REACHED);
+                        NotResumableReason.TARGET_DECLINED,
+                        NotResumableReason.TARGET_FULL,
+                        NotResumableReason.PORT_NOT_REACHED);
     }
 
     /// A connection that opened just after a peer's restart was plain, and ended at the next one.
@@ -285,7 +288,7 @@ class StreamTest {
     @ValueSource(ints = {3, 1_000})
     void open_beforeTheNodeHasRegisteredAgain_waitsForItAWhile(int looks) throws Exception {
         place = registeredAfter(looks);
-        Socket source = connect(last, Purpose.OPEN_STREAM);
+        Socket source = connect(last, ConnectMode.OPEN_STREAM);
         await("the cable waits").until(() -> !get(last.cables()).isEmpty());
 
         for (int i = 0; i < Math.min(looks - 1, 50); i++) {
@@ -298,12 +301,12 @@ class StreamTest {
         assertThat(read(source, 6)).isEqualTo(looks == 3 ? "STREAM" : "JOINED");
     }
 
-    private Place.Near registeredAfter(int looks) {
+    private Target.Direct registeredAfter(int looks) {
         List<InetSocketAddress> addresses = List.of(Nodes.address(distribution));
         return looks == 0
-                ? new Place.Near(
+                ? new Target.Direct(
                         addresses, Optional.of(new StreamPort(Nodes.address(streams), TICKET)))
-                : new Place.Near(
+                : new Target.Direct(
                         addresses, Optional.empty(), Optional.of(() -> registeredAfter(looks - 1)));
     }
 
@@ -314,7 +317,7 @@ class StreamTest {
     }
 
     private Relays.Ends stream() throws IOException {
-        Socket source = connect(Purpose.OPEN_STREAM);
+        Socket source = connect(ConnectMode.OPEN_STREAM);
         Socket target = answer(1, ACCEPTED + "x");
         assertThat(read(source, 11)).isEqualTo("STREAM\0\0\0\1x");
         return new Relays.Ends(source, target);
@@ -332,11 +335,11 @@ class StreamTest {
         return sockets.getLast();
     }
 
-    private Socket connect(Purpose purpose) throws IOException {
+    private Socket connect(ConnectMode purpose) throws IOException {
         return connect(first, purpose);
     }
 
-    private Socket connect(Relay relay, Purpose purpose) throws IOException {
+    private Socket connect(Relay relay, ConnectMode purpose) throws IOException {
         ChannelHandler handingOver =
                 new ChannelInboundHandlerAdapter() {
                     @Override
@@ -349,7 +352,7 @@ class StreamTest {
                                         "b@h2",
                                         place,
                                         purpose,
-                                        Obstacle.UNKNOWN,
+                                        NotResumableReason.UNKNOWN,
                                         Optional.empty(),
                                         it -> it.name().getBytes(StandardCharsets.UTF_8)));
                     }

@@ -25,10 +25,10 @@ class TunnelCodecTest {
             in.writeByte(bytes[i]);
         }
         assertThat(TunnelCodec.decode(in, TunnelVersions.OURS))
-                .contains(new TunnelRequest.Join("a@h1", "b@h2", Purpose.PLAIN));
+                .contains(new TunnelRequest.Join("a@h1", "b@h2", ConnectMode.PLAIN));
         assertThat(in.isReadable()).isFalse();
         ByteBuf out = Unpooled.buffer();
-        TunnelCodec.encode(new TunnelRequest.Join("a@h1", "b@h2", Purpose.PLAIN), 1, out);
+        TunnelCodec.encode(new TunnelRequest.Join("a@h1", "b@h2", ConnectMode.PLAIN), 1, out);
         assertThat(out).isEqualTo(Unpooled.wrappedBuffer(bytes));
     }
 

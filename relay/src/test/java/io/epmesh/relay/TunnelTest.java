@@ -287,7 +287,7 @@ class TunnelTest {
                                                     new Route(
                                                             LOOPBACK,
                                                             "b@h1",
-                                                            new Place.Near(
+                                                            new Target.Direct(
                                                                     List.of(address(target))),
                                                             Optional.empty(),
                                                             "unknown@h1",
@@ -400,7 +400,7 @@ class TunnelTest {
         return new Route(
                 LOOPBACK,
                 name,
-                new Place.Far(tunnel(far)),
+                new Target.Tunnelled(tunnel(far)),
                 Optional.empty(),
                 "unknown@h1",
                 PortRange.ANY);
@@ -455,9 +455,9 @@ class TunnelTest {
         return new TunnelSettings(new InetSocketAddress(LOOPBACK, 0), Optional::empty, this::find);
     }
 
-    private Optional<Place.Near> find(String name) {
+    private Optional<Target.Direct> find(String name) {
         return name.equals("b@h2")
-                ? Optional.of(new Place.Near(List.of(address(target))))
+                ? Optional.of(new Target.Direct(List.of(address(target))))
                 : Optional.empty();
     }
 }

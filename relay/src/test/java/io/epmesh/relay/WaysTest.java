@@ -139,7 +139,7 @@ class WaysTest {
                 new Route(
                         LOOPBACK,
                         "b@h1",
-                        new Place.Near(List.of(places)),
+                        new Target.Direct(List.of(places)),
                         Optional.empty(),
                         "unknown@h1",
                         PortRange.ANY);

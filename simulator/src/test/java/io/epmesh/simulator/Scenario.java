@@ -9,8 +9,8 @@ import io.epmesh.gossip.Mapping;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.replica.Survey;
+import io.epmesh.gossip.survey.PeerReport;
 import io.epmesh.gossip.survey.Reach;
-import io.epmesh.gossip.survey.Standing;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -207,13 +207,13 @@ final class Scenario {
     }
 
     private String status(SimulatedPeer peer) {
-        var result = new CompletableFuture<Map<PeerId, Optional<Standing>>>();
+        var result = new CompletableFuture<Map<PeerId, Optional<PeerReport>>>();
         long start = peer.gossipClock(mesh.now());
         mesh.step(peer, core -> core.survey().start(Reach.MESH, result, start));
         mesh.run(Survey.TIMEOUT_NANOS);
         peer.running().orElseThrow().survey().completeFinished(start + Survey.TIMEOUT_NANOS);
         var standings = result.join().values();
-        long digests = standings.stream().map(it -> it.map(Standing::digest)).distinct().count();
+        long digests = standings.stream().map(it -> it.map(PeerReport::digest)).distinct().count();
         return digests == 1 ? "converged" : standings.toString();
     }
 

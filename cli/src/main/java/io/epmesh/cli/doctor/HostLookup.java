@@ -1,7 +1,6 @@
 package io.epmesh.cli.doctor;
 
 import io.epmesh.cli.terminal.Words;
-import io.epmesh.cli.way.OrdinaryWay;
 import io.epmesh.node.dns.DnsClient;
 import io.epmesh.node.local.HostAliases;
 import java.net.InetAddress;
@@ -17,9 +16,9 @@ record HostLookup(String host, Inspector inspector) {
     static final String NO_SUCH_LABEL = "epmesh-no-such-host";
 
     /// The result, and the address that an ordinary node would connect to.
-    record Finding(CheckResult result, Optional<InetAddress> address) {}
+    record Resolved(CheckResult result, Optional<InetAddress> address) {}
 
-    Finding run(OrdinaryWay way, MeshKnowledge known) {
+    Resolved run(EpmdResolution way, MeshKnowledge known) {
         if (known.usesMeshHost()) {
             return ofMeshHost(way.hosts());
         }
@@ -46,7 +45,7 @@ record HostLookup(String host, Inspector inspector) {
         return ok(addresses.getFirst());
     }
 
-    private Finding ofMeshHost(List<InetAddress> addresses) {
+    private Resolved ofMeshHost(List<InetAddress> addresses) {
         return addresses.isEmpty()
                 ? unknown(
                         "it is a mesh host: add the line '127.77.0.1 %s' to the hosts file"
@@ -60,7 +59,7 @@ record HostLookup(String host, Inspector inspector) {
         return !isAddress && !Collections.disjoint(inspector.resolve(sibling), addresses);
     }
 
-    private Finding resolveInMesh(MeshKnowledge known) {
+    private Resolved resolveInMesh(MeshKnowledge known) {
         Optional<InetAddress> found;
         try {
             found =
@@ -68,7 +67,7 @@ record HostLookup(String host, Inspector inspector) {
                             .flatMap(server ->
                                     inspector.resolveAt(server, host).stream().findFirst());
         } catch (QueryException e) {
-            return new Finding(
+            return new Resolved(
                     CheckResult.failed(
                             STEP,
                             "the system does not resolve '%s', and %s"
@@ -95,19 +94,19 @@ record HostLookup(String host, Inspector inspector) {
                                         + " peer stops; to connect directly, "
                                         + Words.USE_CLIENT
                                 : Words.USE_CLIENT);
-        return new Finding(result, found);
+        return new Resolved(result, found);
     }
 
-    private Finding ok(InetAddress address) {
+    private Resolved ok(InetAddress address) {
         String text = "%s is %s".formatted(host, address.getHostAddress());
-        return new Finding(CheckResult.ok(STEP, text), Optional.of(address));
+        return new Resolved(CheckResult.ok(STEP, text), Optional.of(address));
     }
 
-    private Finding unknown(String advice) {
+    private Resolved unknown(String advice) {
         return wrong("'%s' does not resolve on this host".formatted(host), advice);
     }
 
-    private Finding wrong(String text, String advice) {
-        return new Finding(CheckResult.wrong(STEP, text, advice), Optional.empty());
+    private Resolved wrong(String text, String advice) {
+        return new Resolved(CheckResult.wrong(STEP, text, advice), Optional.empty());
     }
 }

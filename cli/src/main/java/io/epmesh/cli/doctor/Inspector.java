@@ -1,6 +1,5 @@
 package io.epmesh.cli.doctor;
 
-import io.epmesh.cli.way.OrdinaryWay;
 import io.epmesh.epmd.client.EpmdResult;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.NodeEntry;
@@ -21,7 +20,7 @@ import java.util.Optional;
 /// The checks' access to the network and the system, which tests replace. Each call takes a few
 /// seconds at most. Failure reasons are the system's messages, without the address. Questions to
 /// the peer throw [QueryException] if they get no answer.
-interface Inspector extends OrdinaryWay.Probes {
+interface Inspector extends EpmdResolution.Probes {
     /// Identifies the program at a port of this host.
     PortOccupant atPort(int port);
 

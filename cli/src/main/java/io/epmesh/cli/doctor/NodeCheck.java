@@ -22,7 +22,7 @@ final class NodeCheck {
     private final NodeWalk walk;
     private final Inspector inspector;
     private final CheckResults results;
-    private final HostLookup.Finding host;
+    private final HostLookup.Resolved host;
     private final Optional<InetSocketAddress> byEpmd;
 
     private NodeCheck(FullName node, int epmdPort, Inspector inspector, CheckResults results) {

@@ -2,7 +2,6 @@ package io.epmesh.cli.doctor;
 
 import io.epmesh.base.network.Addresses;
 import io.epmesh.cli.doctor.NodeRoute.Encryption;
-import io.epmesh.cli.way.OrdinaryWay;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.node.handshake.Cookie;
@@ -30,7 +29,7 @@ final class NodeWalk {
     /// Of this host's peer, and of all hosts.
     final int epmdPort;
 
-    final OrdinaryWay ordinary;
+    final EpmdResolution ordinary;
 
     private final Inspector inspector;
     private final Map<InetSocketAddress, Reply> replies = new LinkedHashMap<>();
@@ -60,7 +59,7 @@ final class NodeWalk {
         this.node = node;
         this.entry = entry;
         this.epmdPort = epmdPort;
-        this.ordinary = new OrdinaryWay(node, epmdPort, inspector);
+        this.ordinary = new EpmdResolution(node, epmdPort, inspector);
         this.inspector = inspector;
     }
 

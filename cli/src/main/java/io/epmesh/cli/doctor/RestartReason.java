@@ -1,11 +1,11 @@
 package io.epmesh.cli.doctor;
 
 import io.epmesh.cli.terminal.Words;
-import io.epmesh.relay.Obstacle;
+import io.epmesh.relay.NotResumableReason;
 
 /// The words for why a connection would end with a peer that carries it.
 record RestartReason(String cause, String remedy) {
-    static RestartReason of(Obstacle obstacle) {
+    static RestartReason of(NotResumableReason obstacle) {
         return switch (obstacle) {
             case UNKNOWN ->
                     new RestartReason(

@@ -2,7 +2,7 @@ package io.epmesh.cli.doctor;
 
 import io.epmesh.node.cables.CableEntry;
 import io.epmesh.relay.CableView;
-import io.epmesh.relay.Obstacle;
+import io.epmesh.relay.NotResumableReason;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -63,17 +63,17 @@ record Restarts(List<CableEntry> cables, CheckResults results) {
     /// One note for each reason, with the connections that it applies to.
     private void explain(String step, Stream<CableView> wanted) {
         // Of the two halves of a cable, only one may know the reason.
-        Map<String, Obstacle> known = new HashMap<>();
+        Map<String, NotResumableReason> known = new HashMap<>();
         cables.stream()
                 .map(CableEntry::cable)
-                .filter(it -> it.obstacle() != Obstacle.UNKNOWN)
+                .filter(it -> it.obstacle() != NotResumableReason.UNKNOWN)
                 .forEach(it -> known.merge(pair(it), it.obstacle(), Restarts::moreExact));
-        Map<Obstacle, List<String>> pairs = new EnumMap<>(Obstacle.class);
+        Map<NotResumableReason, List<String>> pairs = new EnumMap<>(NotResumableReason.class);
         wanted.filter(it -> it.state() == CableView.State.JOINED && !it.resumable())
                 .map(Restarts::pair)
                 .forEach(it ->
                         pairs.computeIfAbsent(
-                                        known.getOrDefault(it, Obstacle.UNKNOWN),
+                                        known.getOrDefault(it, NotResumableReason.UNKNOWN),
                                         _ -> new ArrayList<>())
                                 .add(it));
         pairs.forEach((obstacle, its) -> {
@@ -87,8 +87,8 @@ record Restarts(List<CableEntry> cables, CheckResults results) {
     }
 
     /// The target's relay sees only that a port is missing. The caller's may know why.
-    private static Obstacle moreExact(Obstacle one, Obstacle other) {
-        return one == Obstacle.TARGET_WITHOUT_PORT ? other : one;
+    private static NotResumableReason moreExact(NotResumableReason one, NotResumableReason other) {
+        return one == NotResumableReason.TARGET_WITHOUT_PORT ? other : one;
     }
 
     private static String pair(CableView cable) {

@@ -1,6 +1,6 @@
 package io.epmesh.cli.mappings;
 
-import io.epmesh.cli.way.OrdinaryWay;
+import io.epmesh.cli.doctor.EpmdResolution;
 import io.epmesh.epmd.client.EpmdClient;
 import io.epmesh.epmd.client.EpmdResult;
 import io.epmesh.epmd.protocol.NodeName;
@@ -13,7 +13,7 @@ import java.util.List;
 /// Asks the system's resolver, and the epmd of a mapped host.
 ///
 /// @param timeout for each of them
-record MappingProbes(Duration timeout) implements OrdinaryWay.Probes {
+record MappingProbes(Duration timeout) implements EpmdResolution.Probes {
     /// The usual timeout.
     static final Duration TIMEOUT = Duration.ofSeconds(1);
 

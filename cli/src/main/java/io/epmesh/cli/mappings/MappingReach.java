@@ -1,8 +1,8 @@
 package io.epmesh.cli.mappings;
 
 import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.cli.doctor.EpmdResolution;
 import io.epmesh.cli.terminal.Words;
-import io.epmesh.cli.way.OrdinaryWay;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
@@ -17,7 +17,7 @@ import java.util.Optional;
 /// which may not run yet.
 ///
 /// @param settings of this host's peer
-record MappingReach(List<Setting> settings, List<PeerEntry> peers, OrdinaryWay.Probes probes) {
+record MappingReach(List<Setting> settings, List<PeerEntry> peers, EpmdResolution.Probes probes) {
     static final String USE_CLIENT = "To reach it, " + Words.USE_CLIENT;
 
     /// One line for each thing to do; none if any node can use the mapping as it is.
@@ -27,7 +27,7 @@ record MappingReach(List<Setting> settings, List<PeerEntry> peers, OrdinaryWay.P
     List<String> advice(NodeEntry mapping, boolean overrides) {
         FullName node = mapping.node();
         int epmdPort = peers.stream().filter(PeerEntry::self).findFirst().orElseThrow().epmdPort();
-        OrdinaryWay way = new OrdinaryWay(node, epmdPort, probes);
+        EpmdResolution way = new EpmdResolution(node, epmdPort, probes);
         Optional<InetAddress> host = way.hosts().stream().findFirst();
         List<String> lines = new ArrayList<>();
         if (!isMeshHost(node.host()) && host.filter(it -> hasPeerFor(mapping, it)).isEmpty()) {

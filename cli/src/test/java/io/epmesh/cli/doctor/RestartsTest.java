@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.node.cables.CableEntry;
 import io.epmesh.relay.CableView;
-import io.epmesh.relay.Obstacle;
+import io.epmesh.relay.NotResumableReason;
 import io.epmesh.relay.Treatment;
 import java.time.Duration;
 import java.util.List;
@@ -72,6 +72,8 @@ class RestartsTest {
                         0,
                         0,
                         resumable,
-                        relay.equals("h3") ? Obstacle.SOURCE_WITHOUT_CLIENT : Obstacle.UNKNOWN));
+                        relay.equals("h3")
+                                ? NotResumableReason.SOURCE_WITHOUT_CLIENT
+                                : NotResumableReason.UNKNOWN));
     }
 }

@@ -2,8 +2,8 @@ package io.epmesh.cli.mappings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.cli.doctor.EpmdResolution;
 import io.epmesh.cli.terminal.Words;
-import io.epmesh.cli.way.OrdinaryWay;
 import io.epmesh.epmd.client.EpmdResult;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.PortInfo;
@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The peer's host is h1, at 10.0.0.1. The epmds list the nodes called `listed`.
-class MappingReachTest implements OrdinaryWay.Probes {
+class MappingReachTest implements EpmdResolution.Probes {
     private static final String FLAG = "'-connect_all false'";
     private static final Map<String, String> SYSTEM =
             Map.of("10.0.0.7", "10.0.0.7", "known", "10.0.0.8", "h1", "10.0.0.1", "h9", "10.0.0.9");

@@ -12,16 +12,20 @@ import java.util.OptionalLong;
 
 /// A node's request for a name.
 ///
-/// @param isFar whether the source is not an address of this host
+/// @param isInOtherNamespace whether the source is not an address of this host
 /// @param holder the table only reads what it says about its node, which never changes
-public record Claim(Alive2 request, InetAddress source, boolean isFar, RegistrationHolder holder) {
+public record Claim(
+        Alive2 request, InetAddress source, boolean isInOtherNamespace, RegistrationHolder holder) {
     public NodeName name() {
         return request.name();
     }
 
     /// Whether it comes from a node's host, for that node's port.
     boolean isAtPlaceOf(NodeRecord node) {
-        boolean isSameHost = isFar ? source.equals(node.registration().source()) : !node.isFar();
+        boolean isSameHost =
+                isInOtherNamespace
+                        ? source.equals(node.registration().source())
+                        : !node.isInOtherNamespace();
         return isSameHost && request.info().port() == node.port();
     }
 

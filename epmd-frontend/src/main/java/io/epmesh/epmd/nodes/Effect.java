@@ -28,11 +28,11 @@ public sealed interface Effect {
     record Inspect(NodeRecord node) implements Effect {}
 
     /// List the sockets at a node's port, as they are after this step.
-    record Look(NodeRecord node, long question) implements Effect {}
+    record Look(NodeRecord node, long probe) implements Effect {}
 
     /// Connect to a node's port.
     ///
     /// @param asksName if false, send nothing, so that the node logs nothing
-    record Dial(NodeRecord node, long question, InetAddress address, boolean asksName)
+    record Dial(NodeRecord node, long probe, InetAddress address, boolean asksName)
             implements Effect {}
 }

@@ -45,15 +45,14 @@ public sealed interface Event {
             implements Event {}
 
     /// The result of [Effect.Inspect].
-    record Inspected(NodeName name, long id, List<Listener> listeners, FirstQuestion when)
+    record Inspected(NodeName name, long id, List<Listener> listeners, FirstProbe when)
             implements Event {}
 
     /// The result of [Effect.Look].
     ///
     /// @param listeners the sockets at the node's port; empty if they cannot be seen
-    record Looked(NodeName name, long question, Optional<List<Listener>> listeners)
-            implements Event {}
+    record Looked(NodeName name, long probe, Optional<List<Listener>> listeners) implements Event {}
 
     /// The result of [Effect.Dial].
-    record Replied(NodeName name, long question, Reply reply) implements Event {}
+    record Replied(NodeName name, long probe, ProbeReply reply) implements Event {}
 }

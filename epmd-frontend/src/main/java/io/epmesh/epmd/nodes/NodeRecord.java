@@ -10,12 +10,13 @@ import java.util.OptionalLong;
 /// All that is known about one node of this host.
 ///
 /// @param registration its latest one; id and age stay the same for the node's life
-/// @param isFar whether it is in another network namespace, whose sockets we cannot see
+/// @param isInOtherNamespace whether it is in another network namespace, whose sockets we cannot
+///   see
 /// @param socket the inode of its listening socket, if it is clear which one that is
 /// @param boundTo the only address at which it listens, if that is known
 public record NodeRecord(
         Registration registration,
-        boolean isFar,
+        boolean isInOtherNamespace,
         Tenure tenure,
         Naming naming,
         Identity identity,
@@ -35,12 +36,12 @@ public record NodeRecord(
     /// How far we are with a node's full name.
     public enum Naming {
         UNASKED,
-        /// The first question is open.
+        /// The first probe is open.
         BEING_ASKED,
         /// It has not answered so far, or may not be asked.
         UNANSWERED,
         NAMED,
-        /// It has refused a question, and would log each further one.
+        /// It has refused a probe, and would log each further one.
         DECLINED
     }
 
@@ -72,27 +73,37 @@ public record NodeRecord(
     }
 
     NodeRecord with(Registration value) {
-        return new NodeRecord(value, isFar, tenure, naming, identity, socket, boundTo);
+        return new NodeRecord(value, isInOtherNamespace, tenure, naming, identity, socket, boundTo);
     }
 
     NodeRecord with(Tenure value) {
-        return new NodeRecord(registration, isFar, value, naming, identity, socket, boundTo);
+        return new NodeRecord(
+                registration, isInOtherNamespace, value, naming, identity, socket, boundTo);
     }
 
     NodeRecord with(Naming value) {
-        return new NodeRecord(registration, isFar, tenure, value, identity, socket, boundTo);
+        return new NodeRecord(
+                registration, isInOtherNamespace, tenure, value, identity, socket, boundTo);
     }
 
     NodeRecord with(Identity value) {
-        return new NodeRecord(registration, isFar, tenure, naming, value, socket, boundTo);
+        return new NodeRecord(
+                registration, isInOtherNamespace, tenure, naming, value, socket, boundTo);
     }
 
     NodeRecord withSocket(OptionalLong value) {
-        return new NodeRecord(registration, isFar, tenure, naming, identity, value, boundTo);
+        return new NodeRecord(
+                registration, isInOtherNamespace, tenure, naming, identity, value, boundTo);
     }
 
     NodeRecord at(InetAddress value) {
         return new NodeRecord(
-                registration, isFar, tenure, naming, identity, socket, Optional.of(value));
+                registration,
+                isInOtherNamespace,
+                tenure,
+                naming,
+                identity,
+                socket,
+                Optional.of(value));
     }
 }

@@ -16,13 +16,13 @@ import java.util.function.Predicate;
 /// The state machine that knows this host's nodes. An [Event] and the time go in, and [Effect]s
 /// come out. It has no I/O, clock, randomness or thread; one thread owns it.
 ///
-/// Each name has one [Slot]. [Claims] has the rules for who gets it, [Questions] those for asking
-/// its node, and [NodeTimes] the deadlines.
+/// Each name has one [Slot]. [ClaimRules] has the rules for who gets it, [ProbeRules] those for
+/// asking its node, and [NodeTimes] the deadlines.
 public final class NodeTable {
     private final Slots slots;
     private final Creations creations;
-    private final Questions questions;
-    private final Claims claims;
+    private final ProbeRules probes;
+    private final ClaimRules claims;
 
     /// The recovered nodes whose first check has not ended.
     private final Set<NodeName> recovering = new HashSet<>();
@@ -40,8 +40,8 @@ public final class NodeTable {
             Predicate<Registration> mayAsk) {
         slots = new Slots(capacity, perSource);
         creations = new Creations(creationFloor);
-        questions = new Questions(slots, mayAsk);
-        claims = new Claims(slots, creations, questions, grace);
+        probes = new ProbeRules(slots, mayAsk);
+        claims = new ClaimRules(slots, creations, probes, grace);
     }
 
     public List<Effect> step(Event event, Now now) {
@@ -51,19 +51,19 @@ public final class NodeTable {
             case Event.Left(_, var holder) -> slot.ifPresent(it -> left(it, holder, now));
             case Event.Stopped _ -> slot.ifPresent(it -> stopped(it, now));
             case Event.Recovered recovered -> recovered(recovered, now);
-            case Event.Missed _ -> slot.ifPresent(it -> questions.missed(it, now));
-            case Event.Needed _ -> slot.ifPresent(it -> questions.hurry(it, now));
+            case Event.Missed _ -> slot.ifPresent(it -> probes.missed(it, now));
+            case Event.Needed _ -> slot.ifPresent(it -> probes.hurry(it, now));
             case Event.StillHeld(_, var holder, var rival) ->
-                    slot.filter(it -> holder.equals(it.holder) && it.rivals.isHeard(rival))
+                    slot.filter(it -> holder.equals(it.holder) && it.waiting.isHeard(rival))
                             .ifPresent(it -> claims.refuse(it, rival));
             case Event.Inspected result ->
                     slot.filter(it -> it.node.registration().id() == result.id())
-                            .ifPresent(it -> questions.inspected(it, result, now));
+                            .ifPresent(it -> probes.inspected(it, result, now));
             case Event.Looked(_, long number, var listeners) ->
-                    slot.ifPresent(it -> checked(it, questions.looked(it, number, listeners), now));
-            case Event.Replied(_, long number, Reply reply) -> {
-                slot.ifPresent(it -> checked(it, questions.replied(it, number, reply, now), now));
-                questions.dialEnded();
+                    slot.ifPresent(it -> checked(it, probes.looked(it, number, listeners), now));
+            case Event.Replied(_, long number, ProbeReply reply) -> {
+                slot.ifPresent(it -> checked(it, probes.replied(it, number, reply, now), now));
+                probes.dialEnded();
             }
         }
         slot(event.name()).ifPresent(it -> advance(it, now));
@@ -85,7 +85,7 @@ public final class NodeTable {
 
     private void advance(Slot slot, Now now) {
         claims.checkConnectionIfDue(slot, now);
-        questions.beginIfDue(slot, now);
+        probes.beginIfDue(slot, now);
         slots.schedule(slot);
     }
 
@@ -93,7 +93,7 @@ public final class NodeTable {
         if (holder.equals(slot.holder)) {
             claims.end(slot, now);
         } else {
-            slot.rivals.remove(holder);
+            slot.waiting.remove(holder);
         }
     }
 
@@ -110,17 +110,17 @@ public final class NodeTable {
         }
         Registration earlier = event.node().registration();
         NodeRecord node = event.node().with(earlier.asNode(slots.nextId(), earlier.since()));
-        Slot slot = new Slot(node, creations.recovered(earlier, now), new Rivals());
+        Slot slot = new Slot(node, creations.recovered(earlier, now), new WaitingClaims());
         slot.provenAt = now.nanos();
         slots.add(slot);
         slots.emit(new Effect.Put(node));
         claims.recovered(node);
         recovering.add(node.name());
-        long number = questions.open(slot, Question.Purpose.CHECK, now);
-        checked(slot, questions.looked(slot, number, event.listeners()), now);
+        long number = probes.open(slot, NodeProbe.Purpose.CHECK, now);
+        checked(slot, probes.looked(slot, number, event.listeners()), now);
     }
 
-    private void checked(Slot slot, Optional<Question> check, Now now) {
+    private void checked(Slot slot, Optional<NodeProbe> check, Now now) {
         if (check.isPresent()) {
             recovering.remove(slot.node.name());
             claims.decide(slot, check.get(), now);
@@ -134,10 +134,11 @@ public final class NodeTable {
 
     /// The name that a node should claim: its short one, or its full one if it is in a container
     /// and another host's node has the short one.
-    public NodeName nameFor(NodeName name, String host, InetAddress source, boolean isFar) {
+    public NodeName nameFor(
+            NodeName name, String host, InetAddress source, boolean isInOtherNamespace) {
         boolean isNamesake = node(name).filter(it -> isOfAnotherHost(it, host, source)).isPresent();
         return name.at(host)
-                .filter(full -> isFar && (isNamesake || slots.get(full) != null))
+                .filter(full -> isInOtherNamespace && (isNamesake || slots.get(full) != null))
                 .orElse(name);
     }
 
@@ -151,7 +152,7 @@ public final class NodeTable {
         if (node.tenure() != Tenure.HELD && node.identity().host().equals(Optional.of(host))) {
             return false;
         }
-        return node.isFar()
+        return node.isInOtherNamespace()
                 ? !first.source().equals(source)
                 : Addresses.parse(host).equals(Optional.of(source));
     }
@@ -179,7 +180,7 @@ public final class NodeTable {
 
     /// The claims that the open check of a name will decide.
     public List<Claim> heard(NodeName name) {
-        return slot(name).map(it -> it.rivals.heard()).orElse(List.of());
+        return slot(name).map(it -> it.waiting.heard()).orElse(List.of());
     }
 
     /// The listed nodes, the latest registration first.

@@ -9,7 +9,7 @@ public final class NodeTimes {
     /// may register before the end of its last run has arrived (erlang/otp#11083).
     public static final Duration GRACE = Duration.ofMillis(200);
 
-    /// The latest time for the [FirstQuestion]. Most nodes have booted by then.
+    /// The latest time for the [FirstProbe]. Most nodes have booted by then.
     static final Duration BOOT = Duration.ofSeconds(1);
 
     /// The pauses before a node that has not given its name is asked again. They end, because
@@ -21,7 +21,7 @@ public final class NodeTimes {
                     Duration.ofSeconds(10),
                     Duration.ofSeconds(60));
 
-    /// The extra time for a node that has received the question. If a busy host made us miss its
+    /// The extra time for a node that has received the probe. If a busy host made us miss its
     /// refusal, we would ask again, and the node would log that again.
     public static final Duration LATE_ANSWER = Duration.ofSeconds(10);
 

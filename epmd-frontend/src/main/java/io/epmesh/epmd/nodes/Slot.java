@@ -13,17 +13,17 @@ final class Slot {
     /// Invariant: set exactly if the node is held.
     @Nullable RegistrationHolder holder;
 
-    final Rivals rivals;
+    final WaitingClaims waiting;
 
-    /// The one open question.
-    @Nullable Question question;
+    /// The one open probe.
+    @Nullable NodeProbe probe;
 
     /// When the holder took over, as long as it may be a successor at the recorded node's port.
     @Nullable Instant doubtedSince;
 
     long askAt = Now.NEVER;
     int retries;
-    FirstQuestion firstQuestion = FirstQuestion.AFTER_BOOT;
+    FirstProbe firstProbe = FirstProbe.AFTER_BOOT;
     boolean isMissed;
 
     /// Invariant: never, if the node is held.
@@ -38,10 +38,10 @@ final class Slot {
     /// Its place in the agenda of [Slots].
     long wakeAt = Now.NEVER;
 
-    Slot(NodeRecord node, long counter, Rivals rivals) {
+    Slot(NodeRecord node, long counter, WaitingClaims waiting) {
         this.node = node;
         this.counter = counter;
-        this.rivals = rivals;
+        this.waiting = waiting;
     }
 
     boolean isHeld() {
@@ -49,8 +49,8 @@ final class Slot {
     }
 
     long nextDeadline() {
-        long grace = isHeld() ? rivals.nextEndOfGrace() : Now.NEVER;
+        long grace = isHeld() ? waiting.nextEndOfGrace() : Now.NEVER;
         long ask = node.isListed() ? askAt : Now.NEVER;
-        return question == null ? Math.min(grace, Math.min(ask, checkAt)) : grace;
+        return probe == null ? Math.min(grace, Math.min(ask, checkAt)) : grace;
     }
 }

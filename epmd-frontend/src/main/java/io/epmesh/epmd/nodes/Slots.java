@@ -52,13 +52,13 @@ final class Slots {
         if (byName.size() >= capacity) {
             return Optional.of(Refusal.FULL);
         }
-        return claim.isFar() && !shares.hasRoom(claim.source())
+        return claim.isInOtherNamespace() && !shares.hasRoom(claim.source())
                 ? Optional.of(Refusal.OVER_SHARE)
                 : Optional.empty();
     }
 
     void add(Slot slot) {
-        if (slot.node.isFar()) {
+        if (slot.node.isInOtherNamespace()) {
             shares.take(slot.node.registration().source());
         }
         moveToFront(slot);
@@ -81,7 +81,7 @@ final class Slots {
         byName.remove(slot.node.name());
         agenda.remove(slot);
         changes++;
-        if (slot.node.isFar()) {
+        if (slot.node.isInOtherNamespace()) {
             shares.giveBack(slot.node.registration().source());
         }
         emit(new Effect.Remove(slot.node));

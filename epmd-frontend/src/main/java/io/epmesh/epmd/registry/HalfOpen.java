@@ -35,13 +35,13 @@ public final class HalfOpen {
     private static final Path TABLES = Path.of("/proc/self/net");
     private static final Set<String> FIN_SENT = Set.of("04", "05");
 
-    private record Question(Connection connection, Consumer<Boolean> answer) {}
+    private record PendingCheck(Connection connection, Consumer<Boolean> answer) {}
 
     private final Executor loop;
     private final Executor reader;
     private final Path tables;
 
-    private List<Question> open = new ArrayList<>();
+    private List<PendingCheck> open = new ArrayList<>();
     private boolean reading;
 
     public HalfOpen(Executor loop, Executor reader, Path tables) {
@@ -57,7 +57,7 @@ public final class HalfOpen {
 
     /// Answers on the event loop whether the connection is half-open.
     void check(Connection connection, Consumer<Boolean> answer) {
-        open.add(new Question(connection, answer));
+        open.add(new PendingCheck(connection, answer));
         if (!reading) {
             read();
         }
@@ -65,9 +65,9 @@ public final class HalfOpen {
 
     private void read() {
         reading = true;
-        List<Question> asked = open;
+        List<PendingCheck> asked = open;
         open = new ArrayList<>();
-        List<Connection> connections = asked.stream().map(Question::connection).toList();
+        List<Connection> connections = asked.stream().map(PendingCheck::connection).toList();
         reader.execute(() -> {
             Set<Connection> found = find(connections);
             try {
@@ -78,7 +78,7 @@ public final class HalfOpen {
         });
     }
 
-    private void tell(List<Question> asked, Set<Connection> found) {
+    private void tell(List<PendingCheck> asked, Set<Connection> found) {
         reading = false;
         if (!open.isEmpty()) {
             read();

@@ -33,7 +33,7 @@ public interface NodeHost {
     default void inspect(NodeRecord node, Consumer<Event> result) {}
 
     default void look(Effect.Look look, Consumer<Event> result) {
-        result.accept(new Event.Looked(look.node().name(), look.question(), Optional.empty()));
+        result.accept(new Event.Looked(look.node().name(), look.probe(), Optional.empty()));
     }
 
     /// Only called for a node that [#mayAsk] allows.

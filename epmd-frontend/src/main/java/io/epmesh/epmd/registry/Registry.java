@@ -86,12 +86,14 @@ public final class Registry {
 
     /// See [NodeTable#nameFor].
     public NodeName nameFor(NodeName name, String hostPart, InetAddress source) {
-        return table.nameFor(name, hostPart, source, isFar(source));
+        return table.nameFor(name, hostPart, source, isInOtherNamespace(source));
     }
 
     public void claim(Alive2 request, InetAddress source, RegistrationHolder holder) {
         if (!hasGivenUp(request.name(), holder)) {
-            handle(new Event.Claimed(new Claim(request, source, isFar(source), holder)));
+            handle(
+                    new Event.Claimed(
+                            new Claim(request, source, isInOtherNamespace(source), holder)));
         }
     }
 
@@ -102,7 +104,7 @@ public final class Registry {
                 && claimant.hasHungUp();
     }
 
-    private boolean isFar(InetAddress source) {
+    private boolean isInOtherNamespace(InetAddress source) {
         return !locality.isLocal(source, InetAddress.getLoopbackAddress());
     }
 

@@ -52,7 +52,7 @@ class NamesakesTest {
     void namesakeOfTheLastRun_backUnderTheShortName_isNotAdoptedToo() {
         nodes.recover(SteppedTable.earlier("app@h", "192.0.2.2"));
         nodes.claim("app", 1, "192.0.2.2");
-        nodes.reply(new Reply.Named("app", "h", OptionalLong.of(77)));
+        nodes.reply(new ProbeReply.Named("app", "h", OptionalLong.of(77)));
 
         assertThat(nodes.table.active()).extracting(Registration::name).containsExactly(APP);
     }

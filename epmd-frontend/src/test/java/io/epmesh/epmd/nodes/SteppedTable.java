@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// A table of nodes with a manual clock, whose questions a test answers.
+/// A table of nodes with a manual clock, whose probes a test answers.
 public final class SteppedTable {
     static final long SECONDS = 1_800_000_000;
     static final String HERE = "127.0.0.1";
@@ -114,7 +114,7 @@ public final class SteppedTable {
     /// Answers the oldest look.
     void see(Listener... listeners) {
         Effect.Look look = looks.remove();
-        step(new Event.Looked(look.node().name(), look.question(), seen(listeners)));
+        step(new Event.Looked(look.node().name(), look.probe(), seen(listeners)));
     }
 
     private static Optional<List<Listener>> seen(Listener... listeners) {
@@ -122,8 +122,8 @@ public final class SteppedTable {
     }
 
     /// Answers the oldest dial.
-    void reply(Reply reply) {
+    void reply(ProbeReply reply) {
         Effect.Dial dial = dials.remove();
-        step(new Event.Replied(dial.node().name(), dial.question(), reply));
+        step(new Event.Replied(dial.node().name(), dial.probe(), reply));
     }
 }

@@ -178,15 +178,16 @@ class RegistryTest {
     /// may be followed at once by the end of its connection.
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void claim_ofAnAdoptedNodeThatHasGivenUp_isNotHandedOver(boolean isFar) {
+    void claim_ofAnAdoptedNodeThatHasGivenUp_isNotHandedOver(boolean isInOtherNamespace) {
         release(holder);
-        InetAddress source = InetAddress.ofLiteral(isFar ? "203.0.113.9" : "127.0.0.1");
+        InetAddress source =
+                InetAddress.ofLiteral(isInOtherNamespace ? "203.0.113.9" : "127.0.0.1");
         Registration old = new Registration(0, A.name(), A.info(), 9, Instant.EPOCH, source);
         registry.handle(
                 new Event.Recovered(
                         new NodeRecord(
                                 old,
-                                isFar,
+                                isInOtherNamespace,
                                 Tenure.UNDECIDED,
                                 Naming.UNASKED,
                                 Identity.assumed(9),
@@ -194,7 +195,7 @@ class RegistryTest {
                                 Optional.empty()),
                         Optional.empty()));
 
-        newcomer.hungUp = isFar; // the other hangs up during its check
+        newcomer.hungUp = isInOtherNamespace; // the other hangs up during its check
         registry.claim(A, source, newcomer);
         newcomer.hungUp = true;
         time.runPendingTasks();

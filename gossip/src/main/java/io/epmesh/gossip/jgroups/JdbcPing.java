@@ -1,8 +1,8 @@
 package io.epmesh.gossip.jgroups;
 
 import io.epmesh.gossip.discovery.DatabaseAdvice;
+import io.epmesh.gossip.discovery.JdbcTransactions;
 import io.epmesh.gossip.discovery.JoinTarget;
-import io.epmesh.gossip.discovery.Transactions;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -30,12 +30,12 @@ final class JdbcPing extends JDBC_PING2 implements SharedList.Store {
 
     private static final int MAX_REMOVALS = 2_500;
 
-    private final Transactions transactions;
+    private final JdbcTransactions transactions;
     private List<PingData> rows = List.of(); // as last listed
     private volatile String advice = DatabaseAdvice.GENERAL; // for the last failure
 
     JdbcPing(JoinTarget.Database database) {
-        transactions = new Transactions(database);
+        transactions = new JdbcTransactions(database);
         registerShutdownHook(false);
         setInitializeSql(
                 """

@@ -67,7 +67,7 @@ final class MembershipProtocol extends Protocol {
             listener.discoveryRequested(sender.peer());
         } else if (message.isFlagSet(Flag.NO_RELIABILITY)
                 && message instanceof BytesMessage
-                && message.getLength() <= JGroupsNetwork.MAX_MESSAGE_BYTES
+                && message.getLength() <= DefaultNetwork.MAX_MESSAGE_BYTES
                 && message.getArray() != null) {
             int offset = message.getOffset();
             listener.received(

@@ -58,7 +58,7 @@ final class NettyTransport extends TP implements AutoCloseable {
             PortCounters counters,
             Network.Listener listener,
             JoinProblems problems,
-            JGroupsNetwork.Timing timing)
+            DefaultNetwork.Timing timing)
             throws IOException {
         port =
                 new GossipPort(

@@ -73,7 +73,7 @@ final class AntiEntropy {
     private final Owners owners;
     private final MappingReplica mappings;
     private final Membership membership;
-    private final Lines lines;
+    private final OwnerLineMerger lines;
     private final Outbox outbox;
     private final RandomGenerator random;
     private final LargeAnswers largeAnswers = new LargeAnswers();
@@ -111,7 +111,7 @@ final class AntiEntropy {
             Owners owners,
             MappingReplica mappings,
             Membership membership,
-            Lines lines,
+            OwnerLineMerger lines,
             Outbox outbox,
             RandomGenerator random,
             long now) {

@@ -24,7 +24,8 @@ import org.pcollections.PMap;
 /// Issues verdicts on orphaned entries, and forgets dead owners. Owned by the gossip thread.
 ///
 /// @param announce broadcasts a message to all other peers
-record Orphans(Owners owners, Lines lines, Consumer<Message> announce, RandomGenerator random) {
+record Orphans(
+        Owners owners, OwnerLineMerger lines, Consumer<Message> announce, RandomGenerator random) {
     WriteOutcome forget(PeerId peer, long now) {
         Optional<Owner> known = owners.find(peer);
         if (known.isEmpty()) {

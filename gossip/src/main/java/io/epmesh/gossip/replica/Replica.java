@@ -70,7 +70,7 @@ public final class Replica {
     private final Broadcast broadcast;
     private final VersionOne versionOne;
     private final CatchUp catchUp;
-    private final Lines lines;
+    private final OwnerLineMerger lines;
     private final MappingReplica mappings;
     private final AntiEntropy antiEntropy;
     private final Survey survey;
@@ -114,7 +114,7 @@ public final class Replica {
         this.broadcast = membership.broadcast();
         this.catchUp = new CatchUp(owners);
         this.versionOne = new VersionOne(owners.members(), membership, outbox, now);
-        this.lines = new Lines(owners, membership, versionOne, outbox);
+        this.lines = new OwnerLineMerger(owners, membership, versionOne, outbox);
         this.mappings = new MappingReplica(restored, publisher.mappingsChanged());
         this.antiEntropy =
                 new AntiEntropy(owners, mappings, membership, lines, outbox, random, now);

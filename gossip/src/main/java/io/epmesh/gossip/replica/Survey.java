@@ -10,8 +10,8 @@ import io.epmesh.gossip.mappings.MappingReplica;
 import io.epmesh.gossip.membership.Membership;
 import io.epmesh.gossip.membership.Neighbours;
 import io.epmesh.gossip.survey.Difference;
+import io.epmesh.gossip.survey.PeerReport;
 import io.epmesh.gossip.survey.Reach;
-import io.epmesh.gossip.survey.Standing;
 import io.epmesh.gossip.survey.Vitals;
 import io.epmesh.gossip.wire.Message.MappingsPull;
 import io.epmesh.gossip.wire.Message.Mark;
@@ -112,7 +112,7 @@ public final class Survey {
     /// @param result gets the standing of this peer and of the living ones within reach, empty for
     ///   those that did not answer; completed by [#completeFinished] or [#abandon]
     public void start(
-            Reach reach, CompletableFuture<Map<PeerId, Optional<Standing>>> result, long now) {
+            Reach reach, CompletableFuture<Map<PeerId, Optional<PeerReport>>> result, long now) {
         digestOnly.removeIf(peer -> owners.find(peer).isEmpty());
         List<PeerId> asked =
                 switch (reach) {
@@ -264,7 +264,7 @@ public final class Survey {
     /// One running survey.
     private final class Round {
         final List<PeerId> asked;
-        final CompletableFuture<Map<PeerId, Optional<Standing>>> result;
+        final CompletableFuture<Map<PeerId, Optional<PeerReport>>> result;
         final long startedAt;
         final SurveyAnswers answers;
 
@@ -277,7 +277,7 @@ public final class Survey {
 
         Round(
                 List<PeerId> asked,
-                CompletableFuture<Map<PeerId, Optional<Standing>>> result,
+                CompletableFuture<Map<PeerId, Optional<PeerReport>>> result,
                 long now) {
             this.asked = asked;
             this.result = result;

@@ -3,7 +3,7 @@ package io.epmesh.gossip.replica;
 import io.epmesh.gossip.Digest;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.survey.Difference;
-import io.epmesh.gossip.survey.Standing;
+import io.epmesh.gossip.survey.PeerReport;
 import io.epmesh.gossip.survey.Vitals;
 import io.epmesh.gossip.wire.Message.Summary;
 import java.time.Duration;
@@ -24,7 +24,7 @@ final class SurveyAnswers {
     /// What one peer has answered so far.
     private static final class Answer {
         Optional<Digest> digest = Optional.empty();
-        Optional<Standing.Measurement> measured = Optional.empty();
+        Optional<PeerReport.Measurement> measured = Optional.empty();
         boolean isDirect;
         Optional<List<Difference>> ofOwners = Optional.empty();
         Optional<Difference> ofMappings = Optional.empty();
@@ -67,7 +67,7 @@ final class SurveyAnswers {
         long askedAt = theirs.question().orElse(now);
         long took = now - askedAt;
         boolean isCurrent = askedAt - startedAt >= 0 && took >= 0 && took <= Survey.TIMEOUT_NANOS;
-        Optional<Standing.Measurement> measured =
+        Optional<PeerReport.Measurement> measured =
                 theirs.vitals().filter(_ -> isCurrent).map(vitals -> measure(vitals, took, now));
         if (measured.isPresent() || answer.measured.isEmpty()) {
             answer.digest = Optional.of(theirs.digest());
@@ -78,11 +78,11 @@ final class SurveyAnswers {
 
     /// This peer's wall clock is calculated, since reading its vitals for each answer would measure
     /// the memory as well.
-    private Standing.Measurement measure(Vitals theirs, long tookNanos, long now) {
+    private PeerReport.Measurement measure(Vitals theirs, long tookNanos, long now) {
         Duration ownClock =
                 Duration.ofMillis(ownVitals.wallMillis())
                         .plusNanos(now - tookNanos / 2 - startedAt);
-        return new Standing.Measurement(
+        return new PeerReport.Measurement(
                 theirs,
                 Duration.ofNanos(tookNanos),
                 Duration.ofMillis(theirs.wallMillis()).minus(ownClock));
@@ -128,7 +128,7 @@ final class SurveyAnswers {
     }
 
     /// A peer that has sent no pull gets the differences of one with the same digest that has.
-    Map<PeerId, Optional<Standing>> standings(PeerId self, List<PeerId> peers) {
+    Map<PeerId, Optional<PeerReport>> standings(PeerId self, List<PeerId> peers) {
         Map<Digest, List<Difference>> byDigest = new HashMap<>();
         for (PeerId peer : peers) {
             if (hasDifferences(peer)) {
@@ -136,17 +136,17 @@ final class SurveyAnswers {
             }
         }
         byDigest.remove(ownDigest);
-        Map<PeerId, Optional<Standing>> standings = new HashMap<>();
-        Standing.Measurement own =
-                new Standing.Measurement(ownVitals, Duration.ZERO, Duration.ZERO);
-        standings.put(self, Optional.of(new Standing(ownDigest, Optional.of(own), List.of())));
+        Map<PeerId, Optional<PeerReport>> standings = new HashMap<>();
+        PeerReport.Measurement own =
+                new PeerReport.Measurement(ownVitals, Duration.ZERO, Duration.ZERO);
+        standings.put(self, Optional.of(new PeerReport(ownDigest, Optional.of(own), List.of())));
         for (PeerId peer : peers) {
             Answer answer = of(peer);
             List<Difference> pulled = answer.differences();
             standings.put(
                     peer,
                     answer.digest.map(digest ->
-                            new Standing(
+                            new PeerReport(
                                     digest,
                                     answer.measured,
                                     pulled.isEmpty()

@@ -19,8 +19,8 @@ import io.epmesh.gossip.journal.Journal;
 import io.epmesh.gossip.mappings.Writes;
 import io.epmesh.gossip.replica.Ready;
 import io.epmesh.gossip.replica.Replica;
+import io.epmesh.gossip.survey.PeerReport;
 import io.epmesh.gossip.survey.Reach;
-import io.epmesh.gossip.survey.Standing;
 import io.epmesh.gossip.survey.Vitals;
 import io.epmesh.gossip.wire.Packet;
 import java.io.IOException;
@@ -73,7 +73,7 @@ public final class Gossip implements AutoCloseable {
     private final Self own;
     private final Listener listener;
     private final Optional<JournalWriter> journal;
-    private final Timing timing;
+    private final GossipTiming timing;
     private final Inbox inbox;
     private final Traffic sent = new Traffic();
     private final Traffic received = new Traffic();
@@ -111,7 +111,7 @@ public final class Gossip implements AutoCloseable {
             RandomGenerator random,
             Listener listener)
             throws IOException {
-        return new Gossip(identity, journal, network, own, random, listener, Timing.DEFAULTS);
+        return new Gossip(identity, journal, network, own, random, listener, GossipTiming.DEFAULTS);
     }
 
     Gossip(
@@ -121,7 +121,7 @@ public final class Gossip implements AutoCloseable {
             Self own,
             RandomGenerator random,
             Listener listener,
-            Timing timing)
+            GossipTiming timing)
             throws IOException {
         this.timing = timing;
         this.inbox = new Inbox(timing.nanoTime());
@@ -301,8 +301,8 @@ public final class Gossip implements AutoCloseable {
     /// @param reach whom to ask at least
     /// @return the standing of this peer and of those asked, empty for those that did not answer in
     ///   1.5 s; fails with [UnavailableException] if this peer cannot ask
-    public CompletionStage<Map<PeerId, Optional<Standing>>> standings(Reach reach) {
-        CompletableFuture<Map<PeerId, Optional<Standing>>> answer = new CompletableFuture<>();
+    public CompletionStage<Map<PeerId, Optional<PeerReport>>> standings(Reach reach) {
+        CompletableFuture<Map<PeerId, Optional<PeerReport>>> answer = new CompletableFuture<>();
         inbox.request(
                 (core, now) -> core.survey().start(reach, answer, now),
                 reason -> answer.completeExceptionally(new UnavailableException(reason)));

@@ -22,10 +22,10 @@ import org.jgroups.Address;
 /// ends the suspicion.
 final class Group {
     /// The run that gets a peer's messages, oldest peer first.
-    private final SequencedMap<PeerId, Run> current = new LinkedHashMap<>();
+    private final SequencedMap<PeerId, MemberAddress> current = new LinkedHashMap<>();
 
     /// The last run besides the current one that has spoken, such as the original of a clone.
-    private final Map<PeerId, Run> other = new HashMap<>();
+    private final Map<PeerId, MemberAddress> other = new HashMap<>();
 
     /// Invariant: these are keys of `current`, and refer to that run.
     private final Set<PeerId> suspects = new HashSet<>();
@@ -33,19 +33,19 @@ final class Group {
     private Set<Address> view = Set.of();
 
     /// Returns the peers that have dropped out.
-    synchronized List<Run> install(List<Address> members) {
+    synchronized List<MemberAddress> install(List<Address> members) {
         Set<Address> before = view;
         view = new LinkedHashSet<>(members);
-        List<Run> lost = suspect(it -> before.contains(it) && !view.contains(it));
+        List<MemberAddress> lost = suspect(it -> before.contains(it) && !view.contains(it));
         members.stream()
                 .filter(it -> !before.contains(it))
-                .forEach(it -> Run.at(it).ifPresent(this::heard));
+                .forEach(it -> MemberAddress.at(it).ifPresent(this::heard));
         return lost;
     }
 
     /// The newest run is current, unless it is suspect: a clone may end before its original.
-    synchronized void heard(Run run) {
-        Run known = current.get(run.peer());
+    synchronized void heard(MemberAddress run) {
+        MemberAddress known = current.get(run.peer());
         if (known != null
                 && known.incarnation() > run.incarnation()
                 && !suspects.contains(run.peer())) {
@@ -62,8 +62,9 @@ final class Group {
     }
 
     /// Returns the current runs at these addresses. The ghost of an earlier run is not among them.
-    synchronized List<Run> suspect(Predicate<Address> which) {
-        List<Run> runs = current.values().stream().filter(it -> which.test(it.address())).toList();
+    synchronized List<MemberAddress> suspect(Predicate<Address> which) {
+        List<MemberAddress> runs =
+                current.values().stream().filter(it -> which.test(it.address())).toList();
         runs.forEach(it -> suspects.add(it.peer()));
         return runs;
     }
@@ -74,14 +75,14 @@ final class Group {
     }
 
     synchronized Optional<Address> find(PeerId peer) {
-        return Optional.ofNullable(current.get(peer)).map(Run::address);
+        return Optional.ofNullable(current.get(peer)).map(MemberAddress::address);
     }
 
     synchronized Optional<Address> find(PeerId peer, long incarnation) {
         return Stream.concat(
                         Stream.ofNullable(current.get(peer)), Stream.ofNullable(other.get(peer)))
                 .filter(it -> it.incarnation() == incarnation)
-                .map(Run::address)
+                .map(MemberAddress::address)
                 .findFirst();
     }
 

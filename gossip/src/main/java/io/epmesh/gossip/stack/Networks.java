@@ -2,7 +2,7 @@ package io.epmesh.gossip.stack;
 
 import io.epmesh.gossip.discovery.MeshNetwork;
 import io.epmesh.gossip.discovery.NetworkSettings;
-import io.epmesh.gossip.jgroups.JGroupsNetwork;
+import io.epmesh.gossip.jgroups.DefaultNetwork;
 import io.epmesh.gossip.transport.MeshKey;
 import java.net.InetSocketAddress;
 import java.util.Optional;
@@ -14,7 +14,7 @@ public final class Networks {
     private Networks() {}
 
     /// A network that does nothing before it is started. The callbacks are those of
-    /// [JGroupsNetwork].
+    /// [DefaultNetwork].
     ///
     /// @param stack empty for the default one
     public static MeshNetwork create(
@@ -23,7 +23,7 @@ public final class Networks {
             BiConsumer<InetSocketAddress, InetSocketAddress> onBound,
             Consumer<MeshKey> onKey) {
         return stack.isEmpty()
-                ? new JGroupsNetwork(settings, onBound, onKey)
-                : new StackNetwork(stack.get(), settings, onBound, onKey);
+                ? new DefaultNetwork(settings, onBound, onKey)
+                : new JGroupsStackNetwork(stack.get(), settings, onBound, onKey);
     }
 }

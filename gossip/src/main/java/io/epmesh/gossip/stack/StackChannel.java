@@ -4,7 +4,7 @@ import io.epmesh.gossip.Network;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.discovery.JoinProblems;
 import io.epmesh.gossip.discovery.NetworkSettings;
-import io.epmesh.gossip.jgroups.JGroupsNetwork;
+import io.epmesh.gossip.jgroups.DefaultNetwork;
 import io.epmesh.gossip.transport.PortCounters;
 import java.lang.System.Logger.Level;
 import java.net.BindException;
@@ -78,7 +78,7 @@ final class StackChannel implements AutoCloseable {
         this.listener = listener;
         self = settings.self();
         mesh = settings.meshName();
-        own = Run.newAddress(self, settings.incarnation());
+        own = MemberAddress.newAddress(self, settings.incarnation());
 
         sockets = new StackSockets(problems, counters, this::unreachable);
         senders = new Senders(counters, this::transmit);
@@ -243,9 +243,9 @@ final class StackChannel implements AutoCloseable {
         probe(group.suspect(it -> physical.equals(transport.getPhysicalAddressFromCache(it))));
     }
 
-    private void probe(List<Run> suspects) {
+    private void probe(List<MemberAddress> suspects) {
         suspects.stream()
-                .map(Run::peer)
+                .map(MemberAddress::peer)
                 .filter(it -> !it.equals(self))
                 .forEach(listener::disconnected);
     }
@@ -254,11 +254,11 @@ final class StackChannel implements AutoCloseable {
     private final class Events implements Receiver {
         @Override
         public void receive(Message message) {
-            Optional<Run> sender = Run.at(message.getSrc());
+            Optional<MemberAddress> sender = MemberAddress.at(message.getSrc());
             if (sender.isPresent()
                     && message instanceof BytesMessage
                     && message.getArray() != null
-                    && message.getLength() <= JGroupsNetwork.MAX_MESSAGE_BYTES) {
+                    && message.getLength() <= DefaultNetwork.MAX_MESSAGE_BYTES) {
                 group.heard(sender.get());
                 int offset = message.getOffset();
                 listener.received(

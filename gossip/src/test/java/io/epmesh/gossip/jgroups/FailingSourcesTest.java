@@ -7,7 +7,7 @@ import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.discovery.JoinProblems;
 import io.epmesh.gossip.discovery.JoinTarget;
 import io.epmesh.gossip.discovery.NetworkSettings;
-import io.epmesh.gossip.jgroups.JGroupsNetwork.Timing;
+import io.epmesh.gossip.jgroups.DefaultNetwork.Timing;
 import io.epmesh.gossip.transport.Warnings;
 import java.net.InetAddress;
 import java.net.ServerSocket;

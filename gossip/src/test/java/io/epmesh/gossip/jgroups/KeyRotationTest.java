@@ -3,7 +3,7 @@ package io.epmesh.gossip.jgroups;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.gossip.discovery.NetworkSettings;
-import io.epmesh.gossip.jgroups.JGroupsNetwork.Timing;
+import io.epmesh.gossip.jgroups.DefaultNetwork.Timing;
 import io.epmesh.gossip.transport.MeshKey;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

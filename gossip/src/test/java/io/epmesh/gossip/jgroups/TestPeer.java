@@ -7,7 +7,7 @@ import io.epmesh.gossip.Network;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.discovery.JoinTarget;
 import io.epmesh.gossip.discovery.NetworkSettings;
-import io.epmesh.gossip.jgroups.JGroupsNetwork.Timing;
+import io.epmesh.gossip.jgroups.DefaultNetwork.Timing;
 import io.epmesh.gossip.transport.KeySource;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -41,7 +41,7 @@ final class TestPeer implements Network.Listener, AutoCloseable {
     private static final String HELLO = "hello ";
 
     final PeerId id;
-    final JGroupsNetwork network;
+    final DefaultNetwork network;
     private final List<String> received = new ArrayList<>();
     private final List<PeerId> suspected = new ArrayList<>();
     private final List<PeerId> missed = new ArrayList<>();
@@ -63,7 +63,7 @@ final class TestPeer implements Network.Listener, AutoCloseable {
     private TestPeer(NetworkSettings settings, Timing timing) {
         this.settings = settings;
         id = settings.self();
-        network = new JGroupsNetwork(settings, (_, _) -> {}, _ -> keys.incrementAndGet(), timing);
+        network = new DefaultNetwork(settings, (_, _) -> {}, _ -> keys.incrementAndGet(), timing);
         network.start(this);
         var _ = talker.scheduleWithFixedDelay(this::talk, 0, HELLO_MILLIS, TimeUnit.MILLISECONDS);
     }

@@ -8,8 +8,8 @@ import io.epmesh.gossip.Key;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.mappings.Mappings;
 import io.epmesh.gossip.survey.Difference;
+import io.epmesh.gossip.survey.PeerReport;
 import io.epmesh.gossip.survey.Reach;
-import io.epmesh.gossip.survey.Standing;
 import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.MessageCodec;
 import io.epmesh.gossip.wire.Packet;
@@ -78,7 +78,7 @@ class SurveyCostTest {
 
         assertThat(standings).hasSize(PEERS);
         assertThat(standings.values())
-                .allSatisfy(it -> assertThat(it.flatMap(Standing::measurement)).isPresent());
+                .allSatisfy(it -> assertThat(it.flatMap(PeerReport::measurement)).isPresent());
         assertThat(dials).isZero();
         assertThat(messages).isLessThanOrEqualTo(7 * PEERS);
     }
@@ -101,7 +101,7 @@ class SurveyCostTest {
 
         assertThat(standings.values())
                 .hasSize(PEERS)
-                .filteredOn(it -> it.flatMap(Standing::measurement).isPresent())
+                .filteredOn(it -> it.flatMap(PeerReport::measurement).isPresent())
                 .hasSize(1);
         assertThat(dials).isLessThanOrEqualTo(8);
         messages = 0;
@@ -163,8 +163,8 @@ class SurveyCostTest {
         peer(owner).ready();
     }
 
-    private Map<PeerId, Optional<Standing>> survey(Reach reach) throws Exception {
-        CompletableFuture<Map<PeerId, Optional<Standing>>> result = new CompletableFuture<>();
+    private Map<PeerId, Optional<PeerReport>> survey(Reach reach) throws Exception {
+        CompletableFuture<Map<PeerId, Optional<PeerReport>>> result = new CompletableFuture<>();
         peer(ASKER).survey().start(reach, result, now);
         active.add(ASKER);
         deliver();

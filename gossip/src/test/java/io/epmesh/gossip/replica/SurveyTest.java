@@ -14,8 +14,8 @@ import io.epmesh.gossip.mappings.Mappings;
 import io.epmesh.gossip.mappings.Writes;
 import io.epmesh.gossip.membership.Rings;
 import io.epmesh.gossip.survey.Difference;
+import io.epmesh.gossip.survey.PeerReport;
 import io.epmesh.gossip.survey.Reach;
-import io.epmesh.gossip.survey.Standing;
 import io.epmesh.gossip.survey.Vitals;
 import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.Message.Header;
@@ -50,7 +50,7 @@ class SurveyTest {
     private long now;
 
     /// The result of the newest survey.
-    private CompletableFuture<Map<PeerId, Optional<Standing>>> result = new CompletableFuture<>();
+    private CompletableFuture<Map<PeerId, Optional<PeerReport>>> result = new CompletableFuture<>();
 
     @BeforeEach
     void meet() {
@@ -64,12 +64,12 @@ class SurveyTest {
 
     @Test
     void standing_ofAPeerThatAgrees_hasItsVitals() {
-        Standing told = asked(40 * MILLI);
+        PeerReport told = asked(40 * MILLI);
         assertThat(told.digest()).isEqualTo(a.digest());
         assertThat(told.differences()).isEmpty();
         assertThat(told.measurement())
                 .contains(
-                        new Standing.Measurement(
+                        new PeerReport.Measurement(
                                 new Vitals(60_000, 70, 1_005_000),
                                 Duration.ofMillis(40),
                                 Duration.ofMillis(4_980)));
@@ -267,7 +267,7 @@ class SurveyTest {
     }
 
     /// B's standing, answered this long after A's question.
-    private Standing asked(long nanos) {
+    private PeerReport asked(long nanos) {
         start(a, Reach.MESH);
         pass(a, b);
         now += nanos;
@@ -287,14 +287,14 @@ class SurveyTest {
     }
 
     /// The result of the newest survey, if nothing more arrives.
-    private Map<PeerId, Optional<Standing>> standings(Replica asker) {
+    private Map<PeerId, Optional<PeerReport>> standings(Replica asker) {
         asker.survey().completeFinished(now + Survey.TIMEOUT_NANOS);
         assertThat(result).isDone();
         return result.join();
     }
 
-    private Standing standing() {
-        Map<PeerId, Optional<Standing>> standings = standings(a);
+    private PeerReport standing() {
+        Map<PeerId, Optional<PeerReport>> standings = standings(a);
         return standings.getOrDefault(B, Optional.empty()).orElseThrow();
     }
 

@@ -17,8 +17,8 @@ import io.epmesh.gossip.WriteOutcome.Refused;
 import io.epmesh.gossip.journal.Journal;
 import io.epmesh.gossip.mappings.JournalCodec;
 import io.epmesh.gossip.mappings.Mappings;
+import io.epmesh.gossip.survey.PeerReport;
 import io.epmesh.gossip.survey.Reach;
-import io.epmesh.gossip.survey.Standing;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -107,7 +107,7 @@ class GossipTest {
             assertThat(
                             await(standings)
                                     .getOrDefault(two.id, Optional.empty())
-                                    .flatMap(Standing::measurement))
+                                    .flatMap(PeerReport::measurement))
                     .isEmpty();
         } finally {
             mayShow.release(1_000);
@@ -240,13 +240,13 @@ class GossipTest {
         met(one, two);
         await(one.gossip.put(A, V));
         two.await(shown -> shown.mappings().containsKey(A));
-        Map<PeerId, Optional<Standing>> standings = one.standings();
+        Map<PeerId, Optional<PeerReport>> standings = one.standings();
         assertThat(standings).containsOnlyKeys(one.id, two.id);
-        Standing own = standings.getOrDefault(one.id, Optional.empty()).orElseThrow();
-        Standing other = standings.getOrDefault(two.id, Optional.empty()).orElseThrow();
+        PeerReport own = standings.getOrDefault(one.id, Optional.empty()).orElseThrow();
+        PeerReport other = standings.getOrDefault(two.id, Optional.empty()).orElseThrow();
         assertThat(other.digest()).isEqualTo(own.digest());
         assertThat(other.differences()).isEmpty();
-        Standing.Measurement told = other.measurement().orElseThrow();
+        PeerReport.Measurement told = other.measurement().orElseThrow();
         assertThat(told.vitals().uptimeMillis()).isEqualTo(MeshPeer.UPTIME_MILLIS);
         assertThat(told.vitals().residentBytes()).isEqualTo(two.id.low());
         assertThat(told.roundTrip()).isPositive();
@@ -261,7 +261,7 @@ class GossipTest {
         MeshPeer two = peer(2, 1).start();
         met(one, two);
         networks.cut(two.id);
-        Map<PeerId, Optional<Standing>> standings = one.standings();
+        Map<PeerId, Optional<PeerReport>> standings = one.standings();
         assertThat(standings.get(one.id)).isPresent();
         assertThat(standings.getOrDefault(two.id, Optional.empty())).isEmpty();
     }

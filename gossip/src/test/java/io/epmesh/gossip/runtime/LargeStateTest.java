@@ -9,7 +9,7 @@ import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.discovery.JoinTarget;
 import io.epmesh.gossip.discovery.NetworkSettings;
-import io.epmesh.gossip.jgroups.JGroupsNetwork;
+import io.epmesh.gossip.jgroups.DefaultNetwork;
 import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.survey.Vitals;
 import java.io.IOException;
@@ -88,7 +88,7 @@ class LargeStateTest {
         return Gossip.of(
                 new Identity(id, 1, false),
                 Optional.empty(),
-                new JGroupsNetwork(
+                new DefaultNetwork(
                         settings, (_, advertised) -> bound.complete(advertised), _ -> {}),
                 new Self(own),
                 new SplittableRandom(id.low()),

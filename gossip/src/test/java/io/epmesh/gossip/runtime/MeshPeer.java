@@ -8,8 +8,8 @@ import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.journal.Journal;
+import io.epmesh.gossip.survey.PeerReport;
 import io.epmesh.gossip.survey.Reach;
-import io.epmesh.gossip.survey.Standing;
 import io.epmesh.gossip.survey.Vitals;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -64,7 +64,7 @@ final class MeshPeer implements Gossip.Listener, AutoCloseable {
                         new Self(),
                         new SplittableRandom(identity.incarnation() * 31 + id.low()),
                         this,
-                        new Timing(time::nanoTime, closeMillis));
+                        new GossipTiming(time::nanoTime, closeMillis));
     }
 
     private final class Self implements Gossip.Self {
@@ -135,7 +135,7 @@ final class MeshPeer implements Gossip.Listener, AutoCloseable {
     }
 
     /// Asks all peers, and lets time pass until they have answered or the survey has timed out.
-    Map<PeerId, Optional<Standing>> standings() throws Exception {
+    Map<PeerId, Optional<PeerReport>> standings() throws Exception {
         var standings = gossip.standings(Reach.MESH).toCompletableFuture();
         advanceUntil(standings::isDone);
         return standings.get();

@@ -11,7 +11,7 @@ import io.epmesh.gossip.WriteOutcome.Done;
 import io.epmesh.gossip.WriteOutcome.Refused;
 import io.epmesh.gossip.WriteOutcome.Unknown;
 import io.epmesh.gossip.journal.FaultyDisk;
-import io.epmesh.gossip.survey.Standing;
+import io.epmesh.gossip.survey.PeerReport;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,7 +65,7 @@ class SlowDiskTest {
         assertThat(
                         other.standings()
                                 .getOrDefault(slow.id, Optional.empty())
-                                .flatMap(Standing::measurement))
+                                .flatMap(PeerReport::measurement))
                 .isPresent();
         assertThat(put).as("nobody knows that it is durable").isNotDone();
         assertThat(slow.gossip.snapshot().mappings()).doesNotContainKey(A);

@@ -10,19 +10,19 @@ import org.junit.jupiter.api.Test;
 class GroupTest {
     private static final PeerId PEER = new PeerId(1, 1);
 
-    private final Address first = Run.newAddress(PEER, 1);
-    private final Address second = Run.newAddress(PEER, 2);
+    private final Address first = MemberAddress.newAddress(PEER, 1);
+    private final Address second = MemberAddress.newAddress(PEER, 2);
     private final Group group = new Group();
 
     @Test
     void peer_dropsOutOfTheView_keepsItsAddressAndIsSuspectUntilItSpeaks() {
         group.install(List.of(first));
 
-        assertThat(group.install(List.of())).extracting(Run::peer).containsExactly(PEER);
+        assertThat(group.install(List.of())).extracting(MemberAddress::peer).containsExactly(PEER);
         assertThat(group.find(PEER)).contains(first);
         assertThat(group.isUnreachable(PEER)).isTrue();
 
-        group.heard(Run.at(first).orElseThrow());
+        group.heard(MemberAddress.at(first).orElseThrow());
         assertThat(group.isUnreachable(PEER)).isFalse();
     }
 
@@ -42,7 +42,7 @@ class GroupTest {
         assertThat(group.find(PEER, 1)).contains(first);
 
         group.install(List.of(first));
-        group.heard(Run.at(first).orElseThrow());
+        group.heard(MemberAddress.at(first).orElseThrow());
         assertThat(group.find(PEER)).contains(first);
     }
 }

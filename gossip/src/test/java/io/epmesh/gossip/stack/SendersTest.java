@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SendersTest {
-    private final Address frozen = Run.newAddress(new PeerId(1, 1), 1);
-    private final Address healthy = Run.newAddress(new PeerId(2, 2), 1);
+    private final Address frozen = MemberAddress.newAddress(new PeerId(1, 1), 1);
+    private final Address healthy = MemberAddress.newAddress(new PeerId(2, 2), 1);
     private final CompletableFuture<Boolean> thawed = new CompletableFuture<>();
     private final PortCounters counters = new PortCounters();
     private final Queue<Address> sent = new ConcurrentLinkedQueue<>();

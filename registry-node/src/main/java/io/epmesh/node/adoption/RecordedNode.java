@@ -60,11 +60,11 @@ public record RecordedNode(
     }
 
     /// The record with which the next run begins.
-    public NodeRecord undecided(boolean isFar) {
+    public NodeRecord undecided(boolean isInOtherNamespace) {
         Naming naming = description.isPresent() ? Naming.NAMED : Naming.UNASKED;
         return new NodeRecord(
                 new Registration(0, name, info, creation, since, source),
-                isFar,
+                isInOtherNamespace,
                 Tenure.UNDECIDED,
                 declined ? Naming.DECLINED : naming,
                 description

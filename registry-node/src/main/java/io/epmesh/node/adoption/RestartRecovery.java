@@ -102,11 +102,12 @@ public final class RestartRecovery implements AutoCloseable {
         long begin = System.nanoTime();
         List<NodeRecord> allowed = new ArrayList<>();
         for (RecordedNode node : candidates.values()) {
-            boolean isFar = !OwnAddresses.contains(node.source());
-            if (isFar && !mayRegister.test(node.source())) { // register-allow has changed
+            boolean isInOtherNamespace = !OwnAddresses.contains(node.source());
+            if (isInOtherNamespace
+                    && !mayRegister.test(node.source())) { // register-allow has changed
                 recorder.remove(node.name());
             } else {
-                allowed.add(node.undecided(isFar));
+                allowed.add(node.undecided(isInOtherNamespace));
             }
         }
         var listeners = NodeInspection.listeners(allowed.stream());

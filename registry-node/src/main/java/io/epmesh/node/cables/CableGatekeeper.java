@@ -7,7 +7,7 @@ import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NameTable;
 import io.epmesh.names.NodeEntry;
-import io.epmesh.node.lookup.Question;
+import io.epmesh.node.lookup.Lookup;
 import io.epmesh.node.lookup.Resolution;
 import io.epmesh.node.lookup.Resolver;
 import io.epmesh.relay.Gatekeeper;
@@ -101,7 +101,7 @@ final class CableGatekeeper implements Gatekeeper, AutoCloseable {
     private boolean isNamedByOperator(FullName node, int port) {
         NameTable now = table.get();
         Stream<NodeEntry> winner =
-                resolver.resolve(new Question.Entry(node.toString()), now)
+                resolver.resolve(new Lookup.Entry(node.toString()), now)
                                 instanceof Resolution.Direct(NodeEntry entry)
                         ? Stream.of(entry)
                         : Stream.empty();

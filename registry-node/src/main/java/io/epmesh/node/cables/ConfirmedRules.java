@@ -5,7 +5,7 @@ import io.epmesh.base.threads.Deadlines;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.UnavailableException;
 import io.epmesh.gossip.WriteOutcome;
-import io.epmesh.gossip.survey.Standing;
+import io.epmesh.gossip.survey.PeerReport;
 import io.epmesh.names.NameTable;
 import io.epmesh.names.rules.RuleId;
 import io.epmesh.names.rules.RuleRequest;
@@ -43,7 +43,7 @@ public record ConfirmedRules(
         Supplier<CompletionStage<CableList>> listing,
         Supplier<Policy> policy,
         Supplier<NameTable> names,
-        Supplier<CompletionStage<Map<PeerId, Optional<Standing>>>> survey,
+        Supplier<CompletionStage<Map<PeerId, Optional<PeerReport>>>> survey,
         LongSupplier nanoTime,
         Function<Long, CompletionStage<?>> sleep,
         Deadlines deadlines)
@@ -58,7 +58,7 @@ public record ConfirmedRules(
     public ConfirmedRules(
             MeshRules rules,
             Supplier<NameTable> names,
-            Supplier<CompletionStage<Map<PeerId, Optional<Standing>>>> survey,
+            Supplier<CompletionStage<Map<PeerId, Optional<PeerReport>>>> survey,
             Deadlines deadlines) {
         this(
                 rules,
@@ -160,7 +160,7 @@ public record ConfirmedRules(
                 });
     }
 
-    private static boolean hasAllWrites(Optional<Standing> standing) {
+    private static boolean hasAllWrites(Optional<PeerReport> standing) {
         return standing.isPresent()
                 && standing.get().differences().stream()
                         .noneMatch(it -> it.owner().isEmpty() && it.missing() > 0);

@@ -10,24 +10,24 @@ import io.epmesh.names.NodeEntry;
 import io.epmesh.node.config.Allowed;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.RelayMode;
-import io.epmesh.node.lookup.Question;
+import io.epmesh.node.lookup.Lookup;
 import io.epmesh.node.lookup.Resolution;
 import io.epmesh.node.lookup.Resolver;
 import io.epmesh.relay.CableListing;
 import io.epmesh.relay.CableView;
+import io.epmesh.relay.ConnectMode;
 import io.epmesh.relay.Gatekeeper;
 import io.epmesh.relay.Handover;
-import io.epmesh.relay.Obstacle;
+import io.epmesh.relay.NotResumableReason;
 import io.epmesh.relay.OpenResult;
-import io.epmesh.relay.Place;
 import io.epmesh.relay.Policy;
 import io.epmesh.relay.PortRange;
-import io.epmesh.relay.Purpose;
 import io.epmesh.relay.Relay;
 import io.epmesh.relay.RelayLimits;
 import io.epmesh.relay.Route;
 import io.epmesh.relay.SourceFinder;
 import io.epmesh.relay.StreamPort;
+import io.epmesh.relay.Target;
 import io.epmesh.relay.Treatment;
 import io.epmesh.relay.TunnelSettings;
 import io.netty.channel.Channel;
@@ -110,15 +110,15 @@ public final class PeerRelay implements AutoCloseable {
                         + " nodes have the Erlang client");
     }
 
-    private Optional<Place.Near> placeHere(FullName node) {
+    private Optional<Target.Direct> placeHere(FullName node) {
         return resolver.placeHere(node, table.get()).map(it -> withStreamPort(it, node));
     }
 
-    private Place.Near withStreamPort(Place.Near place, FullName node) {
+    private Target.Direct withStreamPort(Target.Direct place, FullName node) {
         NameTable before = table.get();
-        Place.Near now = streamPorts.addTo(place, node);
-        return new StreamProspect(node, now, before).isAwaitedHere()
-                ? new Place.Near(
+        Target.Direct now = streamPorts.addTo(place, node);
+        return new StreamEligibility(node, now, before).isAwaitedHere()
+                ? new Target.Direct(
                         now.addresses(),
                         now.streams(),
                         Optional.of(() -> withStreamPort(place, node)))
@@ -149,14 +149,14 @@ public final class PeerRelay implements AutoCloseable {
         return policy.between(source.orElseGet(this::unknownSource), target, Policy.Span.WHOLE);
     }
 
-    private Place withStreamPort(Resolution.ViaRelay target) {
-        return target.place() instanceof Place.Near near
+    private Target withStreamPort(Resolution.ViaRelay target) {
+        return target.place() instanceof Target.Direct near
                 ? withStreamPort(near, target.node())
                 : target.place();
     }
 
-    private StreamProspect prospect(Resolution.ViaRelay target) {
-        return new StreamProspect(target.node(), withStreamPort(target), table.get());
+    private StreamEligibility prospect(Resolution.ViaRelay target) {
+        return new StreamEligibility(target.node(), withStreamPort(target), table.get());
     }
 
     /// Lets TLS reach this host's registered nodes.
@@ -208,7 +208,7 @@ public final class PeerRelay implements AutoCloseable {
     /// @throws IllegalArgumentException if `node` is not a valid name
     public CompletionStage<Optional<Endpoint>> endpoint(
             String node, Optional<String> source, InetAddress loopback) {
-        return switch (resolver.resolve(new Question.Connect(node), table.get())) {
+        return switch (resolver.resolve(new Lookup.Connect(node), table.get())) {
             case Resolution.ViaRelay via -> endpoint(via, source, loopback);
             case Resolution.Direct(NodeEntry entry) ->
                     CompletableFuture.completedFuture(fromThisHost(entry));
@@ -224,12 +224,12 @@ public final class PeerRelay implements AutoCloseable {
 
     private CompletionStage<Optional<Endpoint>> endpoint(
             Resolution.ViaRelay target, Optional<String> source, InetAddress loopback) {
-        StreamProspect prospect = prospect(target);
-        Optional<Obstacle> obstacle = prospect.obstacle();
+        StreamEligibility prospect = prospect(target);
+        Optional<NotResumableReason> obstacle = prospect.obstacle();
         Endpoint.Outage outage =
                 prospect.outage(source.map(_ -> treatment(source, target.node().toString())));
         String address = loopback.getHostAddress();
-        return open(target, loopback, source, obstacle.orElse(Obstacle.SOURCE_DECLINED))
+        return open(target, loopback, source, obstacle.orElse(NotResumableReason.SOURCE_DECLINED))
                 .thenApply(port ->
                         port.map(it -> new Endpoint(address, it, obstacle.isEmpty(), outage)));
     }
@@ -239,14 +239,14 @@ public final class PeerRelay implements AutoCloseable {
     /// @return its port; empty if none can be opened, which is logged
     public CompletionStage<Optional<Integer>> open(
             Resolution.ViaRelay target, InetAddress listenOn) {
-        return open(target, listenOn, Optional.empty(), Obstacle.SOURCE_WITHOUT_CLIENT);
+        return open(target, listenOn, Optional.empty(), NotResumableReason.SOURCE_WITHOUT_CLIENT);
     }
 
     private CompletionStage<Optional<Integer>> open(
             Resolution.ViaRelay target,
             InetAddress listenOn,
             Optional<String> source,
-            Obstacle obstacle) {
+            NotResumableReason obstacle) {
         PortRange ports =
                 listenOn.isLoopbackAddress() ? PortRange.ANY : configuration.relay().cablePorts();
         String unknown = unknownSource();
@@ -282,9 +282,9 @@ public final class PeerRelay implements AutoCloseable {
     /// @param node a full name, or a short name of this host
     /// @param byLocalNode whether the client has proved to be a node of this host. It then gets
     ///   what a route would give it
-    public record Wanted(String node, Purpose purpose, boolean byLocalNode) {
-        private Question question() {
-            return byLocalNode ? new Question.Connect(node) : new Question.Forward(node);
+    public record Wanted(String node, ConnectMode purpose, boolean byLocalNode) {
+        private Lookup question() {
+            return byLocalNode ? new Lookup.Connect(node) : new Lookup.Forward(node);
         }
     }
 
@@ -319,16 +319,18 @@ public final class PeerRelay implements AutoCloseable {
                                 target.node().toString(),
                                 withStreamPort(target),
                                 wanted.purpose(),
-                                wanted.purpose() == Purpose.PLAIN
-                                        ? Obstacle.SOURCE_DECLINED
-                                        : prospect(target).obstacle().orElse(Obstacle.UNKNOWN),
+                                wanted.purpose() == ConnectMode.PLAIN
+                                        ? NotResumableReason.SOURCE_DECLINED
+                                        : prospect(target)
+                                                .obstacle()
+                                                .orElse(NotResumableReason.UNKNOWN),
                                 streamPorts.ofClient(source, client),
                                 reply);
                 detach.run();
                 adopt(handover);
                 if (client.isLoopbackAddress()
                         && !wanted.byLocalNode()
-                        && wanted.purpose() != Purpose.RESUME_STREAM) {
+                        && wanted.purpose() != ConnectMode.RESUME_STREAM) {
                     forwarded.log(
                             "remote-access: connecting %s to %s"
                                     .formatted(handover.source(), handover.target()));

@@ -3,8 +3,8 @@ package io.epmesh.node.cables;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.names.FullName;
-import io.epmesh.relay.Place;
 import io.epmesh.relay.StreamPort;
+import io.epmesh.relay.Target;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Map;
@@ -61,9 +61,9 @@ public final class StreamPorts {
     }
 
     /// Adds a node's stream port to its place, unless the name leads elsewhere, as a mapping may.
-    Place.Near addTo(Place.Near place, FullName node) {
+    Target.Direct addTo(Target.Direct place, FullName node) {
         InetSocketAddress first = place.addresses().getFirst();
-        return new Place.Near(
+        return new Target.Direct(
                 place.addresses(),
                 find(node, first.getAddress())
                         .filter(it -> it.distribution() == first.getPort())

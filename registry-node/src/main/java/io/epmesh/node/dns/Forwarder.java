@@ -49,11 +49,11 @@ final class Forwarder {
     /// All servers timed out.
     record TimedOut() implements Outcome {}
 
-    private record Question(String bytesAfterId, Query.Transport transport) {}
+    private record CacheKey(String bytesAfterId, Query.Transport transport) {}
 
     private final Supplier<List<InetSocketAddress>> servers;
     private final int timeoutMillis;
-    private final Cache<Question, CompletableFuture<Outcome>> slowQueries =
+    private final Cache<CacheKey, CompletableFuture<Outcome>> slowQueries =
             Responder.shortLivedCache();
 
     /// @param servers supplies the system's current servers; may block
@@ -66,8 +66,8 @@ final class Forwarder {
     /// The future fails only on a bug.
     CompletableFuture<Outcome> forward(Query query, Query.Transport transport) {
         ByteBuf message = query.message();
-        Question question =
-                new Question(
+        CacheKey question =
+                new CacheKey(
                         ByteBufUtil.hexDump(
                                 message, Short.BYTES, message.readableBytes() - Short.BYTES),
                         transport);

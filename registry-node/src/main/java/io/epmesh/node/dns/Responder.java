@@ -40,9 +40,9 @@ final class Responder {
     private final Deadlines deadlines;
     private final NameIndex index;
     private final Semaphore permits = new Semaphore(MAX_WAITING);
-    private final Cache<Question, Boolean> unknownToSystem = shortLivedCache();
+    private final Cache<CacheKey, Boolean> unknownToSystem = shortLivedCache();
 
-    private record Question(String name, int type) {}
+    private record CacheKey(String name, int type) {}
 
     /// The mesh's answer for a host.
     ///
@@ -177,8 +177,8 @@ final class Responder {
                 || unknownToSystem.getIfPresent(question(query)) != null;
     }
 
-    private static Question question(Query query) {
-        return new Question(query.name(), query.type().intValue());
+    private static CacheKey question(Query query) {
+        return new CacheKey(query.name(), query.type().intValue());
     }
 
     private static Optional<ByteBuf> systemOnly(

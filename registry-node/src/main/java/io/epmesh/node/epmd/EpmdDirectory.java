@@ -7,7 +7,7 @@ import io.epmesh.epmd.protocol.Registration;
 import io.epmesh.epmd.requests.Directory;
 import io.epmesh.names.NameTable;
 import io.epmesh.names.NodeEntry;
-import io.epmesh.node.lookup.Question;
+import io.epmesh.node.lookup.Lookup;
 import io.epmesh.node.lookup.Resolution;
 import io.epmesh.node.lookup.Resolver;
 import java.net.InetAddress;
@@ -43,7 +43,7 @@ public record EpmdDirectory(
     public Optional<PortInfo> lookup(NodeName name, InetAddress remote, InetAddress local) {
         return answer(
                 resolver.resolve(
-                        new Question.Epmd(name, Optional.empty(), remote, local), table.get()));
+                        new Lookup.Epmd(name, Optional.empty(), remote, local), table.get()));
     }
 
     @Override
@@ -69,8 +69,8 @@ public record EpmdDirectory(
             Optional<Registration> registered,
             InetAddress remote,
             InetAddress local) {
-        Question.Epmd question =
-                new Question.Epmd(name, registered.map(Registration::info), remote, local);
+        Lookup.Epmd question =
+                new Lookup.Epmd(name, registered.map(Registration::info), remote, local);
         return pending(name, remote)
                 .orElseGet(() -> learnName.apply(name.value()))
                 .thenCompose(_ -> resolve(question))
@@ -78,7 +78,7 @@ public record EpmdDirectory(
     }
 
     /// At an alias, a node that the mesh does not know may be registered with the host's own epmd.
-    private CompletionStage<Resolution> resolve(Question.Epmd question) {
+    private CompletionStage<Resolution> resolve(Lookup.Epmd question) {
         NameTable now = table.get();
         Resolution known = resolver.resolve(question, now);
         return resolver.aliasedHost(question.local())

@@ -14,7 +14,7 @@ import io.epmesh.names.NodeEntry;
 import io.epmesh.node.handshake.HandshakeResult;
 import io.epmesh.node.lookup.HostNodes;
 import io.epmesh.node.lookup.Resolution;
-import io.epmesh.relay.Place;
+import io.epmesh.relay.Target;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -123,7 +123,8 @@ public final class UnmappedNodes {
     private Optional<Resolution> route(Host host, NodeName name, FullName node) {
         return host.port(name)
                 .filter(it -> host.hasMappedNodeIn(host.names()) || givesName(host, it, node))
-                .map(it -> new Resolution.ViaRelay(node, new Place.Near(List.of(host.at(it))), it));
+                .map(it ->
+                        new Resolution.ViaRelay(node, new Target.Direct(List.of(host.at(it))), it));
     }
 
     /// Lists the nodes that [#lookup] finds; empty if there is no epmd to ask.

@@ -215,7 +215,7 @@ public final class LocalNodes {
         PortInfo info = registration.info();
         Identity identity = node.identity();
         Optional<InetAddress> address =
-                node.isFar()
+                node.isInOtherNamespace()
                         ? Optional.of(registration.source())
                         : node.boundTo().filter(this::isReachable);
         return new NodeRegistration(
@@ -238,7 +238,7 @@ public final class LocalNodes {
 
     /// Where this host reaches a node whose entry has an address at which it does not listen.
     private Optional<InetAddress> localAddress(NodeRecord node) {
-        if (node.isFar()) {
+        if (node.isInOtherNamespace()) {
             return Optional.empty();
         }
         if (node.boundTo().isPresent()) {

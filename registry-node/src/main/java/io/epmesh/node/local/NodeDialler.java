@@ -4,7 +4,7 @@ import io.epmesh.epmd.nodes.Effect;
 import io.epmesh.epmd.nodes.Event;
 import io.epmesh.epmd.nodes.NodeRecord;
 import io.epmesh.epmd.nodes.NodeTimes;
-import io.epmesh.epmd.nodes.Reply;
+import io.epmesh.epmd.nodes.ProbeReply;
 import io.epmesh.names.FullName;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.handshake.HandshakeResult;
@@ -26,29 +26,32 @@ public record NodeDialler(DistributionHandshake handshake, Consumer<Throwable> o
         outcome.thenApply(it -> reply(it, deadline))
                 .whenComplete((reply, bug) -> {
                     if (bug == null) {
-                        result.accept(new Event.Replied(node.name(), dial.question(), reply));
+                        result.accept(new Event.Replied(node.name(), dial.probe(), reply));
                     } else {
                         onBug.accept(bug);
                     }
                 });
     }
 
-    private static Reply reply(HandshakeResult result, long deadline) {
+    private static ProbeReply reply(HandshakeResult result, long deadline) {
         return switch (result) {
             // If the mesh cannot carry the name, the assumed one is better than none.
             case HandshakeResult.Identified(var full, var creation, _) ->
                     FullName.read(full)
-                            .<Reply>map(it -> new Reply.Named(it.name(), it.host(), creation))
-                            .orElse(Reply.Unnamed.DISCONNECTED);
+                            .<ProbeReply>map(
+                                    it -> new ProbeReply.Named(it.name(), it.host(), creation))
+                            .orElse(ProbeReply.Unnamed.DISCONNECTED);
             case HandshakeResult.Encrypted _, HandshakeResult.NotAllowed _ ->
-                    Reply.Unnamed.DECLINED;
+                    ProbeReply.Unnamed.DECLINED;
             case HandshakeResult.Accepts _ ->
                     System.nanoTime() - deadline < 0
-                            ? Reply.Unnamed.DISCONNECTED
-                            : Reply.Unnamed.SILENT;
+                            ? ProbeReply.Unnamed.DISCONNECTED
+                            : ProbeReply.Unnamed.SILENT;
             case HandshakeResult.Refused refused ->
-                    refused.isPortClosed() ? Reply.Unnamed.CLOSED : Reply.Unnamed.UNREACHABLE;
-            case HandshakeResult.OutOfSockets _ -> Reply.Unnamed.NOT_TRIED;
+                    refused.isPortClosed()
+                            ? ProbeReply.Unnamed.CLOSED
+                            : ProbeReply.Unnamed.UNREACHABLE;
+            case HandshakeResult.OutOfSockets _ -> ProbeReply.Unnamed.NOT_TRIED;
         };
     }
 }

@@ -6,7 +6,7 @@ import io.epmesh.base.system.SocketHolders;
 import io.epmesh.base.threads.PacedTask;
 import io.epmesh.epmd.nodes.Effect;
 import io.epmesh.epmd.nodes.Event;
-import io.epmesh.epmd.nodes.FirstQuestion;
+import io.epmesh.epmd.nodes.FirstProbe;
 import io.epmesh.epmd.nodes.NodeRecord;
 import io.epmesh.epmd.protocol.Registration;
 import java.util.List;
@@ -27,7 +27,7 @@ import org.pcollections.PStack;
 ///
 /// A node that listens on one address only (`inet_dist_use_interface`) registers over loopback like
 /// all others, so only the socket table shows the address. The flags of its process decide the
-/// [FirstQuestion].
+/// [FirstProbe].
 public final class NodeInspection {
     /// A new node has few descriptors, but a broker next to it may have hundreds of thousands.
     private static final int DESCRIPTORS = 256;
@@ -40,7 +40,7 @@ public final class NodeInspection {
     private final LocalNodes nodes;
 
     /// For a node whose process this peer may not see.
-    private final FirstQuestion ifHidden;
+    private final FirstProbe ifHidden;
 
     private final PacedTask batches;
     private final AtomicReference<PStack<Inspection>> inspections =
@@ -51,7 +51,7 @@ public final class NodeInspection {
     public NodeInspection(ScheduledExecutorService thread, LocalNodes nodes, boolean nodesUseTls) {
         this.thread = thread;
         this.nodes = nodes;
-        this.ifHidden = nodesUseTls ? FirstQuestion.AFTER_BOOT : FirstQuestion.ON_DEMAND;
+        this.ifHidden = nodesUseTls ? FirstProbe.AFTER_BOOT : FirstProbe.ON_DEMAND;
         this.batches = new PacedTask(thread, this::inspectAll);
     }
 
@@ -59,10 +59,13 @@ public final class NodeInspection {
     public static Function<NodeRecord, Optional<List<Listener>>> listeners(
             Stream<NodeRecord> some) {
         Set<Integer> ports =
-                some.filter(it -> !it.isFar()).map(NodeRecord::port).collect(Collectors.toSet());
+                some.filter(it -> !it.isInOtherNamespace())
+                        .map(NodeRecord::port)
+                        .collect(Collectors.toSet());
         Optional<ListeningSockets> sockets =
                 ports.isEmpty() ? Optional.empty() : ListeningSockets.read(ports);
-        return node -> sockets.filter(_ -> !node.isFar()).map(it -> it.at(node.port()));
+        return node ->
+                sockets.filter(_ -> !node.isInOtherNamespace()).map(it -> it.at(node.port()));
     }
 
     /// Carries out an [Effect.Look] as soon as it can, since a claim may wait for it.
@@ -80,7 +83,7 @@ public final class NodeInspection {
             each.result()
                     .accept(
                             new Event.Looked(
-                                    node.name(), each.look().question(), listeners.apply(node)));
+                                    node.name(), each.look().probe(), listeners.apply(node)));
         }
     }
 
@@ -115,8 +118,8 @@ public final class NodeInspection {
             List<Listener> atPort = listeners.apply(each.node());
             List<String> arguments =
                     atPort.size() == 1 ? commandLines.get(atPort.getFirst().inode()) : null;
-            FirstQuestion when =
-                    arguments == null ? ifHidden : FirstQuestion.of(arguments, nodes.hosts());
+            FirstProbe when =
+                    arguments == null ? ifHidden : FirstProbe.of(arguments, nodes.hosts());
             each.result().accept(new Event.Inspected(node.name(), node.id(), atPort, when));
         }
         batches.workedSince(start);

@@ -3,7 +3,7 @@ package io.epmesh.node.lookup;
 import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
-import io.epmesh.relay.Place;
+import io.epmesh.relay.Target;
 
 /// Where a lookup of a node leads.
 public sealed interface Resolution {
@@ -18,7 +18,7 @@ public sealed interface Resolution {
     /// @param node the target's name in cables and cuts
     /// @param place where the relay reaches the target
     /// @param info the EPMD answer, once its port is replaced by the listener's
-    record ViaRelay(FullName node, Place place, PortInfo info) implements Resolution {}
+    record ViaRelay(FullName node, Target place, PortInfo info) implements Resolution {}
 
     /// There is no such node, or the client cannot use it or may not know it.
     record Unknown() implements Resolution {}

@@ -15,7 +15,7 @@ import io.epmesh.node.local.LocalNode;
 import io.epmesh.node.lookup.Resolution.Direct;
 import io.epmesh.node.lookup.Resolution.SameHost;
 import io.epmesh.node.lookup.Resolution.ViaRelay;
-import io.epmesh.relay.Place;
+import io.epmesh.relay.Target;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -41,7 +41,7 @@ public final class Resolver {
     private final TargetLocator locator;
 
     /// @param node the name that the client uses, which may differ from the entry's assumed one
-    private record Target(FullName node, NodeEntry entry) {}
+    private record Match(FullName node, NodeEntry entry) {}
 
     /// @param hostName gives the canonical name of this host
     public Resolver(
@@ -61,13 +61,13 @@ public final class Resolver {
     /// Finds where a client connects to reach a node.
     ///
     /// @throws IllegalArgumentException if the name is not valid; an EPMD name is just unknown then
-    public Resolution resolve(Question question, NameTable table) {
+    public Resolution resolve(Lookup question, NameTable table) {
         return switch (question) {
-            case Question.Epmd epmd when epmd.name().isFull() -> fullName(epmd, table);
-            case Question.Epmd epmd -> shortName(epmd, table);
-            case Question.Entry entry -> direct(entry(entry.node(), table));
-            case Question.Connect connect -> connect(connect.node(), table);
-            case Question.Forward forward -> forward(forward.node(), table);
+            case Lookup.Epmd epmd when epmd.name().isFull() -> fullName(epmd, table);
+            case Lookup.Epmd epmd -> shortName(epmd, table);
+            case Lookup.Entry entry -> direct(entry(entry.node(), table));
+            case Lookup.Connect connect -> connect(connect.node(), table);
+            case Lookup.Forward forward -> forward(forward.node(), table);
         };
     }
 
@@ -93,7 +93,7 @@ public final class Resolver {
     }
 
     /// {@return where the relay reaches a registered node of this host, for another peer's relay}
-    public Optional<Place.Near> placeHere(FullName node, NameTable table) {
+    public Optional<Target.Direct> placeHere(FullName node, NameTable table) {
         return locator.here(node, table);
     }
 
@@ -109,7 +109,7 @@ public final class Resolver {
                                 .orElseGet(() -> host.isOwn().test(client)));
     }
 
-    private Resolution shortName(Question.Epmd question, NameTable table) {
+    private Resolution shortName(Lookup.Epmd question, NameTable table) {
         String name = question.name().value();
         InetAddress local = question.local();
         Optional<String> aliased = aliasedHost(local);
@@ -173,7 +173,7 @@ public final class Resolver {
 
     /// Clients on other hosts get an answer only if they are members. It has the node's own port.
     /// They get none for `localhost`, which is another host for them.
-    private Resolution fullName(Question.Epmd question, NameTable table) {
+    private Resolution fullName(Lookup.Epmd question, NameTable table) {
         boolean fromHere = host.isOwn().test(question.remote());
         if (!fromHere && !host.isMember().test(question.remote())) {
             return UNKNOWN;
@@ -186,11 +186,11 @@ public final class Resolver {
         if (!fromHere || !isRelayedAt(question.local())) {
             return direct(entry);
         }
-        Optional<Target> target =
+        Optional<Match> target =
                 meshHosts.contains(node.host())
                         ? onMeshHost(node.name(), List.of(node.host()), table)
                         : entry.filter(_ -> relayMode == RelayMode.ALL)
-                                .map(it -> new Target(it.node(), it));
+                                .map(it -> new Match(it.node(), it));
         if (target.isEmpty()) {
             return direct(entry);
         }
@@ -221,8 +221,8 @@ public final class Resolver {
                 .orElseGet(() -> direct(entry));
     }
 
-    private Optional<Target> target(String node, Optional<NodeEntry> entry, NameTable table) {
-        return entry.map(it -> new Target(it.node(), it))
+    private Optional<Match> target(String node, Optional<NodeEntry> entry, NameTable table) {
+        return entry.map(it -> new Match(it.node(), it))
                 .or(() ->
                         FullName.read(node)
                                 .filter(it -> meshHosts.contains(it.host()))
@@ -245,16 +245,16 @@ public final class Resolver {
     /// part is only assumed, as with TLS.
     ///
     /// @param hosts names of the mesh host; the first one that has such a node counts
-    private Optional<Target> onMeshHost(String name, List<String> hosts, NameTable table) {
+    private Optional<Match> onMeshHost(String name, List<String> hosts, NameTable table) {
         NameLookup names = names(table);
         return hosts.stream()
                 .flatMap(it -> FullName.read(name + "@" + it).stream())
-                .flatMap(full -> names.full(full).map(entry -> new Target(full, entry)).stream())
+                .flatMap(full -> names.full(full).map(entry -> new Match(full, entry)).stream())
                 .findFirst()
                 .or(() ->
                         FullName.read(name + "@" + hosts.getFirst())
                                 .flatMap(full ->
-                                        names.assumed(name).map(it -> new Target(full, it))));
+                                        names.assumed(name).map(it -> new Match(full, it))));
     }
 
     private Optional<Integer> staticPort(FullName node) {
@@ -291,7 +291,7 @@ public final class Resolver {
         return relayMode == RelayMode.ALL || !meshHostsAt(local).isEmpty();
     }
 
-    private Optional<Resolution> viaRelay(Target target, PortInfo info, NameTable table) {
+    private Optional<Resolution> viaRelay(Match target, PortInfo info, NameTable table) {
         return locator.of(target.entry(), table)
                 .map(place -> new ViaRelay(target.node(), place, info));
     }

@@ -9,7 +9,7 @@ import io.epmesh.names.NodeRegistration;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.node.local.LocalNode;
 import io.epmesh.node.local.PeerAddresses;
-import io.epmesh.relay.Place;
+import io.epmesh.relay.Target;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashSet;
@@ -45,10 +45,10 @@ public final class TargetLocator {
     }
 
     /// The place of a node; empty if it takes no connections or has no address.
-    Optional<Place> of(NodeEntry entry, NameTable now) {
+    Optional<Target> of(NodeEntry entry, NameTable now) {
 
         if (now.isOwn(entry)) {
-            return here(entry.node(), now).map(Place.class::cast);
+            return here(entry.node(), now).map(Target.class::cast);
         }
         if (entry.peer().isEmpty()) {
             return address(entry.address(), entry.port()).map(TargetLocator::near);
@@ -60,7 +60,7 @@ public final class TargetLocator {
                                 .flatMap(peer -> elsewhere(node, peer, entry.state())));
     }
 
-    private static Optional<Place> elsewhere(
+    private static Optional<Target> elsewhere(
             NodeRegistration node, PeerDescription owner, NodeEntry.State state) {
         // Also while its peer is down: here, a container's address may belong to another one.
         boolean usesTunnel =
@@ -68,7 +68,7 @@ public final class TargetLocator {
                         || (state == NodeEntry.State.UP && !namesOtherNetwork(node, owner));
         return tunnel(owner)
                 .filter(_ -> usesTunnel)
-                .<Place>map(Place.Far::new)
+                .<Target>map(Target.Tunnelled::new)
                 .or(() ->
                         address(addressForPeers(node, owner), node.port())
                                 .map(TargetLocator::near));
@@ -104,7 +104,7 @@ public final class TargetLocator {
     /// The place of a registered node of this host.
     ///
     /// @param node full name; any host part matches a node whose own is only assumed
-    Optional<Place.Near> here(FullName node, NameTable now) {
+    Optional<Target.Direct> here(FullName node, NameTable now) {
         return registered(node)
                 .map(it ->
                         it.address()
@@ -123,16 +123,16 @@ public final class TargetLocator {
 
     /// The place of a node that a client expects at an address of this host. A container's address
     /// comes first, since it need not publish its port.
-    Place.Near askedAt(String name, InetSocketAddress asked, Predicate<InetAddress> isOwn) {
+    Target.Direct askedAt(String name, InetSocketAddress asked, Predicate<InetAddress> isOwn) {
         Optional<InetSocketAddress> own =
                 nodes.apply(name)
                         .flatMap(LocalNode::address)
                         .flatMap(it -> address(it, asked.getPort()))
                         .filter(it -> !isOwn.test(it.getAddress()));
-        return new Place.Near(Stream.concat(own.stream(), Stream.of(asked)).distinct().toList());
+        return new Target.Direct(Stream.concat(own.stream(), Stream.of(asked)).distinct().toList());
     }
 
-    private Place.Near here(int port, Optional<NodeEntry> entry, NameTable now) {
+    private Target.Direct here(int port, Optional<NodeEntry> entry, NameTable now) {
         Set<InetSocketAddress> all = new LinkedHashSet<>();
         entry.filter(now::isOwn)
                 .flatMap(NodeEntry::localAddress)
@@ -144,7 +144,7 @@ public final class TargetLocator {
                 .flatMap(self -> self.advertise().stream())
                 .flatMap(own -> address(own, port).stream())
                 .forEach(all::add);
-        return new Place.Near(List.copyOf(all));
+        return new Target.Direct(List.copyOf(all));
     }
 
     /// The tunnel ports of the other living peers.
@@ -165,8 +165,8 @@ public final class TargetLocator {
                 : address(peer.gossipHost(), peer.relayPort());
     }
 
-    static Place.Near near(InetSocketAddress address) {
-        return new Place.Near(List.of(address));
+    static Target.Direct near(InetSocketAddress address) {
+        return new Target.Direct(List.of(address));
     }
 
     static Optional<InetSocketAddress> address(String literal, int port) {

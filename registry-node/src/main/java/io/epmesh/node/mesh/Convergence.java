@@ -3,8 +3,8 @@ package io.epmesh.node.mesh;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.discovery.NetworkReport;
 import io.epmesh.gossip.survey.Difference;
+import io.epmesh.gossip.survey.PeerReport;
 import io.epmesh.gossip.survey.Reach;
-import io.epmesh.gossip.survey.Standing;
 import io.epmesh.names.NameTable;
 import io.epmesh.node.mesh.Status.Lag;
 import io.epmesh.node.mesh.Status.Measurement;
@@ -41,7 +41,7 @@ public final class Convergence {
 
     /// Starts a survey of the running gossip.
     public interface Surveys {
-        CompletionStage<Map<PeerId, Optional<Standing>>> start(Reach reach);
+        CompletionStage<Map<PeerId, Optional<PeerReport>>> start(Reach reach);
     }
 
     public Convergence(
@@ -60,8 +60,9 @@ public final class Convergence {
     }
 
     /// Adds the peers that came up during the survey, as silent: they may have other data.
-    private Map<PeerId, Optional<Standing>> withUnasked(Map<PeerId, Optional<Standing>> standings) {
-        Map<PeerId, Optional<Standing>> all = new LinkedHashMap<>(standings);
+    private Map<PeerId, Optional<PeerReport>> withUnasked(
+            Map<PeerId, Optional<PeerReport>> standings) {
+        Map<PeerId, Optional<PeerReport>> all = new LinkedHashMap<>(standings);
         for (PeerId peer : table.get().snapshot().livingOthers()) {
             all.putIfAbsent(peer, Optional.empty());
         }
@@ -78,7 +79,7 @@ public final class Convergence {
     }
 
     /// Groups the answers of all peers, and records the check.
-    Status status(Map<PeerId, Optional<Standing>> standings) {
+    Status status(Map<PeerId, Optional<PeerReport>> standings) {
         return status(
                 standings,
                 (agree, digests) ->
@@ -88,7 +89,7 @@ public final class Convergence {
 
     /// @param times how long peers have differed, given whether they agree now, and their digests
     private Status status(
-            Map<PeerId, Optional<Standing>> standings,
+            Map<PeerId, Optional<PeerReport>> standings,
             BiFunction<Boolean, Set<String>, DivergenceTimes> times) {
         NameTable now = table.get();
         String self = now.snapshot().self().toString();
@@ -117,7 +118,7 @@ public final class Convergence {
                 times.apply(converged, groups.keySet()).summary());
     }
 
-    private static PeerRef ref(NameTable table, PeerId peer, Standing standing) {
+    private static PeerRef ref(NameTable table, PeerId peer, PeerReport standing) {
         return new PeerRef(
                 peer.toString(),
                 host(table, peer),

@@ -22,7 +22,7 @@ import io.epmesh.names.NodeMapping;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.Scope;
-import io.epmesh.node.lookup.Question;
+import io.epmesh.node.lookup.Lookup;
 import io.epmesh.node.lookup.Resolution;
 import io.epmesh.node.lookup.Resolver;
 import java.time.Duration;
@@ -125,7 +125,7 @@ public final class ReplicatedMesh implements Mesh {
 
     @Override
     public Optional<NodeEntry> lookup(String node) {
-        return resolver.resolve(new Question.Entry(node), table())
+        return resolver.resolve(new Lookup.Entry(node), table())
                         instanceof Resolution.Direct(NodeEntry entry)
                 ? Optional.of(entry)
                 : Optional.empty();

@@ -12,7 +12,7 @@ import io.epmesh.names.rules.RuleResult;
 import io.epmesh.names.rules.RuleResult.Remark;
 import io.epmesh.node.cables.CableEntry;
 import io.epmesh.relay.CableView;
-import io.epmesh.relay.Obstacle;
+import io.epmesh.relay.NotResumableReason;
 import io.epmesh.relay.Treatment;
 import java.time.Duration;
 import java.util.List;
@@ -211,7 +211,7 @@ final class CableCodec {
                 .i64(cable.bytesToSource());
         if (cable.resumable()) {
             out.bool(true);
-        } else if (cable.obstacle() != Obstacle.UNKNOWN) {
+        } else if (cable.obstacle() != NotResumableReason.UNKNOWN) {
             out.bool(false).u8(cable.obstacle().code());
         }
     }
@@ -228,6 +228,8 @@ final class CableCodec {
                         in.i64("bytesToTarget"),
                         in.i64("bytesToSource"),
                         in.hasMore() && in.bool("resumable"),
-                        in.hasMore() ? Obstacle.of(in.u8("obstacle")) : Obstacle.UNKNOWN));
+                        in.hasMore()
+                                ? NotResumableReason.of(in.u8("obstacle"))
+                                : NotResumableReason.UNKNOWN));
     }
 }

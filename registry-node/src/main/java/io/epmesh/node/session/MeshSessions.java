@@ -218,7 +218,7 @@ public final class MeshSessions {
     public void awaitStoppingNodes(Deadlines deadlines) {
         try {
             if (relay.isPresent()) {
-                new JointStop(
+                new ShutdownDrain(
                                 stopping,
                                 relay.get().control()::cables,
                                 relay.get()::endStreamsOf,

@@ -5,8 +5,8 @@ import io.epmesh.names.FullName;
 import io.epmesh.node.cables.Endpoint;
 import io.epmesh.node.cables.PeerRelay;
 import io.epmesh.node.mesh.Mesh;
+import io.epmesh.relay.ConnectMode;
 import io.epmesh.relay.Handover;
-import io.epmesh.relay.Purpose;
 import io.epmesh.relay.StreamPort;
 import io.epmesh.relay.Treatment;
 import io.netty.channel.Channel;
@@ -100,11 +100,11 @@ record NodeAccess(
         if (denial.isPresent()) {
             return refusal(ErrorCode.NOT_ALLOWED, denial.get());
         }
-        Purpose purpose =
+        ConnectMode purpose =
                 switch (request.mode()) {
-                    case PLAIN, ASK_RULES -> Purpose.PLAIN;
-                    case OPEN_STREAM -> Purpose.OPEN_STREAM;
-                    case RESUME_STREAM -> Purpose.RESUME_STREAM;
+                    case PLAIN, ASK_RULES -> ConnectMode.PLAIN;
+                    case OPEN_STREAM -> ConnectMode.OPEN_STREAM;
+                    case RESUME_STREAM -> ConnectMode.RESUME_STREAM;
                 };
         PeerRelay.Wanted wanted = new PeerRelay.Wanted(request.node(), purpose, isLocalNode);
         Runnable detach =

@@ -7,7 +7,7 @@ import io.epmesh.base.threads.Deadlines;
 import io.epmesh.gossip.Digest;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.survey.Difference;
-import io.epmesh.gossip.survey.Standing;
+import io.epmesh.gossip.survey.PeerReport;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.names.rules.RuleRequest;
@@ -125,9 +125,9 @@ class ConfirmedRulesTest {
         return CompletableFuture.completedFuture(millis);
     }
 
-    private CompletionStage<Map<PeerId, Optional<Standing>>> survey() {
+    private CompletionStage<Map<PeerId, Optional<PeerReport>>> survey() {
         Difference writes = new Difference(Optional.empty(), millis < arrivalMillis ? 1 : 0, 0);
-        Standing standing = new Standing(new Digest(0, 0), Optional.empty(), List.of(writes));
+        PeerReport standing = new PeerReport(new Digest(0, 0), Optional.empty(), List.of(writes));
         return sleep(surveyMillis).thenApply(_ -> Map.of(MeshState.id(2), Optional.of(standing)));
     }
 }

@@ -19,14 +19,14 @@ import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.HostFacts;
 import io.epmesh.node.config.Sources;
 import io.epmesh.node.local.LocalNode;
-import io.epmesh.node.lookup.Question;
+import io.epmesh.node.lookup.Lookup;
 import io.epmesh.node.lookup.Resolution;
 import io.epmesh.node.lookup.Resolution.ViaRelay;
 import io.epmesh.node.lookup.Resolver;
 import io.epmesh.node.lookup.Resolvers;
-import io.epmesh.relay.Place;
 import io.epmesh.relay.RelayLimits;
 import io.epmesh.relay.SourceFinder;
+import io.epmesh.relay.Target;
 import io.epmesh.relay.Treatment;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -178,7 +178,7 @@ class PeerRelayTest {
         PeerRelay h1 = start(1, Map.of(ConfigurationKey.RELAY, "all"));
 
         ViaRelay target =
-                (ViaRelay) resolverOfH1().resolve(new Question.Connect("x@h2"), mesh.table(1));
+                (ViaRelay) resolverOfH1().resolve(new Lookup.Connect("x@h2"), mesh.table(1));
         assertReached(port(h1.open(target, LOOPBACK)), LOOPBACK);
     }
 
@@ -212,7 +212,8 @@ class PeerRelayTest {
         ViaRelay target =
                 new ViaRelay(
                         new FullName(part, part),
-                        new Place.Near(List.of(new InetSocketAddress(LOOPBACK, x.getLocalPort()))),
+                        new Target.Direct(
+                                List.of(new InetSocketAddress(LOOPBACK, x.getLocalPort()))),
                         PortInfo.ofErlangNode(1));
 
         assertThat(get(h1.open(target, LOOPBACK))).isEmpty();
@@ -307,7 +308,7 @@ class PeerRelayTest {
     private Resolution atMeshAddress(String name) {
         return resolverOfH1()
                 .resolve(
-                        new Question.Epmd(new NodeName(name), Optional.empty(), LOOPBACK, MESH),
+                        new Lookup.Epmd(new NodeName(name), Optional.empty(), LOOPBACK, MESH),
                         mesh.table(1));
     }
 

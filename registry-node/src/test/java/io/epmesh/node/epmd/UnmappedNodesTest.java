@@ -19,7 +19,7 @@ import io.epmesh.names.MeshState;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.node.handshake.HandshakeResult;
 import io.epmesh.node.lookup.Resolution;
-import io.epmesh.relay.Place;
+import io.epmesh.relay.Target;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -138,8 +138,9 @@ class UnmappedNodesTest {
     }
 
     private void assertFound() {
-        Place place =
-                new Place.Near(List.of(new InetSocketAddress(Addresses.LOOPBACK_V4, PORT.port())));
+        Target place =
+                new Target.Direct(
+                        List.of(new InetSocketAddress(Addresses.LOOPBACK_V4, PORT.port())));
         assertThat(lookup())
                 .isEqualTo(new Resolution.ViaRelay(FullName.parse("x@legacy"), place, PORT));
         assertThat(names()).containsExactly(new NamedPort(X, PORT.port()));

@@ -8,7 +8,7 @@ import io.epmesh.epmd.nodes.Effect;
 import io.epmesh.epmd.nodes.Event;
 import io.epmesh.epmd.nodes.NodeRecord;
 import io.epmesh.epmd.nodes.NodeTimes;
-import io.epmesh.epmd.nodes.Reply;
+import io.epmesh.epmd.nodes.ProbeReply;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.handshake.FakeNode;
 import io.epmesh.node.handshake.Handshakes;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 class NodeDiallerTest {
     private final ServerSocket node = new ServerSocket(0, 5, Nodes.LOOPBACK);
-    private final CompletableFuture<Reply> reply = new CompletableFuture<>();
+    private final CompletableFuture<ProbeReply> reply = new CompletableFuture<>();
 
     NodeDiallerTest() throws IOException {
         node.setSoTimeout(HANG_MILLIS);
@@ -55,7 +55,7 @@ class NodeDiallerTest {
                 question.getOutputStream()
                         .write("\0\fsnot_allowed".getBytes(StandardCharsets.US_ASCII));
 
-                assertThat(reply).succeedsWithin(HANG).isEqualTo(Reply.Unnamed.DECLINED);
+                assertThat(reply).succeedsWithin(HANG).isEqualTo(ProbeReply.Unnamed.DECLINED);
             }
         }
     }
@@ -68,7 +68,7 @@ class NodeDiallerTest {
                 assertThat(knock.getInputStream().readAllBytes()).isEmpty();
             }
 
-            assertThat(reply).succeedsWithin(HANG).isEqualTo(Reply.Unnamed.DISCONNECTED);
+            assertThat(reply).succeedsWithin(HANG).isEqualTo(ProbeReply.Unnamed.DISCONNECTED);
         }
     }
 
@@ -77,7 +77,7 @@ class NodeDiallerTest {
         try (DistributionHandshake handshake = new DistributionHandshake(Duration.ofMillis(20))) {
             dial(handshake, false);
 
-            assertThat(reply).succeedsWithin(HANG).isEqualTo(Reply.Unnamed.SILENT);
+            assertThat(reply).succeedsWithin(HANG).isEqualTo(ProbeReply.Unnamed.SILENT);
         }
     }
 }

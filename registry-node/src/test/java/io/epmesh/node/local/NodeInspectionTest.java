@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.epmd.client.EpmdResult;
 import io.epmesh.epmd.nodes.Event;
-import io.epmesh.epmd.nodes.FirstQuestion;
+import io.epmesh.epmd.nodes.FirstProbe;
 import io.epmesh.epmd.nodes.NodeRecord;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.names.PeerDescription;
@@ -61,7 +61,7 @@ class NodeInspectionTest {
                         .until(() -> epmd.epmd().lookup(name) instanceof EpmdResult.Found);
 
                 assertThat(inspect(((EpmdResult.Found) epmd.epmd().lookup(name)).info().port()))
-                        .isEqualTo(FirstQuestion.AT_ONCE);
+                        .isEqualTo(FirstProbe.AT_ONCE);
             } finally {
                 erl.destroyForcibly();
             }
@@ -74,11 +74,11 @@ class NodeInspectionTest {
                 ListeningNode.at(
                         new InetSocketAddress(Nodes.LOOPBACK, 0),
                         new SelfDescription("a", "box", 7))) {
-            assertThat(inspect(node.address().getPort())).isEqualTo(FirstQuestion.ON_DEMAND);
+            assertThat(inspect(node.address().getPort())).isEqualTo(FirstProbe.ON_DEMAND);
         }
     }
 
-    private FirstQuestion inspect(int port) throws Exception {
+    private FirstProbe inspect(int port) throws Exception {
         NodeRecord node = Nodes.held(Nodes.node(1, "a", port));
         nodes.put(node);
         CompletableFuture<Event> result = new CompletableFuture<>();

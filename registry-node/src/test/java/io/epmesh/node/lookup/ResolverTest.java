@@ -20,8 +20,8 @@ import io.epmesh.node.config.MeshHost;
 import io.epmesh.node.config.RelayMode;
 import io.epmesh.node.config.StaticPort;
 import io.epmesh.node.local.LocalNode;
-import io.epmesh.relay.Place;
 import io.epmesh.relay.PortRange;
+import io.epmesh.relay.Target;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
@@ -133,7 +133,7 @@ class ResolverTest {
 
         Resolution resolution =
                 resolver.resolve(
-                        new Question.Epmd(
+                        new Lookup.Epmd(
                                 new NodeName(name), registered, address(client), address(at)),
                         table);
 
@@ -170,9 +170,8 @@ class ResolverTest {
     void session(RelayMode relay, String name, String entry, String connect) {
         Resolver resolver = resolver(relay);
 
-        assertThat(text(resolver.resolve(new Question.Entry(name), mesh.table(1))))
-                .isEqualTo(entry);
-        assertThat(text(resolver.resolve(new Question.Connect(name), mesh.table(1))))
+        assertThat(text(resolver.resolve(new Lookup.Entry(name), mesh.table(1)))).isEqualTo(entry);
+        assertThat(text(resolver.resolve(new Lookup.Connect(name), mesh.table(1))))
                 .isEqualTo(connect);
     }
 
@@ -194,8 +193,7 @@ class ResolverTest {
                     deaf@h3        | 10.0.0.3:0
                     """)
     void forward_withTheRelayOff(String name, String expected) {
-        Resolution found =
-                resolver(RelayMode.OFF).resolve(new Question.Forward(name), mesh.table(1));
+        Resolution found = resolver(RelayMode.OFF).resolve(new Lookup.Forward(name), mesh.table(1));
 
         assertThat(text(found)).isEqualTo(expected);
     }
@@ -248,10 +246,9 @@ class ResolverTest {
                 source == null ? verified(name, 9100) : MeshState.at(verified(name, 9100), source));
         Resolver resolver = resolver(RelayMode.MODULE);
 
-        assertThat(text(resolver.resolve(new Question.Entry(name), mesh.table(1))))
+        assertThat(text(resolver.resolve(new Lookup.Entry(name), mesh.table(1))))
                 .isEqualTo(entry + ":9100");
-        assertThat(text(resolver.resolve(new Question.Forward(name), mesh.table(1))))
-                .endsWith(relay);
+        assertThat(text(resolver.resolve(new Lookup.Forward(name), mesh.table(1)))).endsWith(relay);
     }
 
     private Resolver resolver(RelayMode mode) {
@@ -283,9 +280,9 @@ class ResolverTest {
         return switch (resolution) {
             case Resolution.Direct(NodeEntry entry) -> entry.address() + ":" + entry.port();
             case Resolution.SameHost(PortInfo info) -> "port " + info.port();
-            case Resolution.ViaRelay(FullName node, Place.Near(var addresses, _, _), _) ->
+            case Resolution.ViaRelay(FullName node, Target.Direct(var addresses, _, _), _) ->
                     "relay %s to %s".formatted(node, Addresses.text(addresses.getFirst()));
-            case Resolution.ViaRelay(FullName node, Place.Far(var tunnel), _) ->
+            case Resolution.ViaRelay(FullName node, Target.Tunnelled(var tunnel), _) ->
                     "relay %s by %s".formatted(node, Addresses.text(tunnel));
             case Resolution.Unknown _ -> "unknown";
         };

@@ -7,8 +7,8 @@ import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.gossip.discovery.NetworkReport;
 import io.epmesh.gossip.survey.Difference;
+import io.epmesh.gossip.survey.PeerReport;
 import io.epmesh.gossip.survey.Reach;
-import io.epmesh.gossip.survey.Standing;
 import io.epmesh.gossip.survey.Vitals;
 import io.epmesh.names.MeshState;
 import io.epmesh.node.mesh.Status.Lag;
@@ -45,7 +45,7 @@ class ConvergenceTest {
 
     @Test
     void status_ofTwoDigests_listsOursFirst() {
-        Map<PeerId, Optional<Standing>> standings = new LinkedHashMap<>();
+        Map<PeerId, Optional<PeerReport>> standings = new LinkedHashMap<>();
         standings.put(id(1), standing(OTHER));
         standings.put(id(2), standing(ONE));
         standings.put(id(3), Optional.empty());
@@ -71,11 +71,11 @@ class ConvergenceTest {
 
     @Test
     void status_ofALaggingPeer_listsItsLagsLargestFirst() {
-        Standing behind =
-                new Standing(
+        PeerReport behind =
+                new PeerReport(
                         ONE,
                         Optional.of(
-                                new Standing.Measurement(
+                                new PeerReport.Measurement(
                                         new Vitals(60_000, 70, 5),
                                         Duration.ofMillis(2),
                                         Duration.ofMillis(-1))),
@@ -123,7 +123,7 @@ class ConvergenceTest {
                         id(2),
                         standing(OTHER),
                         id(3),
-                        Optional.<Standing>empty());
+                        Optional.<PeerReport>empty());
         Convergence counted =
                 new Convergence(
                         () -> mesh.table(1),
@@ -143,7 +143,7 @@ class ConvergenceTest {
     void ask_peerComesUpDuringTheSurvey_isSilent() throws Exception {
         mesh.phase(2, Phase.ORPHANED);
         mesh.phase(3, Phase.ORPHANED);
-        var survey = new CompletableFuture<Map<PeerId, Optional<Standing>>>();
+        var survey = new CompletableFuture<Map<PeerId, Optional<PeerReport>>>();
         Convergence asking =
                 new Convergence(() -> mesh.table(1), _ -> survey, () -> NetworkReport.EMPTY);
         var all = asking.ask().toCompletableFuture();
@@ -156,8 +156,8 @@ class ConvergenceTest {
         assertThat(asking.askNearby().toCompletableFuture().get().silent()).isEmpty();
     }
 
-    private static Optional<Standing> standing(Digest digest) {
-        return Optional.of(new Standing(digest, Optional.empty(), List.of()));
+    private static Optional<PeerReport> standing(Digest digest) {
+        return Optional.of(new PeerReport(digest, Optional.empty(), List.of()));
     }
 
     private static PeerId id(int number) {

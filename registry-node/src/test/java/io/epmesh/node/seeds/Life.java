@@ -1,7 +1,7 @@
 package io.epmesh.node.seeds;
 
 import io.epmesh.epmd.nodes.NodeRecord;
-import io.epmesh.epmd.nodes.Reply;
+import io.epmesh.epmd.nodes.ProbeReply;
 import io.epmesh.epmd.protocol.NodeName;
 import java.net.InetSocketAddress;
 import java.time.Instant;
@@ -43,7 +43,7 @@ final class Life {
         return endedAt == Long.MAX_VALUE;
     }
 
-    boolean isFar() {
+    boolean isInOtherNamespace() {
         return !place.getAddress().isLoopbackAddress();
     }
 
@@ -59,16 +59,16 @@ final class Life {
         return place.equals(new InetSocketAddress(node.registration().source(), node.port()));
     }
 
-    Reply reply(boolean isAskedForName) {
+    ProbeReply reply(boolean isAskedForName) {
         if (isSilent()) {
-            return Reply.Unnamed.SILENT;
+            return ProbeReply.Unnamed.SILENT;
         }
         if (!isAlive() || !isAskedForName) {
-            return Reply.Unnamed.DISCONNECTED;
+            return ProbeReply.Unnamed.DISCONNECTED;
         }
         return hasAllowList
-                ? Reply.Unnamed.DECLINED
-                : new Reply.Named(name.value(), "h", OptionalLong.of(creation));
+                ? ProbeReply.Unnamed.DECLINED
+                : new ProbeReply.Named(name.value(), "h", OptionalLong.of(creation));
     }
 
     @Override

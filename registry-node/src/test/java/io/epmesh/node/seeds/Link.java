@@ -28,7 +28,7 @@ final class Link implements RegistrationHolder {
         return new Claim(
                 new Alive2(life.name, PortInfo.ofErlangNode(life.place.getPort())),
                 life.place.getAddress(),
-                life.isFar(),
+                life.isInOtherNamespace(),
                 this);
     }
 

@@ -105,7 +105,8 @@ final class Promises {
         }
         to.last = node;
         to.isOfThisRun = true;
-        boolean canBeToldApart = !life.isFar() || (to.isNew && node.naming() == Naming.NAMED);
+        boolean canBeToldApart =
+                !life.isInOtherNamespace() || (to.isNew && node.naming() == Naming.NAMED);
         check(!canBeToldApart || !to.isHeir(), "a node got another's age", life);
         check(
                 !canBeToldApart
@@ -129,7 +130,8 @@ final class Promises {
                         .anyMatch(it ->
                                 it.isAt(obstacle)
                                         && (it.name.equals(obstacle.name())
-                                                || (it.isFar() && !it.isRegistered())));
+                                                || (it.isInOtherNamespace()
+                                                        && !it.isRegistered())));
         check(hasReason || link.hasHungUp(), "a node is blocked by no living one", link);
     }
 
@@ -159,7 +161,7 @@ final class Promises {
                         return true;
                     }
                     if (unsaved.contains(it.life.name)) {
-                        it.last = saved.node().undecided(it.life.isFar());
+                        it.last = saved.node().undecided(it.life.isInOtherNamespace());
                         it.hasDeclined &= saved.node().declined();
                     }
                     it.isNew = false;

@@ -216,7 +216,8 @@ final class SimulatedHost {
     /// host itself.
     private void takeOver() {
         startPeer();
-        List<Life> listed = lives.stream().filter(it -> it.isRegistered() && !it.isFar()).toList();
+        List<Life> listed =
+                lives.stream().filter(it -> it.isRegistered() && !it.isInOtherNamespace()).toList();
         disk.clear();
         killPeer();
         for (Life life : listed) {

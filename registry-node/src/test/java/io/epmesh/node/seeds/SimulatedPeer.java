@@ -5,13 +5,13 @@ import io.epmesh.base.system.ListeningSockets.Listener;
 import io.epmesh.epmd.nodes.Claim;
 import io.epmesh.epmd.nodes.Effect;
 import io.epmesh.epmd.nodes.Event;
-import io.epmesh.epmd.nodes.FirstQuestion;
+import io.epmesh.epmd.nodes.FirstProbe;
 import io.epmesh.epmd.nodes.NodeRecord;
 import io.epmesh.epmd.nodes.NodeRecord.Tenure;
 import io.epmesh.epmd.nodes.NodeTable;
 import io.epmesh.epmd.nodes.NodeTimes;
 import io.epmesh.epmd.nodes.Now;
-import io.epmesh.epmd.nodes.Reply;
+import io.epmesh.epmd.nodes.ProbeReply;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.node.adoption.RecordedNode;
 import java.util.ArrayDeque;
@@ -173,7 +173,7 @@ final class SimulatedPeer {
     }
 
     private void inspect(NodeRecord node) {
-        FirstQuestion when = time.pick(List.of(FirstQuestion.values()));
+        FirstProbe when = time.pick(List.of(FirstProbe.values()));
         post(
                 new Event.Inspected(
                         node.name(),
@@ -188,15 +188,15 @@ final class SimulatedPeer {
         time.after(
                 there.filter(Life::isSilent).isPresent() ? HANDSHAKE_MILLIS : 0,
                 () -> {
-                    Reply nobody =
-                            node.isFar() && time.oneIn(2)
-                                    ? Reply.Unnamed.UNREACHABLE
-                                    : Reply.Unnamed.CLOSED;
-                    Reply reply = there.map(it -> it.reply(dial.asksName())).orElse(nobody);
+                    ProbeReply nobody =
+                            node.isInOtherNamespace() && time.oneIn(2)
+                                    ? ProbeReply.Unnamed.UNREACHABLE
+                                    : ProbeReply.Unnamed.CLOSED;
+                    ProbeReply reply = there.map(it -> it.reply(dial.asksName())).orElse(nobody);
                     answer(
                             node,
-                            new Event.Replied(node.name(), dial.question(), reply),
-                            meant.filter(_ -> reply == Reply.Unnamed.DECLINED));
+                            new Event.Replied(node.name(), dial.probe(), reply),
+                            meant.filter(_ -> reply == ProbeReply.Unnamed.DECLINED));
                 });
     }
 
@@ -214,7 +214,7 @@ final class SimulatedPeer {
     }
 
     private Optional<List<Listener>> listeners(NodeRecord node) {
-        return node.isFar()
+        return node.isInOtherNamespace()
                 ? Optional.empty()
                 : Optional.of(
                         listening(node)
@@ -227,13 +227,15 @@ final class SimulatedPeer {
     private void save(NodeRecord node) {
         Optional<Life> owner = promises.owner(node.name());
         Optional<Link> holder =
-                table.holder(node.name()).map(Link.class::cast).filter(_ -> !node.isFar());
+                table.holder(node.name())
+                        .map(Link.class::cast)
+                        .filter(_ -> !node.isInOtherNamespace());
         OptionalLong socket =
                 holder.map(it -> OptionalLong.of(it.life.number)).orElse(node.socket());
         NodeRecord proven =
                 new NodeRecord(
                         node.registration(),
-                        node.isFar(),
+                        node.isInOtherNamespace(),
                         node.tenure(),
                         node.naming(),
                         node.identity(),

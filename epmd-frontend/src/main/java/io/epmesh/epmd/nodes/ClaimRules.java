@@ -1,0 +1,265 @@
+package io.epmesh.epmd.nodes;
+
+import io.epmesh.epmd.nodes.NodeRecord.Naming;
+import io.epmesh.epmd.nodes.NodeRecord.Tenure;
+import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.epmd.protocol.Registration;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/// The rules for who has a name.
+///
+/// An open connection always keeps its name, whatever the node's port does: EPMD has no other proof
+/// of life. A node without one keeps its name until a check finds it gone.
+///
+/// A claim at the place of such a node is its own, or that of a successor at a fixed port. Both
+/// must get the name. If no socket tells them apart, waiting cannot either: the successor is silent
+/// until it has registered, just like a slow node. So the claim takes over the record *in doubt*,
+/// and its first answer settles whether id and age were its own.
+final class ClaimRules {
+    private final Slots slots;
+    private final Creations creations;
+    private final ProbeRules probes;
+    private final Duration grace;
+
+    /// For the place of each recovered node in a container: the name last claimed from there.
+    private final Map<InetSocketAddress, NodeName> lastClaims = new HashMap<>();
+
+    ClaimRules(Slots slots, Creations creations, ProbeRules probes, Duration grace) {
+        this.slots = slots;
+        this.creations = creations;
+        this.probes = probes;
+        this.grace = grace;
+    }
+
+    void recovered(NodeRecord node) {
+        if (node.isInOtherNamespace()) {
+            lastClaims.put(node.place(), node.name());
+        }
+    }
+
+    void claimed(Claim claim, Now now) {
+        lastClaims.replace(
+                new InetSocketAddress(claim.source(), claim.request().info().port()), claim.name());
+        Slot slot = slots.get(claim.name());
+        if (slot == null) {
+            boolean _ = admit(claim, new WaitingClaims(), now);
+        } else if (slot.holder != null && claim.resumes(slot.holder)) {
+            slots.emit(new Effect.Dismiss(slot.holder));
+            boolean isSuccessor = slot.doubtedSince != null && claim.contradicts(slot.node);
+            if (claim.isAtPlaceOf(slot.node) && !isSuccessor) {
+                handOver(slot, claim, now);
+            } else {
+                replace(slot, claim, now);
+            }
+        } else if (!slot.isHeld() && claim.identifies(slot.node)) {
+            handOver(slot, claim, now);
+        } else if (!slot.isHeld() && claim.isInOtherNamespace() && claim.isAtPlaceOf(slot.node)) {
+            handOverInDoubt(slot, claim, now);
+        } else {
+            slot.waiting.add(claim, now.plus(grace));
+        }
+    }
+
+    /// Grants a free name, and returns whether there was room.
+    private boolean admit(Claim claim, WaitingClaims waiting, Now now) {
+        Optional<Refusal> obstacle = slots.obstacle(claim);
+        if (obstacle.isPresent()) {
+            slots.emit(new Effect.Refuse(claim.holder(), obstacle.get()));
+            return false;
+        }
+        Optional<Creations.Freed> freed = creations.recall(claim.name());
+        long counter =
+                Creations.after(freed.isPresent() ? freed.get().counter() : creations.unknown(now));
+        // A client whose connection broke, or that a check could not reach, is still the same node.
+        Optional<NodeRecord> same = freed.map(Creations.Freed::node).filter(claim::identifies);
+        Registration registration =
+                same.map(NodeRecord::registration)
+                        .map(it -> claim.registration(it.id(), counter, it.since()))
+                        .orElseGet(() -> claim.registration(slots.nextId(), counter, now.wall()));
+        Naming naming =
+                same.map(NodeRecord::naming)
+                        .filter(Naming.DECLINED::equals)
+                        .orElse(registration.host().isPresent() ? Naming.NAMED : Naming.UNASKED);
+        NodeRecord node =
+                new NodeRecord(
+                        registration,
+                        claim.isInOtherNamespace(),
+                        Tenure.HELD,
+                        naming,
+                        Identity.of(registration),
+                        OptionalLong.empty(),
+                        Optional.empty());
+        Slot slot = new Slot(node, counter, waiting);
+        slots.add(slot);
+        grant(slot, claim, now);
+        return true;
+    }
+
+    /// Changes who holds a node's name. Its id, its age and what it has told us stay.
+    private void handOver(Slot slot, Claim claim, Now now) {
+        Registration before = slot.node.registration();
+        slot.counter = Creations.after(slot.counter);
+        Registration after = claim.registration(before.id(), slot.counter, before.since());
+        NodeRecord node = slot.node.with(after).with(Tenure.HELD);
+        if (claim.describesItself()) {
+            node = node.with(Identity.of(after));
+            node = node.naming() == Naming.DECLINED ? node : node.with(Naming.NAMED);
+            slot.doubtedSince = null;
+        } else if (!node.identity().isVerified()) {
+            Identity known = node.identity();
+            long creation = known.creation() == 0 ? after.creation() : known.creation();
+            node = node.with(new Identity(known.host().or(after::host), creation, false));
+        }
+        slot.node = node;
+        slot.checkAt = Now.NEVER;
+        probes.cancelQueued(slot);
+        slots.moveToFront(slot);
+        grant(slot, claim, now);
+    }
+
+    private void handOverInDoubt(Slot slot, Claim claim, Now now) {
+        if (claim.contradicts(slot.node) || !slot.node.canReturn()) {
+            replace(slot, claim, now);
+            return;
+        }
+        Naming naming = slot.node.naming() == Naming.DECLINED ? Naming.DECLINED : Naming.UNASKED;
+        slot.node = slot.node.with(naming).withSocket(OptionalLong.empty());
+        slot.doubtedSince = now.wall();
+        slot.firstProbe = FirstProbe.AFTER_BOOT;
+        handOver(slot, claim, now);
+    }
+
+    private void grant(Slot slot, Claim claim, Now now) {
+        slot.holder = claim.holder();
+        slot.waiting.remove(claim.holder());
+        slot.waiting.reopen();
+        probes.plan(slot, now);
+        slots.emit(new Effect.Grant(claim.holder(), slot.node));
+        slots.emit(new Effect.Inspect(slot.node));
+    }
+
+    /// Ends a node, and gives its name to the first claim that waits.
+    void end(Slot slot, Now now) {
+        free(slot);
+        passOn(slot.waiting, now);
+    }
+
+    private void replace(Slot slot, Claim claim, Now now) {
+        free(slot);
+        slot.waiting.remove(claim.holder());
+        if (!admit(claim, slot.waiting, now)) {
+            passOn(slot.waiting, now);
+        }
+    }
+
+    private void free(Slot slot) {
+        probes.cancelQueued(slot);
+        slots.remove(slot);
+        creations.remember(slot.node, slot.counter);
+    }
+
+    private void passOn(WaitingClaims waiting, Now now) {
+        Optional<Claim> next = waiting.takeFirst();
+        while (next.isPresent() && !admit(next.get(), waiting, now)) {
+            next = waiting.takeFirst();
+        }
+    }
+
+    void checkConnectionIfDue(Slot slot, Now now) {
+        while (slot.holder != null && slot.waiting.nextEndOfGrace() <= now.nanos()) {
+            RegistrationHolder rival = slot.waiting.hearNext().holder();
+            slots.emit(new Effect.CheckConnection(slot.node.name(), slot.holder, rival));
+        }
+    }
+
+    void refuse(Slot slot, RegistrationHolder rival) {
+        slot.waiting.remove(rival);
+        slots.emit(new Effect.Refuse(rival, Refusal.TAKEN));
+    }
+
+    /// Acts on the check of a node without a connection.
+    void decide(Slot slot, NodeProbe check, Now now) {
+        ProbeOutcome outcome = check.outcome();
+        List<Claim> heard = slot.waiting.heard();
+        Optional<Claim> own =
+                heard.reversed().stream()
+                        .filter(it -> it.isAtPlaceOf(slot.node) && !check.isAmbiguous())
+                        .findFirst();
+        if (own.isPresent() && outcome == ProbeOutcome.PROVEN) {
+            handOver(slot, own.get(), now);
+        } else if (own.isPresent() && outcome != ProbeOutcome.GONE) {
+            handOverInDoubt(slot, own.get(), now);
+        } else if (isGone(slot, check) || isBackUnderShortName(slot.node)) {
+            log(
+                    slot,
+                    slot.node.isListed() ? "dropped, no proof that" : "not adopted, no proof that");
+            end(slot, now);
+        } else {
+            keep(slot, outcome, now);
+            heard.forEach(it -> refuse(slot, it.holder()));
+        }
+    }
+
+    private boolean isGone(Slot slot, NodeProbe check) {
+        boolean isContested = !slot.waiting.heard().isEmpty();
+        boolean isOverdue =
+                !slot.node.isListed()
+                        && check.begunAt - slot.unclearSince >= NodeTimes.RESERVED.toNanos();
+        return switch (check.outcome()) {
+            case PROVEN -> false;
+            case SILENT -> isContested && hasLostPlace(slot.node);
+            case UNCHECKED -> isOverdue;
+            case PLAUSIBLE ->
+                    isOverdue || (isContested && (check.isShared || hasLostPlace(slot.node)));
+            case UNKNOWN -> isOverdue || isContested;
+            case GONE -> true;
+        };
+    }
+
+    /// Whether the sign of life was another node's. New containers get the addresses of old ones.
+    private boolean hasLostPlace(NodeRecord node) {
+        return !lastClaims.getOrDefault(node.place(), node.name()).equals(node.name());
+    }
+
+    /// A namesake may have found the short name free when it registered again.
+    private boolean isBackUnderShortName(NodeRecord node) {
+        Slot first = node.name().isFull() ? slots.get(node.name().withoutHost()) : null;
+        return !node.isListed()
+                && first != null
+                && first.isHeld()
+                && first.node.registration().source().equals(node.registration().source());
+    }
+
+    private void keep(Slot slot, ProbeOutcome outcome, Now now) {
+        boolean isClear = outcome == ProbeOutcome.PROVEN || outcome == ProbeOutcome.SILENT;
+        slot.unclearSince = isClear ? Now.NEVER : Math.min(slot.unclearSince, now.nanos());
+        if (outcome == ProbeOutcome.PROVEN) {
+            slot.provenAt = now.nanos();
+            if (!slot.node.isListed()) {
+                probes.plan(slot, now);
+                slots.update(slot, slot.node.with(Tenure.ADOPTED));
+                slots.emit(new Effect.Inspect(slot.node));
+                log(slot, "adopted late,");
+            }
+        } else if (slot.node.isListed()
+                && outcome != ProbeOutcome.UNCHECKED
+                && now.nanos() - slot.provenAt > NodeTimes.LISTED.toNanos()) {
+            slots.update(slot, slot.node.with(Tenure.UNDECIDED));
+            log(slot, "not listed until there is proof that");
+        }
+        slot.checkAt =
+                slot.node.isListed()
+                        ? NodeTimes.nextCheck(now.nanos())
+                        : NodeTimes.nextCheck(now.nanos(), slot.provenAt);
+    }
+
+    private void log(Slot slot, String verdict) {
+        slots.emit(new Effect.Log(verdict + " its node is alive: " + slot.node.name()));
+    }
+}

@@ -1,0 +1,279 @@
+package io.epmesh.epmd.nodes;
+
+import io.epmesh.base.system.ListeningSockets.Listener;
+import io.epmesh.epmd.nodes.NodeProbe.Purpose;
+import io.epmesh.epmd.nodes.NodeRecord.Naming;
+import io.epmesh.epmd.protocol.Registration;
+import java.net.InetAddress;
+import java.time.Instant;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// The rules for asking nodes: when a [NodeProbe] begins, and what its replies teach. A method that
+/// ends a check returns it, so that [ClaimRules] can decide about the name.
+final class ProbeRules {
+    /// Further connections wait, unless a claim depends on them.
+    static final int MAX_DIALS = 64;
+
+    private final Slots slots;
+    private final Predicate<Registration> mayAsk;
+    private final LinkedHashSet<Slot> queue = new LinkedHashSet<>();
+    private int dials;
+    private long lastNumber;
+
+    ProbeRules(Slots slots, Predicate<Registration> mayAsk) {
+        this.slots = slots;
+        this.mayAsk = mayAsk;
+    }
+
+    /// Plans the first probe to a node that appears or gets a new holder, unless its name is
+    /// settled. The caller publishes the record.
+    void plan(Slot slot, Now now) {
+        Naming naming = slot.node.naming();
+        if (naming == Naming.NAMED || naming == Naming.DECLINED) {
+            slot.askAt = Now.NEVER;
+        } else if (!mayAsk.test(slot.node.registration())) {
+            slot.node = slot.node.with(Naming.UNANSWERED);
+        } else if (naming != Naming.BEING_ASKED) {
+            slot.node = slot.node.with(Naming.UNASKED);
+            slot.askAt = now.plus(NodeTimes.BOOT);
+            slot.retries = 0;
+        }
+    }
+
+    void inspected(Slot slot, Event.Inspected result, Now now) {
+        NodeRecord node = slot.node;
+        List<Listener> listeners = result.listeners();
+        List<InetAddress> bound =
+                listeners.stream()
+                        .map(Listener::address)
+                        .filter(it -> !it.isAnyLocalAddress())
+                        .toList();
+        if (listeners.size() == 1) {
+            if (slot.isHeld() && node.socket().isEmpty()) {
+                node = node.withSocket(OptionalLong.of(listeners.getFirst().inode()));
+            }
+            slots.update(slot, bound.isEmpty() ? node : node.at(bound.getFirst()));
+        } else if (!bound.stream().allMatch(node.registration().source()::equals)
+                && node.boundTo().isEmpty()
+                && node.naming() == Naming.NAMED
+                && mayAsk.test(node.registration())) {
+            slot.askAt = now.plus(NodeTimes.BOOT);
+        }
+        slot.firstProbe = result.when();
+        if (result.when() == FirstProbe.AT_ONCE) {
+            hurry(slot, now);
+        } else if (slot.isMissed) {
+            missed(slot, now);
+        }
+    }
+
+    void missed(Slot slot, Now now) {
+        slot.isMissed = true;
+        if (slot.firstProbe == FirstProbe.ON_DEMAND) {
+            hurry(slot, now);
+        }
+    }
+
+    void hurry(Slot slot, Now now) {
+        if (slot.node.naming() == Naming.UNASKED) {
+            slot.askAt = now.nanos();
+        }
+    }
+
+    void beginIfDue(Slot slot, Now now) {
+        boolean isContested = !slot.isHeld() && slot.waiting.hasUnheard();
+        if (isContested) {
+            cancelQueued(slot);
+        }
+        if (slot.probe != null) {
+            return;
+        }
+        if (isContested || slot.checkAt <= now.nanos()) {
+            while (slot.waiting.hasUnheard()) {
+                var _ = slot.waiting.hearNext();
+            }
+            slots.emit(new Effect.Look(slot.node, open(slot, Purpose.CHECK, now)));
+        } else if (slot.node.isListed() && slot.askAt <= now.nanos()) {
+            if (slot.node.naming() == Naming.UNASKED) {
+                slots.update(slot, slot.node.with(Naming.BEING_ASKED));
+            }
+            slots.emit(new Effect.Look(slot.node, open(slot, Purpose.NAME, now)));
+        }
+    }
+
+    /// {@return the number of the new probe}
+    long open(Slot slot, Purpose purpose, Now now) {
+        slot.probe = new NodeProbe(++lastNumber, purpose, now.nanos());
+        return lastNumber;
+    }
+
+    /// Forgets a probe that has not reached its node.
+    void cancelQueued(Slot slot) {
+        if (queue.remove(slot)) {
+            slot.probe = null;
+        }
+    }
+
+    Optional<NodeProbe> looked(Slot slot, long number, Optional<List<Listener>> listeners) {
+        NodeProbe probe = current(slot, number);
+        if (probe == null) {
+            return Optional.empty();
+        }
+        if (probe.purpose == Purpose.CHECK ? slot.isHeld() : slot.askAt == Now.NEVER) {
+            slot.probe = null; // a new holder has made it needless
+            return Optional.empty();
+        }
+        probe.aim(slot.node, listeners);
+        Optional<ProbeOutcome> found =
+                probe.purpose == Purpose.CHECK
+                        ? bySockets(slot.node, probe, listeners)
+                        : Optional.empty();
+        if (found.isPresent()) {
+            probe.outcomes.add(found.get());
+            slot.probe = null;
+            return Optional.of(probe);
+        }
+        if (dials < MAX_DIALS || (!slot.isHeld() && !slot.waiting.heard().isEmpty())) {
+            dial(slot, probe);
+        } else {
+            queue.add(slot);
+        }
+        return Optional.empty();
+    }
+
+    /// Null if the probe was meant for an earlier node of this name.
+    private static @Nullable NodeProbe current(Slot slot, long number) {
+        return slot.probe != null && slot.probe.number == number ? slot.probe : null;
+    }
+
+    /// Empty if a connection can tell more.
+    private Optional<ProbeOutcome> bySockets(
+            NodeRecord node, NodeProbe check, Optional<List<Listener>> listeners) {
+        boolean mayDial = mayAsk.test(node.registration()) && node.canReturn();
+        if (check.addresses.isEmpty()) {
+            return Optional.of(ProbeOutcome.GONE);
+        }
+        if (node.socket().isEmpty()) {
+            return mayDial
+                    ? Optional.empty()
+                    : Optional.of(node.canReturn() ? ProbeOutcome.UNKNOWN : ProbeOutcome.GONE);
+        }
+        long inode = node.socket().getAsLong();
+        if (listeners.orElse(List.of()).stream().anyMatch(it -> it.inode() == inode)) {
+            return Optional.of(ProbeOutcome.PROVEN);
+        }
+        // The recorded socket may have been a proxy's, so the node can still prove itself.
+        check.hasLostSocket = listeners.isPresent();
+        return mayDial && node.naming() == Naming.NAMED
+                ? Optional.empty()
+                : Optional.of(ProbeOutcome.UNCHECKED);
+    }
+
+    private void dial(Slot slot, NodeProbe probe) {
+        dials++;
+        boolean asksName = slot.node.naming() != Naming.DECLINED;
+        slots.emit(new Effect.Dial(slot.node, probe.number, probe.addresses.getFirst(), asksName));
+    }
+
+    /// A connection has ended, whether or not its node is still there.
+    void dialEnded() {
+        dials--;
+        if (dials < MAX_DIALS && !queue.isEmpty()) {
+            Slot next = queue.removeFirst();
+            dial(next, Objects.requireNonNull(next.probe));
+        }
+    }
+
+    Optional<NodeProbe> replied(Slot slot, long number, ProbeReply reply, Now now) {
+        NodeProbe probe = current(slot, number);
+        if (probe == null) {
+            return Optional.empty();
+        }
+        InetAddress address = probe.addresses.removeFirst();
+        boolean isCheck = probe.purpose == Purpose.CHECK;
+        boolean isOvertaken = isCheck && slot.isHeld();
+        probe.isDeclined |= reply == ProbeReply.Unnamed.DECLINED;
+        probe.outcomes.add(ProbeOutcome.of(reply, slot.node));
+        boolean hasReached =
+                reply != ProbeReply.Unnamed.CLOSED && reply != ProbeReply.Unnamed.UNREACHABLE;
+        if (reply instanceof ProbeReply.Named named && isOwn(slot, probe, named)) {
+            named(slot, probe, named, address);
+        } else if (!isOvertaken && !probe.addresses.isEmpty() && (probe.isShared || !hasReached)) {
+            dial(slot, probe);
+            return Optional.empty();
+        } else if (probe.isDeclined) {
+            slot.askAt = Now.NEVER;
+            slots.update(slot, slot.node.with(Naming.DECLINED));
+        } else if (!isCheck) {
+            unanswered(slot, now);
+        } else if (reply == ProbeReply.Unnamed.CLOSED && slot.doubtedSince != null) {
+            slot.node = successor(slot, slot.doubtedSince);
+            plan(slot, now);
+            slots.update(slot, slot.node);
+        }
+        slot.probe = null;
+        return isCheck && !isOvertaken ? Optional.of(probe) : Optional.empty();
+    }
+
+    private static boolean isOwn(Slot slot, NodeProbe probe, ProbeReply.Named reply) {
+        return switch (probe.purpose) {
+            // If a claim has overtaken the check, the reply may be its predecessor's.
+            case CHECK ->
+                    probe.outcome() == ProbeOutcome.PROVEN
+                            && (!slot.isHeld() || hasStarted(slot.node, reply));
+            case NAME -> reply.name().equals(slot.node.name().withoutHost().value());
+        };
+    }
+
+    /// A node that starts takes the creation that we give it. One that returns keeps its own.
+    private static boolean hasStarted(NodeRecord node, ProbeReply.Named reply) {
+        return reply.creation().equals(OptionalLong.of(node.registration().creation()));
+    }
+
+    private void named(Slot slot, NodeProbe probe, ProbeReply.Named reply, InetAddress address) {
+        NodeRecord node = slot.node;
+        Identity known = node.identity();
+        long creation = reply.creation().orElse(known.creation());
+        boolean isNew =
+                hasStarted(node, reply) || (known.isVerified() && creation != known.creation());
+        if (isNew && slot.doubtedSince != null) {
+            node = successor(slot, slot.doubtedSince);
+        }
+        if (probe.hasLostSocket) {
+            node = node.withSocket(OptionalLong.empty());
+        }
+        if (!address.equals(node.registration().source())) {
+            node = node.at(address);
+        }
+        slot.doubtedSince = null;
+        slot.askAt = Now.NEVER;
+        Identity identity =
+                new Identity(Optional.of(reply.host()), creation, reply.creation().isPresent());
+        node = node.with(identity).with(Naming.NAMED);
+        if (!node.equals(slot.node)) {
+            slots.update(slot, node);
+        }
+    }
+
+    /// Ends a doubt: the holder is another node, and gets its own id and age.
+    private NodeRecord successor(Slot slot, Instant since) {
+        slot.doubtedSince = null;
+        Registration own = slot.node.registration().asNode(slots.nextId(), since);
+        return slot.node.with(own).with(Identity.of(own)).with(Naming.UNASKED);
+    }
+
+    private void unanswered(Slot slot, Now now) {
+        boolean triesAgain =
+                slot.node.naming() != Naming.NAMED && slot.retries < NodeTimes.RETRIES.size();
+        slot.askAt = triesAgain ? now.plus(NodeTimes.RETRIES.get(slot.retries++)) : Now.NEVER;
+        if (slot.node.isPending()) {
+            slots.update(slot, slot.node.with(Naming.UNANSWERED));
+        }
+    }
+}

@@ -1,0 +1,194 @@
+%% Knows whether this node holds its name in the mesh, and logs when that changes. It also tells the
+%% peer what else keeps the node from connecting.
+%%
+%% A node without its name must not connect by itself: the others would take it for a restart of
+%% its namesake, and drop that one.
+-module(epmesh_name_status).
+
+-behaviour(gen_server).
+
+-export([start_link/0, belongs/0, set_mistakes/2]).
+-export([init/1, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
+
+-export_type([standing/0]).
+
+-import(epmesh_times, [ms/1]).
+
+%% taken: at this node's peer. lost: to a node of another peer, last seen at that monotonic time.
+%% doubtful: a member that has had to get its name back since that time.
+-type standing() ::
+    unknown | member | taken | {doubtful | lost, integer()} | {refused, term(), binary()}.
+
+-spec start_link() -> {ok, pid()} | {error, term()}.
+start_link() ->
+    gen_server:start_link({local, ?MODULE}, ?MODULE, [], []).
+
+%% A node that the client does not register belongs.
+-spec belongs() -> boolean().
+belongs() ->
+    try
+        gen_server:call(?MODULE, belongs, infinity)
+    catch
+        exit:_ -> false
+    end.
+
+%% Replaces the mistakes of a process. They end with it.
+-spec set_mistakes(Owner :: pid() | undefined, [epmesh_mistakes:mistake()]) -> ok.
+set_mistakes(Owner, Mistakes) ->
+    gen_server:cast(?MODULE, {mistakes, Owner, Mistakes}).
+
+init([]) ->
+    _ = erlang:send_after(ms(standing), self(), check),
+    {ok, booting}.
+
+handle_call(belongs, _From, State) ->
+    {reply, check(epmesh_self:listener()), State}.
+
+handle_cast({mistakes, Owner, Mistakes}, State) when is_pid(Owner) ->
+    Others = lists:keydelete(Owner, 1, epmesh_kept:mistakes()),
+    ok = epmesh_kept:set_mistakes([{Owner, Mistakes} | Others]),
+    {noreply, State};
+handle_cast(_, State) ->
+    {noreply, State}.
+
+handle_info(check, State) ->
+    _ = erlang:send_after(ms(standing), self(), check),
+    case State =:= running orelse epmesh_self:is_kernel_started() of
+        true ->
+            _ = check(epmesh_self:listener()),
+            ok = tell_mistakes(epmesh_kept:mistakes()),
+            {noreply, running};
+        false ->
+            {noreply, booting}
+    end;
+handle_info(_, State) ->
+    {noreply, State}.
+
+terminate(Reason, _State) ->
+    epmesh_restarter:exit_quietly(Reason).
+
+%% Repeated, because the peer forgets them with the session. So its answer does not matter either.
+tell_mistakes([]) ->
+    ok;
+tell_mistakes(ByOwner) ->
+    Left = [Each || {Owner, [_ | _]} = Each <- ByOwner, is_alive(), is_process_alive(Owner)],
+    Mistakes = lists:ukeysort(1, [Mistake || {_, Its} <- Left, Mistake <- Its]),
+    Request = {mistakes, atom_to_binary(node(), utf8), Mistakes},
+    _ = epmesh_session:request_async(Request, ms(standing)),
+    epmesh_kept:set_mistakes(Left).
+
+check(undefined) ->
+    true;
+check(#{node := Node} = Listener) ->
+    Before =
+        case epmesh_kept:standing() of
+            {Listener, Known} -> Known;
+            _ -> unknown
+        end,
+    #{registered := Registered} = epmesh_registration:info(),
+    Now = judge(Registered, epmesh_session:info(), Node, Before),
+    ok = epmesh_kept:set_standing({Listener, Now}),
+    _ = Now =:= Before orelse epmesh_self:is_tool() orelse report(Before, Now, Node),
+    Now =:= member.
+
+-spec judge(term(), map(), binary(), standing()) -> standing().
+judge(mesh, #{peer := Peer}, Node, {doubtful, Since} = Before) ->
+    %% The table may still be from before the outage.
+    IsInformed = epmesh_session:has_joined() orelse now_ms() - Since >= ms(doubt),
+    case IsInformed andalso epmesh_session:request({lookup, Node}, ms(standing)) of
+        {ok, {_, _, Record}} -> by_winner({ok, epmesh_codec:node_info(Record)}, Peer, Before);
+        {ok, undefined} -> member;
+        _ -> Before
+    end;
+judge(mesh, #{peer := Peer}, Node, Before) -> by_winner(epmesh:lookup(Node), Peer, Before);
+judge(epmd, _, _, _) -> member;
+judge(_, #{outage := {not_allowed, Text}}, _, _) -> {refused, not_allowed, Text};
+judge({no, duplicate_name}, _, _, Before) -> taken(Before, now_ms());
+judge({no, {Code, Text}}, #{link := up}, _, _) when is_binary(Text) -> {refused, Code, Text};
+judge(_, #{link := up}, _, Before) -> Before;
+judge(_, _, _, Before) -> without_peer(epmesh_self:is_relayed(), Before).
+
+%% Without its relay nobody reaches the node, so a namesake may take its place.
+without_peer(_IsRelayed = true, member) -> {doubtful, now_ms()};
+without_peer(_IsRelayed = true, {doubtful, _}) -> {doubtful, now_ms()};
+without_peer(_IsRelayed, Before) -> Before.
+
+taken(member, Now) ->
+    {doubtful, Now};
+taken({doubtful, Since} = Before, Now) ->
+    case Now - Since < ms(doubt) of
+        true -> Before;
+        false -> taken
+    end;
+taken(_Before, _Now) ->
+    taken.
+
+by_winner({ok, #{peer := Peer, conflicting := true}}, Peer, {lost, At} = Before) ->
+    case now_ms() - At < ms(namesake_restart) of
+        true -> Before;
+        false -> member
+    end;
+by_winner({ok, #{peer := Other, state := up, source := live} = Entry}, Peer, Before) when
+    Other =/= Peer
+->
+    case Entry of
+        #{conflicting := true} -> {lost, now_ms()};
+        %% The table does not have this node's registration yet.
+        _ -> Before
+    end;
+by_winner({error, Reason}, _Peer, Before) when Reason =/= not_found ->
+    Before;
+by_winner(_, _Peer, {lost, _} = Before) ->
+    %% A restarted peer knows no namesake until it has joined.
+    case epmesh_session:has_joined() of
+        true -> member;
+        false -> Before
+    end;
+by_winner(_, _Peer, _Before) ->
+    member.
+
+report(unknown, member, Node) ->
+    report_unreachable(Node);
+report({doubtful, _}, member, _Node) ->
+    ok;
+report(_, {doubtful, _}, _Node) ->
+    ok;
+report(_, member, Node) ->
+    logger:notice("epmesh: ~ts has joined the mesh.", [Node]);
+report({lost, _}, {lost, _}, _Node) ->
+    ok;
+report(_, {lost, _}, Node) ->
+    report_taken(Node, "a node on another host");
+report(_, taken, Node) ->
+    report_taken(Node, ["another node at the peer (", epmesh_connector:describe(), ")"]);
+report(_, {refused, Code, Text}, _Node) ->
+    logger:warning(
+        "epmesh: the peer at ~ts does not let this node register (~ts). Until it does, no node "
+        "finds this one, and it connects to none by itself. ~s",
+        [epmesh_connector:describe(), Text, remedy(Code)]
+    ).
+
+report_unreachable(Node) ->
+    Interface = application:get_env(kernel, inet_dist_use_interface, any),
+    epmesh_container:is_inside() andalso is_loopback(Interface) andalso
+        logger:warning(
+            "epmesh: ~ts listens only on its container's loopback, so other nodes cannot connect "
+            "to it, and global may disconnect them from each other. Remove "
+            "inet_dist_use_interface from its settings.",
+            [Node]
+        ).
+
+is_loopback({127, _, _, _}) -> true;
+is_loopback(Interface) -> Interface =:= loopback orelse Interface =:= {0, 0, 0, 0, 0, 0, 0, 1}.
+
+remedy(not_allowed) -> "Add this node's network to the peer's setting register-allow.";
+remedy(_) -> "Run \"epmesh doctor\" at the peer.".
+
+report_taken(Node, Holder) ->
+    logger:warning(
+        "epmesh: the name ~ts is taken by ~ts. This node connects to no other by itself, and "
+        "joins when the name is free. Stop the other node, or give each node its own name.",
+        [Node, Holder]
+    ).
+
+now_ms() -> erlang:monotonic_time(millisecond).

@@ -1,0 +1,104 @@
+%% What this node is: its name and port, its way to other nodes, whether it is only a tool, and
+%% whether it is starting or stopping. No answer waits for a process of the client.
+-module(epmesh_self).
+
+-export([name/0, remember/1, listener/0, listen_port/0, is_forwarded/0, is_relayed/0]).
+-export([needs_peer/0, is_kernel_started/0, is_stopping/0, is_tool/0, is_epmdless/0]).
+
+-export_type([listener/0]).
+
+-import(epmesh_times, [ms/1]).
+
+-type listener() :: #{
+    node := binary(),
+    port := inet:port_number(),
+    family := inet | inet6,
+    %% The node starts with it, unless a plain registration gives it another.
+    creation := pos_integer()
+}.
+
+%% Empty if this VM has none yet.
+-spec name() -> binary().
+name() ->
+    case is_alive() of
+        true -> atom_to_binary(node(), utf8);
+        false -> <<>>
+    end.
+
+%% Called by net_kernel, which tells its port only once.
+-spec remember(listener()) -> ok.
+remember(Listener) ->
+    persistent_term:put(?MODULE, {self(), Listener}).
+
+%% undefined unless distribution runs, listens, and uses the client.
+-spec listener() -> listener() | undefined.
+listener() ->
+    Kernel = whereis(net_kernel),
+    case persistent_term:get(?MODULE, none) of
+        {Kernel, Listener} -> Listener;
+        _ -> undefined
+    end.
+
+%% The new spelling of -erl_epmd_port. The erl_epmd of older releases does not know it.
+-spec listen_port() -> {ok, inet:port_number()} | undefined.
+listen_port() ->
+    case application:get_env(kernel, erl_epmd_node_listen_port) of
+        {ok, Port} when is_integer(Port), Port >= 0, Port =< 65535 -> {ok, Port};
+        {ok, Other} -> error({bad_port, erl_epmd_node_listen_port, Other});
+        undefined -> undefined
+    end.
+
+-spec is_forwarded() -> boolean().
+is_forwarded() ->
+    os:getenv("EPMESH_VIA", "") =/= "".
+
+%% Whether the peer has told this node to connect through it. That also holds while the peer is
+%% down: a direct connection would be in clear text, and might reach another container.
+-spec is_relayed() -> boolean().
+is_relayed() ->
+    epmesh_kept:is_relayed().
+
+-spec needs_peer() -> boolean().
+needs_peer() ->
+    is_forwarded() orelse is_relayed().
+
+%% Until then a connection lacks the kernel's later processes, and a message is logged twice.
+%% Also false while that is unknown, so ask again.
+-spec is_kernel_started() -> boolean().
+is_kernel_started() ->
+    try
+        lists:keymember(kernel, 1, application:which_applications(ms(poll)))
+    catch
+        %% The application controller is silent during a stop, which may wait for the caller.
+        exit:{timeout, _} -> false;
+        %% Newer releases refuse the question while the node stops.
+        exit:terminating -> false
+    end.
+
+-spec is_stopping() -> boolean().
+is_stopping() ->
+    element(1, init:get_status()) =:= stopping.
+
+%% Whether the epmd module is one of the replacement library for epmdless.
+-spec is_epmdless() -> boolean().
+is_epmdless() ->
+    lists:member(net_kernel:epmd_module(), [epmdless_client, epmdless_static]).
+
+%% Whether this VM serves a command such as rpc or rabbitmqctl. It inherits the variables that are
+%% meant for the application's node, and scripts read its output.
+-spec is_tool() -> boolean().
+is_tool() ->
+    Plain = init:get_plain_arguments(),
+    has_flag(hidden, []) orelse has_flag(hidden, ["true"]) orelse
+        has_flag(dist_listen, ["false"]) orelse init:get_argument(remsh) =/= error orelse
+        lists:any(fun(Argument) -> lists:member(Argument, Plain) end, [
+            "--remsh", "--rpc-eval", os:getenv("ESCRIPT_NAME")
+        ]) orelse is_helper_of_rabbitmq(listener()).
+
+has_flag(Flag, Values) ->
+    lists:member({Flag, Values}, init:get_arguments()).
+
+%% These differ from an application's node only in their names.
+is_helper_of_rabbitmq(#{node := <<"epmd-starter-", _/bits>>}) -> true;
+is_helper_of_rabbitmq(#{node := <<"rabbit_prelaunch_", _/bits>>}) -> true;
+is_helper_of_rabbitmq(_) -> false.

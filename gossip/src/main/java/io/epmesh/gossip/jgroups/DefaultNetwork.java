@@ -1,0 +1,390 @@
+package io.epmesh.gossip.jgroups;
+
+import io.epmesh.base.threads.IoThread;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.discovery.AddressBook;
+import io.epmesh.gossip.discovery.Beacon;
+import io.epmesh.gossip.discovery.Beacons;
+import io.epmesh.gossip.discovery.JoinProblem;
+import io.epmesh.gossip.discovery.JoinProblems;
+import io.epmesh.gossip.discovery.JoinTarget;
+import io.epmesh.gossip.discovery.JoinWarnings;
+import io.epmesh.gossip.discovery.MeshNetwork;
+import io.epmesh.gossip.discovery.NetworkReport;
+import io.epmesh.gossip.discovery.NetworkSettings;
+import io.epmesh.gossip.discovery.PeerSearch;
+import io.epmesh.gossip.discovery.Seeds;
+import io.epmesh.gossip.transport.GossipPort;
+import io.epmesh.gossip.transport.Hello;
+import io.epmesh.gossip.transport.KeyFile;
+import io.epmesh.gossip.transport.MeshKey;
+import io.epmesh.gossip.transport.PortCounters;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jgroups.Address;
+import org.jgroups.stack.IpAddress;
+import org.jspecify.annotations.Nullable;
+
+/// The default network, over a JGroups channel with our own transport ([GossipChannel]).
+///
+/// The thread `gossip-join` owns the channel from the first attempt to listen until it is closed.
+/// This thread and the event loop of the [GossipPort] call the listener, which may only enqueue.
+public final class DefaultNetwork implements MeshNetwork {
+    /// Maximum size of a message in bytes. Longer ones are dropped and counted.
+    public static final int MAX_MESSAGE_BYTES = 512 * 1_024;
+
+    private static final System.Logger LOG = System.getLogger(DefaultNetwork.class.getName());
+
+    /// How often a peer checks its address at first, while names are being resolved.
+    private static final long FIRST_POLL_MILLIS = 250;
+
+    private static final int FIRST_POLLS = 4;
+
+    /// The clock and the waiting times of a network.
+    ///
+    /// @param loops makes the event loop for each attempt to join
+    /// @param unacknowledged see [GossipPort#UNACKNOWLEDGED]
+    /// @param poll between two checks of the key file and of this peer's address
+    /// @param retry the least pause after a failed attempt to join
+    /// @param alone a peer that is alone for this long logs why; hosts start a moment apart
+    /// @param source a source that takes longer is reported as hanging
+    /// @param close the longest that [#close] waits
+    record Timing(
+            Supplier<IoThread> loops,
+            Duration unacknowledged,
+            Duration poll,
+            Duration retry,
+            Duration alone,
+            Duration source,
+            Duration close) {
+        static final Timing DEFAULTS =
+                new Timing(
+                        () -> new IoThread("gossip-io"),
+                        GossipPort.UNACKNOWLEDGED,
+                        Duration.ofSeconds(3),
+                        Duration.ofSeconds(1),
+                        Duration.ofSeconds(5),
+                        Duration.ofSeconds(8),
+                        Duration.ofSeconds(2));
+    }
+
+    private final Timing timing;
+    private final NetworkSettings settings;
+    private final BiConsumer<InetSocketAddress, InetSocketAddress> onBound;
+    private final Consumer<MeshKey> onKey;
+    private final PeerSearch search;
+    private final AddressBook book;
+    private final JoinProblems problems;
+    private final Seeds seeds;
+    private final PortCounters counters = new PortCounters();
+    private final LongAdder dropped = new LongAdder();
+    private final LongAdder failedJoins = new LongAdder();
+    private final CountDownLatch closing = new CountDownLatch(1);
+
+    /// The top of the connected channel; null before and after.
+    private volatile @Nullable MembershipProtocol joined;
+
+    private volatile @Nullable InetSocketAddress listening;
+
+    /// Transport of the last attempt to join.
+    private volatile @Nullable NettyTransport transport;
+
+    private volatile List<InetAddress> extraAddresses = List.of();
+
+    private @Nullable KeyFile keyFile; // owned by the thread gossip-join
+    private final JoinWarnings warnings = new JoinWarnings(); // owned by the thread gossip-join
+    private @Nullable Thread join; // guarded by this
+
+    /// A network that does nothing before [#start].
+    ///
+    /// @param settings which mesh to join, and as which peer
+    /// @param onBound called on the thread `gossip-join` each time the port is bound, with the
+    ///   bound address and the one that others dial
+    /// @param onKey called on the thread `gossip-join` with each key that is used, if there is a
+    ///   key file
+    public DefaultNetwork(
+            NetworkSettings settings,
+            BiConsumer<InetSocketAddress, InetSocketAddress> onBound,
+            Consumer<MeshKey> onKey) {
+        this(settings, onBound, onKey, Timing.DEFAULTS);
+    }
+
+    DefaultNetwork(
+            NetworkSettings settings,
+            BiConsumer<InetSocketAddress, InetSocketAddress> onBound,
+            Consumer<MeshKey> onKey,
+            Timing timing) {
+        this.timing = timing;
+        this.settings = settings;
+        this.onBound = onBound;
+        this.search = new PeerSearch(settings, timing.alone(), timing.source());
+        this.onKey = onKey.andThen(search::use);
+        this.book = search.book();
+        this.problems = search.problems();
+        this.seeds = search.seeds();
+    }
+
+    @Override
+    public synchronized void start(Listener listener) {
+        if (join != null) {
+            throw new IllegalStateException("already started");
+        }
+        JGroupsProcess.prepare();
+        join = Thread.ofVirtual().name("gossip-join").start(() -> joinLoop(listener));
+    }
+
+    /// Where this peer listens; empty until it is bound.
+    ///
+    /// @return the address that other peers may use as a seed
+    public Optional<InetSocketAddress> localAddress() {
+        return Optional.ofNullable(listening);
+    }
+
+    @Override
+    public long dropped() {
+        return dropped.sum();
+    }
+
+    @Override
+    public PortCounters counters() {
+        return counters;
+    }
+
+    @Override
+    public long failedJoins() {
+        return failedJoins.sum();
+    }
+
+    @Override
+    public long refused() {
+        NettyTransport now = transport;
+        return now == null ? 0 : now.refused();
+    }
+
+    @Override
+    public PeerSearch search() {
+        return search;
+    }
+
+    @Override
+    public void alsoListenOn(List<InetAddress> addresses) {
+        extraAddresses = List.copyOf(addresses);
+    }
+
+    @Override
+    public List<InetAddress> firstCalledAt() {
+        return Optional.ofNullable(transport)
+                .map(it -> it.port().firstCalledAt())
+                .orElse(List.of());
+    }
+
+    @Override
+    public NetworkReport report() {
+        return search.report();
+    }
+
+    @Override
+    public boolean mayStartAlone() {
+        return search.initial().isOver();
+    }
+
+    @Override
+    public boolean isOnlySeed() {
+        return search.initial().isOnlySeed();
+    }
+
+    @Override
+    public void view(Set<PeerId> living) {
+        book.view(living);
+    }
+
+    @Override
+    public void send(PeerId to, byte[] message) {
+        book.route(to)
+                .ifPresentOrElse(it -> transmit(PeerAddress.of(it), message), dropped::increment);
+    }
+
+    @Override
+    public void send(PeerId to, long incarnation, byte[] message) {
+        book.find(to, incarnation)
+                .ifPresentOrElse(it -> transmit(PeerAddress.of(it), message), dropped::increment);
+    }
+
+    @Override
+    public void sendToVacantAddresses(byte[] message) {
+        if (joined != null) {
+            book.dueAddresses().forEach(address -> transmit(new IpAddress(address), message));
+        }
+    }
+
+    /// Best effort: a message that cannot be sent is only counted.
+    private void transmit(Address to, byte[] message) {
+        MembershipProtocol top = joined;
+        if (top == null || message.length > MAX_MESSAGE_BYTES) {
+            dropped.increment();
+        } else {
+            top.send(to, message);
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        closing.countDown();
+        try {
+            if (join != null && !join.join(timing.close())) {
+                LOG.log(
+                        Level.WARNING,
+                        "gossip: still closing after {0} ms",
+                        timing.close().toMillis());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// Joins, again after each failure or change of address, until [#close].
+    private void joinLoop(Listener listener) {
+        try (search) {
+            search.start();
+            while (closing.getCount() > 0) {
+                if (attempt(listener)) {
+                    continue;
+                }
+                long retry = timing.retry().toMillis();
+                long jitter = ThreadLocalRandom.current().nextLong(retry);
+                if (closing.await(retry + jitter, TimeUnit.MILLISECONDS)) {
+                    return;
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// Returns whether this peer was a member. It has left by then.
+    private boolean attempt(Listener listener) throws InterruptedException {
+        NetworkSettings.Place place = settings.place().get();
+        try (NettyTransport bottom = bind(place, listener);
+                Beacons beacons = beacons(bottom.port())) {
+            transport = bottom;
+            listening = bottom.port().address();
+            search.listens(bottom.port().address(), bottom.listens());
+            onBound.accept(
+                    new InetSocketAddress(place.address(), bottom.port().address().getPort()),
+                    bottom.listens());
+            MembershipProtocol top = new MembershipProtocol(book, listener);
+            try (GossipChannel channel = new GossipChannel(settings, bottom, top, seeds)) {
+                joined = top;
+                listener.listening();
+                warnings.joined();
+                serve(place, channel, bottom.port(), beacons);
+            } finally {
+                joined = null;
+            }
+            return true;
+        } catch (InterruptedException e) {
+            throw e;
+        } catch (Exception e) {
+            failedJoins.increment();
+            warnings.failed(settings.meshName(), place, e);
+            return false;
+        }
+    }
+
+    private NettyTransport bind(NetworkSettings.Place place, Listener listener) throws IOException {
+        keyFile = settings.key().isPresent() ? KeyFile.open(settings.key().get()) : null;
+        if (keyFile != null) {
+            onKey.accept(keyFile.key());
+        }
+        Hello hello =
+                new Hello(Hello.mesh(settings.meshName()), settings.self(), settings.incarnation());
+        return new NettyTransport(
+                hello,
+                place,
+                Optional.ofNullable(keyFile).map(KeyFile::key),
+                counters,
+                listener,
+                problems,
+                timing);
+    }
+
+    /// Without multicast, only the seeds are left.
+    private @Nullable Beacons beacons(GossipPort port) {
+        Optional<JoinTarget.Multicast> target =
+                settings.join().targets().stream()
+                        .filter(JoinTarget.Multicast.class::isInstance)
+                        .map(JoinTarget.Multicast.class::cast)
+                        .findFirst();
+        if (target.isEmpty()) {
+            return null;
+        }
+        try {
+            Beacons started =
+                    Beacons.start(
+                            new Beacon(
+                                    true,
+                                    port.address().getPort(),
+                                    Hello.mesh(settings.meshName()),
+                                    settings.self()),
+                            port.address().getAddress(),
+                            target.get().port(),
+                            Optional.ofNullable(keyFile).map(KeyFile::key),
+                            new Beacons.Mesh(
+                                    peer -> book.living().contains(peer),
+                                    heard -> seeds.offer(target.get(), heard)));
+            problems.works(target.get().label());
+            return started;
+        } catch (IOException e) {
+            problems.fails(
+                    JoinProblems.Fault.FAILS,
+                    new JoinProblem(
+                            target.get().label(),
+                            "is not available: " + e.getMessage(),
+                            "name hosts in join instead"));
+            return null;
+        }
+    }
+
+    /// Applies new keys and views while this peer is a member. Returns on [#close], or when its
+    /// address has changed.
+    private void serve(
+            NetworkSettings.Place place,
+            GossipChannel channel,
+            GossipPort port,
+            @Nullable Beacons beacons)
+            throws InterruptedException, IOException {
+        int round = 0;
+        long poll = timing.poll().toMillis();
+        do {
+            if (keyFile != null && keyFile.isChanged()) {
+                port.use(keyFile.key());
+                onKey.accept(keyFile.key());
+                if (beacons != null) {
+                    beacons.use(keyFile.key());
+                }
+                LOG.log(Level.INFO, "gossip: the key file has changed; using the new key");
+            }
+            port.alsoListenOn(extraAddresses);
+            channel.refresh();
+            search.review();
+            round++;
+        } while (!closing.await(
+                        round < FIRST_POLLS ? Math.min(FIRST_POLL_MILLIS, poll) : poll,
+                        TimeUnit.MILLISECONDS)
+                && settings.place().get().equals(place));
+        search.review();
+    }
+}

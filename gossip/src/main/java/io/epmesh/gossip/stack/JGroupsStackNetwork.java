@@ -1,0 +1,468 @@
+package io.epmesh.gossip.stack;
+
+import io.epmesh.base.network.Addresses;
+import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.discovery.AddressBook;
+import io.epmesh.gossip.discovery.JdbcTransactions;
+import io.epmesh.gossip.discovery.JoinProblem;
+import io.epmesh.gossip.discovery.MeshNetwork;
+import io.epmesh.gossip.discovery.NetworkReport;
+import io.epmesh.gossip.discovery.NetworkSettings;
+import io.epmesh.gossip.discovery.PeerSearch;
+import io.epmesh.gossip.jgroups.JGroupsProcess;
+import io.epmesh.gossip.stack.StackPlan.JoinRole;
+import io.epmesh.gossip.transport.Destination;
+import io.epmesh.gossip.transport.KeyFile;
+import io.epmesh.gossip.transport.MeshKey;
+import io.epmesh.gossip.transport.PortCounters;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.ServiceConfigurationError;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A network over the JGroups stack that the operator names.
+///
+/// The thread `gossip-join` reads the stack, and connects and closes its [StackChannel]. No other
+/// caller waits for JGroups. A stack that cannot run is reported, and read again every few seconds.
+/// If it lacks only its source of addresses, it runs without that meanwhile, and meets the peers
+/// that it remembers.
+final class JGroupsStackNetwork implements MeshNetwork {
+    private static final System.Logger LOG = System.getLogger(JGroupsStackNetwork.class.getName());
+
+    /// Between two checks of the key file, the other peers and this peer's address.
+    private static final Duration POLL = Duration.ofSeconds(1);
+
+    private static final Duration RETRY = Duration.ofSeconds(3);
+
+    private static final Duration ALONE = Duration.ofSeconds(5);
+    private static final Duration SOURCE = Duration.ofSeconds(8);
+    private static final Duration CLOSE = Duration.ofSeconds(2);
+
+    /// A peer that is alone at its router for this many checks is the first. Others need that long
+    /// to return to a router that has restarted.
+    private static final int POLLS_AT_ROUTER = 4;
+
+    private final StackSettings stack;
+    private final NetworkSettings settings;
+    private final BiConsumer<InetSocketAddress, InetSocketAddress> onBound;
+    private final Consumer<MeshKey> onKey;
+    private final PeerSearch search;
+    private final PortCounters counters = new PortCounters();
+    private final LongAdder dropped = new LongAdder();
+    private final LongAdder failedJoins = new LongAdder();
+    private final CountDownLatch closing = new CountDownLatch(1);
+
+    private volatile Optional<StackChannel> channel = Optional.empty();
+
+    /// Why the stack does not run, or finds nobody.
+    private volatile Optional<JoinProblem> problem = Optional.empty();
+
+    /// Why other hosts may not reach the address that the stack has bound.
+    private volatile Optional<JoinProblem> misplaced = Optional.empty();
+
+    private volatile boolean isOnlySeed;
+    private List<JoinProblem> ignored = List.of(); // owned by the thread gossip-join
+    private @Nullable Binding logged; // owned by the thread gossip-join
+    private int pollsAtRouter; // owned by the thread gossip-join
+    private @Nullable Thread join; // guarded by this
+
+    JGroupsStackNetwork(
+            StackSettings stack,
+            NetworkSettings settings,
+            BiConsumer<InetSocketAddress, InetSocketAddress> onBound,
+            Consumer<MeshKey> onKey) {
+        this.stack = stack;
+        this.settings = settings;
+        this.onBound = onBound;
+        this.search = new PeerSearch(settings, ALONE, SOURCE);
+        this.onKey = onKey.andThen(search::use);
+    }
+
+    @Override
+    public synchronized void start(Listener listener) {
+        if (join != null) {
+            throw new IllegalStateException("already started");
+        }
+        JGroupsProcess.prepare();
+        JdbcTransactions.restoreTrustStore(); // discovery may use HTTPS or a database
+        join = Thread.ofPlatform().daemon().name("gossip-join").start(() -> joinLoop(listener));
+    }
+
+    @Override
+    public void send(PeerId to, byte[] message) {
+        if (channel.filter(it -> it.send(to, message)).isEmpty()) {
+            dropped.increment();
+        }
+    }
+
+    @Override
+    public void send(PeerId to, long incarnation, byte[] message) {
+        if (channel.filter(it -> it.send(to, incarnation, message)).isEmpty()) {
+            dropped.increment();
+        }
+    }
+
+    @Override
+    public void sendToVacantAddresses(byte[] message) {
+        channel.ifPresent(it -> {
+            it.sendToVacant(search.book().living(), message);
+            if (it.plan().dialsByItself()) {
+                List<InetSocketAddress> due = search.book().dueAddresses();
+                due.stream()
+                        .filter(address -> search.book().met().contains(address))
+                        .forEach(it::ask);
+            }
+        });
+    }
+
+    @Override
+    public void view(Set<PeerId> living) {
+        search.book().view(living);
+    }
+
+    @Override
+    public boolean mayStartAlone() {
+        return search.initial().remembersOthers() ? search.initial().isOver() : isOnlySeed;
+    }
+
+    @Override
+    public boolean isOnlySeed() {
+        return isOnlySeed;
+    }
+
+    @Override
+    public PeerSearch search() {
+        return search;
+    }
+
+    @Override
+    public NetworkReport report() {
+        NetworkReport found = search.report();
+        List<JoinProblem> problems = new ArrayList<>(problem.stream().toList());
+        // A peer that has met others may be meant to run where it does.
+        boolean isAlone = search.book().living().isEmpty();
+        misplaced.filter(_ -> isAlone).ifPresent(problems::add);
+        problems.addAll(found.problems());
+        if (problems.isEmpty()
+                && isAlone
+                && !mayStartAlone()
+                && channel.filter(it -> it.plan().joinRole() == JoinRole.NONE).isPresent()) {
+            problems.addAll(
+                    search.problems()
+                            .ofDials(
+                                    StackException.SETTING,
+                                    search.problems().unconnected().stream()
+                                            .filter(it -> !OwnAddresses.contains(it.getAddress()))
+                                            .toList()));
+        }
+        return new NetworkReport(
+                problems,
+                found.otherKeys(),
+                channel.map(it -> describe(it, misplaced.filter(_ -> !isAlone).stream())));
+    }
+
+    private static NetworkReport.Stack describe(StackChannel running, Stream<JoinProblem> notes) {
+        List<String> view =
+                running.group().view().stream()
+                        .map(it ->
+                                MemberAddress.at(it)
+                                        .map(run -> run.peer().toString())
+                                        .orElseGet(it::toString))
+                        .toList();
+        return new NetworkReport.Stack(
+                running.plan().protocols(),
+                view,
+                Stream.concat(running.plan().ignored().stream(), notes).toList());
+    }
+
+    @Override
+    public PortCounters counters() {
+        return counters;
+    }
+
+    @Override
+    public long dropped() {
+        return dropped.sum();
+    }
+
+    @Override
+    public long failedJoins() {
+        return failedJoins.sum();
+    }
+
+    @Override
+    public long refused() {
+        return channel.map(it -> it.sockets().rejectedCount()).orElse(0L);
+    }
+
+    @Override
+    public synchronized void close() {
+        closing.countDown();
+        try {
+            if (join != null
+                    && !join.join(CLOSE)) { // the coordinator is gone, or a protocol blocks
+                channel.ifPresent(it -> it.sockets().close());
+                join.interrupt();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void joinLoop(Listener listener) {
+        try (search;
+                StackLog log = new StackLog()) {
+            search.start();
+            boolean hasRun;
+            do {
+                hasRun = attempt(listener, log, null);
+            } while (!closing.await(hasRun ? 0 : RETRY.toMillis(), TimeUnit.MILLISECONDS));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// Returns whether the stack has run. It has stopped by then.
+    ///
+    /// @param absent the source to do without, if any
+    private boolean attempt(Listener listener, StackLog log, @Nullable SourceException absent)
+            throws InterruptedException {
+        try {
+            run(listener, log, absent);
+            return true;
+        } catch (InterruptedException e) {
+            throw e;
+        } catch (Exception
+                | LinkageError
+                | ServiceConfigurationError e) { // plug-ins throw any of them
+            failedJoins.increment();
+            if (absent != null) {
+                return false; // the source stays the reported problem
+            }
+            Optional<JoinProblem> found = Optional.of(StackException.explain(stack.name(), e));
+            if (!found.equals(problem) && closing.getCount() > 0) {
+                warn(found.get());
+            }
+            problem = found;
+            return e instanceof SourceException source
+                    && !search.book().met().isEmpty()
+                    && attempt(listener, log, source);
+        } finally {
+            channel = Optional.empty();
+        }
+    }
+
+    /// Runs the stack until [#close], until this peer's address or its routers change, or until the
+    /// absent source is back.
+    private void run(Listener listener, StackLog log, @Nullable SourceException absent)
+            throws Exception {
+        NetworkSettings.Place place = settings.place().get();
+        search.seeds().setDefaultPort(place.port());
+        List<InetSocketAddress> seeds = seeds();
+        KeyFile key = settings.key().isPresent() ? KeyFile.open(settings.key().get()) : null;
+        StackPlan plan = plan(place, seeds);
+        if (absent != null) {
+            plan.standInFor(absent);
+        }
+        try (StackChannel opened = open(plan, listener);
+                SourceWatch watch =
+                        absent == null
+                                ? watchSources(opened, log)
+                                : new SourceWatch(() -> canOpen(place, listener))) {
+            if (key != null) {
+                use(key.key(), opened);
+            }
+            opened.connect(() -> {
+                bound(opened, place);
+                discover(opened);
+                channel = Optional.of(opened);
+                listener.listening();
+            });
+            if (absent == null) {
+                problem = Optional.empty();
+            }
+            pollsAtRouter = 0;
+            do {
+                if (key != null && key.isChanged()) {
+                    use(key.key(), opened);
+                    LOG.log(Level.INFO, "gossip: the key file has changed; using the new key");
+                }
+                if (discover(opened)) {
+                    opened.discoverNow();
+                }
+                askOutsider(opened);
+                search.review();
+                if (absent == null) {
+                    review(opened, watch, log);
+                } else if (watch.isConfirmed()) {
+                    return;
+                }
+            } while (!closing.await(POLL.toMillis(), TimeUnit.MILLISECONDS)
+                    && settings.place().get().equals(place)
+                    && (plan.joinRole() != JoinRole.ROUTERS || seeds.containsAll(seeds())));
+            search.review();
+        }
+    }
+
+    private StackChannel open(StackPlan plan, Listener listener) throws Exception {
+        return new StackChannel(plan, stack, settings, search.problems(), counters, listener);
+    }
+
+    private SourceWatch watchSources(StackChannel running, StackLog log) {
+        return new SourceWatch(
+                new StackSources(running, search.initial()::isSelf, log::clear)::review);
+    }
+
+    /// Tries the whole stack without opening a port. Runs on the thread of a [SourceWatch].
+    private boolean canOpen(NetworkSettings.Place place, Listener listener) {
+        try {
+            open(new StackPlan(stack, settings, place, seeds()), listener).close();
+            return true;
+        } catch (Exception e) { // JGroups declares nothing narrower
+            problem = Optional.of(StackException.explain(stack.name(), e));
+            return false;
+        }
+    }
+
+    private StackPlan plan(NetworkSettings.Place place, List<InetSocketAddress> seeds)
+            throws StackException {
+        if (stack.plugins().isPresent()) {
+            Plugins.install(stack.plugins().get());
+        }
+        StackPlan plan = new StackPlan(stack, settings, place, seeds);
+        if (!plan.ignored().equals(ignored)) {
+            ignored = plan.ignored();
+            ignored.forEach(JGroupsStackNetwork::warn);
+        }
+        return plan;
+    }
+
+    private void bound(StackChannel opened, NetworkSettings.Place place) {
+        Binding binding = Binding.of(opened.transport(), place);
+        search.seeds().setDefaultPort(binding.joinPort());
+        if (opened.plan().isTunnel()) { // no router of join is this peer, whatever its port
+            InetSocketAddress nowhere = new InetSocketAddress(binding.bound().getAddress(), 0);
+            search.listens(nowhere, nowhere);
+        } else {
+            search.listens(binding.bound(), binding.advertised());
+        }
+        Optional<JoinProblem> warning =
+                Binding.warning(
+                        opened.transport(),
+                        place,
+                        stack.given().contains("gossip-address")
+                                || !settings.join().targets().isEmpty());
+        if (!warning.equals(misplaced)) {
+            warning.ifPresent(JGroupsStackNetwork::warn);
+        }
+        misplaced = warning;
+        if (!binding.equals(logged)) {
+            logged = binding;
+            LOG.log(
+                    Level.INFO,
+                    "gossip-stack: the gossip address is {0}",
+                    Addresses.text(binding.advertised()));
+        }
+        onBound.accept(binding.bound(), binding.advertised());
+    }
+
+    private void use(MeshKey key, StackChannel running) throws IOException {
+        if (running.plan().hasTls()) {
+            running.sockets().use(key);
+        }
+        onKey.accept(key);
+    }
+
+    private List<InetSocketAddress> seeds() {
+        return search.seeds().of(_ -> true);
+    }
+
+    /// Gives `TCPPING` its hosts. It dials all of them every few seconds, and keeps those that
+    /// answer. So it gets former peers only while this one is alone.
+    ///
+    /// Returns whether gossip knows peers that JGroups has not found. Until it has, they depend on
+    /// the peer that introduced them.
+    private boolean discover(StackChannel running) {
+        if (running.plan().joinRole() != JoinRole.PEERS) {
+            return false;
+        }
+        AddressBook book = search.book();
+        List<InetSocketAddress> unfound =
+                book.living().stream()
+                        .filter(it -> running.group().find(it).isEmpty())
+                        .flatMap(it -> book.find(it).stream())
+                        .map(Destination::listens)
+                        .toList();
+        List<InetSocketAddress> hosts = new ArrayList<>(seeds());
+        hosts.addAll(unfound);
+        if (book.living().isEmpty()) {
+            hosts.addAll(book.met());
+            seeds().forEach(it -> search.seeds().alternativeTo(it).ifPresent(hosts::add));
+        }
+        running.discoverAt(
+                hosts.stream()
+                        .distinct()
+                        .filter(it -> !search.initial().isSelf(it))
+                        .limit(AddressBook.MAX_PER_SOURCE)
+                        .toList());
+        return !unfound.isEmpty();
+    }
+
+    /// Asks one peer that gossip knows and JGroups' view lacks. So the transport learns its
+    /// address, and the views merge even while the stack's source is away.
+    private void askOutsider(StackChannel running) {
+        if (!running.plan().dialsByItself()) {
+            return;
+        }
+        Group group = running.group();
+        List<Destination> outsiders =
+                search.book().living().stream()
+                        .filter(it -> group.find(it).filter(group.view()::contains).isEmpty())
+                        .flatMap(it -> search.book().find(it).stream())
+                        .toList();
+        if (!outsiders.isEmpty()) {
+            running.ask(
+                    outsiders.get(ThreadLocalRandom.current().nextInt(outsiders.size())).listens());
+        }
+    }
+
+    /// A new peer is the first of its mesh only if `join`, a router or the [StackSources] say so.
+    private void review(StackChannel running, SourceWatch sources, StackLog log) {
+        boolean isAlone = running.group().view().size() == 1;
+        pollsAtRouter =
+                isAlone && running.plan().isTunnel() && running.sockets().isAnswered()
+                        ? pollsAtRouter + 1
+                        : 0;
+        if (pollsAtRouter >= POLLS_AT_ROUTER
+                || (isAlone && sources.isConfirmed())
+                || (running.plan().joinRole() == JoinRole.PEERS && search.initial().isOnlySeed())) {
+            isOnlySeed = true;
+        }
+        if (!isAlone) {
+            log.clear();
+        }
+        Optional<JoinProblem> complaint = log.complaint();
+        if (problem.isEmpty()) {
+            complaint.ifPresent(JGroupsStackNetwork::warn);
+        }
+        problem = complaint;
+    }
+
+    private static void warn(JoinProblem problem) {
+        LOG.log(Level.WARNING, "{0}: {1}: {2}", problem.target(), problem.text(), problem.advice());
+    }
+}
