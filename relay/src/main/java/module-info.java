@@ -9,4 +9,7 @@ module io.epmesh.relay {
     requires transitive io.netty.transport; // a Handover has a channel
 
     exports io.epmesh.relay;
+    exports io.epmesh.relay.listing;
+    exports io.epmesh.relay.policy;
+    exports io.epmesh.relay.target;
 }

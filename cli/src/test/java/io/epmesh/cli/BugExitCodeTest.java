@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.cli.peer.Starter;
 import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.node.mesh.FakeMesh;
-import io.epmesh.node.session.SessionServer;
+import io.epmesh.node.session.server.SessionServer;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.List;

@@ -13,7 +13,7 @@ import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.Operator;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.mesh.FakeMesh;
-import io.epmesh.node.session.SessionServer;
+import io.epmesh.node.session.server.SessionServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -103,4 +103,9 @@ public record FullName(String name, String host) implements Comparable<FullName>
                 });
         return quoted.append(text.codePointCount(0, text.length()) > 80 ? "…'" : "'").toString();
     }
+
+    /// {@return whether a host part means the local host on every host}
+    public static boolean isLoopback(String host) {
+        return Hosts.isLoopback(host);
+    }
 }

@@ -32,7 +32,7 @@ public final class LiveIterator<K, T> implements Iterator<T> {
     }
 
     /// Starts after a key.
-    LiveIterator(Supplier<NavigableSet<K>> keys, K last, Function<K, List<T>> elements) {
+    public LiveIterator(Supplier<NavigableSet<K>> keys, K last, Function<K, List<T>> elements) {
         this(keys, elements);
         this.last = last;
     }

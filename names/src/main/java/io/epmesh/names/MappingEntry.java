@@ -48,7 +48,7 @@ public record MappingEntry(
 
     /// Reads a replicated mapping; empty if this version cannot. Concurrent puts that agree with
     /// the winner are no conflicts.
-    static Optional<MappingEntry> of(Mapping mapping, PeerHosts hosts) {
+    public static Optional<MappingEntry> of(Mapping mapping, PeerHosts hosts) {
         return NodeMapping.decode(mapping.key(), mapping.winner().value())
                 .map(winner ->
                         new MappingEntry(

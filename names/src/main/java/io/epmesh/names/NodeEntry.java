@@ -97,7 +97,7 @@ public record NodeEntry(
     }
 
     /// {@return this entry for another kind of node}
-    NodeEntry withKind(Type otherType, boolean otherMayAsk) {
+    public NodeEntry withKind(Type otherType, boolean otherMayAsk) {
         return new NodeEntry(
                 node,
                 hostIs,

@@ -72,11 +72,11 @@ public record NodeMapping(
     }
 
     /// Where the node is reached now.
-    String addressAmong(PeerHosts hosts) {
+    public String addressAmong(PeerHosts hosts) {
         return target().addressHere(hosts);
     }
 
-    MappingTarget target() {
+    public MappingTarget target() {
         return new MappingTarget(address, followed()).asGiven(node, host.orElse(node.host()));
     }
 
@@ -96,7 +96,7 @@ public record NodeMapping(
     }
 
     /// The key under which a host writes a name.
-    static Key key(FullName node, String writer) {
+    public static Key key(FullName node, String writer) {
         return node.hasLoopbackHost() ? new Key(KIND, Bytes.utf8(node + "@" + writer)) : key(node);
     }
 
@@ -106,7 +106,7 @@ public record NodeMapping(
     }
 
     /// The node that a key of this kind belongs to; empty if its name is not valid.
-    static Optional<FullName> node(Key key) {
+    public static Optional<FullName> node(Key key) {
         String text = key.name().toUtf8();
         int last = text.lastIndexOf('@');
         return last == text.indexOf('@')
@@ -131,7 +131,7 @@ public record NodeMapping(
     }
 
     /// Whether this mapping changes nothing if it replaces another, whoever has written the two.
-    boolean repeats(NodeMapping other, PeerHosts hosts) {
+    public boolean repeats(NodeMapping other, PeerHosts hosts) {
         return agreesWith(other, hosts) && override == other.override && host.equals(other.host);
     }
 

@@ -81,7 +81,7 @@ public final class PeerHosts {
         this.namesakes = namesakes;
     }
 
-    static PeerHosts empty(PeerId self) {
+    public static PeerHosts empty(PeerId self) {
         return new PeerHosts(
                 self, HashTreePMap.empty(), HashTreePMap.empty(), HashTreePMap.empty());
     }
@@ -110,7 +110,8 @@ public final class PeerHosts {
     }
 
     /// The hosts of the next snapshot; this object if none has changed.
-    PeerHosts next(Snapshot newer, PMap<PeerId, PeerDescription> descriptions, Set<PeerId> peers) {
+    public PeerHosts next(
+            Snapshot newer, PMap<PeerId, PeerDescription> descriptions, Set<PeerId> peers) {
         PeerHosts next = this;
         for (PeerId id : peers) {
             Snapshot.OwnerView owner = newer.owners().get(id);
@@ -173,7 +174,7 @@ public final class PeerHosts {
         return ofPeer(self);
     }
 
-    Optional<Host> ofPeer(PeerId peer) {
+    public Optional<Host> ofPeer(PeerId peer) {
         return Optional.ofNullable(byPeer.get(peer));
     }
 

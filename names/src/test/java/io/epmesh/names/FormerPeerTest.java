@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.gossip.Changes;
 import io.epmesh.gossip.Snapshot.Phase;
+import io.epmesh.names.events.Event;
+import io.epmesh.names.table.NameEvents;
+import io.epmesh.names.table.NameTable;
+import io.epmesh.names.table.PeerRuns;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

@@ -7,6 +7,7 @@ import io.epmesh.gossip.Dot;
 import io.epmesh.gossip.Mapping;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.gossip.WriterId;
+import io.epmesh.names.table.NameTable;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -14,6 +14,8 @@ import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.gossip.Stamp;
 import io.epmesh.gossip.WriterId;
 import io.epmesh.names.NodeEntry.HostIs;
+import io.epmesh.names.table.NameLookup;
+import io.epmesh.names.table.NameTable;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -118,7 +120,7 @@ public final class MeshState {
         return since(node.name(), node.host(), port, 1_000);
     }
 
-    static NodeRegistration since(String name, String host, int port, long millis) {
+    public static NodeRegistration since(String name, String host, int port, long millis) {
         return new NodeRegistration(
                 name,
                 host,

@@ -38,15 +38,37 @@ class LayeringTest {
         mayKnow("lookup", "config", "local");
         mayKnow("hosts", "disk", "local", "lookup");
         mayKnow("dns", "config", "disk", "hosts", "local", "lookup");
-        mayKnow("cables", "config", "local", "lookup", "mesh");
-        mayKnow("mesh", "config", "disk", "handshake", "local", "lookup");
-        mayKnow("adoption", "config", "disk", "handshake", "local", "mesh", "session", "tls");
-        mayKnow("session", "cables", "config", "disk", "mesh");
-        mayKnow("http", "cables", "config", "disk", "mesh", "session");
-        mayKnow("network", "config", "disk", "local", "session");
-        mayKnow("epmd", "adoption", "config", "handshake", "local", "lookup", "mesh", "session");
-        mayKnow("log", "config", "http");
-        mayKnow("metrics", "cables", "config", "disk", "dns", "log", "mesh");
+        mayKnow("cables", "report", "config", "local", "lookup", "mesh");
+        mayKnow("mesh", "report", "config", "disk", "handshake", "local", "lookup");
+        mayKnow(
+                "adoption",
+                "report",
+                "config",
+                "disk",
+                "handshake",
+                "local",
+                "mesh",
+                "session.client",
+                "session.protocol",
+                "tls");
+        mayKnow("report", "disk");
+        mayKnow("json", "config", "disk", "report");
+        mayKnow("session.protocol", "config", "disk", "report");
+        mayKnow("session.client", "config", "report", "session.protocol");
+        mayKnow("session.server", "cables", "config", "mesh", "report", "session.protocol");
+        mayKnow("http", "json", "report", "cables", "config", "disk", "mesh", "session.server");
+        mayKnow("network", "config", "disk", "local", "session.client", "session.protocol");
+        mayKnow(
+                "epmd",
+                "adoption",
+                "config",
+                "handshake",
+                "local",
+                "lookup",
+                "mesh",
+                "session.server");
+        mayKnow("log", "config", "json");
+        mayKnow("metrics", "report", "cables", "config", "disk", "dns", "log", "mesh");
     }
 
     @Test

@@ -1,7 +1,11 @@
 package io.epmesh.relay;
 
 import io.epmesh.base.network.Effect;
-import io.epmesh.relay.Gatekeeper.Refusal;
+import io.epmesh.relay.listing.CableView;
+import io.epmesh.relay.listing.NotResumableReason;
+import io.epmesh.relay.policy.Gatekeeper.Refusal;
+import io.epmesh.relay.policy.Policy;
+import io.epmesh.relay.policy.Treatment;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -27,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// end is stalled, the cable stays until it opens, and is then reset.
 ///
 /// Both directions withhold their data until the [HandshakeCheck] has seen a node's first message.
-/// The cable of a [stream][ConnectMode] needs no such check, see [StreamCall].
+/// The cable of a stream needs no such check, see [StreamCall].
 final class Cable {
     /// Keeps the cables of a relay.
     interface Owner {

@@ -1,5 +1,9 @@
 package io.epmesh.relay;
 
+import io.epmesh.relay.listing.CableView;
+import io.epmesh.relay.policy.Gatekeeper;
+import io.epmesh.relay.policy.Policy;
+import io.epmesh.relay.policy.Treatment;
 import io.netty.channel.Channel;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import io.netty.util.concurrent.Promise;

@@ -1,6 +1,10 @@
 package io.epmesh.relay;
 
 import io.epmesh.base.network.Effect;
+import io.epmesh.relay.listing.CableListing;
+import io.epmesh.relay.listing.CableView;
+import io.epmesh.relay.listing.NotResumableReason;
+import io.epmesh.relay.policy.Treatment;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.CorruptedFrameException;
 import java.time.Duration;

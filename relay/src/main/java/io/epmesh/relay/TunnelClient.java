@@ -2,6 +2,7 @@ package io.epmesh.relay;
 
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.threads.Deadlines;
+import io.epmesh.relay.listing.CableListing;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;

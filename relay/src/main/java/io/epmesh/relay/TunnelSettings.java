@@ -1,5 +1,6 @@
 package io.epmesh.relay;
 
+import io.epmesh.relay.target.Targets;
 import io.netty.handler.ssl.SslContext;
 import java.net.InetSocketAddress;
 import java.util.Optional;

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.epmesh.base.network.Effect;
+import io.epmesh.relay.policy.Policy;
+import io.epmesh.relay.policy.Treatment;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

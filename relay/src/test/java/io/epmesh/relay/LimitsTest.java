@@ -7,6 +7,9 @@ import static io.epmesh.relay.Nodes.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.network.Effect;
+import io.epmesh.relay.policy.Gatekeeper;
+import io.epmesh.relay.policy.Policy;
+import io.epmesh.relay.policy.Treatment;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.epmesh.base.network.Effect;
+import io.epmesh.relay.listing.CableListing;
+import io.epmesh.relay.listing.CableView;
+import io.epmesh.relay.policy.Treatment;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.CorruptedFrameException;

@@ -1,5 +1,6 @@
 package io.epmesh.relay;
 
+import io.epmesh.relay.policy.Gatekeeper;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;

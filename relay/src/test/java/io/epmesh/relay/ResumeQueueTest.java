@@ -2,6 +2,7 @@ package io.epmesh.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.relay.target.ConnectMode;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.epmesh.cli.demo;
 
 import io.epmesh.cli.terminal.Words;
-import io.epmesh.node.mesh.Readiness;
-import io.epmesh.node.session.MeshClient;
-import io.epmesh.node.session.MeshClientException;
+import io.epmesh.node.report.Readiness;
+import io.epmesh.node.session.client.MeshClient;
+import io.epmesh.node.session.client.MeshClientException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

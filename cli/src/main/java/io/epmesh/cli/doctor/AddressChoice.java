@@ -3,6 +3,8 @@ package io.epmesh.cli.doctor;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.network.HostPort;
 import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.cli.doctor.inspection.PortOccupant;
+import io.epmesh.cli.doctor.report.CheckResults;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationKey;

@@ -1,6 +1,8 @@
 package io.epmesh.cli.doctor;
 
 import io.epmesh.base.network.Addresses;
+import io.epmesh.cli.doctor.inspection.Inspector;
+import io.epmesh.cli.doctor.report.CheckResults;
 import io.epmesh.epmd.client.EpmdResult;
 import io.epmesh.epmd.protocol.NamedPort;
 import io.epmesh.names.NaturalOrder;

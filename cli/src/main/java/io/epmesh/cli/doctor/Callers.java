@@ -1,6 +1,7 @@
 package io.epmesh.cli.doctor;
 
 import io.epmesh.cli.doctor.NodeWalk.Reply;
+import io.epmesh.cli.doctor.report.CheckResult;
 import io.epmesh.cli.terminal.Words;
 import io.epmesh.node.handshake.HandshakeResult;
 import java.net.InetSocketAddress;

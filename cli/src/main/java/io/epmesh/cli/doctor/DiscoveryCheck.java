@@ -1,7 +1,11 @@
 package io.epmesh.cli.doctor;
 
+import io.epmesh.cli.doctor.inspection.Inspector;
+import io.epmesh.cli.doctor.inspection.PortOccupant;
+import io.epmesh.cli.doctor.report.CheckResult;
+import io.epmesh.cli.doctor.report.CheckResults;
 import io.epmesh.names.NaturalOrder;
-import io.epmesh.node.mesh.Readiness;
+import io.epmesh.node.report.Readiness;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;

@@ -1,6 +1,10 @@
 package io.epmesh.cli.doctor;
 
 import io.epmesh.base.threads.Deadlines;
+import io.epmesh.cli.doctor.inspection.Namespaces;
+import io.epmesh.cli.doctor.inspection.SystemInspector;
+import io.epmesh.cli.doctor.report.CheckResult;
+import io.epmesh.cli.doctor.report.Report;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.node.config.Configuration;

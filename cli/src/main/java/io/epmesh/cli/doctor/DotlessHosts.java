@@ -1,5 +1,7 @@
 package io.epmesh.cli.doctor;
 
+import io.epmesh.cli.doctor.inspection.Inspector;
+import io.epmesh.cli.doctor.report.CheckResults;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import java.util.List;

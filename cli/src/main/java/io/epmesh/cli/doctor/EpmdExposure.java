@@ -1,5 +1,7 @@
 package io.epmesh.cli.doctor;
 
+import io.epmesh.cli.doctor.inspection.PortOccupant;
+import io.epmesh.cli.doctor.report.CheckResults;
 import io.epmesh.node.config.Configuration;
 import java.net.InetAddress;
 import java.util.List;

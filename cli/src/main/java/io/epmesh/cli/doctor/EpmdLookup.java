@@ -1,5 +1,7 @@
 package io.epmesh.cli.doctor;
 
+import io.epmesh.cli.doctor.inspection.Inspector;
+import io.epmesh.cli.doctor.report.CheckResult;
 import io.epmesh.cli.terminal.Words;
 import io.epmesh.epmd.client.EpmdResult;
 import io.epmesh.epmd.protocol.NamedPort;

@@ -1,12 +1,18 @@
 package io.epmesh.cli.doctor;
 
+import io.epmesh.cli.doctor.inspection.Inspector;
+import io.epmesh.cli.doctor.inspection.Namespaces;
+import io.epmesh.cli.doctor.inspection.PortOccupant;
+import io.epmesh.cli.doctor.peers.PeerCheck;
+import io.epmesh.cli.doctor.report.CheckResult;
+import io.epmesh.cli.doctor.report.CheckResults;
 import io.epmesh.cli.terminal.Words;
 import io.epmesh.names.NaturalOrder;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.node.config.AddressSelector;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.Setting;
-import io.epmesh.node.mesh.Readiness;
+import io.epmesh.node.report.Readiness;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.epmesh.cli.doctor;
 
+import io.epmesh.cli.doctor.report.CheckResults;
 import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.transport.KeySource;
 import io.epmesh.gossip.transport.MeshKey;

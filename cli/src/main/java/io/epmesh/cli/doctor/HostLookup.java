@@ -1,5 +1,9 @@
 package io.epmesh.cli.doctor;
 
+import io.epmesh.cli.doctor.inspection.EpmdResolution;
+import io.epmesh.cli.doctor.inspection.Inspector;
+import io.epmesh.cli.doctor.inspection.QueryException;
+import io.epmesh.cli.doctor.report.CheckResult;
 import io.epmesh.cli.terminal.Words;
 import io.epmesh.node.dns.DnsClient;
 import io.epmesh.node.local.HostAliases;

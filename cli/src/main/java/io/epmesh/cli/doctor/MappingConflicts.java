@@ -4,6 +4,8 @@ import static java.util.stream.Collectors.joining;
 
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.network.HostPort;
+import io.epmesh.cli.doctor.inspection.Inspector;
+import io.epmesh.cli.doctor.report.CheckResults;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
 import java.util.List;

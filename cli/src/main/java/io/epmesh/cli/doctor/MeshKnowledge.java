@@ -2,6 +2,8 @@ package io.epmesh.cli.doctor;
 
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.network.HostPort;
+import io.epmesh.cli.doctor.inspection.Inspector;
+import io.epmesh.cli.doctor.inspection.PortOccupant;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;

@@ -1,6 +1,10 @@
 package io.epmesh.cli.doctor;
 
 import io.epmesh.base.network.Effect;
+import io.epmesh.cli.doctor.inspection.Inspector;
+import io.epmesh.cli.doctor.inspection.PortOccupant;
+import io.epmesh.cli.doctor.report.CheckResult;
+import io.epmesh.cli.doctor.report.CheckResults;
 import io.epmesh.cli.terminal.Words;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
@@ -9,7 +13,7 @@ import io.epmesh.names.Scope;
 import io.epmesh.names.rules.NodePair;
 import io.epmesh.names.rules.RuleEntry;
 import io.epmesh.node.config.Spelling;
-import io.epmesh.node.mesh.Readiness;
+import io.epmesh.node.report.Readiness;
 import java.util.List;
 import java.util.Optional;
 

@@ -6,10 +6,12 @@ import static java.util.stream.Collectors.toList;
 
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.network.HostPort;
+import io.epmesh.cli.doctor.inspection.Inspector;
+import io.epmesh.cli.doctor.report.CheckResults;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
-import io.epmesh.node.mesh.Readiness;
-import io.epmesh.node.mesh.RefusedNode;
+import io.epmesh.node.report.Readiness;
+import io.epmesh.node.report.RefusedNode;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,11 @@
 package io.epmesh.cli.doctor;
 
 import io.epmesh.base.network.Addresses;
+import io.epmesh.cli.doctor.inspection.Inspector;
+import io.epmesh.cli.doctor.inspection.QueryException;
+import io.epmesh.cli.doctor.report.CheckResult;
+import io.epmesh.cli.doctor.report.CheckResults;
+import io.epmesh.cli.doctor.report.Report;
 import io.epmesh.cli.terminal.Words;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;

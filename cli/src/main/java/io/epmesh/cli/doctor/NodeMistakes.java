@@ -1,7 +1,9 @@
 package io.epmesh.cli.doctor;
 
-import io.epmesh.node.mesh.Mistake;
-import io.epmesh.node.mesh.Readiness;
+import io.epmesh.cli.doctor.inspection.Inspector;
+import io.epmesh.cli.doctor.report.CheckResults;
+import io.epmesh.node.report.Mistake;
+import io.epmesh.node.report.Readiness;
 import java.util.List;
 
 /// Reports why this peer's nodes do not connect. Only they know their patterns and cookies.

@@ -2,6 +2,8 @@ package io.epmesh.cli.doctor;
 
 import io.epmesh.base.network.Addresses;
 import io.epmesh.cli.doctor.NodeRoute.Encryption;
+import io.epmesh.cli.doctor.inspection.EpmdResolution;
+import io.epmesh.cli.doctor.inspection.Inspector;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.node.handshake.Cookie;
@@ -71,7 +73,7 @@ final class NodeWalk {
                                 .map(host -> new InetSocketAddress(host, it.port())));
     }
 
-    /// Where this host's relay leads to the node. Throws [QueryException] without a peer.
+    /// Where this host's relay leads to the node. Throws `QueryException` without a peer.
     Optional<InetSocketAddress> byRelay() {
         return inspector.relayTo(epmdPort, node.toString());
     }

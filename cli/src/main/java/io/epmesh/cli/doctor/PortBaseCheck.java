@@ -1,6 +1,8 @@
 package io.epmesh.cli.doctor;
 
 import io.epmesh.base.network.Addresses;
+import io.epmesh.cli.doctor.inspection.Inspector;
+import io.epmesh.cli.doctor.report.CheckResults;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
 import io.epmesh.node.config.Configuration;

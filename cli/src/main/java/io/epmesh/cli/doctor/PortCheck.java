@@ -5,6 +5,9 @@ import static io.epmesh.cli.doctor.NodeWalk.otherLoopback;
 
 import io.epmesh.base.network.Addresses;
 import io.epmesh.cli.doctor.NodeWalk.Reply;
+import io.epmesh.cli.doctor.inspection.Inspector;
+import io.epmesh.cli.doctor.report.CheckResult;
+import io.epmesh.cli.doctor.report.CheckResults;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.node.handshake.Cookie;

@@ -1,7 +1,7 @@
 package io.epmesh.cli.doctor;
 
 import io.epmesh.cli.terminal.Words;
-import io.epmesh.relay.NotResumableReason;
+import io.epmesh.relay.listing.NotResumableReason;
 
 /// The words for why a connection would end with a peer that carries it.
 record RestartReason(String cause, String remedy) {

@@ -1,8 +1,9 @@
 package io.epmesh.cli.doctor;
 
-import io.epmesh.node.cables.CableEntry;
-import io.epmesh.relay.CableView;
-import io.epmesh.relay.NotResumableReason;
+import io.epmesh.cli.doctor.report.CheckResults;
+import io.epmesh.node.report.CableEntry;
+import io.epmesh.relay.listing.CableView;
+import io.epmesh.relay.listing.NotResumableReason;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;

@@ -3,6 +3,7 @@ package io.epmesh.cli.doctor;
 import static io.epmesh.cli.doctor.NodeWalk.isIpv6;
 
 import io.epmesh.cli.doctor.NodeWalk.Reply;
+import io.epmesh.cli.doctor.inspection.QueryException;
 import io.epmesh.node.handshake.Cookie;
 import io.epmesh.node.handshake.CookieResult;
 import io.epmesh.node.handshake.HandshakeResult;

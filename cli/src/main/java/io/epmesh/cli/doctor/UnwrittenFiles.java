@@ -1,7 +1,9 @@
 package io.epmesh.cli.doctor;
 
+import io.epmesh.cli.doctor.inspection.Inspector;
+import io.epmesh.cli.doctor.report.CheckResults;
 import io.epmesh.node.disk.UnwrittenFile;
-import io.epmesh.node.mesh.Readiness;
+import io.epmesh.node.report.Readiness;
 import java.util.List;
 
 /// Reports the files that the peer cannot write. Only the peer knows what they should hold.

@@ -7,7 +7,7 @@ import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Table;
 import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.node.config.Setting;
-import io.epmesh.node.http.MeshJson;
+import io.epmesh.node.json.MeshJson;
 import java.io.IOException;
 import java.util.List;
 

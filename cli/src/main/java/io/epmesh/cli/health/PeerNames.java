@@ -1,9 +1,9 @@
 package io.epmesh.cli.health;
 
 import io.epmesh.names.NaturalOrder;
-import io.epmesh.node.mesh.Status;
-import io.epmesh.node.mesh.Status.Lag;
-import io.epmesh.node.mesh.Status.PeerRef;
+import io.epmesh.node.report.Status;
+import io.epmesh.node.report.Status.Lag;
+import io.epmesh.node.report.Status.PeerRef;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

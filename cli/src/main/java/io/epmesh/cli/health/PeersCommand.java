@@ -9,7 +9,7 @@ import io.epmesh.cli.terminal.Table;
 import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.names.NaturalOrder;
 import io.epmesh.names.PeerEntry;
-import io.epmesh.node.http.MeshJson;
+import io.epmesh.node.json.MeshJson;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

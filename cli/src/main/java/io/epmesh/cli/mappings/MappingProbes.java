@@ -1,6 +1,6 @@
 package io.epmesh.cli.mappings;
 
-import io.epmesh.cli.doctor.EpmdResolution;
+import io.epmesh.cli.doctor.inspection.EpmdResolution;
 import io.epmesh.epmd.client.EpmdClient;
 import io.epmesh.epmd.client.EpmdResult;
 import io.epmesh.epmd.protocol.NodeName;

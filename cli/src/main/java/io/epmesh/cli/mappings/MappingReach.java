@@ -1,7 +1,7 @@
 package io.epmesh.cli.mappings;
 
 import io.epmesh.base.system.OwnAddresses;
-import io.epmesh.cli.doctor.EpmdResolution;
+import io.epmesh.cli.doctor.inspection.EpmdResolution;
 import io.epmesh.cli.terminal.Words;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;

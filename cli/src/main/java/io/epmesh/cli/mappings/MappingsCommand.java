@@ -9,7 +9,7 @@ import io.epmesh.cli.terminal.Table;
 import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.NaturalOrder;
-import io.epmesh.node.http.MeshJson;
+import io.epmesh.node.json.MeshJson;
 import java.io.IOException;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

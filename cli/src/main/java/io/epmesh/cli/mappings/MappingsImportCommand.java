@@ -17,7 +17,7 @@ import io.epmesh.names.MappingEntry;
 import io.epmesh.names.MappingRequest;
 import io.epmesh.node.config.ConfigurationException;
 import io.epmesh.node.config.Secrets;
-import io.epmesh.node.http.MeshJson;
+import io.epmesh.node.json.MeshJson;
 import java.io.FileInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;

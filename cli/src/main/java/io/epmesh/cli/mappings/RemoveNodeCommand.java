@@ -6,7 +6,7 @@ import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.names.FullName;
-import io.epmesh.node.http.MeshJson;
+import io.epmesh.node.json.MeshJson;
 import java.io.IOException;
 
 /// The command `remove-node`.

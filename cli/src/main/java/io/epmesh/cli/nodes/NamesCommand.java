@@ -7,7 +7,7 @@ import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
-import io.epmesh.node.http.MeshJson;
+import io.epmesh.node.json.MeshJson;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

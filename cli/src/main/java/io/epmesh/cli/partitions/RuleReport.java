@@ -3,10 +3,10 @@ package io.epmesh.cli.partitions;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Table;
 import io.epmesh.cli.terminal.Terminal;
-import io.epmesh.names.Event;
+import io.epmesh.names.events.Event;
 import io.epmesh.names.rules.RuleEntry;
-import io.epmesh.node.session.MeshClient;
-import io.epmesh.node.session.MeshClientException;
+import io.epmesh.node.session.client.MeshClient;
+import io.epmesh.node.session.client.MeshClientException;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -20,7 +20,7 @@ import io.epmesh.node.config.Setting;
 import io.epmesh.node.config.Sources;
 import io.epmesh.node.hosts.Inetrc;
 import io.epmesh.node.hosts.ResolverFile;
-import io.epmesh.node.http.MeshJson;
+import io.epmesh.node.json.MeshJson;
 import io.epmesh.node.tls.ErlFlags;
 import java.io.IOException;
 import java.net.Inet6Address;

@@ -5,7 +5,7 @@ import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.gossip.WriteOutcome;
-import io.epmesh.node.session.MeshClient;
+import io.epmesh.node.session.client.MeshClient;
 import java.io.IOException;
 
 /// The command `leave`.

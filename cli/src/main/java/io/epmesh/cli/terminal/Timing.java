@@ -1,7 +1,7 @@
 package io.epmesh.cli.terminal;
 
 import io.epmesh.base.threads.Deadlines;
-import io.epmesh.node.session.MeshClient;
+import io.epmesh.node.session.client.MeshClient;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;

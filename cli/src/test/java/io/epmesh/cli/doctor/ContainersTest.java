@@ -2,6 +2,11 @@ package io.epmesh.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.cli.doctor.inspection.FakeInspector;
+import io.epmesh.cli.doctor.inspection.Inspector;
+import io.epmesh.cli.doctor.inspection.PortOccupant;
+import io.epmesh.cli.doctor.report.CheckResult;
+import io.epmesh.cli.doctor.report.CheckResults;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.NodeEntry;
@@ -13,10 +18,10 @@ import io.epmesh.names.Scope;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.HostFacts;
 import io.epmesh.node.config.Sources;
-import io.epmesh.node.mesh.DivergenceTimes;
-import io.epmesh.node.mesh.Readiness;
-import io.epmesh.node.mesh.RefusedNode;
-import io.epmesh.node.mesh.Status;
+import io.epmesh.node.report.DivergenceTimes;
+import io.epmesh.node.report.Readiness;
+import io.epmesh.node.report.RefusedNode;
+import io.epmesh.node.report.Status;
 import java.net.InetAddress;
 import java.time.Instant;
 import java.util.List;

@@ -2,6 +2,11 @@ package io.epmesh.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.cli.doctor.inspection.FakeInspector;
+import io.epmesh.cli.doctor.inspection.Inspector;
+import io.epmesh.cli.doctor.inspection.Namespaces;
+import io.epmesh.cli.doctor.inspection.PortOccupant;
+import io.epmesh.cli.doctor.report.CheckResult;
 import io.epmesh.epmd.protocol.NamedPort;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.gossip.journal.Identity;
@@ -13,8 +18,8 @@ import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.HostFacts;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.config.Sources;
-import io.epmesh.node.mesh.DivergenceTimes;
-import io.epmesh.node.mesh.Status;
+import io.epmesh.node.report.DivergenceTimes;
+import io.epmesh.node.report.Status;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;

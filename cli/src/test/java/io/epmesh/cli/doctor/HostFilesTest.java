@@ -3,6 +3,8 @@ package io.epmesh.cli.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.epmesh.cli.doctor.report.CheckResult;
+import io.epmesh.cli.doctor.report.CheckResults;
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationKey;

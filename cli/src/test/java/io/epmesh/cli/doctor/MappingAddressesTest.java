@@ -3,12 +3,16 @@ package io.epmesh.cli.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.epmesh.cli.doctor.inspection.FakeInspector;
+import io.epmesh.cli.doctor.inspection.PortOccupant;
+import io.epmesh.cli.doctor.report.CheckResult;
+import io.epmesh.cli.doctor.report.CheckResults;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
-import io.epmesh.node.mesh.DivergenceTimes;
-import io.epmesh.node.mesh.Status;
+import io.epmesh.node.report.DivergenceTimes;
+import io.epmesh.node.report.Status;
 import java.net.InetAddress;
 import java.time.Instant;
 import java.util.List;

@@ -2,6 +2,9 @@ package io.epmesh.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.cli.doctor.inspection.FakeInspector;
+import io.epmesh.cli.doctor.inspection.PortOccupant;
+import io.epmesh.cli.doctor.report.CheckResult;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationException;
 import io.epmesh.node.config.HostFacts;

@@ -2,11 +2,14 @@ package io.epmesh.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.cli.doctor.inspection.FakeInspector;
+import io.epmesh.cli.doctor.inspection.PortOccupant;
+import io.epmesh.cli.doctor.report.CheckResult;
 import io.epmesh.names.FullName;
 import io.epmesh.node.Samples;
 import io.epmesh.node.config.Setting;
-import io.epmesh.node.mesh.DivergenceTimes;
-import io.epmesh.node.mesh.Status;
+import io.epmesh.node.report.DivergenceTimes;
+import io.epmesh.node.report.Status;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;

@@ -2,10 +2,12 @@ package io.epmesh.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.node.cables.CableEntry;
-import io.epmesh.relay.CableView;
-import io.epmesh.relay.NotResumableReason;
-import io.epmesh.relay.Treatment;
+import io.epmesh.cli.doctor.report.CheckResult;
+import io.epmesh.cli.doctor.report.CheckResults;
+import io.epmesh.node.report.CableEntry;
+import io.epmesh.relay.listing.CableView;
+import io.epmesh.relay.listing.NotResumableReason;
+import io.epmesh.relay.policy.Treatment;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

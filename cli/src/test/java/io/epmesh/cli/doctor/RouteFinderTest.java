@@ -1,9 +1,10 @@
 package io.epmesh.cli.doctor;
 
-import static io.epmesh.cli.doctor.FakeInspector.at;
+import static io.epmesh.cli.doctor.inspection.FakeInspector.at;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.cli.doctor.NodeRoute.Encryption;
+import io.epmesh.cli.doctor.inspection.FakeInspector;
 import io.epmesh.epmd.client.EpmdResult;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.PortInfo;

@@ -2,7 +2,10 @@ package io.epmesh.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.cli.doctor.Inspector.Transport;
+import io.epmesh.cli.doctor.inspection.FakeInspector;
+import io.epmesh.cli.doctor.inspection.Inspector.Transport;
+import io.epmesh.cli.doctor.report.CheckResult;
+import io.epmesh.cli.doctor.report.CheckResults;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
@@ -112,25 +115,6 @@ class TlsCheckTest {
         node("a@h1", HERE, "0.0.0.0", Transport.CLEAR_TEXT);
         inspector.withoutSsl.add(lastPort);
         assertThat(texts()).anyMatch(it -> it.startsWith("the release of a@h1 lacks"));
-    }
-
-    @Test
-    void lacksSsl_dependsOnBootScriptModeAndLibraries() throws Exception {
-        Path release = directory.resolve("root/shop");
-        Files.createDirectories(release.resolve("lib"));
-        Files.writeString(release.resolve("bare.boot"), "kernel stdlib");
-        Files.writeString(release.resolve("full.boot"), "kernel inet_tls_dist");
-        assertThat(lacksSsl("-root /shop -boot /shop/bare")).isTrue();
-        assertThat(lacksSsl("-root /shop -boot /shop/full -mode embedded")).isFalse();
-        assertThat(lacksSsl("-root /shop -boot /shop/unknown -mode")).isFalse();
-        Files.createDirectory(release.resolve("lib/ssl-11.0"));
-        assertThat(lacksSsl("-root /shop -boot /shop/bare")).isFalse();
-        assertThat(lacksSsl("-root /shop -boot /shop/bare -mode embedded")).isTrue();
-    }
-
-    private boolean lacksSsl(String commandLine) throws Exception {
-        Files.writeString(directory.resolve("cmdline"), commandLine.replace(' ', '\0'));
-        return new Release(directory).lacksSsl();
     }
 
     private void turnOn(String modeOfMeshKey) throws Exception {

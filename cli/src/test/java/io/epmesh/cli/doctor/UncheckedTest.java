@@ -2,12 +2,16 @@ package io.epmesh.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.cli.doctor.inspection.FakeInspector;
+import io.epmesh.cli.doctor.inspection.Inspector;
+import io.epmesh.cli.doctor.inspection.PortOccupant;
+import io.epmesh.cli.doctor.report.CheckResult;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.HostFacts;
 import io.epmesh.node.config.Sources;
-import io.epmesh.node.mesh.DivergenceTimes;
-import io.epmesh.node.mesh.Status;
+import io.epmesh.node.report.DivergenceTimes;
+import io.epmesh.node.report.Status;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;

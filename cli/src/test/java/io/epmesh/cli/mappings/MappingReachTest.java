@@ -2,7 +2,7 @@ package io.epmesh.cli.mappings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.cli.doctor.EpmdResolution;
+import io.epmesh.cli.doctor.inspection.EpmdResolution;
 import io.epmesh.cli.terminal.Words;
 import io.epmesh.epmd.client.EpmdResult;
 import io.epmesh.epmd.protocol.NodeName;

@@ -10,7 +10,7 @@ import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.node.Samples;
 import io.epmesh.node.mesh.FakeMesh;
-import io.epmesh.node.session.SessionServer;
+import io.epmesh.node.session.server.SessionServer;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.List;

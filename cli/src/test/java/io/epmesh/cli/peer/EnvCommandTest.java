@@ -10,7 +10,7 @@ import io.epmesh.cli.terminal.Timings;
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.mesh.FakeMesh;
-import io.epmesh.node.session.SessionServer;
+import io.epmesh.node.session.server.SessionServer;
 import io.epmesh.node.tls.MeshKeys;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;

@@ -1,8 +1,8 @@
 package io.epmesh.names.rules;
 
 import io.epmesh.names.FullName;
-import io.epmesh.names.NameTable;
 import io.epmesh.names.NodePattern;
+import io.epmesh.names.table.NameTable;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,9 +2,9 @@ package io.epmesh.names.rules;
 
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.FullName;
-import io.epmesh.names.NameTable;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodePattern;
+import io.epmesh.names.table.NameTable;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;

@@ -1,7 +1,8 @@
 package io.epmesh.node.cables;
 
-import io.epmesh.relay.Gatekeeper;
-import io.epmesh.relay.Policy;
+import io.epmesh.node.report.CableEntry;
+import io.epmesh.relay.policy.Gatekeeper;
+import io.epmesh.relay.policy.Policy;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 

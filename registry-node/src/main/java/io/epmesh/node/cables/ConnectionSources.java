@@ -2,11 +2,11 @@ package io.epmesh.node.cables;
 
 import io.epmesh.base.system.ClientProcess;
 import io.epmesh.base.system.OwnAddresses;
-import io.epmesh.names.NameTable;
+import io.epmesh.names.table.NameTable;
 import io.epmesh.node.local.LocalNode;
 import io.epmesh.node.local.PeerAddresses;
 import io.epmesh.node.lookup.TargetLocator;
-import io.epmesh.relay.SourceFinder;
+import io.epmesh.relay.policy.SourceFinder;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Collection;

@@ -1,5 +1,6 @@
 package io.epmesh.node.cables;
 
+import io.epmesh.node.report.CableEntry;
 import java.util.List;
 
 /// The cables of the mesh. Immutable.

@@ -1,11 +1,12 @@
 package io.epmesh.node.cables;
 
 import io.epmesh.names.FullName;
-import io.epmesh.names.NameTable;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodePattern;
 import io.epmesh.names.rules.Links;
 import io.epmesh.names.rules.RuleTable;
+import io.epmesh.names.table.NameTable;
+import io.epmesh.node.report.CableEntry;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;

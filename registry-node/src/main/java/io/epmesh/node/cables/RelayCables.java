@@ -1,12 +1,13 @@
 package io.epmesh.node.cables;
 
 import io.epmesh.gossip.PeerId;
-import io.epmesh.names.NameTable;
+import io.epmesh.names.table.NameTable;
 import io.epmesh.node.lookup.TargetLocator;
-import io.epmesh.relay.CableListing;
-import io.epmesh.relay.CableView;
-import io.epmesh.relay.Gatekeeper;
-import io.epmesh.relay.Policy;
+import io.epmesh.node.report.CableEntry;
+import io.epmesh.relay.listing.CableListing;
+import io.epmesh.relay.listing.CableView;
+import io.epmesh.relay.policy.Gatekeeper;
+import io.epmesh.relay.policy.Policy;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,6 @@ package io.epmesh.node.cables;
 
 import io.epmesh.gossip.MappingChange;
 import io.epmesh.gossip.PeerId;
-import io.epmesh.names.NameTable;
 import io.epmesh.names.rules.KnownRules;
 import io.epmesh.names.rules.Links;
 import io.epmesh.names.rules.NodePair;
@@ -14,6 +13,7 @@ import io.epmesh.names.rules.RuleResult;
 import io.epmesh.names.rules.RuleResult.Remark;
 import io.epmesh.names.rules.RuleTable;
 import io.epmesh.names.rules.Sides;
+import io.epmesh.names.table.NameTable;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

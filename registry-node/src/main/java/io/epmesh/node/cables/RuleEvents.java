@@ -2,8 +2,8 @@ package io.epmesh.node.cables;
 
 import io.epmesh.base.network.Effect;
 import io.epmesh.gossip.Dot;
-import io.epmesh.names.Event.Draft;
-import io.epmesh.names.Event.Kind;
+import io.epmesh.names.events.Event.Draft;
+import io.epmesh.names.events.Event.Kind;
 import io.epmesh.names.rules.KnownRules;
 import io.epmesh.names.rules.NodePair;
 import io.epmesh.names.rules.RuleEntry;

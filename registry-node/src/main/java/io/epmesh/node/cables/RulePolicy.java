@@ -2,11 +2,11 @@ package io.epmesh.node.cables;
 
 import io.epmesh.base.network.Effect;
 import io.epmesh.names.FullName;
-import io.epmesh.names.NameTable;
 import io.epmesh.names.rules.RuleTable;
-import io.epmesh.relay.Policy;
-import io.epmesh.relay.Policy.Span;
-import io.epmesh.relay.Treatment;
+import io.epmesh.names.table.NameTable;
+import io.epmesh.relay.policy.Policy;
+import io.epmesh.relay.policy.Policy.Span;
+import io.epmesh.relay.policy.Treatment;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;

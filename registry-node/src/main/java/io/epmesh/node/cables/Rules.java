@@ -4,6 +4,7 @@ import io.epmesh.names.rules.RuleId;
 import io.epmesh.names.rules.RuleRequest;
 import io.epmesh.names.rules.RuleResult;
 import io.epmesh.names.rules.Sides;
+import io.epmesh.node.report.CableList;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 

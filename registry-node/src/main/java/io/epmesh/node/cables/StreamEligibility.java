@@ -2,12 +2,13 @@ package io.epmesh.node.cables;
 
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.FullName;
-import io.epmesh.names.NameTable;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodeRegistration;
-import io.epmesh.relay.NotResumableReason;
-import io.epmesh.relay.Target;
-import io.epmesh.relay.Treatment;
+import io.epmesh.names.table.NameTable;
+import io.epmesh.node.report.Endpoint;
+import io.epmesh.relay.listing.NotResumableReason;
+import io.epmesh.relay.policy.Treatment;
+import io.epmesh.relay.target.Target;
 import java.util.Optional;
 
 /// Whether a client can have a stream to a node, by what the mesh knows now.

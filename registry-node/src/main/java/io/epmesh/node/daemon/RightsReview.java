@@ -2,11 +2,11 @@ package io.epmesh.node.daemon;
 
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.gossip.PeerId;
-import io.epmesh.names.NameTable;
 import io.epmesh.names.PeerDescription;
+import io.epmesh.names.table.NameTable;
 import io.epmesh.node.cables.PeerRelay;
 import io.epmesh.node.local.PeerAddresses;
-import io.epmesh.node.session.MeshSessions;
+import io.epmesh.node.session.server.MeshSessions;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.Set;

@@ -2,10 +2,10 @@ package io.epmesh.node.dns;
 
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.FullName;
-import io.epmesh.names.NameHistory;
-import io.epmesh.names.NameTable;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerDescription;
+import io.epmesh.names.table.NameTable;
+import io.epmesh.names.watch.NameHistory;
 import io.epmesh.node.lookup.DomainNames;
 import io.epmesh.node.lookup.HostLocator;
 import java.net.InetAddress;

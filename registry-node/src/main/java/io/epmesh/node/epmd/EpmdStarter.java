@@ -23,7 +23,7 @@ import io.epmesh.node.adoption.TakeoverCheck;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.mesh.Replication;
-import io.epmesh.node.session.MeshSessions;
+import io.epmesh.node.session.server.MeshSessions;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

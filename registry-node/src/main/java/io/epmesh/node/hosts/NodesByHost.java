@@ -1,8 +1,8 @@
 package io.epmesh.node.hosts;
 
 import io.epmesh.names.FullName;
-import io.epmesh.names.NameHistory;
-import io.epmesh.names.NameTable;
+import io.epmesh.names.table.NameTable;
+import io.epmesh.names.watch.NameHistory;
 import io.epmesh.node.lookup.DomainNames;
 import io.epmesh.node.lookup.HostNodes;
 import java.util.Collection;

@@ -1,6 +1,6 @@
 package io.epmesh.node.http;
 
-import io.epmesh.node.session.SendScheduler;
+import io.epmesh.node.session.server.SendScheduler;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;

@@ -2,14 +2,16 @@ package io.epmesh.node.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.epmesh.names.Event;
-import io.epmesh.names.EventHistory;
-import io.epmesh.names.EventId;
-import io.epmesh.names.NameUpdate;
-import io.epmesh.names.NameWatch;
+import io.epmesh.names.events.Event;
+import io.epmesh.names.events.EventHistory;
+import io.epmesh.names.events.EventId;
+import io.epmesh.names.watch.NameUpdate;
+import io.epmesh.names.watch.NameWatch;
+import io.epmesh.node.json.EventJson;
+import io.epmesh.node.json.MeshJson;
 import io.epmesh.node.mesh.Mesh;
-import io.epmesh.node.session.ChangeNotifier;
-import io.epmesh.node.session.SendScheduler;
+import io.epmesh.node.session.server.ChangeNotifier;
+import io.epmesh.node.session.server.SendScheduler;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.Unpooled;
@@ -37,7 +39,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Streams events to one connection. Owned by the thread `http`. Only the socket buffers data: the
 /// id of the last event sent determines the next batch. A client that stops reading is disconnected
-/// ([io.epmesh.node.session.WriteStallTimeout]), and can resume from the last id that it received.
+/// ([io.epmesh.node.session.server.WriteStallTimeout]), and can resume from the last id that it
+/// received.
 final class EventStream extends ChannelInboundHandlerAdapter {
     private static final System.Logger LOG = System.getLogger(EventStream.class.getName());
 

@@ -1,10 +1,10 @@
 package io.epmesh.node.http;
 
-import io.epmesh.names.EventId;
-import io.epmesh.names.NameVersion;
-import io.epmesh.names.NameWatch;
+import io.epmesh.names.events.EventId;
+import io.epmesh.names.watch.NameVersion;
+import io.epmesh.names.watch.NameWatch;
 import io.epmesh.node.mesh.Mesh;
-import io.epmesh.node.session.ChangeNotifier;
+import io.epmesh.node.session.server.ChangeNotifier;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;

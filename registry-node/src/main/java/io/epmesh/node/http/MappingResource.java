@@ -2,9 +2,10 @@ package io.epmesh.node.http;
 
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.FullName;
-import io.epmesh.names.MappingChanges;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.MappingRequest;
+import io.epmesh.names.table.MappingChanges;
+import io.epmesh.node.json.MeshJson;
 import io.epmesh.node.mesh.Mesh;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;

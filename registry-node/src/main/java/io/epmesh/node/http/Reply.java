@@ -1,8 +1,9 @@
 package io.epmesh.node.http;
 
 import io.epmesh.gossip.WriteOutcome;
-import io.epmesh.node.mesh.Staleness;
-import io.epmesh.node.session.ListParts;
+import io.epmesh.node.json.MeshJson;
+import io.epmesh.node.report.Staleness;
+import io.epmesh.node.session.server.ListParts;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpHeaderNames;

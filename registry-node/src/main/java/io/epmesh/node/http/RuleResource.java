@@ -6,6 +6,7 @@ import io.epmesh.names.rules.RuleRequest;
 import io.epmesh.names.rules.RuleResult;
 import io.epmesh.names.rules.Sides;
 import io.epmesh.node.cables.Rules;
+import io.epmesh.node.json.CableJson;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;

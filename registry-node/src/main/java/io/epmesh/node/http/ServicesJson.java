@@ -1,7 +1,8 @@
 package io.epmesh.node.http;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.epmesh.names.NameTable;
+import io.epmesh.names.table.NameTable;
+import io.epmesh.node.json.MeshJson;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.epmesh.node.local;
 
 import io.epmesh.base.network.Addresses;
 import io.epmesh.names.FullName;
-import io.epmesh.names.NameTable;
+import io.epmesh.names.table.NameTable;
 import io.epmesh.node.config.HostFacts;
 import java.lang.System.Logger.Level;
 import java.util.List;

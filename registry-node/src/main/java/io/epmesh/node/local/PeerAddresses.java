@@ -2,8 +2,8 @@ package io.epmesh.node.local;
 
 import io.epmesh.base.network.Addresses;
 import io.epmesh.gossip.PeerId;
-import io.epmesh.names.NameTable;
 import io.epmesh.names.PeerDescription;
+import io.epmesh.names.table.NameTable;
 import java.net.InetAddress;
 import java.util.Set;
 import java.util.function.Supplier;

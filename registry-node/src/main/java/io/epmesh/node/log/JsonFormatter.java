@@ -2,8 +2,8 @@ package io.epmesh.node.log;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.epmesh.names.Event;
-import io.epmesh.node.http.EventJson;
+import io.epmesh.names.events.Event;
+import io.epmesh.node.json.EventJson;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;

@@ -2,9 +2,9 @@ package io.epmesh.node.lookup;
 
 import io.epmesh.base.network.Addresses;
 import io.epmesh.gossip.PeerId;
-import io.epmesh.names.NameTable;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerDescription;
+import io.epmesh.names.table.NameTable;
 import java.net.InetAddress;
 import java.util.Comparator;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.epmesh.node.lookup;
 
 import io.epmesh.gossip.PeerId;
-import io.epmesh.names.NameTable;
 import io.epmesh.names.NodeEntry;
+import io.epmesh.names.table.NameTable;
 import java.util.List;
 import java.util.stream.Stream;
 

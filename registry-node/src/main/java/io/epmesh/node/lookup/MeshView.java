@@ -1,7 +1,7 @@
 package io.epmesh.node.lookup;
 
-import io.epmesh.names.NameHistory;
 import io.epmesh.names.PeerDescription;
+import io.epmesh.names.watch.NameHistory;
 import java.util.List;
 
 /// What the peer knows of the mesh, for DNS and the hosts file. Any thread may call; nothing

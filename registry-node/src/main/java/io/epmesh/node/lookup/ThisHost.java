@@ -1,7 +1,7 @@
 package io.epmesh.node.lookup;
 
 import io.epmesh.base.system.OwnAddresses;
-import io.epmesh.names.NameLookup;
+import io.epmesh.names.table.NameLookup;
 import io.epmesh.node.local.HostAliases;
 import io.epmesh.node.local.LocalNode;
 import io.epmesh.node.local.LocalNodes;

@@ -1,7 +1,7 @@
 package io.epmesh.node.mesh;
 
-import io.epmesh.names.Event;
-import io.epmesh.names.EventHistory;
+import io.epmesh.names.events.Event;
+import io.epmesh.names.events.EventHistory;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Instant;

@@ -1,14 +1,17 @@
 package io.epmesh.node.mesh;
 
 import io.epmesh.gossip.WriteOutcome;
-import io.epmesh.names.EventHistory;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.MappingRequest;
-import io.epmesh.names.NameHistory;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.Scope;
+import io.epmesh.names.events.EventHistory;
+import io.epmesh.names.watch.NameHistory;
+import io.epmesh.node.report.Readiness;
+import io.epmesh.node.report.Staleness;
+import io.epmesh.node.report.Status;
 import java.time.Instant;
 import java.util.Iterator;
 import java.util.Optional;

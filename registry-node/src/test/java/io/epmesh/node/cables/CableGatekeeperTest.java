@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.names.MeshState;
 import io.epmesh.node.lookup.Resolver;
 import io.epmesh.node.lookup.Resolvers;
-import io.epmesh.relay.Gatekeeper.Limit;
+import io.epmesh.relay.policy.Gatekeeper.Limit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.names.FullName;
 import io.epmesh.names.MeshState;
-import io.epmesh.names.NameTable;
 import io.epmesh.names.PeerDescription;
+import io.epmesh.names.table.NameTable;
 import io.epmesh.node.local.LocalNode;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

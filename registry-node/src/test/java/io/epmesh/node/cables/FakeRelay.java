@@ -1,8 +1,9 @@
 package io.epmesh.node.cables;
 
-import io.epmesh.relay.Gatekeeper;
-import io.epmesh.relay.Policy;
-import io.epmesh.relay.Treatment;
+import io.epmesh.node.report.CableEntry;
+import io.epmesh.relay.policy.Gatekeeper;
+import io.epmesh.relay.policy.Policy;
+import io.epmesh.relay.policy.Treatment;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -3,9 +3,9 @@ package io.epmesh.node.cables;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.names.MeshState;
-import io.epmesh.names.NameTable;
 import io.epmesh.names.rules.RuleTable;
 import io.epmesh.names.rules.Sides;
+import io.epmesh.names.table.NameTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

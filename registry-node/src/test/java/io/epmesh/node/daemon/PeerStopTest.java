@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.epmesh.epmd.client.EpmdResult;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.local.Nodes;
-import io.epmesh.node.session.RegisteringClient;
+import io.epmesh.node.session.server.RegisteringClient;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;

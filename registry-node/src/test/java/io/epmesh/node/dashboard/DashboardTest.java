@@ -13,7 +13,7 @@ import io.epmesh.names.rules.RuleRequest;
 import io.epmesh.names.rules.Sides;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.daemon.RunningPeer;
-import io.epmesh.node.session.MeshClient;
+import io.epmesh.node.session.client.MeshClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.daemon.RunningPeer;
-import io.epmesh.node.session.MeshClient;
+import io.epmesh.node.session.client.MeshClient;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;

@@ -11,7 +11,7 @@ import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.daemon.RunningPeer;
 import io.epmesh.node.handshake.DistributionHandshake;
-import io.epmesh.node.session.RegisteringClient;
+import io.epmesh.node.session.server.RegisteringClient;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;

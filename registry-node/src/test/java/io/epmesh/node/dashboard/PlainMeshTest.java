@@ -8,7 +8,7 @@ import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.daemon.RunningPeer;
-import io.epmesh.node.session.MeshClient;
+import io.epmesh.node.session.client.MeshClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.epmesh.epmd.client.EpmdResult;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.node.daemon.RunningPeer;
-import io.epmesh.node.session.MeshClient;
+import io.epmesh.node.session.client.MeshClient;
 import java.awt.image.BufferedImage;
 import java.awt.image.DataBuffer;
 import java.awt.image.IndexColorModel;

@@ -25,7 +25,7 @@ import io.epmesh.node.lookup.Resolver;
 import io.epmesh.node.lookup.Resolvers;
 import io.epmesh.node.lookup.ThisHost;
 import io.epmesh.relay.RelayLimits;
-import io.epmesh.relay.SourceFinder;
+import io.epmesh.relay.policy.SourceFinder;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.base.system.ResolvConf;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MeshState;
-import io.epmesh.names.NameTable;
+import io.epmesh.names.table.NameTable;
 import io.epmesh.node.hosts.BackgroundChecks.Result;
 import io.epmesh.node.local.HostAliases;
 import io.epmesh.node.lookup.HostNodes;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.gossip.UnavailableException;
 import io.epmesh.node.config.Operator;
+import io.epmesh.node.json.MeshJson;
 import io.epmesh.node.mesh.FakeMesh;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

@@ -2,13 +2,13 @@ package io.epmesh.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.names.Event;
-import io.epmesh.names.EventHistory;
 import io.epmesh.names.MeshState;
+import io.epmesh.names.events.Event;
+import io.epmesh.names.events.EventHistory;
 import io.epmesh.node.Samples;
 import io.epmesh.node.config.Operator;
 import io.epmesh.node.mesh.FakeMesh;
-import io.epmesh.node.session.WriteStallTimeout;
+import io.epmesh.node.session.server.WriteStallTimeout;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;

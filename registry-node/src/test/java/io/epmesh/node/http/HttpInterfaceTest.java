@@ -9,7 +9,7 @@ import io.epmesh.names.rules.RuleResult;
 import io.epmesh.node.Samples;
 import io.epmesh.node.config.Operator;
 import io.epmesh.node.mesh.FakeMesh;
-import io.epmesh.node.mesh.Status;
+import io.epmesh.node.report.Status;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.epmesh.node.Samples;
 import io.epmesh.node.mesh.FakeMesh;
-import io.epmesh.node.mesh.Readiness;
+import io.epmesh.node.report.Readiness;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

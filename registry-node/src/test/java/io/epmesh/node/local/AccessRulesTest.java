@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.epmd.admission.Access.Wish;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.names.MeshState;
-import io.epmesh.names.NameTable;
+import io.epmesh.names.table.NameTable;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.HostFacts;

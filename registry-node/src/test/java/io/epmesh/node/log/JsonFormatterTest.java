@@ -2,7 +2,7 @@ package io.epmesh.node.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.names.EventHistory;
+import io.epmesh.names.events.EventHistory;
 import io.epmesh.node.Samples;
 import java.time.Instant;
 import java.util.List;

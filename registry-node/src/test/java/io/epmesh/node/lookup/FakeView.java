@@ -1,9 +1,9 @@
 package io.epmesh.node.lookup;
 
 import io.epmesh.names.MeshState;
-import io.epmesh.names.NameHistory;
-import io.epmesh.names.NameTable;
 import io.epmesh.names.PeerDescription;
+import io.epmesh.names.table.NameTable;
+import io.epmesh.names.watch.NameHistory;
 import java.util.List;
 
 /// The mesh as peer 1 sees it, set by a test.

@@ -1,7 +1,7 @@
 package io.epmesh.node.lookup;
 
 import io.epmesh.base.system.OwnAddresses;
-import io.epmesh.names.NameLookup;
+import io.epmesh.names.table.NameLookup;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.RelayMode;
 import io.epmesh.node.config.StaticPort;

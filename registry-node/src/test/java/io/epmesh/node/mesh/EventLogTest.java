@@ -2,8 +2,8 @@ package io.epmesh.node.mesh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.names.Event.Draft;
-import io.epmesh.names.Event.Kind;
+import io.epmesh.names.events.Event.Draft;
+import io.epmesh.names.events.Event.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,9 +2,9 @@ package io.epmesh.node.mesh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.names.EventHistory;
 import io.epmesh.names.MeshState;
-import io.epmesh.names.NameHistory;
+import io.epmesh.names.events.EventHistory;
+import io.epmesh.names.watch.NameHistory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

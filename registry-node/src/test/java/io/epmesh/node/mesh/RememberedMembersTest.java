@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.gossip.Changes;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.names.MeshState;
-import io.epmesh.names.NameTable;
+import io.epmesh.names.table.NameTable;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;

@@ -1,0 +1,42 @@
+package io.epmesh.cli.doctor.peers;
+
+import io.epmesh.base.network.Addresses;
+import io.epmesh.base.network.HostPort;
+import io.epmesh.cli.doctor.report.CheckResults;
+import io.epmesh.names.PeerEntry;
+import io.epmesh.node.report.Status;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// The hosts that this host's peer has seen with another key. It knows them even if `doctor` cannot
+/// read the key, and even if they never were in the mesh.
+final class OtherKeys {
+    static final String ADVICE =
+            "copy one key file to all hosts; a running peer reads it within seconds";
+
+    private OtherKeys() {}
+
+    /// Whether the key is why a member is down.
+    static boolean has(PeerEntry peer, Status status) {
+        return peer.state() == PeerEntry.State.ORPHANED
+                && host(peer).filter(status.network().otherKeys()::contains).isPresent();
+    }
+
+    /// Only a note, since any host can call with any key.
+    static void ofStrangers(List<PeerEntry> members, Status status, CheckResults results) {
+        List<String> strangers = new ArrayList<>(status.network().otherKeys());
+        members.forEach(it -> host(it).ifPresent(strangers::remove));
+        if (!strangers.isEmpty()) {
+            results.note(
+                    "key",
+                    "a different key is in use at " + String.join(", ", strangers),
+                    "if that host belongs to this mesh, " + ADVICE);
+        }
+    }
+
+    private static Optional<String> host(PeerEntry peer) {
+        return HostPort.parseAddress(peer.gossipAddress())
+                .map(it -> Addresses.text(it.getAddress()));
+    }
+}

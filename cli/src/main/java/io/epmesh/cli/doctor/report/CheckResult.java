@@ -1,0 +1,39 @@
+package io.epmesh.cli.doctor.report;
+
+/// The result of one step of a check: well, wrong, or not checked.
+///
+/// @param step what was checked, in a word or two
+/// @param isOk false makes the command fail: for a mistake, and for a check that should have worked
+/// @param isChecked false if the step says nothing about whether its subject works
+/// @param text what was found, or why nothing was, as a clause
+/// @param advice what to fix or improve; empty if there is nothing to do
+/// @param isHardening whether the advice only makes something safer that works
+public record CheckResult(
+        String step,
+        boolean isOk,
+        boolean isChecked,
+        String text,
+        String advice,
+        boolean isHardening) {
+    /// A result that is not about hardening.
+    public CheckResult(String step, boolean isOk, boolean isChecked, String text, String advice) {
+        this(step, isOk, isChecked, text, advice, false);
+    }
+
+    /// The result of a step that was checked.
+    public CheckResult(String step, boolean isOk, String text, String advice) {
+        this(step, isOk, true, text, advice);
+    }
+
+    public static CheckResult ok(String step, String text) {
+        return new CheckResult(step, true, text, "");
+    }
+
+    public static CheckResult wrong(String step, String text, String advice) {
+        return new CheckResult(step, false, text, advice);
+    }
+
+    public static CheckResult failed(String step, String text, String advice) {
+        return new CheckResult(step, false, false, text, advice);
+    }
+}

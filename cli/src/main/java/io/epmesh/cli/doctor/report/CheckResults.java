@@ -1,0 +1,62 @@
+package io.epmesh.cli.doctor.report;
+
+import io.epmesh.cli.doctor.inspection.QueryException;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Collects the results of one run, in order. A recorded result is final. Not thread-safe.
+public final class CheckResults {
+    private final List<CheckResult> found = new ArrayList<>();
+
+    public void ok(String step, String text) {
+        add(CheckResult.ok(step, text));
+    }
+
+    public void wrong(String step, String text, String advice) {
+        add(CheckResult.wrong(step, text, advice));
+    }
+
+    /// Records something that works, but could be better.
+    public void note(String step, String text, String advice) {
+        add(new CheckResult(step, true, text, advice));
+    }
+
+    /// Records something that works, but could be safer.
+    public void hardening(String step, String text, String advice) {
+        add(new CheckResult(step, true, true, text, advice, true));
+    }
+
+    /// Records a step that cannot be checked from here, which is no mistake.
+    public void skipped(String step, String text, String advice) {
+        add(new CheckResult(step, true, false, text, advice));
+    }
+
+    /// Records a check that should have been possible.
+    public void failed(String step, String text, String advice) {
+        add(CheckResult.failed(step, text, advice));
+    }
+
+    /// Runs a check up to its first question that gets no answer.
+    public void attempt(String step, Runnable check) {
+        try {
+            check.run();
+        } catch (QueryException e) {
+            unanswered(step, e);
+        }
+    }
+
+    public void unanswered(String step, QueryException e) {
+        failed(
+                step,
+                "not checked: " + e.getMessage(),
+                "try again; if that fails too, check the peer's log");
+    }
+
+    public void add(CheckResult result) {
+        found.add(result);
+    }
+
+    public List<CheckResult> all() {
+        return List.copyOf(found);
+    }
+}

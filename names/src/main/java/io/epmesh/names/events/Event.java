@@ -1,0 +1,129 @@
+package io.epmesh.names.events;
+
+import java.lang.System.Logger.Level;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// A change that one peer has seen, as its log, the mesh session and HTTP report it.
+/// `docs/monitoring.md` lists the kinds and their fields.
+///
+/// @param at when the peer saw the change, by its clock
+/// @param kind text of a [Kind], or of a kind from a later version
+/// @param fields in the order of the kind, each key once
+public record Event(EventId id, Instant at, String kind, List<Field> fields) {
+    private static final Pattern PLAIN = Pattern.compile("[^\\s\"=\\\\\\p{Cntrl}]+");
+
+    public Event {
+        fields = List.copyOf(fields);
+    }
+
+    /// One field of an event.
+    ///
+    /// @param key short, in lower-case letters and hyphens
+    /// @param value any text; it may be untrusted
+    public record Field(String key, String value) {}
+
+    /// {@return the value of a field; empty if the event does not have it}
+    public Optional<String> field(String key) {
+        return fields.stream().filter(f -> f.key().equals(key)).map(Field::value).findFirst();
+    }
+
+    /// {@return `kind key=value … id=…`; all values but plain words are quoted}
+    @Override
+    public String toString() {
+        StringBuilder line = new StringBuilder(kind);
+        fields.forEach(f -> line.append(' ').append(f.key()).append('=').append(quoted(f.value())));
+        return line.append(" id=").append(id).toString();
+    }
+
+    private static String quoted(String value) {
+        return PLAIN.matcher(value).matches()
+                ? value
+                : '"' + value.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
+    }
+
+    /// A kind of event.
+    public enum Kind {
+        /// This peer has started, or has taken a new identity.
+        STARTED(Level.DEBUG),
+        /// A node has registered, or registered again.
+        REGISTERED(Level.DEBUG),
+        /// A node survived its peer's restart and keeps its registration.
+        ADOPTED(Level.DEBUG),
+        /// A node has given its full name; another host part had been assumed.
+        NAMED(Level.DEBUG),
+        /// A node has ended, or its peer has left.
+        LOST(Level.DEBUG),
+        /// The node's peer is dead.
+        ORPHANED(Level.DEBUG),
+        /// An orphaned or withdrawn node is back with its peer.
+        RETURNED(Level.DEBUG),
+        /// An orphaned node could not be verified.
+        WITHDRAWN(Level.DEBUG),
+        /// A name now has several entries.
+        CONFLICT(Level.INFO),
+        /// A name has at most one entry again.
+        SETTLED(Level.INFO),
+        /// A mapping was put.
+        MAPPED(Level.INFO),
+        /// A mapping was removed.
+        UNMAPPED(Level.INFO),
+        /// Another peer is up: it is new, or has restarted.
+        PEER_UP(Level.INFO),
+        /// A peer that kept running is reachable again: a partition has healed.
+        PEER_MERGED(Level.INFO),
+        /// Another peer was declared dead.
+        PEER_ORPHANED(Level.INFO),
+        /// Another peer has left or was forgotten.
+        PEER_LEFT(Level.INFO),
+        /// Another peer exceeds its limits.
+        PEER_QUARANTINED(Level.INFO),
+        /// Another peer is within its limits again.
+        PEER_RELEASED(Level.INFO),
+        /// Cables are cut.
+        CUT(Level.INFO),
+        /// Cables are slowed.
+        SLOWED(Level.INFO),
+        /// Cables are open again: someone fixed them.
+        FIXED(Level.INFO),
+        /// Cables are open again: the order has expired.
+        CUT_OVER(Level.INFO);
+
+        private final Level level;
+
+        Kind(Level level) {
+            this.level = level;
+        }
+
+        /// {@return the log level; debug for single nodes, and where another log line says the
+        /// same}
+        public Level level() {
+            return level;
+        }
+
+        /// {@return the kind as users see it}
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
+    /// An event that is not yet in the history.
+    public record Draft(Kind kind, List<Field> fields) {
+        /// {@return a draft without fields}
+        public static Draft of(Kind kind) {
+            return new Draft(kind, List.of());
+        }
+
+        /// {@return a copy with one more field}
+        public Draft with(String key, Object value) {
+            List<Field> more = new ArrayList<>(fields);
+            more.add(new Field(key, value.toString()));
+            return new Draft(kind, List.copyOf(more));
+        }
+    }
+}

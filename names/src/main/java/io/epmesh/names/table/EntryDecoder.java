@@ -1,0 +1,132 @@
+package io.epmesh.names.table;
+
+import io.epmesh.base.bytes.Bytes;
+import io.epmesh.gossip.Finding;
+import io.epmesh.gossip.Key;
+import io.epmesh.gossip.Mapping;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.Snapshot;
+import io.epmesh.gossip.Snapshot.OwnerView;
+import io.epmesh.gossip.Snapshot.Phase;
+import io.epmesh.names.FullName;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.NodeEntry.HostIs;
+import io.epmesh.names.NodeEntry.Source;
+import io.epmesh.names.NodeEntry.Standing;
+import io.epmesh.names.NodeEntry.State;
+import io.epmesh.names.NodeMapping;
+import io.epmesh.names.NodeRegistration;
+import io.epmesh.names.PeerDescription;
+import io.epmesh.names.PeerHosts;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
+
+/// Turns replicated values into entries, as one peer sees them.
+///
+/// @param descriptions the decoded descriptions of the snapshot's peers
+/// @param hosts the hosts of those peers
+record EntryDecoder(
+        PeerId self,
+        Snapshot snapshot,
+        PMap<PeerId, PeerDescription> descriptions,
+        PeerHosts hosts) {
+    static EntryDecoder empty(PeerId self) {
+        Snapshot nothing = new Snapshot(self, HashTreePMap.empty(), HashTreePMap.empty());
+        return new EntryDecoder(self, nothing, HashTreePMap.empty(), PeerHosts.empty(self));
+    }
+
+    /// The decoder of the next snapshot.
+    ///
+    /// @param changed the peers whose phase or description may differ
+    EntryDecoder next(Snapshot newer, Set<PeerId> changed) {
+        PMap<PeerId, PeerDescription> after = descriptions;
+        for (PeerId peer : changed) {
+            OwnerView owner = newer.owners().get(peer);
+            Bytes value = owner == null ? null : owner.entries().get(PeerDescription.KEY);
+            Optional<PeerDescription> description =
+                    value == null ? Optional.empty() : PeerDescription.decode(value);
+            after =
+                    description.isPresent()
+                            ? after.plus(peer, description.get())
+                            : after.minus(peer);
+        }
+        return new EntryDecoder(self, newer, after, hosts.next(newer, after, changed));
+    }
+
+    /// The entry of a value; empty if it is missing, withdrawn, another host's `localhost`, or of a
+    /// layout or name that this version does not know.
+    Optional<RankedEntry> at(RankedEntry.Ref ref) {
+        if (ref.owner().isEmpty()) {
+            return Optional.ofNullable(snapshot.mappings().get(ref.key()))
+                    .flatMap(mapping -> mapped(ref, mapping));
+        }
+        PeerId owner = ref.owner().get();
+        return registration(owner, ref.key())
+                .filter(entry -> owner.equals(self) || !entry.node().hasLoopbackHost())
+                .map(entry -> new RankedEntry(ref, entry, false, false));
+    }
+
+    /// As [#at], but also for another host's `localhost`.
+    Optional<NodeEntry> registration(PeerId peer, Key key) {
+        return Optional.ofNullable(snapshot.owners().get(peer))
+                .filter(owner -> owner.findings().get(key) != Finding.GONE)
+                .flatMap(owner ->
+                        Optional.ofNullable(owner.entries().get(key))
+                                .flatMap(value -> NodeRegistration.decode(key, value))
+                                .flatMap(node -> registered(node, owner)));
+    }
+
+    /// Whether an address literal belongs to a peer's host.
+    boolean isAddressOf(PeerId peer, String address) {
+        PeerDescription description = descriptions.get(peer);
+        return description != null
+                && (description.advertise().contains(address)
+                        || description.hosts().contains(address)
+                        || (peer.equals(self) && FullName.isLoopback(address)));
+    }
+
+    /// This host's names, the canonical one first.
+    List<String> hostsHere() {
+        return Optional.ofNullable(descriptions.get(self))
+                .map(PeerDescription::hosts)
+                .orElse(List.of());
+    }
+
+    private Optional<NodeEntry> registered(NodeRegistration node, OwnerView owner) {
+        PeerDescription description = descriptions.get(owner.id());
+        if (description == null) {
+            return Optional.empty();
+        }
+        return node.entry(
+                owner.id(), owner.phase() == Phase.LIVING ? State.UP : State.ORPHANED, description);
+    }
+
+    private Optional<RankedEntry> mapped(RankedEntry.Ref ref, Mapping mapping) {
+        return NodeMapping.decode(ref.key(), mapping.winner().value())
+                .filter(node ->
+                        !FullName.isLoopback(node.node().host())
+                                || hostsHere().contains(node.writer()))
+                .map(node -> new RankedEntry(ref, entry(node, mapping), node.override(), false));
+    }
+
+    private NodeEntry entry(NodeMapping node, Mapping mapping) {
+        return new NodeEntry(
+                node.node(),
+                HostIs.VERIFIED,
+                node.addressAmong(hosts),
+                node.port(),
+                NodeEntry.Type.NORMAL,
+                Source.MAPPING,
+                State.UP,
+                Optional.empty(),
+                OptionalLong.empty(),
+                Instant.ofEpochMilli(mapping.winner().wallMillis()),
+                NodeEntry.Protocol.UNREGISTERED,
+                Standing.SOLE);
+    }
+}

@@ -1,0 +1,66 @@
+package io.epmesh.names.table;
+
+import io.epmesh.gossip.Key;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.Snapshot;
+import io.epmesh.names.FollowedHost;
+import io.epmesh.names.NodeMapping;
+import io.epmesh.names.PeerHosts;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
+import org.pcollections.TreePSet;
+
+/// The mappings that follow each host, so that a change of a peer does not visit all mappings.
+/// Immutable.
+///
+/// @param byHost no set is empty
+record Followers(PMap<FollowedHost, TreePSet<Key>> byHost) {
+    static final Followers NONE = new Followers(HashTreePMap.empty());
+
+    /// The followers of the next snapshot.
+    Followers next(Snapshot before, Snapshot after, Set<Key> changed) {
+        PMap<FollowedHost, TreePSet<Key>> next = byHost;
+        for (Key key : changed) {
+            Optional<FollowedHost> was = followed(key, before);
+            if (was.isPresent()) {
+                TreePSet<Key> rest = next.getOrDefault(was.get(), TreePSet.empty()).minus(key);
+                next = rest.isEmpty() ? next.minus(was.get()) : next.plus(was.get(), rest);
+            }
+            Optional<FollowedHost> is = followed(key, after);
+            if (is.isPresent()) {
+                next = next.plus(is.get(), next.getOrDefault(is.get(), TreePSet.empty()).plus(key));
+            }
+        }
+        return new Followers(next);
+    }
+
+    /// The mappings that may lead elsewhere after some peers have changed.
+    @SuppressWarnings("ReferenceEquality") // it is the same object if no host has changed
+    Stream<Key> of(Set<PeerId> peers, PeerHosts before, PeerHosts after) {
+        Set<String> names =
+                peers.stream()
+                        .filter(id -> !before.ofPeer(id).equals(after.ofPeer(id)))
+                        .flatMap(id -> Stream.of(before.ofPeer(id), after.ofPeer(id)))
+                        .flatMap(Optional::stream)
+                        .flatMap(host -> host.names().stream())
+                        .collect(Collectors.toSet());
+        if (before == after) {
+            return Stream.empty();
+        }
+        return byHost.entrySet().stream()
+                .filter(it ->
+                        names.contains(it.getKey().name())
+                                || it.getKey().peer().filter(peers::contains).isPresent())
+                .flatMap(it -> it.getValue().stream());
+    }
+
+    private static Optional<FollowedHost> followed(Key key, Snapshot snapshot) {
+        return Optional.ofNullable(snapshot.mappings().get(key))
+                .flatMap(mapping -> NodeMapping.decode(key, mapping.winner().value()))
+                .flatMap(mapping -> mapping.target().follows());
+    }
+}

@@ -1,0 +1,490 @@
+package io.epmesh.names.table;
+
+import io.epmesh.gossip.Changes;
+import io.epmesh.gossip.Key;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.Snapshot;
+import io.epmesh.gossip.Snapshot.OwnerView;
+import io.epmesh.gossip.Snapshot.Phase;
+import io.epmesh.names.FullName;
+import io.epmesh.names.MappingEntry;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.NodeEntry.HostIs;
+import io.epmesh.names.NodeRegistration;
+import io.epmesh.names.PeerDescription;
+import io.epmesh.names.PeerHosts;
+import io.epmesh.names.table.RankedEntry.Ref;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
+import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
+
+/// The entries of a snapshot by full name. Immutable; any thread. The cost of an update depends on
+/// what has changed.
+///
+/// If a full name has several entries, all peers that know the same ones return the same winner,
+/// see [RankedEntry#WINNER_FIRST]. The exception is a mapping that overrides a registration: it
+/// wins on all hosts but the node's own.
+public final class NameTable {
+    private final EntryDecoder entries;
+
+    /// This peer's id as entries carry it. Cached, since each lookup of a full name compares it.
+    private final Optional<String> selfId;
+
+    /// Invariant: maps the reference of each entry to its full name.
+    private final PMap<Ref, FullName> names;
+
+    /// Invariant: the same entries, ranked; no list is empty.
+    private final TreePMap<FullName, List<RankedEntry>> byName;
+
+    private final Here here;
+
+    private final Listings listings;
+
+    /// Names whose entries may differ from the previous table.
+    private final Set<FullName> touched;
+
+    /// The touched names whose winner differs.
+    private final List<FullName> changed;
+
+    /// The part of the table that concerns this host.
+    ///
+    /// @param names those that have an entry of this host, see [NameTable#isHere]
+    /// @param overridden the registrations of this peer that a mapping overrides, with its port
+    private record Here(TreePSet<FullName> names, PMap<FullName, Integer> overridden) {
+        Here with(FullName name, List<RankedEntry> ranked, EntryDecoder now) {
+            Optional<Integer> port =
+                    ranked.stream()
+                            .filter(one -> one.override() && one.shadowed())
+                            .map(one -> one.entry().port())
+                            .findFirst();
+            return new Here(
+                    ranked.stream().anyMatch(one -> isHere(one, now))
+                            ? names.plus(name)
+                            : names.minus(name),
+                    port.isPresent() ? overridden.plus(name, port.get()) : overridden.minus(name));
+        }
+    }
+
+    private NameTable(
+            EntryDecoder entries,
+            PMap<Ref, FullName> names,
+            TreePMap<FullName, List<RankedEntry>> byName,
+            Here here,
+            Listings listings,
+            Set<FullName> touched,
+            List<FullName> changed) {
+        this.entries = entries;
+        this.selfId = Optional.of(entries.self().toString());
+        this.names = names;
+        this.byName = byName;
+        this.here = here;
+        this.listings = listings;
+        this.touched = touched;
+        this.changed = changed;
+    }
+
+    /// {@return an empty table}
+    public static NameTable empty(PeerId self) {
+        return new NameTable(
+                EntryDecoder.empty(self),
+                HashTreePMap.<Ref, FullName>empty(),
+                TreePMap.<FullName, List<RankedEntry>>empty(),
+                new Here(TreePSet.empty(), HashTreePMap.empty()),
+                Listings.EMPTY,
+                Set.of(),
+                List.of());
+    }
+
+    /// The table of the next snapshot.
+    ///
+    /// @param changes how it differs from this table's
+    public NameTable next(Snapshot newer, Changes changes) {
+        Set<PeerId> reloaded = new HashSet<>(changes.owners());
+        changes.entries()
+                .forEach((owner, keys) -> {
+                    if (keys.contains(PeerDescription.KEY)) {
+                        reloaded.add(owner);
+                    }
+                });
+        EntryDecoder now = entries.next(newer, reloaded);
+        PMap<Ref, FullName> newNames = names;
+        TreePMap<FullName, List<RankedEntry>> newByName = byName;
+        Set<FullName> affected = new HashSet<>();
+        for (Ref ref : touched(now, changes, reloaded)) {
+            FullName was = newNames.get(ref);
+            if (was != null) {
+                affected.add(was);
+                newNames = newNames.minus(ref);
+                newByName = without(newByName, was, ref, now);
+            }
+            Optional<RankedEntry> found = now.at(ref);
+            if (found.isPresent()) {
+                FullName name = found.get().entry().node();
+                affected.add(name);
+                newNames = newNames.plus(ref, name);
+                newByName = with(newByName, found.get(), now);
+            }
+        }
+        TreePMap<FullName, List<RankedEntry>> after = newByName;
+        Here newHere = here;
+        for (FullName name : affected) {
+            newHere = newHere.with(name, after.getOrDefault(name, List.of()), now);
+        }
+        List<FullName> differ =
+                affected.stream()
+                        .filter(name ->
+                                !winner(after, name)
+                                        .map(NodeEntry::forComparison)
+                                        .equals(winner(byName, name).map(NodeEntry::forComparison)))
+                        .toList();
+        return new NameTable(
+                now,
+                newNames,
+                newByName,
+                newHere,
+                listings.next(entries, now, changes, newNames),
+                affected,
+                differ);
+    }
+
+    /// Whether an entry is a registration of this peer, or a mapping for one of this host's names.
+    private static boolean isHere(RankedEntry one, EntryDecoder now) {
+        return one.ref().owner().isPresent()
+                ? one.ref().owner().get().equals(now.self())
+                : now.hostsHere().contains(one.entry().node().host());
+    }
+
+    private static Optional<NodeEntry> winner(
+            PMap<FullName, List<RankedEntry>> map, FullName name) {
+        List<RankedEntry> ranked = map.get(name);
+        return ranked == null ? Optional.empty() : Optional.of(ranked.getFirst().entry());
+    }
+
+    /// {@return the snapshot of this table}
+    public Snapshot snapshot() {
+        return entries.snapshot();
+    }
+
+    /// The entry for a full name. With another name of a peer's host, it also finds nodes there
+    /// whose host part is only assumed.
+    ///
+    /// @param node full name; `localhost` and 127.x mean this host
+    /// @return the winner
+    public Optional<NodeEntry> lookup(FullName node) {
+        List<RankedEntry> ranked = byName.get(node);
+        if (ranked != null) {
+            return Optional.of(ranked.getFirst().entry());
+        }
+        Key key = NodeRegistration.key(node.name());
+        return entries.descriptions().entrySet().stream()
+                .filter(peer -> isHostOf(node.host(), peer))
+                .flatMap(peer -> entryAt(Ref.of(peer.getKey(), key)).stream())
+                .filter(one -> one.entry().hostIs() == HostIs.ASSUMED)
+                .min(RankedEntry.WINNER_FIRST)
+                .map(RankedEntry::entry);
+    }
+
+    /// The registration of a short name on any host, if its host part is only assumed.
+    ///
+    /// @return the winner if there are several
+    public Optional<NodeEntry> lookupAssumed(String name) {
+        Key key = NodeRegistration.key(name);
+        return entries.descriptions().keySet().stream()
+                .flatMap(peer -> entryAt(Ref.of(peer, key)).stream())
+                .filter(one -> one.entry().hostIs() == HostIs.ASSUMED)
+                .min(RankedEntry.WINNER_FIRST)
+                .map(RankedEntry::entry);
+    }
+
+    /// The registration of a short name at a living peer, if that peer may still learn its host
+    /// part.
+    public Optional<NodeRegistration> unasked(PeerId peer, String name) {
+        Key key = NodeRegistration.key(name);
+        return Optional.ofNullable(snapshot().owners().get(peer))
+                .filter(owner -> owner.phase() == Phase.LIVING)
+                .map(owner -> owner.entries().get(key))
+                .flatMap(value -> NodeRegistration.decode(key, value))
+                .filter(node ->
+                        node.hostIs() == HostIs.ASSUMED && !node.declined() && node.port() != 0)
+                .filter(node -> description(peer).filter(node::mayAsk).isPresent());
+    }
+
+    /// {@return the registration from which an entry was made; empty for a mapping}
+    public Optional<NodeRegistration> registration(NodeEntry entry) {
+        return entry.peer()
+                .map(PeerId::parse)
+                .flatMap(peer ->
+                        registration(peer, entry.node().toString())
+                                .or(() -> registration(peer, entry.node().name())));
+    }
+
+    private Optional<NodeRegistration> registration(PeerId peer, String name) {
+        Key key = NodeRegistration.key(name);
+        return Optional.ofNullable(snapshot().owners().get(peer))
+                .map(owner -> owner.entries().get(key))
+                .flatMap(value -> NodeRegistration.decode(key, value));
+    }
+
+    /// {@return the node that is registered under a short name at a peer}
+    public Optional<NodeEntry> lookupAt(PeerId peer, String name) {
+        return entryAt(Ref.of(peer, NodeRegistration.key(name))).map(RankedEntry::entry);
+    }
+
+    /// The entry for a short name on this host: its own node, whatever other peers have, otherwise
+    /// a mapping for one of its names.
+    public Optional<NodeEntry> lookupHere(String name) {
+        return lookupAt(entries.self(), name).or(() -> mappingsHere(name).stream().findFirst());
+    }
+
+    /// The mappings of a short name for this host's names.
+    ///
+    /// @return in the order of this host's names
+    public List<NodeEntry> mappingsHere(String name) {
+        return hostsHere().stream().flatMap(host -> mapping(name, host).stream()).toList();
+    }
+
+    /// {@return names whose entries may differ from the previous table}
+    Set<FullName> touched() {
+        return touched;
+    }
+
+    /// {@return the entries with exactly this name, the winner first} Of a mapping and a
+    /// registration that describe the same node, only the one that lookups return is listed.
+    public List<NodeEntry> entries(FullName name) {
+        return listed(name).map(RankedEntry::entry).toList();
+    }
+
+    private Stream<RankedEntry> listed(FullName name) {
+        return byName.getOrDefault(name, List.of()).stream().filter(one -> !one.shadowed());
+    }
+
+    /// {@return the registrations with exactly this name, also one that a mapping shadows}
+    List<NodeEntry> registrations(FullName name) {
+        return byName.getOrDefault(name, List.of()).stream()
+                .map(RankedEntry::entry)
+                .filter(entry -> entry.peer().isPresent())
+                .toList();
+    }
+
+    /// {@return the ports that other hosts get for this host's nodes, where a mapping overrides}
+    public Map<FullName, Integer> overriddenHere() {
+        return here.overridden();
+    }
+
+    /// {@return names whose [#winner] differs from the previous table} A mapping that was only
+    /// written again does not.
+    public List<FullName> changed() {
+        return changed;
+    }
+
+    /// {@return the winner among the entries with exactly this name}
+    public Optional<NodeEntry> winner(FullName name) {
+        return winner(byName, name);
+    }
+
+    /// {@return all entries in the order of their names, including those that do not win}
+    public List<NodeEntry> entries() {
+        return byName.values().stream().flatMap(List::stream).map(RankedEntry::entry).toList();
+    }
+
+    /// {@return the winning entries of a host's nodes, in the order of their names}
+    ///
+    /// @param host host part of their names
+    public Stream<NodeEntry> winnersOf(String host) {
+        FullName first = new FullName("!", host); // sorts before the host's other names
+        return byName.tailMap(first, true).values().stream()
+                .map(ranked -> ranked.getFirst().entry())
+                .takeWhile(entry -> entry.node().host().equals(host));
+    }
+
+    /// {@return the mappings of a host's nodes in the order of their names, also those that lose}
+    public Stream<NodeEntry> mappingsOn(String host) {
+        return mappings().tailSet(new FullName("!", host), true).stream()
+                .takeWhile(name -> name.host().equals(host))
+                .flatMap(name -> mapping(name.name(), host).stream());
+    }
+
+    /// {@return all names that have an entry, in order}
+    public NavigableSet<FullName> names() {
+        return byName.keySet();
+    }
+
+    /// {@return the names that have an entry of this host, in order}
+    public NavigableSet<FullName> namesHere() {
+        return here.names();
+    }
+
+    /// {@return this host's entries with exactly this name: its own registration, and a mapping for
+    /// one of its names}
+    public List<NodeEntry> entriesHere(FullName name) {
+        return listed(name).filter(one -> isHere(one, entries)).map(RankedEntry::entry).toList();
+    }
+
+    /// {@return all of this host's entries, in the order of their names}
+    public List<NodeEntry> entriesHere() {
+        return here.names().stream().flatMap(name -> entriesHere(name).stream()).toList();
+    }
+
+    /// {@return the names of all mappings, in order}
+    public NavigableSet<FullName> mappings() {
+        return listings.mappings();
+    }
+
+    /// {@return the mapping of a name by its key; for `localhost`, those of all hosts}
+    public Map<Key, MappingEntry> mappingsOf(FullName name) {
+        Map<Key, MappingEntry> found = new TreeMap<>();
+        for (Key key : listings.keys(name)) {
+            Optional.ofNullable(snapshot().mappings().get(key))
+                    .flatMap(mapping -> MappingEntry.of(mapping, peerHosts()))
+                    .ifPresent(mapping -> found.put(key, mapping));
+        }
+        return found;
+    }
+
+    /// {@return all peers, in the order of their hosts}
+    public NavigableSet<PeerSortKey> peers() {
+        return listings.peers();
+    }
+
+    /// {@return a peer's host names; of one that left, its last ones}
+    public List<String> hostsOf(PeerId peer) {
+        return Optional.ofNullable(snapshot().owners().get(peer))
+                .flatMap(it -> description(peer).or(() -> PeerDescription.decode(it.description())))
+                .map(PeerDescription::hosts)
+                .orElse(List.of());
+    }
+
+    /// {@return the descriptions of all peers that have not left; the same map as in the previous
+    /// table if nothing has changed}
+    public PMap<PeerId, PeerDescription> descriptions() {
+        return entries.descriptions();
+    }
+
+    /// {@return the hosts that have a peer; the same object as in the previous table if none has
+    /// changed}
+    public PeerHosts peerHosts() {
+        return entries.hosts();
+    }
+
+    /// {@return a peer's description, if known}
+    public Optional<PeerDescription> description(PeerId peer) {
+        return Optional.ofNullable(entries.descriptions().get(peer));
+    }
+
+    /// The living peer on a host; if there are several, the one with the lowest id.
+    ///
+    /// @param host part of a full name
+    /// @return its description
+    public Optional<PeerDescription> peerOfHost(String host) {
+        return peerOfHost(host, this::isLiving);
+    }
+
+    private Optional<PeerDescription> peerOfHost(String host, Predicate<PeerId> counts) {
+        return entries.descriptions().entrySet().stream()
+                .filter(peer -> isHostOf(host, peer))
+                .filter(peer -> counts.test(peer.getKey()))
+                .min(Map.Entry.comparingByKey())
+                .map(Map.Entry::getValue);
+    }
+
+    /// {@return all names and addresses of the host where a node runs; none if it has no peer} An
+    /// orphaned peer counts too, because the connections of its nodes outlive it.
+    public List<String> hostNamesOf(FullName node) {
+        return registrations(node).stream()
+                .findFirst()
+                .flatMap(NodeEntry::peer)
+                .flatMap(owner -> description(PeerId.parse(owner)))
+                .or(() -> peerOfHost(node.host()))
+                .or(() -> peerOfHost(node.host(), _ -> true))
+                .map(PeerDescription::hosts)
+                .orElse(List.of());
+    }
+
+    /// {@return whether an entry is a registration of this peer}
+    public boolean isOwn(NodeEntry entry) {
+        return entry.peer().equals(selfId);
+    }
+
+    /// {@return this host's names, the canonical one first}
+    public List<String> hostsHere() {
+        return entries.hostsHere();
+    }
+
+    /// {@return whether a peer is alive}
+    public boolean isLiving(PeerId peer) {
+        OwnerView owner = snapshot().owners().get(peer);
+        return owner != null && owner.phase() == Phase.LIVING;
+    }
+
+    private boolean isHostOf(String host, Map.Entry<PeerId, PeerDescription> peer) {
+        return FullName.isLoopback(host)
+                ? peer.getKey().equals(entries.self())
+                : peer.getValue().hosts().contains(host);
+    }
+
+    private Optional<RankedEntry> entryAt(Ref ref) {
+        FullName name = names.get(ref);
+        return name == null
+                ? Optional.empty()
+                : byName.getOrDefault(name, List.of()).stream()
+                        .filter(one -> one.ref().equals(ref))
+                        .findFirst();
+    }
+
+    private Optional<NodeEntry> mapping(String name, String host) {
+        return FullName.read(name + "@" + host).stream()
+                .flatMap(node -> byName.getOrDefault(node, List.of()).stream())
+                .map(RankedEntry::entry)
+                .filter(entry -> entry.source() == NodeEntry.Source.MAPPING)
+                .findFirst();
+    }
+
+    /// The references whose entries may have changed.
+    private Set<Ref> touched(EntryDecoder now, Changes changes, Set<PeerId> reloaded) {
+        Set<Ref> touched = new HashSet<>();
+        changes.entries()
+                .forEach((owner, keys) -> keys.forEach(key -> touched.add(Ref.of(owner, key))));
+        for (PeerId owner : reloaded) {
+            for (Snapshot either : List.of(snapshot(), now.snapshot())) {
+                OwnerView view = either.owners().get(owner);
+                if (view != null) {
+                    view.entries().keySet().forEach(key -> touched.add(Ref.of(owner, key)));
+                }
+            }
+        }
+        changes.mappings().forEach(key -> touched.add(Ref.ofMapping(key)));
+        listings.followers()
+                .of(reloaded, peerHosts(), now.hosts())
+                .forEach(key -> touched.add(Ref.ofMapping(key)));
+        if (!now.hostsHere().equals(hostsHere())) {
+            now.snapshot().mappings().keySet().forEach(key -> touched.add(Ref.ofMapping(key)));
+        }
+        return touched;
+    }
+
+    private static TreePMap<FullName, List<RankedEntry>> with(
+            TreePMap<FullName, List<RankedEntry>> map, RankedEntry added, EntryDecoder now) {
+        List<RankedEntry> ranked =
+                new ArrayList<>(map.getOrDefault(added.entry().node(), List.of()));
+        ranked.add(added);
+        return map.plus(added.entry().node(), RankedEntry.ranked(ranked, now));
+    }
+
+    private static TreePMap<FullName, List<RankedEntry>> without(
+            TreePMap<FullName, List<RankedEntry>> map, FullName name, Ref ref, EntryDecoder now) {
+        List<RankedEntry> ranked = new ArrayList<>(map.getOrDefault(name, List.of()));
+        ranked.removeIf(one -> one.ref().equals(ref));
+        return ranked.isEmpty() ? map.minus(name) : map.plus(name, RankedEntry.ranked(ranked, now));
+    }
+}

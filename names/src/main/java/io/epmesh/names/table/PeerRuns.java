@@ -1,0 +1,30 @@
+package io.epmesh.names.table;
+
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.Snapshot.OwnerView;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+
+/// Remembers the run in which each other peer was last seen alive. Owned by the gossip thread.
+///
+/// Two successive tables cannot tell a restart from the end of a partition: a restarted peer
+/// already has its new incarnation while it is still orphaned, until its entries have arrived.
+public final class PeerRuns {
+    private final Map<PeerId, Long> incarnations = new HashMap<>();
+
+    public PeerRuns() {}
+
+    void seenAlive(OwnerView peer) {
+        incarnations.put(peer.id(), peer.beat().incarnation());
+    }
+
+    /// Whether the peer has kept running since it was last seen alive.
+    boolean continues(OwnerView peer) {
+        return Objects.equals(incarnations.get(peer.id()), peer.beat().incarnation());
+    }
+
+    void forget(PeerId peer) {
+        incarnations.remove(peer);
+    }
+}

@@ -1,8 +1,0 @@
-package io.epmesh.node.cables;
-
-import io.epmesh.relay.CableView;
-
-/// A cable of the mesh, as a relay reports it. A cable between two hosts is in two relays.
-///
-/// @param peer host of the relay
-public record CableEntry(String peer, CableView cable) {}

@@ -1,0 +1,235 @@
+package io.epmesh.node.session.protocol;
+
+import io.epmesh.base.bytes.FieldReader;
+import io.epmesh.base.bytes.FieldWriter;
+import io.epmesh.base.bytes.MalformedException;
+import io.epmesh.base.network.Effect;
+import io.epmesh.names.NodePattern;
+import io.epmesh.names.rules.NodePair;
+import io.epmesh.names.rules.RuleEntry;
+import io.epmesh.names.rules.RuleId;
+import io.epmesh.names.rules.RuleResult;
+import io.epmesh.names.rules.RuleResult.Remark;
+import io.epmesh.node.report.CableEntry;
+import io.epmesh.relay.listing.CableView;
+import io.epmesh.relay.listing.NotResumableReason;
+import io.epmesh.relay.policy.Treatment;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/// Codec for cables in requests and answers; records as in [EntryCodec].
+final class CableCodec {
+    private static final List<Request.Cut.Treatment> TREATMENTS =
+            List.of(Request.Cut.Treatment.STALL, Request.Cut.Treatment.RESET);
+    private static final List<CableView.State> STATES =
+            List.of(CableView.State.WAITING, CableView.State.JOINED, CableView.State.BROKEN);
+    private static final List<Remark.Kind> REMARKS =
+            List.of(Remark.Kind.NO_CABLE, Remark.Kind.UNATTRIBUTED, Remark.Kind.SILENT);
+
+    /// Older clients know no further kind of remark, so an old relay is a silent one with this
+    /// text.
+    private static final String OLD = "old";
+
+    private CableCodec() {}
+
+    static void partition(FieldWriter out, Request.Partition partition) {
+        out.list(partition.groups(), (group, nodes) -> group.list(nodes, FieldWriter::string))
+                .bool(partition.oneWay())
+                .choice(partition.treatment(), TREATMENTS)
+                .optional(partition.lastsMillis(), FieldWriter::i64);
+    }
+
+    static Request.Partition partition(FieldReader in) {
+        return new Request.Partition(
+                in.list("groups", group -> group.list("group", f -> f.string("node"))),
+                in.bool("oneWay"),
+                in.choice("treatment", TREATMENTS),
+                in.optional("lasts", f -> f.i64("lasts")));
+    }
+
+    static void cut(FieldWriter out, Request.Cut cut) {
+        sides(out, cut.sides());
+        out.bool(cut.oneWay())
+                .choice(cut.treatment(), TREATMENTS)
+                .optional(cut.lastsMillis(), FieldWriter::i64);
+    }
+
+    static Request.Cut cut(FieldReader in) {
+        return new Request.Cut(
+                sides(in),
+                in.bool("oneWay"),
+                in.choice("treatment", TREATMENTS),
+                in.optional("lasts", f -> f.i64("lasts")));
+    }
+
+    static void slow(FieldWriter out, Request.Slow slow) {
+        sides(out, slow.sides());
+        out.bool(slow.oneWay())
+                .u32(slow.latencyMillis())
+                .u32(slow.jitterMillis())
+                .optional(slow.lastsMillis(), FieldWriter::i64);
+    }
+
+    static Request.Slow slow(FieldReader in) {
+        return new Request.Slow(
+                sides(in),
+                in.bool("oneWay"),
+                in.u32("latency"),
+                in.u32("jitter"),
+                in.optional("lasts", f -> f.i64("lasts")));
+    }
+
+    static void sides(FieldWriter out, Request.Sides sides) {
+        out.list(sides.left(), FieldWriter::string).list(sides.right(), FieldWriter::string);
+    }
+
+    static Request.Sides sides(FieldReader in) {
+        return new Request.Sides(
+                in.list("left", f -> f.string("left")), in.list("right", f -> f.string("right")));
+    }
+
+    static void answer(FieldWriter out, Answer.RulesChanged answer) {
+        out.bool(answer.more()).list(answer.remarks(), CableCodec::remark);
+        answer.report()
+                .ifPresent(it ->
+                        out.optional(it.rule().map(RuleId::toString), FieldWriter::string)
+                                .u32(it.removed())
+                                .list(it.remaining(), CableCodec::remaining));
+    }
+
+    static Answer.RulesChanged answer(FieldReader in) {
+        return new Answer.RulesChanged(
+                in.bool("more"),
+                in.list("remarks", CableCodec::remark),
+                in.hasMore() ? Optional.of(report(in)) : Optional.empty());
+    }
+
+    private static RuleResult.Report report(FieldReader in) {
+        return new RuleResult.Report(
+                in.optional("rule", CableCodec::ruleId),
+                (int) in.u32("removed"),
+                in.list("remaining", CableCodec::remaining));
+    }
+
+    private static void remaining(FieldWriter out, RuleResult.Remaining rule) {
+        out.record(fields -> fields.string(rule.rule().toString()).string(rule.text()));
+    }
+
+    private static RuleResult.Remaining remaining(FieldReader in) {
+        return in.record(
+                "remaining", it -> new RuleResult.Remaining(ruleId(it), it.string("text")));
+    }
+
+    private static RuleId ruleId(FieldReader in) {
+        try {
+            return RuleId.parse(in.string("rule"));
+        } catch (IllegalArgumentException e) {
+            throw new MalformedException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static void remark(FieldWriter out, Remark remark) {
+        Remark sent =
+                remark.kind() == Remark.Kind.OLD_RELAY
+                        ? new Remark(Remark.Kind.SILENT, remark.one(), OLD)
+                        : remark;
+        out.record(it -> it.choice(sent.kind(), REMARKS).string(sent.one()).string(sent.other()));
+    }
+
+    private static Remark remark(FieldReader in) {
+        Remark sent =
+                in.record(
+                        "remark",
+                        it ->
+                                new Remark(
+                                        it.choice("kind", REMARKS),
+                                        it.string("one"),
+                                        it.string("other")));
+        return sent.kind() == Remark.Kind.SILENT && sent.other().equals(OLD)
+                ? new Remark(Remark.Kind.OLD_RELAY, sent.one(), "")
+                : sent;
+    }
+
+    static void row(FieldWriter out, CableRow row) {
+        switch (row) {
+            case CableRow.Cut(RuleEntry cut) -> out.u8(0).record(fields -> cut(fields, cut));
+            case CableRow.Cable(CableEntry cable) ->
+                    out.u8(1).record(fields -> cable(fields, cable));
+            case CableRow.Silent(String peer) -> out.u8(2).record(fields -> fields.string(peer));
+        }
+    }
+
+    static CableRow row(FieldReader in) {
+        int kind = in.u8("row");
+        return switch (kind) {
+            case 0 -> in.record("cut", fields -> new CableRow.Cut(cutEntry(fields)));
+            case 1 -> in.record("cable", fields -> new CableRow.Cable(cable(fields)));
+            case 2 -> in.record("silent", fields -> new CableRow.Silent(fields.string("peer")));
+            default -> throw new MalformedException("row: %d (expected: 0..2)".formatted(kind));
+        };
+    }
+
+    private static void cut(FieldWriter out, RuleEntry cut) {
+        out.string(cut.pair().low().toString()).string(cut.pair().high().toString());
+        out.put(cut.lowToHigh()).put(cut.highToLow());
+        out.optional(cut.remaining().map(Duration::toMillis), FieldWriter::i64)
+                .string(cut.writer())
+                .time(cut.when());
+        cut.rule().ifPresent(id -> out.string(id.toString()));
+    }
+
+    private static RuleEntry cutEntry(FieldReader in) {
+        String low = in.string("low");
+        String high = in.string("high");
+        NodePair pair;
+        try {
+            pair = NodePair.of(NodePattern.parse(low), NodePattern.parse(high));
+        } catch (IllegalArgumentException e) {
+            throw new MalformedException(String.valueOf(e.getMessage()));
+        }
+        return new RuleEntry(
+                pair,
+                Effect.read(in),
+                Effect.read(in),
+                in.optional("remaining", f -> f.i64("remaining")).map(Duration::ofMillis),
+                in.string("writer"),
+                in.time("when"),
+                in.hasMore() ? Optional.of(ruleId(in)) : Optional.empty());
+    }
+
+    private static void cable(FieldWriter out, CableEntry entry) {
+        CableView cable = entry.cable();
+        out.string(entry.peer())
+                .string(cable.source())
+                .string(cable.target())
+                .choice(cable.state(), STATES)
+                .put(cable.treatment().toTarget())
+                .put(cable.treatment().toSource())
+                .i64(cable.age().toMillis())
+                .i64(cable.bytesToTarget())
+                .i64(cable.bytesToSource());
+        if (cable.resumable()) {
+            out.bool(true);
+        } else if (cable.obstacle() != NotResumableReason.UNKNOWN) {
+            out.bool(false).u8(cable.obstacle().code());
+        }
+    }
+
+    private static CableEntry cable(FieldReader in) {
+        return new CableEntry(
+                in.string("peer"),
+                new CableView(
+                        in.string("source"),
+                        in.string("target"),
+                        in.choice("state", STATES),
+                        new Treatment(Effect.read(in), Effect.read(in)),
+                        Duration.ofMillis(in.i64("age")),
+                        in.i64("bytesToTarget"),
+                        in.i64("bytesToSource"),
+                        in.hasMore() && in.bool("resumable"),
+                        in.hasMore()
+                                ? NotResumableReason.of(in.u8("obstacle"))
+                                : NotResumableReason.UNKNOWN));
+    }
+}

@@ -1,0 +1,295 @@
+package io.epmesh.node.session.protocol;
+
+import io.epmesh.names.FullName;
+import io.epmesh.names.MappingRequest;
+import io.epmesh.names.MappingTarget;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.Scope;
+import io.epmesh.names.events.EventId;
+import io.epmesh.names.watch.NameVersion;
+import io.epmesh.node.report.Mistake;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/// A client's request, decoded but not yet checked.
+public sealed interface Request {
+    record Names(Scope scope, Optional<String> glob) implements Request {}
+
+    /// A request that looks up one node.
+    sealed interface ForNode extends Request {
+        String node();
+    }
+
+    record Lookup(String node) implements ForNode {}
+
+    record Peers() implements Request {}
+
+    record Mappings() implements Request {}
+
+    /// An override has its own message type, so that older peers refuse it.
+    ///
+    /// @param address what the host resolved to; empty: the peer resolves it
+    /// @param target where it leads; only with an address
+    record AddMapping(
+            String node,
+            Optional<String> host,
+            int port,
+            boolean override,
+            Optional<String> address,
+            Optional<MappingTarget> target)
+            implements Request {
+        public AddMapping(String node, Optional<String> host, int port) {
+            this(node, host, port, false, Optional.empty(), Optional.empty());
+        }
+
+        public MappingRequest checked() {
+            return new MappingRequest(FullName.parse(node), host, address, port, override, target);
+        }
+    }
+
+    record RemoveMapping(String node) implements Request {}
+
+    /// Adds a mapping that a node has had since `made`, unless the mesh has a later one.
+    record AddLate(String node, Optional<String> host, int port, Instant made) implements Request {
+        public MappingRequest checked() {
+            return new AddMapping(node, host, port).checked();
+        }
+    }
+
+    /// Removes a mapping, unless it was added after `made`.
+    record RemoveLate(String node, Instant made) implements Request {}
+
+    record GetStatus() implements Request {}
+
+    /// Asks whether the peer has joined, and whether its hosts file is complete.
+    ///
+    /// @param host the host to check in the hosts file; empty: the hosts of all peers
+    record GetReadiness(Optional<String> host) implements Request {}
+
+    record Forget(String peer) implements Request {}
+
+    record Leave() implements Request {}
+
+    record ShowConfig() implements Request {}
+
+    record Ping() implements Request {}
+
+    /// Asks for all matching names, and then for their changes.
+    ///
+    /// @param glob which names; empty: all
+    /// @param since the version that the client got from an earlier watch of the same names
+    record Watch(Optional<String> glob, Optional<NameVersion> since) implements Request {}
+
+    /// Asks for events.
+    ///
+    /// @param since the last one that the client knows; empty: all that are kept
+    /// @param follow whether to continue with new ones, as a watch does
+    record Events(Optional<EventId> since, boolean follow) implements Request {}
+
+    /// Ends a watch.
+    ///
+    /// @param watch number of the request that began it
+    record Unwatch(long watch) implements Request {}
+
+    /// Registers the client as a node of this host while its session lasts. The registrar decides
+    /// who may.
+    ///
+    /// @param node full name, or short name if the node does not know its host part
+    /// @param port 0..65535
+    /// @param nodeType EPMD's NodeType
+    /// @param protocol EPMD's versions and protocol
+    /// @param creation the node's previous one, if any
+    /// @param resume secret of the registration that this one continues
+    /// @param streams where the node accepts streams, at the address of its session
+    record Register(
+            String node,
+            int port,
+            int nodeType,
+            NodeEntry.Protocol protocol,
+            Optional<Long> creation,
+            Optional<String> resume,
+            Optional<Streams> streams)
+            implements Request {
+        public record Streams(int port, String ticket) {}
+    }
+
+    /// What a client says about its own node.
+    sealed interface Report extends Request {}
+
+    /// Answers a stopping peer's question whether the node stops too.
+    record Stopping(boolean isStopping) implements Report {}
+
+    /// Says what keeps the node from connecting, in place of what the session has said before.
+    record Mistakes(List<Mistake> all) implements Report {}
+
+    /// A request that makes or ends rules.
+    sealed interface ForRules extends Request {}
+
+    /// Two groups of nodes, as patterns.
+    record Sides(List<String> left, List<String> right) {}
+
+    /// Cuts the cables between two groups.
+    ///
+    /// @param lastsMillis empty: forever
+    record Cut(Sides sides, boolean oneWay, Treatment treatment, Optional<Long> lastsMillis)
+            implements ForRules {
+        /// What happens to a cut cable.
+        public enum Treatment {
+            STALL,
+            RESET
+        }
+    }
+
+    /// Opens the cables between two groups.
+    ///
+    /// @param sides empty: all cables that are cut or slowed
+    record Fix(Optional<Sides> sides) implements ForRules {}
+
+    /// Ends one rule.
+    record FixRule(String rule) implements ForRules {}
+
+    /// Cuts the cables between nodes that share no group.
+    ///
+    /// @param lastsMillis empty: forever
+    record Partition(
+            List<List<String>> groups,
+            boolean oneWay,
+            Cut.Treatment treatment,
+            Optional<Long> lastsMillis)
+            implements ForRules {}
+
+    /// Slows the cables between two groups.
+    ///
+    /// @param lastsMillis empty: forever
+    record Slow(
+            Sides sides,
+            boolean oneWay,
+            long latencyMillis,
+            long jitterMillis,
+            Optional<Long> lastsMillis)
+            implements ForRules {}
+
+    /// Asks for the cables of the mesh, and the cuts in force.
+    record Cables() implements Request {}
+
+    /// Asks where to connect to reach a node.
+    ///
+    /// @param node a full name, or a short name of this host
+    /// @param family of the addresses that the client can use
+    record Route(String node, Family family) implements ForNode {}
+
+    /// Turns the session's connection into a cable to a node.
+    ///
+    /// @param node a full name, or a short name of this host
+    /// @param ticket of the client's own stream port, to prove that it runs on this host
+    record Connect(String node, Mode mode, Optional<String> ticket) implements ForNode {
+        public enum Mode {
+            PLAIN,
+            OPEN_STREAM,
+            RESUME_STREAM,
+            /// Makes no cable, and only asks whether a rule has ended the stream.
+            ASK_RULES
+        }
+
+        public Connect(String node) {
+            this(node, Mode.PLAIN, Optional.empty());
+        }
+    }
+
+    enum Family {
+        IPV4,
+        IPV6
+    }
+
+    /// Whether only clients on the peer's host may send this request.
+    default boolean isLocalOnly() {
+        return switch (this) {
+            case AddMapping _,
+                    RemoveMapping _,
+                    AddLate _,
+                    RemoveLate _,
+                    Forget _,
+                    Leave _,
+                    ShowConfig _,
+                    ForRules _ ->
+                    true;
+            case Names _,
+                    Lookup _,
+                    Peers _,
+                    Mappings _,
+                    GetStatus _,
+                    GetReadiness _,
+                    Ping _,
+                    Report _,
+                    Watch _,
+                    Events _,
+                    Unwatch _,
+                    Cables _,
+                    Route _,
+                    Connect _,
+                    Register _ ->
+                    false;
+        };
+    }
+
+    /// Whether its answer depends on what other peers have written, so that it waits for them.
+    default boolean needsMesh() {
+        return switch (this) {
+            case Names names -> names.scope() == Scope.MESH;
+            case Mappings _,
+                    AddMapping _,
+                    RemoveMapping _,
+                    AddLate _,
+                    RemoveLate _,
+                    Cables _,
+                    ForRules _ ->
+                    true;
+            case ForNode _,
+                    Peers _,
+                    GetStatus _,
+                    GetReadiness _,
+                    Forget _,
+                    Leave _,
+                    ShowConfig _,
+                    Ping _,
+                    Report _,
+                    Watch _,
+                    Events _,
+                    Unwatch _,
+                    Register _ ->
+                    false;
+        };
+    }
+
+    /// Whether it changes the mesh. If the answer is lost, its outcome is unknown.
+    default boolean isWrite() {
+        return switch (this) {
+            case AddMapping _,
+                    RemoveMapping _,
+                    AddLate _,
+                    RemoveLate _,
+                    Forget _,
+                    Leave _,
+                    ForRules _ ->
+                    true;
+            case Names _,
+                    Lookup _,
+                    Peers _,
+                    Mappings _,
+                    GetStatus _,
+                    GetReadiness _,
+                    ShowConfig _,
+                    Ping _,
+                    Report _,
+                    Watch _,
+                    Events _,
+                    Unwatch _,
+                    Register _,
+                    Cables _,
+                    Route _,
+                    Connect _ ->
+                    false;
+        };
+    }
+}

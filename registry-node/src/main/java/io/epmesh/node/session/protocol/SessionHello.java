@@ -1,0 +1,35 @@
+package io.epmesh.node.session.protocol;
+
+/// A client's introduction: the body of the first frame after the opcode.
+///
+/// @param minVersion lowest protocol version that it speaks, 0..65535
+/// @param maxVersion highest protocol version that it speaks, 0..65535
+/// @param node its full node name; empty: not a node
+/// @param token proof that it may write; empty: none
+/// @param features bits: [#WARNINGS] and [#STOP_QUESTION]
+public record SessionHello(
+        int minVersion, int maxVersion, String node, String token, long features) {
+    /// The client reads frames with an [Answer.Warning].
+    private static final long WARNINGS = 1;
+
+    /// The client answers a stopping peer with [Request.Stopping].
+    private static final long STOP_QUESTION = 2;
+
+    public static SessionHello of(String token) {
+        return new SessionHello(MeshCodec.VERSION, MeshCodec.VERSION, "", token, WARNINGS);
+    }
+
+    public boolean takesWarnings() {
+        return (features & WARNINGS) != 0;
+    }
+
+    public boolean answersStopQuestion() {
+        return (features & STOP_QUESTION) != 0;
+    }
+
+    /// Without the token, which is a secret.
+    @Override
+    public String toString() {
+        return "Hello[%d..%d, node=%s]".formatted(minVersion, maxVersion, node);
+    }
+}

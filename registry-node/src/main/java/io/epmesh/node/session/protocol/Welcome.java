@@ -1,0 +1,37 @@
+package io.epmesh.node.session.protocol;
+
+/// A peer's answer to a hello.
+///
+/// @param version protocol version that both speak from now on
+/// @param peer id of the peer, 32 hexadecimal digits
+/// @param mesh name of its mesh
+/// @param software its software version
+/// @param features bits: [#ASK_FOR_ROUTES], [#CONNECT_THROUGH_PEER], [#RULE_IDS], [#STREAMS] and
+///   [#REPLACES_PLAIN]
+public record Welcome(int version, String peer, String mesh, String software, long features) {
+    /// Nodes on the peer's host must send [Request.Route] before they connect to another node,
+    /// because the relay may apply.
+    public static final long ASK_FOR_ROUTES = 1;
+
+    /// This client is in a container, and makes its connections with [Request.Connect].
+    public static final long CONNECT_THROUGH_PEER = 2;
+
+    /// Rules have ids and add up. The peer takes partitions, and delays within a group.
+    public static final long RULE_IDS = 8;
+
+    /// The peer takes stream ports, and every [Request.Connect.Mode].
+    public static final long STREAMS = 16;
+
+    /// A [Request.Register] can replace the client's plain registration.
+    static final long REPLACES_PLAIN = 32;
+
+    /// {@return the welcome of this protocol version, with the features of every session}
+    public static Welcome of(String peer, String mesh, String software) {
+        return new Welcome(MeshCodec.VERSION, peer, mesh, software, RULE_IDS | REPLACES_PLAIN);
+    }
+
+    /// A copy with one more feature bit.
+    public Welcome with(long feature) {
+        return new Welcome(version, peer, mesh, software, features | feature);
+    }
+}

@@ -1,0 +1,53 @@
+package io.epmesh.node.session.server;
+
+import io.epmesh.names.events.Event;
+import io.epmesh.names.events.EventHistory;
+import io.epmesh.names.events.EventId;
+import io.epmesh.node.mesh.Mesh;
+import io.epmesh.node.session.protocol.Answer;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// Watches events: first all that are kept, or those after a known one, then each new one.
+final class EventWatch implements Supplier<Optional<Answer>> {
+    /// An event takes hundreds of bytes, at most a few KiB.
+    private static final int PER_PART = 100;
+
+    private final Mesh mesh;
+
+    /// The id of the last event in [#batch].
+    private EventId known;
+
+    /// The parts being sent. The first batch has at least one, even without events.
+    private Supplier<Optional<Answer>> batch;
+
+    EventWatch(Mesh mesh, Optional<EventId> since) {
+        EventHistory now = mesh.events();
+        this.mesh = mesh;
+        this.known = now.last();
+        this.batch = parts(now, since, mesh);
+    }
+
+    @Override
+    public Optional<Answer> get() {
+        Optional<Answer> part = batch.get();
+        EventHistory now = mesh.events();
+        if (part.isPresent() || known.equals(now.last())) {
+            return part;
+        }
+        batch = parts(now, Optional.of(known), mesh);
+        known = now.last();
+        return batch.get();
+    }
+
+    /// The retained events after `since`, in parts.
+    static Supplier<Optional<Answer>> parts(Mesh mesh, Optional<EventId> since) {
+        return parts(mesh.events(), since, mesh);
+    }
+
+    private static Supplier<Optional<Answer>> parts(
+            EventHistory now, Optional<EventId> since, Mesh mesh) {
+        return new ListParts<Event, Answer>(
+                now.read(since, mesh::events), _ -> true, PER_PART, Answer.Events::new);
+    }
+}

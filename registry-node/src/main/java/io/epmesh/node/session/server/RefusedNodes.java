@@ -1,0 +1,55 @@
+package io.epmesh.node.session.server;
+
+import io.epmesh.node.report.RefusedNode;
+import io.epmesh.node.session.protocol.Answer;
+import io.epmesh.node.session.protocol.ErrorCode;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.function.LongSupplier;
+
+/// The nodes that were refused lately, for `doctor`. Owned by the sessions' event loop.
+final class RefusedNodes {
+    /// A refused client tries again every few seconds, so one that does not has ended.
+    static final Duration KEPT = Duration.ofSeconds(10);
+
+    /// Beyond this, the oldest is dropped.
+    static final int MAX = 16;
+
+    private final SequencedMap<RefusedNode, Long> refusedAt = new LinkedHashMap<>();
+    private final LongSupplier nanoTime;
+
+    RefusedNodes(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+    }
+
+    void refused(String node, InetAddress source, ErrorCode why) {
+        refusedAt.putLast(
+                new RefusedNode(node, source.getHostAddress(), why == ErrorCode.TAKEN),
+                nanoTime.getAsLong());
+        if (refusedAt.size() > MAX) {
+            refusedAt.pollFirstEntry();
+        }
+    }
+
+    /// Takes note of the answer to a request to register.
+    void answered(String node, InetAddress source, Answer answer) {
+        refusedAt
+                .keySet()
+                .removeIf(it ->
+                        it.node().equals(node) && it.address().equals(source.getHostAddress()));
+        for (ErrorCode why : List.of(ErrorCode.TAKEN, ErrorCode.NOT_ALLOWED)) {
+            if (answer instanceof Answer.Failure failure && failure.code() == why.number()) {
+                refused(node, source, why);
+            }
+        }
+    }
+
+    List<RefusedNode> list() {
+        long now = nanoTime.getAsLong();
+        refusedAt.values().removeIf(at -> now - at > KEPT.toNanos());
+        return List.copyOf(refusedAt.keySet());
+    }
+}

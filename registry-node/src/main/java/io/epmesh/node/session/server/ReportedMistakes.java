@@ -1,0 +1,65 @@
+package io.epmesh.node.session.server;
+
+import io.epmesh.names.FullName;
+import io.epmesh.node.report.Mistake;
+import io.netty.channel.Channel;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// The mistakes that clients report, by session. The sessions' event loop writes; any thread may
+/// read. With these limits the list fits into one frame.
+final class ReportedMistakes {
+    static final int MAX_SESSIONS = 16;
+    static final int MAX_PER_SESSION = 8;
+    static final int MAX_CHARACTERS = 500;
+
+    private final Map<Channel, List<Mistake>> bySession = new ConcurrentHashMap<>();
+
+    /// Replaces those of a session.
+    ///
+    /// @return false if there is no room. Clients repeat their reports, and so get the next place
+    /// @throws IllegalArgumentException if they are not valid
+    boolean put(Channel session, List<Mistake> mistakes) {
+        if (mistakes.size() > MAX_PER_SESSION) {
+            throw new IllegalArgumentException(
+                    "mistakes: %d (expected: 0..%d)".formatted(mistakes.size(), MAX_PER_SESSION));
+        }
+        mistakes.forEach(ReportedMistakes::check);
+        bySession.keySet().removeIf(it -> !it.isOpen());
+        if (mistakes.isEmpty()) {
+            bySession.remove(session);
+        } else if (bySession.size() < MAX_SESSIONS || bySession.containsKey(session)) {
+            bySession.put(session, mistakes);
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    private static void check(Mistake mistake) {
+        for (String text : List.of(mistake.node(), mistake.text(), mistake.advice())) {
+            int length = text.codePointCount(0, text.length());
+            if (length > MAX_CHARACTERS) {
+                throw new IllegalArgumentException(
+                        "mistake: a text of %d characters (expected: at most %d)"
+                                .formatted(length, MAX_CHARACTERS));
+            }
+        }
+        var _ = FullName.parse(mistake.node());
+        if (!mistake.cause().matches("[a-z_]{1,32}")) {
+            throw new IllegalArgumentException(
+                    "mistake: cause is not valid (expected: 1..32 of a-z and _)");
+        }
+    }
+
+    /// Those of open sessions, ordered by node.
+    List<Mistake> list() {
+        return bySession.entrySet().stream()
+                .filter(it -> it.getKey().isOpen())
+                .flatMap(it -> it.getValue().stream())
+                .sorted(Comparator.comparing(Mistake::node))
+                .toList();
+    }
+}

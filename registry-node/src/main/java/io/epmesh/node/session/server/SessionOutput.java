@@ -1,0 +1,164 @@
+package io.epmesh.node.session.server;
+
+import io.epmesh.node.report.Staleness;
+import io.epmesh.node.session.protocol.Answer;
+import io.epmesh.node.session.protocol.ErrorCode;
+import io.epmesh.node.session.protocol.Frame;
+import io.epmesh.node.session.protocol.MeshCodec;
+import io.epmesh.node.session.protocol.SessionHello;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelOption;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.function.Supplier;
+
+/// Writes one session's answers. Short ones go out at once. Long ones go out in parts, round-robin
+/// with other sessions, while the socket has room. Owned by the event loop of its channel.
+final class SessionOutput {
+    private final Channel channel;
+    private final SendScheduler scheduler;
+    private final SessionHello hello;
+    private final Queue<PendingAnswer> queue = new ArrayDeque<>();
+    private boolean scheduled;
+    private boolean hasAnswered;
+    private boolean ended;
+
+    /// @param retained the result that counts against the scheduler's limit, if any
+    /// @param parts still to be sent
+    /// @param sent run after the last part
+    private record PendingAnswer(
+            Frame request,
+            Optional<Object> retained,
+            Supplier<Optional<Answer>> parts,
+            Runnable sent) {}
+
+    /// @param scheduler shared by the sessions that have a common limit
+    SessionOutput(Channel channel, SendScheduler scheduler, SessionHello hello) {
+        this.channel = channel;
+        this.scheduler = scheduler;
+        this.hello = hello;
+    }
+
+    /// Queues an answer in parts. No part is sent before this method returns.
+    void send(Frame request, Supplier<Optional<Answer>> parts, Runnable sent) {
+        queue.add(new PendingAnswer(request, Optional.empty(), parts, sent));
+        schedule();
+    }
+
+    /// Queues an answer whose result, `retained`, stays in memory until all parts are sent. Refuses
+    /// the request if too many results are retained.
+    void send(Frame request, Object retained, Supplier<Optional<Answer>> parts, Runnable sent) {
+        if (ended) {
+            return;
+        }
+        if (scheduler.retain(retained)) {
+            queue.add(new PendingAnswer(request, Optional.of(retained), parts, sent));
+            schedule();
+        } else {
+            write(
+                    request,
+                    Answer.Failure.of(
+                            ErrorCode.REFUSED,
+                            "busy: too many answers are waiting for slow clients. Try again"
+                                    + " later."));
+            sent.run();
+        }
+    }
+
+    /// Stops sending the answer to a request.
+    void cancel(long request) {
+        queue.removeIf(pending -> pending.request().request() == request);
+    }
+
+    /// Schedules the next part if the socket has room.
+    void schedule() {
+        if (!scheduled && !queue.isEmpty() && channel.isWritable()) {
+            scheduled = true;
+            scheduler.enqueue(this::sendPart, channel.eventLoop());
+        }
+    }
+
+    /// Makes and sends one part, then waits for its next turn.
+    private void sendPart() {
+        scheduled = false;
+        if (!channel.isWritable()) {
+            return;
+        }
+        PendingAnswer pending = queue.poll();
+        if (pending == null) {
+            return;
+        }
+        try {
+            Optional<Answer> part = pending.parts().get();
+            if (part.isPresent() && write(pending.request(), part.get())) {
+                queue.add(pending);
+            } else {
+                release(pending);
+                pending.sent().run();
+            }
+        } catch (RuntimeException bug) {
+            release(pending);
+            channel.pipeline().fireExceptionCaught(bug); // ends this session, not the others
+        }
+        schedule();
+    }
+
+    /// Returns whether the answer fitted into a frame. If not, an error was sent instead.
+    boolean write(Frame request, Answer answer) {
+        if (ended || !channel.isOpen()) {
+            return true;
+        }
+        Frame frame = MeshCodec.encodeAnswer(request.type(), request.request(), answer);
+        boolean fits = frame.fits();
+        if (!fits) {
+            String text =
+                    "answer of %d bytes (expected: at most %d)"
+                            .formatted(frame.body().remaining(), Frame.MAX_ANSWER);
+            frame =
+                    MeshCodec.encodeAnswer(
+                            request.type(),
+                            request.request(),
+                            Answer.Failure.of(ErrorCode.TOO_LARGE, text));
+        }
+        if (!hasAnswered) {
+            // Not earlier: a session that becomes a cable needs a buffer that the kernel may grow.
+            channel.config().setOption(ChannelOption.SO_SNDBUF, MeshSessions.SEND_BUFFER);
+            hasAnswered = true;
+        }
+        byte[] bytes = frame.encode();
+        ChannelFuture written = channel.writeAndFlush(Unpooled.wrappedBuffer(bytes));
+        scheduler.sent(bytes.length, written);
+        written.addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
+        return fits;
+    }
+
+    /// Sends a warning ahead of the answer, unless the client is too old to read it.
+    void warn(Frame request, Staleness staleness) {
+        if (hello.takesWarnings()) {
+            write(request, new Answer.Warning(staleness));
+        }
+    }
+
+    /// Sends a final error, and closes the channel.
+    void close(long request, Answer.Failure failure) {
+        end();
+        Frame error = MeshCodec.encodeAnswer(0, request, failure);
+        channel.writeAndFlush(Unpooled.wrappedBuffer(error.encode()))
+                .addListener(ChannelFutureListener.CLOSE);
+    }
+
+    /// Stops sending.
+    void end() {
+        ended = true;
+        queue.forEach(this::release);
+        queue.clear();
+    }
+
+    private void release(PendingAnswer pending) {
+        pending.retained().ifPresent(scheduler::release);
+    }
+}

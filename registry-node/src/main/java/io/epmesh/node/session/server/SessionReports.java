@@ -1,0 +1,69 @@
+package io.epmesh.node.session.server;
+
+import io.epmesh.epmd.requests.Registrar;
+import io.epmesh.node.report.Mistake;
+import io.epmesh.node.session.protocol.Answer;
+import io.epmesh.node.session.protocol.ErrorCode;
+import io.epmesh.node.session.protocol.Request;
+import io.epmesh.node.session.protocol.SessionHello;
+import io.netty.channel.Channel;
+import java.util.List;
+import java.util.Optional;
+
+/// Takes what the client of one session says about its node. Owned by the session's event loop.
+final class SessionReports {
+    private final Channel channel;
+    private final SessionHello hello;
+    private final StoppingNodes stopping;
+    private final ReportedMistakes mistakes;
+    private final Registrar registrar;
+    private Optional<StoppingNodes.Node> node = Optional.empty();
+
+    SessionReports(
+            Channel channel,
+            SessionHello hello,
+            StoppingNodes stopping,
+            ReportedMistakes mistakes,
+            Registrar registrar) {
+        this.channel = channel;
+        this.hello = hello;
+        this.stopping = stopping;
+        this.mistakes = mistakes;
+        this.registrar = registrar;
+    }
+
+    /// Only the holder of a name can say that its node stops.
+    void registered(String name) {
+        if (hello.answersStopQuestion()) {
+            node = Optional.of(stopping.add(name, channel));
+        }
+    }
+
+    /// @throws IllegalArgumentException if the report is not valid
+    Answer take(Request.Report report) {
+        return switch (report) {
+            case Request.Stopping(boolean isStopping) -> stops(isStopping);
+            case Request.Mistakes(List<Mistake> all) -> keep(all);
+        };
+    }
+
+    /// The session need not have a registration: its node may use Erlang's own epmd module.
+    private Answer keep(List<Mistake> all) {
+        if (!registrar.mayRegister()) {
+            return Answer.Failure.of(
+                    ErrorCode.NOT_ALLOWED, "only clients that may register can report mistakes");
+        }
+        return mistakes.put(channel, all)
+                ? new Answer.Done()
+                : Answer.Failure.of(
+                        ErrorCode.LIMIT, "too many nodes report mistakes. Try again later.");
+    }
+
+    private Answer stops(boolean isStopping) {
+        if (node.isEmpty()) {
+            return Answer.Failure.of(ErrorCode.NOT_ALLOWED, "this session has not been asked");
+        }
+        node.get().answered(isStopping);
+        return new Answer.Done();
+    }
+}

@@ -1,0 +1,147 @@
+package io.epmesh.node.session.server;
+
+import io.epmesh.base.threads.Deadlines;
+import io.epmesh.node.report.CableEntry;
+import io.netty.util.concurrent.Ticker;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Keeps a stopping peer running for the nodes that stop with it, as when their host shuts down.
+/// Owned by the thread that handles the signal.
+///
+/// The other end of a stream takes the loss of a peer for a restart, and waits. Only this peer can
+/// tell it that the node has ended. The peer serves as usual meanwhile, so no traffic pauses.
+final class ShutdownDrain {
+    private static final System.Logger LOG = System.getLogger(ShutdownDrain.class.getName());
+
+    /// A container engine sends its signals one by one, and this peer's may be the first.
+    private static final Duration SIGNAL_SPREAD = Duration.ofMillis(250);
+
+    /// For an answer of the nodes, or of the relay.
+    private static final Duration ANSWER = Duration.ofSeconds(1);
+
+    /// Leaves time to end the streams and to close, before Docker kills the peer after 10 s.
+    private static final Duration STAY = Duration.ofSeconds(6);
+
+    private static final Duration POLL = Duration.ofMillis(20);
+
+    private final StoppingNodes sessions;
+    private final Supplier<CompletionStage<List<CableEntry>>> cables;
+    private final Function<Set<String>, CompletionStage<Void>> endStreams;
+    private final Ticker clock;
+    private final Duration answer;
+    private final Duration stay;
+    private final long began;
+
+    /// Also those whose session has ended since the signal, unless a new one has the name.
+    private final Map<String, StoppingNodes.Node> nodes = new HashMap<>();
+
+    /// @param cables those of this peer's relay
+    /// @param endStreams ends the streams of some nodes for good
+    ShutdownDrain(
+            StoppingNodes sessions,
+            Supplier<CompletionStage<List<CableEntry>>> cables,
+            Function<Set<String>, CompletionStage<Void>> endStreams,
+            Deadlines deadlines,
+            Ticker clock) {
+        this.sessions = sessions;
+        this.cables = cables;
+        this.endStreams = endStreams;
+        this.clock = clock;
+        this.began = clock.nanoTime();
+        this.answer = deadlines.of("stop", ANSWER);
+        this.stay = deadlines.of("stay", STAY);
+    }
+
+    /// Returns when no stopping node has a stream left.
+    void await() throws InterruptedException {
+        try {
+            if (!withStreams().isEmpty()) {
+                clock.sleepMillis(SIGNAL_SPREAD.toMillis());
+                askAll();
+                stayForStopping();
+            }
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.log(
+                    Level.WARNING,
+                    "the ends of stopping nodes were not confirmed ({0}). Other nodes may miss"
+                            + " them only after net_ticktime",
+                    e.toString());
+        }
+    }
+
+    private void askAll() throws InterruptedException, ExecutionException, TimeoutException {
+        withStreams().values().forEach(StoppingNodes.Node::ask);
+        while (nodes.values().stream().anyMatch(StoppingNodes.Node::owesAnswer)
+                && isWithin(answer)) {
+            clock.sleepMillis(POLL.toMillis());
+        }
+    }
+
+    private void stayForStopping()
+            throws InterruptedException, ExecutionException, TimeoutException {
+        Set<String> left = stopping();
+        if (!left.isEmpty()) {
+            LOG.log(Level.INFO, "waiting for nodes that stop too: {0}", String.join(", ", left));
+        }
+        while (!left.isEmpty() && isWithin(stay)) {
+            nodes.values().forEach(StoppingNodes.Node::ask); // more may begin to stop
+            clock.sleepMillis(POLL.toMillis());
+            left = stopping();
+        }
+        if (!left.isEmpty()) {
+            LOG.log(
+                    Level.WARNING,
+                    "ending the connections of nodes that have not stopped within {0} s: {1}. To"
+                            + " give them longer, stop them before the peer",
+                    stay.toSeconds(),
+                    String.join(", ", left));
+            var _ = result(endStreams.apply(left).thenApply(_ -> true));
+        }
+    }
+
+    private Set<String> stopping()
+            throws InterruptedException, ExecutionException, TimeoutException {
+        return withStreams().entrySet().stream()
+                .filter(it -> it.getValue().stops())
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /// A cable in a cut does not count, since it delivers no end.
+    private Map<String, StoppingNodes.Node> withStreams()
+            throws InterruptedException, ExecutionException, TimeoutException {
+        nodes.putAll(sessions.byName());
+        Map<String, StoppingNodes.Node> carried = new HashMap<>(nodes);
+        carried.keySet()
+                .retainAll(
+                        result(cables.get()).stream()
+                                .map(CableEntry::cable)
+                                .filter(it -> it.resumable() && !it.treatment().stalls())
+                                .flatMap(it -> Stream.of(it.source(), it.target()))
+                                .collect(Collectors.toSet()));
+        return carried;
+    }
+
+    private <T> T result(CompletionStage<T> stage)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        return stage.toCompletableFuture().get(answer.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private boolean isWithin(Duration time) {
+        return clock.nanoTime() - began < time.toNanos();
+    }
+}

@@ -1,0 +1,59 @@
+package io.epmesh.node.session.server;
+
+import io.epmesh.node.session.protocol.MeshCodec;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// The registered nodes that a stopping peer can ask whether they stop too. Thread-safe.
+final class StoppingNodes {
+    private final Map<String, Node> byName = new ConcurrentHashMap<>();
+
+    /// A node's session. One thread asks, and the session's event loop answers.
+    static final class Node {
+        private final Channel channel;
+        private volatile boolean isAsked;
+        private volatile boolean hasAgreed;
+
+        private Node(Channel channel) {
+            this.channel = channel;
+        }
+
+        /// At most one question is open.
+        void ask() {
+            if (!isAsked && !stops()) {
+                isAsked = true;
+                var _ =
+                        channel.writeAndFlush(
+                                Unpooled.wrappedBuffer(MeshCodec.encodeStopQuestion().encode()));
+            }
+        }
+
+        void answered(boolean isStopping) {
+            hasAgreed = isStopping;
+            isAsked = false;
+        }
+
+        boolean owesAnswer() {
+            return isAsked && channel.isOpen();
+        }
+
+        /// A session ends before its node does.
+        boolean stops() {
+            return hasAgreed || !channel.isOpen();
+        }
+    }
+
+    /// Adds a node until its session ends.
+    Node add(String name, Channel channel) {
+        Node node = new Node(channel);
+        byName.put(name, node);
+        channel.closeFuture().addListener(_ -> byName.remove(name, node));
+        return node;
+    }
+
+    Map<String, Node> byName() {
+        return Map.copyOf(byName);
+    }
+}

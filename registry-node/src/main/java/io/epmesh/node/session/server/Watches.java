@@ -1,0 +1,95 @@
+package io.epmesh.node.session.server;
+
+import io.epmesh.node.session.protocol.Answer;
+import io.epmesh.node.session.protocol.ErrorCode;
+import io.epmesh.node.session.protocol.Frame;
+import io.netty.util.concurrent.EventExecutor;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// The watches of one session, which send changes as fast as the socket takes them. A watch stores
+/// only its client's position and reads the next message from the history, so nothing is queued.
+/// Owned by the session's event loop.
+final class Watches {
+    static final int MAX = 256;
+
+    private final ChangeNotifier notifier;
+    private final SessionOutput output;
+    private final Map<Long, Subscription> watches = new LinkedHashMap<>();
+
+    /// A single object, as the notifier compares identities.
+    private final Runnable sendAllChanges = this::sendAllChanges;
+
+    private static final class Subscription {
+        /// Supplies the next message, or empty while the client is up to date. There is always a
+        /// first message.
+        private final Supplier<Optional<Answer>> watch;
+
+        /// Header of the answers.
+        private final Frame request;
+
+        private boolean sending;
+
+        Subscription(Supplier<Optional<Answer>> watch, Frame request) {
+            this.watch = watch;
+            this.request = request;
+        }
+    }
+
+    Watches(ChangeNotifier notifier, SessionOutput output) {
+        this.notifier = notifier;
+        this.output = output;
+    }
+
+    /// Begins a new watch, or answers that there are too many.
+    ///
+    /// @throws IllegalArgumentException if there is one with that number
+    void begin(Frame frame, Supplier<Optional<Answer>> watch, EventExecutor loop) {
+        if (watches.size() >= MAX) {
+            String text = "too many watches in this session (limit: %d)".formatted(MAX);
+            output.write(frame, Answer.Failure.of(ErrorCode.LIMIT, text));
+            return;
+        }
+        if (watches.containsKey(frame.request())) {
+            throw new IllegalArgumentException(
+                    "request: %d (expected: a number that no watch uses)"
+                            .formatted(frame.request()));
+        }
+        Frame header = new Frame(frame.type(), frame.request(), ByteBuffer.allocate(0));
+        watches.put(frame.request(), new Subscription(watch, header));
+        notifier.add(sendAllChanges, loop);
+        sendChanges(frame.request());
+    }
+
+    void end(long request) {
+        if (watches.remove(request) != null) {
+            output.cancel(request);
+            if (watches.isEmpty()) {
+                close();
+            }
+        }
+    }
+
+    /// Ends all notifications.
+    void close() {
+        notifier.remove(sendAllChanges);
+    }
+
+    private void sendAllChanges() {
+        List.copyOf(watches.keySet()).forEach(this::sendChanges);
+    }
+
+    /// Sends changes until the watch's client is up to date.
+    private void sendChanges(long request) {
+        Subscription subscription = watches.get(request);
+        if (subscription != null && !subscription.sending) {
+            subscription.sending = true;
+            output.send(
+                    subscription.request, subscription.watch, () -> subscription.sending = false);
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package io.epmesh.node.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class DivergenceTimesTest {
+    private static final long SECOND = 1_000_000_000L;
+    private static final Set<String> SPLIT = Set.of("a", "b");
+
+    private DivergenceTimes divergence = DivergenceTimes.NONE;
+
+    @Test
+    void checks_thatFindAgreement_areNoSpell() {
+        check(true, 1);
+        check(true, 2);
+        assertThat(divergence.summary()).isEqualTo(DivergenceTimes.Summary.NONE);
+    }
+
+    @Test
+    void spell_lastsFromTheFirstDifferenceToTheFirstAgreement() {
+        check(true, 1);
+        check(false, 2);
+        check(false, 3);
+        assertThat(divergence.summary().differing()).contains(Duration.ofSeconds(1));
+        check(true, 4);
+        assertThat(divergence.summary().differing()).isEmpty();
+        assertThat(divergence.summary().last()).contains(Duration.ofSeconds(2));
+    }
+
+    @Test
+    void spell_whoseEndNobodySaw_doesNotCount() {
+        check(false, 1);
+        check(true, 60);
+        assertThat(divergence.summary()).isEqualTo(DivergenceTimes.Summary.NONE);
+    }
+
+    /// In a busy mesh, any check may meet a change on its way.
+    @Test
+    void differences_farApart_areNotOneSpell() {
+        check(false, 1);
+        check(false, 30);
+        assertThat(divergence.summary().differing()).contains(Duration.ZERO);
+    }
+
+    @Test
+    void sameDifference_withinAMinute_isOneSpell() {
+        divergence = divergence.checked(false, SPLIT, 0).checked(false, SPLIT, 60 * SECOND);
+        assertThat(divergence.summary().differing()).contains(Duration.ofMinutes(1));
+        divergence = divergence.checked(false, SPLIT, 121 * SECOND);
+        assertThat(divergence.summary().differing()).contains(Duration.ZERO);
+    }
+
+    /// A peer that had not answered at all in between would be dead, and no longer be asked.
+    @Test
+    void peerThatIsLateTwice_isNotOneSpell() {
+        divergence = divergence.checked(false, Set.of("a"), 0);
+        divergence = divergence.checked(false, Set.of("a"), 30 * SECOND);
+        assertThat(divergence.summary().differing()).contains(Duration.ZERO);
+    }
+
+    @Test
+    void spell_atThePaceOfADashboard_isTimed() {
+        check(false, 1);
+        check(false, 4);
+        check(true, 8);
+        assertThat(divergence.summary().last()).contains(Duration.ofSeconds(7));
+    }
+
+    @Test
+    void p99_isOfTheNewestHundred() {
+        long now = 0;
+        for (int i = 1; i <= 150; i++) {
+            divergence = divergence.checked(false, SPLIT, now);
+            now += i == 150 || i <= 50 ? SECOND : SECOND / 10;
+            divergence = divergence.checked(true, Set.of("a"), now);
+        }
+        assertThat(divergence.summary().count()).isEqualTo(100);
+        assertThat(divergence.summary().last()).contains(Duration.ofSeconds(1));
+        assertThat(divergence.summary().p99()).contains(Duration.ofMillis(100));
+    }
+
+    /// Each difference is a new one.
+    private void check(boolean agree, long seconds) {
+        divergence =
+                divergence.checked(
+                        agree,
+                        agree ? Set.of("a") : Set.of("a", "at " + seconds),
+                        seconds * SECOND);
+    }
+}

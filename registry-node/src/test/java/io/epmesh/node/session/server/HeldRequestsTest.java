@@ -1,0 +1,110 @@
+package io.epmesh.node.session.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.gossip.WriteOutcome;
+import io.epmesh.node.report.Staleness;
+import io.epmesh.node.session.protocol.Answer;
+import io.epmesh.node.session.protocol.Frame;
+import io.epmesh.node.session.protocol.MeshCodec;
+import io.epmesh.node.session.protocol.MeshCodecTest;
+import io.epmesh.node.session.protocol.MessageType;
+import io.epmesh.node.session.protocol.Request;
+import io.epmesh.node.session.protocol.SessionHello;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+final class HeldRequestsTest extends SessionFixture {
+    private static final Staleness BEHIND = new Staleness(true, List.of("h2"));
+
+    private final CompletableFuture<Optional<Staleness>> caughtUp = new CompletableFuture<>();
+
+    @BeforeEach
+    void peerIsCatchingUp() {
+        mesh.caughtUp = caughtUp;
+    }
+
+    @Test
+    void write_waits_andItsAnswerFollowsTheWarning() {
+        welcome();
+        mesh.result = CompletableFuture.completedFuture(new WriteOutcome.Done(false));
+        send(1, new Request.RemoveMapping("b@h2"));
+        assertThat(mesh.writes).isEmpty();
+
+        caughtUp.complete(Optional.of(BEHIND));
+        channel.runPendingTasks();
+
+        assertThat(answer(1)).isEqualTo(new Answer.Warning(BEHIND));
+        assertThat(answer(1)).isEqualTo(new Answer.Removed(false));
+    }
+
+    @Test
+    void olderClient_getsNoFrameThatItCannotRead() {
+        open(new SessionHello(1, 1, "", "", 0));
+        MeshCodec.decodeWelcome(read());
+        caughtUp.complete(Optional.of(BEHIND));
+
+        send(1, new Request.AddMapping("b@h2", Optional.empty(), 1));
+
+        assertThat(answer(1)).isEqualTo(new Answer.Done());
+    }
+
+    @Test
+    void lookup_afterAThousandHeldWrites_doesNotWait() {
+        welcome();
+        removals(1_000, "n");
+
+        send(1_001, new Request.Lookup("nobody@h2"));
+
+        assertThat(answer(1_001)).isEqualTo(new Answer.Found(Optional.empty()));
+    }
+
+    @Test
+    void heldWrites_beyondTheLimit_stayInTheSocketAndAreAllAnswered() {
+        welcome();
+        CompletableFuture<WriteOutcome> durable = new CompletableFuture<>();
+        mesh.result = durable;
+        removals(800, "n".repeat(240));
+        assertThat(channel.config().isAutoRead()).isFalse();
+
+        caughtUp.complete(Optional.empty());
+        channel.runPendingTasks();
+        assertThat(mesh.writes).hasSize(MeshSessionHandler.MAX_IN_FLIGHT);
+
+        durable.complete(new WriteOutcome.Done());
+        channel.runPendingTasks();
+        assertThat(channel.outboundMessages()).hasSize(800);
+        channel.releaseOutbound();
+    }
+
+    @Test
+    void frames_matchTheGoldenFiles() throws IOException {
+        assertGolden(
+                "answer-warning", new Answer.Warning(new Staleness(true, List.of("h2", "h3"))));
+        assertGolden("answer-removed", new Answer.Removed(false));
+    }
+
+    @Test
+    void removal_answeredByAnOlderPeer_isRead() {
+        Frame empty = MeshCodec.encodeAnswer(MessageType.REMOVE_MAPPING, 1, new Answer.Done());
+
+        assertThat(MeshCodec.decodeAnswer(empty)).isEqualTo(new Answer.Removed(true));
+    }
+
+    private static void assertGolden(String file, Answer answer) throws IOException {
+        byte[] bytes =
+                MeshCodec.encodeAnswer(MessageType.REMOVE_MAPPING, 0xffff_fffeL, answer).encode();
+        assertThat(bytes).isEqualTo(MeshCodecTest.golden(file, bytes));
+        assertThat(MeshCodec.decodeAnswer(MeshCodecTest.frame(bytes))).isEqualTo(answer);
+    }
+
+    private void removals(int count, String prefix) {
+        for (int i = 1; i <= count; i++) {
+            send(i, new Request.RemoveMapping(prefix + i + "@h2"));
+        }
+    }
+}

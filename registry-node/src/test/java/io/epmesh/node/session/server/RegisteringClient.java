@@ -1,0 +1,123 @@
+package io.epmesh.node.session.server;
+
+import static io.epmesh.base.Waits.HANG_MILLIS;
+
+import io.epmesh.names.NodeEntry;
+import io.epmesh.node.report.Endpoint;
+import io.epmesh.node.report.Mistake;
+import io.epmesh.node.session.protocol.Answer;
+import io.epmesh.node.session.protocol.Frame;
+import io.epmesh.node.session.protocol.MeshCodec;
+import io.epmesh.node.session.protocol.Request;
+import io.epmesh.node.session.protocol.SessionHello;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+
+/// A client that registers as a node over a session with a running peer, as Erlang's does.
+public final class RegisteringClient implements AutoCloseable {
+    private final Socket socket;
+    private final DataInputStream in;
+
+    /// The peer's answer.
+    ///
+    /// @param creation the one that the node must use; empty if refused
+    /// @param resume the secret; empty if refused
+    public record Outcome(Optional<Long> creation, String resume) {}
+
+    /// Opens a session.
+    ///
+    /// @param port of the peer on 127.0.0.1
+    /// @throws IOException if no peer answers
+    public RegisteringClient(int port) throws IOException {
+        this(port, "");
+    }
+
+    /// Opens a session.
+    ///
+    /// @param port of the peer on 127.0.0.1
+    /// @param node full name of the client
+    /// @throws IOException if no peer answers
+    public RegisteringClient(int port, String node) throws IOException {
+        socket = new Socket(InetAddress.ofLiteral("127.0.0.1"), port);
+        socket.setSoTimeout(HANG_MILLIS);
+        in = new DataInputStream(socket.getInputStream());
+        SessionHello hello = new SessionHello(MeshCodec.VERSION, MeshCodec.VERSION, node, "", 0);
+        socket.getOutputStream().write(MeshCodec.encodeHello(hello));
+        read();
+    }
+
+    /// Connects to another node by the route that the peer gives.
+    ///
+    /// @param node full name
+    /// @return the connection, which the caller must close
+    /// @throws IOException if it cannot connect
+    public Socket connectTo(String node) throws IOException {
+        Request request = new Request.Route(node, Request.Family.IPV4);
+        socket.getOutputStream().write(MeshCodec.encodeRequest(2, request).encode());
+        Endpoint route = ((Answer.Route) MeshCodec.decodeAnswer(read())).route().orElseThrow();
+        return new Socket(route.address(), route.port());
+    }
+
+    /// {@return whether the peer turns this session into a cable to a node, as for `EPMESH_VIA`}
+    public boolean becomesCableTo(String node) throws IOException {
+        socket.getOutputStream()
+                .write(MeshCodec.encodeRequest(1, new Request.Connect(node)).encode());
+        return MeshCodec.decodeAnswer(read()) instanceof Answer.Done;
+    }
+
+    /// Registers, and waits for the answer.
+    ///
+    /// @param node full or short name
+    /// @param port distribution port
+    /// @param creation the one that the node has, if any
+    /// @param resume the secret of its last registration, if any
+    /// @return the answer
+    /// @throws IOException if there is none
+    public Outcome register(String node, int port, Optional<Long> creation, Optional<String> resume)
+            throws IOException {
+        Request request =
+                new Request.Register(
+                        node,
+                        port,
+                        'M',
+                        NodeEntry.Protocol.MODERN,
+                        creation,
+                        resume,
+                        Optional.empty());
+        socket.getOutputStream().write(MeshCodec.encodeRequest(1, request).encode());
+        return MeshCodec.decodeAnswer(read()) instanceof Answer.Registered registered
+                ? new Outcome(Optional.of(registered.creation()), registered.resume())
+                : new Outcome(Optional.empty(), "");
+    }
+
+    /// {@return whether the peer takes this report}
+    public boolean reports(Mistake mistake) throws IOException {
+        return ask(new Request.Mistakes(List.of(mistake))) instanceof Answer.Done;
+    }
+
+    Answer ask(Request request) throws IOException {
+        socket.getOutputStream().write(MeshCodec.encodeRequest(1, request).encode());
+        return MeshCodec.decodeAnswer(read());
+    }
+
+    /// {@return the session's connection}
+    public Socket socket() {
+        return socket;
+    }
+
+    private Frame read() throws IOException {
+        byte[] bytes = new byte[Frame.checkLength(in.readInt(), Frame.MAX_ANSWER)];
+        in.readFully(bytes);
+        return Frame.decode(ByteBuffer.wrap(bytes));
+    }
+
+    @Override
+    public void close() throws IOException {
+        socket.close();
+    }
+}

@@ -1,0 +1,130 @@
+package io.epmesh.node.session.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.epmd.requests.Registrar;
+import io.epmesh.names.watch.NameUpdate;
+import io.epmesh.node.Samples;
+import io.epmesh.node.config.Operator;
+import io.epmesh.node.mesh.FakeMesh;
+import io.epmesh.node.session.protocol.Answer;
+import io.epmesh.node.session.protocol.ErrorCode;
+import io.epmesh.node.session.protocol.Frame;
+import io.epmesh.node.session.protocol.MeshCodec;
+import io.epmesh.node.session.protocol.Request;
+import io.epmesh.node.session.protocol.SessionHello;
+import io.epmesh.node.session.protocol.Welcome;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/// The client's side of a session, with a channel and a clock that a test controls.
+final class SessionClient {
+    private final EmbeddedChannel channel = new AddressedChannel("127.0.0.9");
+
+    /// Opens a session as any user of this host.
+    SessionClient(FakeMesh mesh) {
+        this(
+                new MeshSessions(
+                        mesh,
+                        mesh,
+                        Optional.empty(),
+                        () -> Welcome.of(Samples.ID_1, "epmesh", "0.1.0"),
+                        List::of,
+                        new SessionAccess(_ -> true, _ -> true, Operator.ANY_USER)),
+                new FakeRegistrar());
+    }
+
+    /// Opens a session.
+    SessionClient(MeshSessions sessions, Registrar registrar) {
+        greet(sessions, registrar);
+        MeshCodec.decodeWelcome(read());
+    }
+
+    private SessionClient() {}
+
+    /// Opens a session that must be refused, and returns the error.
+    static ErrorCode refused(MeshSessions sessions, Registrar registrar) {
+        SessionClient client = new SessionClient();
+        client.greet(sessions, registrar);
+        ErrorCode error = client.error(0);
+        assertThat(client.isOpen()).isFalse();
+        client.close();
+        return error;
+    }
+
+    private void greet(MeshSessions sessions, Registrar registrar) {
+        channel.freezeTime();
+        ByteBuf first = Unpooled.wrappedBuffer(MeshCodec.encodeHello(SessionHello.of("")));
+        sessions.accepted(channel, first.slice(2, first.readableBytes() - 2), registrar);
+        first.release();
+    }
+
+    void send(long number, Request request) {
+        channel.writeInbound(
+                Unpooled.wrappedBuffer(MeshCodec.encodeRequest(number, request).encode()));
+    }
+
+    /// The next answer, which must have arrived, and for this request.
+    Answer answer(long request) {
+        Frame frame = read();
+        assertThat(frame.request()).isEqualTo(request);
+        return MeshCodec.decodeAnswer(frame);
+    }
+
+    NameUpdate update(long request) {
+        return ((Answer.Watched) answer(request)).update();
+    }
+
+    ErrorCode error(long request) {
+        int code = ((Answer.Failure) answer(request)).code();
+        for (ErrorCode each : ErrorCode.values()) {
+            if (each.number() == code) {
+                return each;
+            }
+        }
+        throw new AssertionError(code);
+    }
+
+    boolean hasAnswer() {
+        channel.runPendingTasks();
+        return !channel.outboundMessages().isEmpty();
+    }
+
+    /// Lets time pass.
+    void pass(long millis) {
+        channel.runPendingTasks();
+        channel.advanceTimeBy(millis, TimeUnit.MILLISECONDS);
+        channel.runScheduledPendingTasks();
+        channel.runPendingTasks();
+    }
+
+    /// Sets whether the client reads.
+    void reads(boolean reads) {
+        channel.unsafe().outboundBuffer().setUserDefinedWritability(1, reads);
+        channel.runPendingTasks();
+    }
+
+    boolean isOpen() {
+        return channel.isOpen();
+    }
+
+    void close() {
+        channel.finishAndReleaseAll();
+    }
+
+    private Frame read() {
+        channel.runPendingTasks();
+        ByteBuf bytes = channel.readOutbound();
+        assertThat(bytes).isNotNull();
+        try {
+            assertThat(bytes.readInt()).isEqualTo(bytes.readableBytes());
+            return Frame.decode(bytes.nioBuffer());
+        } finally {
+            bytes.release();
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package io.epmesh.node.session.server;
+
+import static io.epmesh.node.session.protocol.MeshCodecTest.frame;
+import static io.epmesh.node.session.protocol.MeshCodecTest.golden;
+import static java.util.Collections.nCopies;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.node.Samples;
+import io.epmesh.node.config.Operator;
+import io.epmesh.node.mesh.FakeMesh;
+import io.epmesh.node.report.Mistake;
+import io.epmesh.node.session.protocol.Answer;
+import io.epmesh.node.session.protocol.ErrorCode;
+import io.epmesh.node.session.protocol.Frame;
+import io.epmesh.node.session.protocol.MeshCodec;
+import io.epmesh.node.session.protocol.MessageType;
+import io.epmesh.node.session.protocol.Request;
+import io.epmesh.node.session.protocol.Welcome;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class SessionReportsTest {
+    private static final Mistake COOKIE = new Mistake("a@b", "cookie", "no", "do");
+
+    private final FakeRegistrar registrar = new FakeRegistrar();
+    private final List<SessionClient> clients = new ArrayList<>();
+    private final MeshSessions sessions =
+            new MeshSessions(
+                    new FakeMesh(),
+                    new FakeMesh(),
+                    Optional.empty(),
+                    () -> Welcome.of(Samples.ID_1, "epmesh", "0.1.0"),
+                    List::of,
+                    new SessionAccess(_ -> true, _ -> true, Operator.ANY_USER));
+
+    @AfterEach
+    void close() {
+        clients.forEach(SessionClient::close);
+    }
+
+    @Test
+    void frames_golden_bothWays() throws IOException {
+        assertGolden("stopping", new Request.Stopping(true));
+        assertGolden("mistakes", new Request.Mistakes(List.of(COOKIE)));
+        byte[] question = MeshCodec.encodeStopQuestion().encode();
+        assertThat(question).isEqualTo(golden("stop-question", question));
+    }
+
+    @Test
+    void mistakes_atAllLimits_fitAFrame_andEndWithTheirSession() {
+        String longest = Character.toString(0x1f600).repeat(ReportedMistakes.MAX_CHARACTERS);
+        Mistake large = new Mistake("a@b", "cookie", longest, longest);
+        for (int i = 0; i < ReportedMistakes.MAX_SESSIONS; i++) {
+            assertThat(report(nCopies(ReportedMistakes.MAX_PER_SESSION, large)).answer(1))
+                    .isEqualTo(new Answer.Done());
+        }
+        Answer all = new Answer.ReadinessIs(Samples.NOT_JOINED.withMistakes(sessions.mistakes()));
+        Frame frame = MeshCodec.encodeAnswer(MessageType.READINESS, 1, all);
+        assertThat(frame.fits()).isTrue();
+        assertThat(MeshCodec.decodeAnswer(frame)).isEqualTo(all);
+        assertThat(report(List.of(COOKIE)).error(1)).isEqualTo(ErrorCode.LIMIT);
+
+        close();
+        assertThat(sessions.mistakes()).isEmpty();
+        report(List.of(COOKIE));
+        assertThat(sessions.mistakes()).containsExactly(COOKIE);
+    }
+
+    @Test
+    void mistakes_notValid_areRefused() {
+        for (List<Mistake> bad :
+                List.of(
+                        nCopies(9, COOKIE),
+                        List.of(new Mistake("a", "cookie", "no", "do")),
+                        List.of(new Mistake("a@b", "", "no", "do")),
+                        List.of(new Mistake("a@b", "cookie", "x".repeat(501), "do")))) {
+            assertThat(report(bad).error(1)).isEqualTo(ErrorCode.BAD_ARGUMENT);
+        }
+        assertThat(sessions.mistakes()).isEmpty();
+    }
+
+    @Test
+    void reports_ofAClientThatMayOnlyRead_areRefused() {
+        registrar.allowed = false;
+        SessionClient reader = report(List.of(COOKIE));
+        assertThat(reader.error(1)).isEqualTo(ErrorCode.NOT_ALLOWED);
+        reader.send(2, new Request.Stopping(true));
+        assertThat(reader.error(2)).isEqualTo(ErrorCode.NOT_ALLOWED);
+        assertThat(sessions.mistakes()).isEmpty();
+    }
+
+    private SessionClient report(List<Mistake> mistakes) {
+        SessionClient client = new SessionClient(sessions, registrar);
+        clients.add(client);
+        client.send(1, new Request.Mistakes(mistakes));
+        return client;
+    }
+
+    private static void assertGolden(String name, Request request) throws IOException {
+        byte[] bytes = MeshCodec.encodeRequest(0x01020304L, request).encode();
+
+        assertThat(bytes).isEqualTo(golden("request-" + name, bytes));
+        assertThat(MeshCodec.decodeRequest(frame(bytes))).contains(request);
+    }
+}

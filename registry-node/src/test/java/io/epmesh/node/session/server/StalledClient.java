@@ -1,0 +1,31 @@
+package io.epmesh.node.session.server;
+
+import io.netty.channel.ChannelOutboundBuffer;
+
+/// The channel of a client that reads nothing until it is told to.
+final class StalledClient extends AddressedChannel {
+    private boolean deaf = true;
+
+    StalledClient(String address) {
+        super(address);
+    }
+
+    @Override
+    protected void doWrite(ChannelOutboundBuffer in) throws Exception {
+        if (!deaf) {
+            super.doWrite(in);
+        }
+    }
+
+    /// Reads all that is on its way, and from now on everything.
+    void takeAll() {
+        deaf = false;
+        flush();
+        runPendingTasks();
+    }
+
+    long untaken() {
+        ChannelOutboundBuffer out = unsafe().outboundBuffer();
+        return out == null ? 0 : out.totalPendingWriteBytes();
+    }
+}

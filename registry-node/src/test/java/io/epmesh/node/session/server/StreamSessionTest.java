@@ -1,0 +1,198 @@
+package io.epmesh.node.session.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.names.NodeEntry;
+import io.epmesh.node.config.ConfigurationKey;
+import io.epmesh.node.daemon.RunningPeer;
+import io.epmesh.node.local.Nodes;
+import io.epmesh.node.report.Endpoint;
+import io.epmesh.node.session.protocol.Answer;
+import io.epmesh.node.session.protocol.ErrorCode;
+import io.epmesh.node.session.protocol.Frame;
+import io.epmesh.node.session.protocol.MeshCodec;
+import io.epmesh.node.session.protocol.MeshCodecTest;
+import io.epmesh.node.session.protocol.MessageType;
+import io.epmesh.node.session.protocol.Request;
+import io.epmesh.node.session.protocol.Request.Connect.Mode;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests who gets a stream from a whole peer with `remote-access = false`, and the frames for that.
+@Timeout(value = 2, unit = TimeUnit.MINUTES)
+class StreamSessionTest {
+    private static final String TICKET = "0123456789abcdef".repeat(2);
+
+    private static RunningPeer peer;
+    private final List<AutoCloseable> open = new ArrayList<>();
+
+    @BeforeAll
+    static void start(@TempDir Path data) throws Exception {
+        peer =
+                RunningPeer.start(
+                        data,
+                        Map.of(
+                                ConfigurationKey.RELAY,
+                                "module",
+                                ConfigurationKey.REMOTE_ACCESS,
+                                "false"));
+    }
+
+    @AfterAll
+    static void stop() {
+        peer.close();
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        for (AutoCloseable each : open) {
+            each.close();
+        }
+    }
+
+    @Test
+    void frames_haveTheGoldenBytes() throws IOException {
+        Request register = register("a@h1", 40_001, 40_002, TICKET);
+        Request connect = new Request.Connect("b@h2", Mode.RESUME_STREAM, Optional.of(TICKET));
+        Answer route = new Answer.Route(Optional.of(new Endpoint("::1", 40_001, true)));
+        assertGolden("request-register-stream", MeshCodec.encodeRequest(0x01020304, register));
+        assertGolden("request-connect-stream", MeshCodec.encodeRequest(0x01020304, connect));
+        assertGolden(
+                "answer-route-stream",
+                MeshCodec.encodeAnswer(MessageType.ROUTE, 0xfffffffeL, route));
+        assertGolden(
+                "answer-connect-stream",
+                MeshCodec.encodeAnswer(MessageType.CONNECT, 0xfffffffeL, Answer.Connected.STREAM));
+    }
+
+    @Test
+    void connect_withItsOwnTicket_getsAStreamThatIsListed() throws Exception {
+        RegisteringClient node = node("a@here", "epmesh-stream!\1");
+        node("b@here", "epmesh-stream!\1");
+
+        assertThat(offersStream(node, "b@here")).isTrue();
+        assertThat(offersStream(session(""), "b@here")).as("without a ticket").isFalse();
+        assertThat(connect("a@here", "b@here", Mode.OPEN_STREAM, TICKET))
+                .isEqualTo(Answer.Connected.STREAM);
+        assertThat(peer.get("/api/v1/cables"))
+                .contains("\"resumable\":true")
+                .doesNotContain(TICKET);
+    }
+
+    @Test
+    void connect_fromAForwardedPort_isRefusedWhateverItClaims() throws Exception {
+        node("c@here", "epmesh-stream!\1");
+        node("stranger@here", "HTTP/1.0 400 Bad Request");
+
+        for (Mode mode : List.of(Mode.OPEN_STREAM, Mode.RESUME_STREAM)) {
+            assertFails(connect("c@here", "c@here", mode, "0".repeat(32)), ErrorCode.NOT_ALLOWED);
+            assertFails(connect("stranger@here", "c@here", mode, TICKET), ErrorCode.NOT_ALLOWED);
+            assertFails(connect("nobody@here", "c@here", mode, TICKET), ErrorCode.NOT_ALLOWED);
+        }
+    }
+
+    @Test
+    void register_withAnotherProtocolAsItsTicket_isRefused() throws Exception {
+        Request request = register("d@here", 0, 40_002, "\r\nPING\r\n" + "0".repeat(24));
+
+        assertFails(session("").ask(request), ErrorCode.BAD_ARGUMENT);
+    }
+
+    @Test
+    void waitingStream_followsTheRules() throws Exception {
+        node("e@here", "epmesh-stream!\1");
+        node("f@here", "epmesh-stream!\1");
+        assertThat(connect("f@here", "e@here", Mode.ASK_RULES, ""))
+                .isEqualTo(Answer.Connected.LATER);
+
+        cut(Request.Cut.Treatment.STALL);
+        assertThat(connect("e@here", "f@here", Mode.RESUME_STREAM, TICKET))
+                .isEqualTo(Answer.Connected.LATER);
+
+        cut(Request.Cut.Treatment.RESET);
+        assertThat(connect("e@here", "f@here", Mode.RESUME_STREAM, TICKET))
+                .isEqualTo(Answer.Connected.ENDED);
+        assertThat(connect("f@here", "e@here", Mode.ASK_RULES, ""))
+                .isEqualTo(Answer.Connected.ENDED);
+    }
+
+    private void cut(Request.Cut.Treatment treatment) throws IOException {
+        Request.Sides sides = new Request.Sides(List.of("f*@here"), List.of("e*@here"));
+        boolean isOneWay = treatment == Request.Cut.Treatment.STALL;
+        assertThat(session("").ask(new Request.Cut(sides, isOneWay, treatment, Optional.empty())))
+                .isInstanceOf(Answer.RulesChanged.class);
+    }
+
+    private static boolean offersStream(RegisteringClient session, String node) throws IOException {
+        Answer answer = session.ask(new Request.Route(node, Request.Family.IPV4));
+        return ((Answer.Route) answer).route().orElseThrow().takesStreams();
+    }
+
+    private Answer connect(String source, String target, Mode mode, String ticket)
+            throws IOException {
+        return session(source).ask(new Request.Connect(target, mode, Optional.of(ticket)));
+    }
+
+    /// Registers a node whose stream port gives the same answer to every call.
+    private RegisteringClient node(String name, String answer) throws IOException {
+        ServerSocket port = new ServerSocket(0, 8, Nodes.LOOPBACK);
+        open.add(port);
+        Thread.startVirtualThread(() -> {
+            while (!port.isClosed()) {
+                try (Socket call = port.accept()) {
+                    call.getOutputStream().write(answer.getBytes(StandardCharsets.US_ASCII));
+                    call.getInputStream().transferTo(OutputStream.nullOutputStream());
+                } catch (IOException _) {
+                    // the relay has reset the call, or the test is over
+                }
+            }
+        });
+        RegisteringClient session = session("");
+        assertThat(session.ask(register(name, port.getLocalPort(), port.getLocalPort(), TICKET)))
+                .isInstanceOf(Answer.Registered.class);
+        return session;
+    }
+
+    private RegisteringClient session(String node) throws IOException {
+        RegisteringClient session = new RegisteringClient(peer.epmdPort(), node);
+        open.add(session);
+        return session;
+    }
+
+    private static Request register(String node, int port, int streamPort, String ticket) {
+        return new Request.Register(
+                node,
+                port,
+                'M',
+                new NodeEntry.Protocol(6, 5, 0),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(new Request.Register.Streams(streamPort, ticket)));
+    }
+
+    private static void assertFails(Answer answer, ErrorCode code) {
+        assertThat(answer)
+                .isInstanceOfSatisfying(
+                        Answer.Failure.class, it -> assertThat(it.code()).isEqualTo(code.number()));
+    }
+
+    private static void assertGolden(String name, Frame frame) throws IOException {
+        byte[] bytes = frame.encode();
+        assertThat(bytes).isEqualTo(MeshCodecTest.golden(name, bytes));
+    }
+}

@@ -1,0 +1,221 @@
+package io.epmesh.node.session.server;
+
+import static io.epmesh.base.Waits.HANG;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.base.threads.IoThread;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.Scope;
+import io.epmesh.node.mesh.FakeMesh;
+import io.epmesh.node.session.protocol.Answer;
+import io.epmesh.node.session.protocol.ErrorCode;
+import io.epmesh.node.session.protocol.Frame;
+import io.epmesh.node.session.protocol.MeshCodec;
+import io.epmesh.node.session.protocol.Request;
+import io.epmesh.node.session.protocol.SessionHello;
+import io.epmesh.node.session.protocol.Welcome;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// Tests clients that read nothing. 64 sessions that asked for 2,000 mappings 16 times each once
+/// ended a peer: each request had a copy of the list.
+class UnreadSessionTest {
+    private static final Request NAMES = new Request.Names(Scope.MESH, Optional.empty());
+
+    private final CountingMesh mesh = new CountingMesh();
+    private final StalledClient client = new StalledClient("192.0.2.1");
+
+    /// A mesh that counts the names read from it.
+    private static final class CountingMesh {
+        final FakeMesh mesh = new FakeMesh();
+        int read;
+
+        CountingMesh() {
+            List<NodeEntry> names = FakeMesh.many(20_000);
+            mesh.listed =
+                    () -> {
+                        Iterator<NodeEntry> all = names.iterator();
+                        return new Iterator<>() {
+                            @Override
+                            public boolean hasNext() {
+                                return all.hasNext();
+                            }
+
+                            @Override
+                            public NodeEntry next() {
+                                read++;
+                                return all.next();
+                            }
+                        };
+                    };
+        }
+    }
+
+    @AfterEach
+    void close() {
+        client.finishAndReleaseAll();
+    }
+
+    @Test
+    void answers_clientReadsNothing_areNotMade() {
+        open(client);
+        for (int i = 0; i < 100; i++) {
+            send(client, i, NAMES);
+        }
+        client.runPendingTasks();
+
+        assertThat(client.untaken()).isBetween(1L, 100_000L);
+        assertThat(mesh.read).isLessThan(1_000);
+        client.takeAll();
+        assertThat(mesh.read).isEqualTo(100 * 20_000);
+    }
+
+    @Test
+    void client_readsNothingForLong_isDisconnected() {
+        open(client);
+        send(client, 1, NAMES);
+        pass(WriteStallTimeout.SECONDS - 1);
+        assertThat(client.isOpen()).isTrue();
+        pass(1);
+        assertThat(client.isOpen()).isFalse();
+    }
+
+    /// Netty closes a socket some tasks before it tells the session.
+    @Test
+    void answer_toASocketThatHasJustClosed_isDropped() {
+        IoThread thread = new IoThread("closed");
+        try {
+            Channel channel =
+                    thread.tcpClient()
+                            .handler(new ChannelInboundHandlerAdapter())
+                            .register()
+                            .syncUninterruptibly()
+                            .channel();
+            channel.close().syncUninterruptibly();
+            SessionOutput output =
+                    new SessionOutput(channel, new SendScheduler(1_000), SessionHello.of(""));
+
+            assertThat(output.write(frame(), new Answer.Done())).isTrue();
+        } finally {
+            thread.stop(HANG);
+        }
+    }
+
+    @Test
+    void client_readsSomething_stays() {
+        open(client);
+        send(client, 1, new Request.Ping());
+        pass(WriteStallTimeout.SECONDS - 1);
+        client.takeAll();
+        pass(2 * WriteStallTimeout.SECONDS);
+        assertThat(client.isOpen()).isTrue();
+    }
+
+    @Test
+    void sessions_beyondTheirCommonLimit_waitUntilOthersReadTheirs() {
+        SendScheduler turns = new SendScheduler(1_000);
+        StalledClient other = new StalledClient("192.0.2.2");
+        other.takeAll();
+        SessionOutput first = new SessionOutput(client, turns, SessionHello.of(""));
+        SessionOutput second = new SessionOutput(other, turns, SessionHello.of(""));
+        first.write(frame(), new Answer.Nodes(false, FakeMesh.many(100)));
+        List<String> sent = new ArrayList<>();
+        second.send(frame(), () -> Optional.<Answer>empty(), () -> sent.add("second"));
+        other.runPendingTasks();
+        assertThat(sent).isEmpty();
+
+        client.takeAll();
+        other.runPendingTasks();
+
+        assertThat(sent).containsExactly("second");
+        other.finishAndReleaseAll();
+    }
+
+    /// Answers from all peers cannot be read again part by part, so they are held whole.
+    @Test
+    void answers_heldWhole_areFewUntilTheirClientsReadThem() {
+        SendScheduler turns = new SendScheduler(Long.MAX_VALUE);
+        SessionOutput unread = new SessionOutput(client, turns, SessionHello.of(""));
+        unread.write(frame(), new Answer.Nodes(false, FakeMesh.many(2_000)));
+        for (int i = 0; i < SendScheduler.MAX_RETAINED; i++) {
+            unread.send(frame(), new Object(), Optional::empty, () -> {});
+        }
+        StalledClient other = new StalledClient("192.0.2.2");
+        other.takeAll();
+        SessionOutput output = new SessionOutput(other, turns, SessionHello.of(""));
+        List<String> sent = new ArrayList<>();
+
+        output.send(frame(), new Object(), Optional::empty, () -> sent.add("refused"));
+        assertThat(SessionFixture.failure(SessionFixture.frame(other.readOutbound()), 1).code())
+                .isEqualTo(ErrorCode.REFUSED.number());
+        unread.end();
+        output.send(frame(), new Object(), Optional::empty, () -> sent.add("sent"));
+        other.runPendingTasks();
+
+        assertThat(sent).containsExactly("refused", "sent");
+        assertThat(other.<Object>readOutbound()).isNull();
+        other.finishAndReleaseAll();
+        client.takeAll();
+    }
+
+    @Test
+    void bug_inOneAnswer_endsThatSessionAlone() {
+        client.takeAll();
+        open(client);
+        SendScheduler turns = new SendScheduler(1_000);
+        List<String> sent = new ArrayList<>();
+        SessionOutput broken = new SessionOutput(client, turns, SessionHello.of(""));
+        StalledClient bystander = new StalledClient("192.0.2.2");
+        SessionOutput other = new SessionOutput(bystander, turns, SessionHello.of(""));
+        broken.send(
+                frame(),
+                () -> {
+                    throw new IllegalStateException("a bug, as this test wants it");
+                },
+                () -> {});
+        other.send(frame(), Optional::empty, () -> sent.add("other"));
+        client.runPendingTasks();
+        bystander.runPendingTasks();
+        assertThat(sent).containsExactly("other");
+        assertThat(client.isOpen()).isFalse();
+        bystander.finishAndReleaseAll();
+    }
+
+    private static Frame frame() {
+        return MeshCodec.encodeRequest(1, NAMES);
+    }
+
+    private void open(EmbeddedChannel channel) {
+        SessionFixture.accept(
+                new MeshSessions(
+                        mesh.mesh,
+                        mesh.mesh,
+                        Optional.empty(),
+                        () -> Welcome.of("1", "epmesh", "0.1.0"),
+                        List::of,
+                        new SessionAccess(
+                                _ -> false, _ -> true, io.epmesh.node.config.Operator.ANY_USER)),
+                channel,
+                SessionHello.of(""));
+    }
+
+    private static void send(EmbeddedChannel channel, long number, Request request) {
+        channel.writeInbound(
+                Unpooled.wrappedBuffer(MeshCodec.encodeRequest(number, request).encode()));
+    }
+
+    private void pass(long seconds) {
+        client.advanceTimeBy(seconds, TimeUnit.SECONDS);
+        client.runScheduledPendingTasks();
+        client.runPendingTasks();
+    }
+}

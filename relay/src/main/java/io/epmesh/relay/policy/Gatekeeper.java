@@ -1,0 +1,42 @@
+package io.epmesh.relay.policy;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.concurrent.CompletionStage;
+
+/// Decides what the relay cannot see in a stream, and hears of the cables that it refuses. Called
+/// on the relay's thread, so it must return at once.
+public interface Gatekeeper {
+    /// Why a cable was reset.
+    enum Refusal {
+        /// The source did not open with a distribution handshake.
+        SOURCE_IS_NO_NODE,
+        /// The target did not answer the handshake as a node does.
+        TARGET_IS_NO_NODE,
+        /// [#allowsTls] said no.
+        TLS_NOT_ALLOWED
+    }
+
+    /// One of the `RelayLimits` at which connections are reset.
+    enum Limit {
+        CABLES,
+        MEMORY
+    }
+
+    /// Whether a client may connect to the listener of a `Route`. If not, it is reset unread.
+    boolean admits(InetAddress client);
+
+    /// Whether TLS may pass to a port, where it hides whether a node listens.
+    ///
+    /// @param address to which this relay has connected for `target`
+    /// @return may complete on any thread
+    CompletionStage<Boolean> allowsTls(String target, InetSocketAddress address);
+
+    /// A cable was reset because it may carry something other than Erlang's distribution.
+    void refused(String source, String target, Refusal why);
+
+    /// A connection is about to be reset because the relay has reached a limit.
+    ///
+    /// @param connection describes it, such as "the cable from a@h1 to b@h2"
+    void exceeded(Limit limit, String connection);
+}
