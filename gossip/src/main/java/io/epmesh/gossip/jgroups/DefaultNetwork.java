@@ -5,6 +5,7 @@ import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.discovery.AddressBook;
 import io.epmesh.gossip.discovery.Beacon;
 import io.epmesh.gossip.discovery.Beacons;
+import io.epmesh.gossip.discovery.JoinLoop;
 import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.gossip.discovery.JoinProblems;
 import io.epmesh.gossip.discovery.JoinTarget;
@@ -27,9 +28,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -92,7 +90,7 @@ public final class DefaultNetwork implements MeshNetwork {
     private final PortCounters counters = new PortCounters();
     private final LongAdder dropped = new LongAdder();
     private final LongAdder failedJoins = new LongAdder();
-    private final CountDownLatch closing = new CountDownLatch(1);
+    private final JoinLoop loop = new JoinLoop();
 
     /// The top of the connected channel; null before and after.
     private volatile @Nullable MembershipProtocol joined;
@@ -106,7 +104,6 @@ public final class DefaultNetwork implements MeshNetwork {
 
     private @Nullable KeyFile keyFile; // owned by the thread gossip-join
     private final JoinWarnings warnings = new JoinWarnings(); // owned by the thread gossip-join
-    private @Nullable Thread join; // guarded by this
 
     /// A network that does nothing before [#start].
     ///
@@ -138,12 +135,9 @@ public final class DefaultNetwork implements MeshNetwork {
     }
 
     @Override
-    public synchronized void start(Listener listener) {
-        if (join != null) {
-            throw new IllegalStateException("already started");
-        }
+    public void start(Listener listener) {
         JGroupsProcess.prepare();
-        join = Thread.ofVirtual().name("gossip-join").start(() -> joinLoop(listener));
+        loop.start(Thread.ofVirtual(), search, timing.retry(), () -> attempt(listener));
     }
 
     /// Where this peer listens; empty until it is bound.
@@ -241,37 +235,14 @@ public final class DefaultNetwork implements MeshNetwork {
     }
 
     @Override
-    public synchronized void close() {
-        closing.countDown();
-        try {
-            if (join != null && !join.join(timing.close())) {
-                LOG.log(
-                        Level.WARNING,
-                        "gossip: still closing after {0} ms",
-                        timing.close().toMillis());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    /// Joins, again after each failure or change of address, until [#close].
-    private void joinLoop(Listener listener) {
-        try (search) {
-            search.start();
-            while (closing.getCount() > 0) {
-                if (attempt(listener)) {
-                    continue;
-                }
-                long retry = timing.retry().toMillis();
-                long jitter = ThreadLocalRandom.current().nextLong(retry);
-                if (closing.await(retry + jitter, TimeUnit.MILLISECONDS)) {
-                    return;
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+    public void close() {
+        loop.close(
+                timing.close(),
+                _ ->
+                        LOG.log(
+                                Level.WARNING,
+                                "gossip: still closing after {0} ms",
+                                timing.close().toMillis()));
     }
 
     /// Returns whether this peer was a member. It has left by then.
@@ -381,9 +352,9 @@ public final class DefaultNetwork implements MeshNetwork {
             channel.refresh();
             search.review();
             round++;
-        } while (!closing.await(
-                        round < FIRST_POLLS ? Math.min(FIRST_POLL_MILLIS, poll) : poll,
-                        TimeUnit.MILLISECONDS)
+        } while (loop.pause(
+                        Duration.ofMillis(
+                                round < FIRST_POLLS ? Math.min(FIRST_POLL_MILLIS, poll) : poll))
                 && settings.place().get().equals(place));
         search.review();
     }

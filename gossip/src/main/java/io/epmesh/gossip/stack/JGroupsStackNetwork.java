@@ -5,6 +5,7 @@ import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.discovery.AddressBook;
 import io.epmesh.gossip.discovery.JdbcTransactions;
+import io.epmesh.gossip.discovery.JoinLoop;
 import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.gossip.discovery.MeshNetwork;
 import io.epmesh.gossip.discovery.NetworkReport;
@@ -25,9 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -46,7 +45,7 @@ final class JGroupsStackNetwork implements MeshNetwork {
     /// Between two checks of the key file, the other peers and this peer's address.
     private static final Duration POLL = Duration.ofSeconds(1);
 
-    private static final Duration RETRY = Duration.ofSeconds(3);
+    private static final Duration RETRY = Duration.ofSeconds(2);
 
     private static final Duration ALONE = Duration.ofSeconds(5);
     private static final Duration SOURCE = Duration.ofSeconds(8);
@@ -64,7 +63,7 @@ final class JGroupsStackNetwork implements MeshNetwork {
     private final PortCounters counters = new PortCounters();
     private final LongAdder dropped = new LongAdder();
     private final LongAdder failedJoins = new LongAdder();
-    private final CountDownLatch closing = new CountDownLatch(1);
+    private final JoinLoop loop = new JoinLoop();
 
     private volatile Optional<StackChannel> channel = Optional.empty();
 
@@ -78,7 +77,6 @@ final class JGroupsStackNetwork implements MeshNetwork {
     private List<JoinProblem> ignored = List.of(); // owned by the thread gossip-join
     private @Nullable Binding logged; // owned by the thread gossip-join
     private int pollsAtRouter; // owned by the thread gossip-join
-    private @Nullable Thread join; // guarded by this
 
     JGroupsStackNetwork(
             StackSettings stack,
@@ -93,13 +91,10 @@ final class JGroupsStackNetwork implements MeshNetwork {
     }
 
     @Override
-    public synchronized void start(Listener listener) {
-        if (join != null) {
-            throw new IllegalStateException("already started");
-        }
+    public void start(Listener listener) {
         JGroupsProcess.prepare();
         JdbcTransactions.restoreTrustStore(); // discovery may use HTTPS or a database
-        join = Thread.ofPlatform().daemon().name("gossip-join").start(() -> joinLoop(listener));
+        loop.start(Thread.ofPlatform().daemon(), search, RETRY, () -> attempt(listener));
     }
 
     @Override
@@ -210,29 +205,18 @@ final class JGroupsStackNetwork implements MeshNetwork {
     }
 
     @Override
-    public synchronized void close() {
-        closing.countDown();
-        try {
-            if (join != null
-                    && !join.join(CLOSE)) { // the coordinator is gone, or a protocol blocks
-                channel.ifPresent(it -> it.sockets().close());
-                join.interrupt();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+    public void close() {
+        loop.close(
+                CLOSE,
+                thread -> { // the coordinator is gone, or a protocol blocks
+                    channel.ifPresent(it -> it.sockets().close());
+                    thread.interrupt();
+                });
     }
 
-    private void joinLoop(Listener listener) {
-        try (search;
-                StackLog log = new StackLog()) {
-            search.start();
-            boolean hasRun;
-            do {
-                hasRun = attempt(listener, log, null);
-            } while (!closing.await(hasRun ? 0 : RETRY.toMillis(), TimeUnit.MILLISECONDS));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+    private boolean attempt(Listener listener) throws InterruptedException {
+        try (StackLog log = new StackLog()) {
+            return attempt(listener, log, null);
         }
     }
 
@@ -254,7 +238,7 @@ final class JGroupsStackNetwork implements MeshNetwork {
                 return false; // the source stays the reported problem
             }
             Optional<JoinProblem> found = Optional.of(StackException.explain(stack.name(), e));
-            if (!found.equals(problem) && closing.getCount() > 0) {
+            if (!found.equals(problem) && loop.pause(Duration.ZERO)) {
                 warn(found.get());
             }
             problem = found;
@@ -311,7 +295,7 @@ final class JGroupsStackNetwork implements MeshNetwork {
                 } else if (watch.isConfirmed()) {
                     return;
                 }
-            } while (!closing.await(POLL.toMillis(), TimeUnit.MILLISECONDS)
+            } while (loop.pause(POLL)
                     && settings.place().get().equals(place)
                     && (plan.joinRole() != JoinRole.ROUTERS || seeds.containsAll(seeds())));
             search.review();
