@@ -1,11 +1,13 @@
-%% Moves the bytes of one connection between distribution's socket (near) and a cable of the peer
-%% (far). If the other node has a carrier too, they form an epmesh_stream. Otherwise they are only
-%% copied.
+%% A proxy inside the node, for one distribution connection. Distribution talks to it over a local
+%% socket (near), and it talks to the peer's relay over another one (far, the *cable*).
 %%
-%%    distribution ◄── near ──► carrier ◄── far ──► relay
-%%                               │   ▲
-%%           the cable has ended ▼   │ use this one, finish
-%%                           epmesh_resume
+%%    distribution ◄─ near ─► carrier ◄─ far ─► relay ◄─► the other node's carrier
+%%
+%% If the other node has a carrier too, the two form a *stream*: they count bytes, and keep each one
+%% until it is acknowledged (epmesh_stream). When the relay restarts, near stays open, far is
+%% replaced, and the rest is sent again. epmesh_resume decides that, and this module carries it out.
+%% Without a second carrier, bytes are only copied. The *window* bounds the bytes that are kept; a
+%% busy stream borrows a larger one from the node's epmesh_budget.
 %%
 %% It never waits inside a callback. It has no supervisor, because a connection must outlive the
 %% application and each server of the client.

@@ -1,12 +1,14 @@
-%% The lookups of epmesh_epmd.
+%% Tells distribution which address and port to dial for a node, as erl_epmd otherwise does.
 %%
-%% They read the table that the session maintains (epmesh_names), then ask the peer. If it does not
-%% know the node, they use the resolver and the host's own epmd, like erl_epmd. net_kernel itself
-%% never waits for a lookup: it only gets what the table has. In a container, its own nodes come
-%% before all that (epmesh_container).
+%%    1. Where is it? (find)             2. How to get there? (listed, route, follow)
+%%       in this container                  directly, at its own port
+%%       in the cached names of the mesh    at a port of the relay of this host's daemon, the peer
+%%       known to the peer                  at a local port of epmesh_via, which passes it to the
+%%       otherwise: DNS and its epmd        peer: for EPMESH_VIA, containers and streams
 %%
-%% With EPMESH_VIA, epmesh_via carries all connections. It also carries those of a container whose
-%% peer has a relay, and those of a host's node that the relay can carry as a stream.
+%% A *stream* is a connection that survives a restart of the peer. An *outage* is such a restart
+%% under way, which best/2 waits for. net_kernel calls this module too, and must never wait: it gets
+%% a cached or a dummy address, and the process that really connects asks again.
 -module(epmesh_lookup).
 
 -export([address_please/3, plain_address/3, port_please/3, names/1]).
@@ -107,7 +109,7 @@ known(Node, {_, Port, Version} = Endpoint, Family) ->
     case loopback_host(Node) of
         {ok, Host} ->
             ByName = reach({Host, Port, Version}, Family),
-            case is_mapped(Node) orelse led(Node, Family, ByName) of
+            case is_mapped(Node) orelse route(Node, Family, ByName) of
                 {ok, {127, _, _, _}, _, _} = Own -> Own;
                 {ok, {0, 0, 0, 0, 0, 0, 0, 1}, _, _} = Own -> Own;
                 {stream, _, _} = Relayed -> Relayed;
@@ -142,7 +144,7 @@ listed(Node, Endpoint, Family) ->
         true ->
             case epmesh_self:is_relayed() andalso is_carried(Node) of
                 true -> via(Node, Family);
-                false -> led(Node, Family, reach(Endpoint, Family))
+                false -> route(Node, Family, reach(Endpoint, Family))
             end;
         false ->
             reach(Endpoint, Family)
@@ -166,12 +168,12 @@ via(Node, Family) ->
 version({_Address, _Port, Version}) -> Version;
 version(undefined) -> 6.
 
-led(Node, Family, {ok, _, _, _} = Direct) ->
+route(Node, Family, {ok, _, _, _} = Direct) ->
     case self() =/= whereis(net_kernel) of
         true -> follow(epmesh_route:ask(Node, Family), Node, Family, Direct);
         false -> Direct
     end;
-led(_Node, _Family, Unknown) ->
+route(_Node, _Family, Unknown) ->
     Unknown.
 
 follow({plain, {Address, Port}}, _Node, Family, {ok, _, _, Version}) ->

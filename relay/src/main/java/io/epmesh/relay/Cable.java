@@ -25,13 +25,21 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Two joined connections, or one that waits for the other. Owned by the event loop.
+/// One connection between two Erlang nodes, as it passes through the relay: two sockets, and a
+/// [Direction] each way, which a rule can delay or stall. Owned by the event loop.
 ///
-/// It ends when both directions have finished, or when an end is lost. If the direction from that
-/// end is stalled, the cable stays until it opens, and is then reset.
+/// ```
+/// calling node ─► sourceEnd ═══ toTarget ══► targetEnd ─► called node, or the relay of its host
+///                           ◄══ toSource ═══
+/// ```
 ///
-/// Both directions withhold their data until the [HandshakeCheck] has seen a node's first message.
-/// The cable of a stream needs no such check, see [StreamCall].
+/// It begins with the source alone, and gets its target in [#join]. No byte passes until the
+/// [HandshakeCheck] has seen a node's first message. A *stream* needs no such check: its nodes have
+/// our client, and resume it on a new cable if this one is reset.
+///
+/// It ends when both directions have finished, or when a socket breaks. A stall imitates an
+/// unplugged network, so it hides even that from the other node: the reset follows when the stall
+/// ends.
 final class Cable {
     /// Keeps the cables of a relay.
     interface Owner {

@@ -14,12 +14,17 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// One direction of a cable: the data that one end sends to the other. Owned by the event loop.
+/// Carries the bytes of one socket of a [Cable] to the other. Owned by the event loop.
 ///
-/// Data is forwarded at once, or queued: until it is allowed, until it is due, until the receiver
-/// is connected, or while the direction is stalled. The sender is read only while its data could be
-/// forwarded, so the queue of an undelayed direction holds at most one read. Data counts towards
-/// [HeldBytes] until the kernel has taken it.
+/// ```
+/// from ─► received ─┬─────── nothing holds it back ───────┬─► pass ─► to
+///                   └─► queue ─► pump, when it is due ────┘
+/// ```
+///
+/// Data is queued until the cable allows it and the receiver is connected, and while a rule (the
+/// [Effect]) delays or stalls it. The sender is read only while its data could be forwarded, so TCP
+/// slows it down, and the queue of an undelayed direction holds at most one read. Data counts
+/// towards [HeldBytes], the relay's memory, until the kernel has taken it.
 final class Direction {
     /// Most bytes in flight in a delayed direction. With 50 ms of latency, that is 80 MiB/s.
     private static final long MAX_DELAYED_BYTES = 4 << 20;

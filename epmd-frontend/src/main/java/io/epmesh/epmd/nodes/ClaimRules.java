@@ -12,15 +12,22 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// The rules for who has a name.
+/// Decides which node of this host has a name. A node *claims* a name when it registers, and
+/// *holds* it while that connection is open. After a restart of the peer, its record has no
+/// connection.
 ///
-/// An open connection always keeps its name, whatever the node's port does: EPMD has no other proof
-/// of life. A node without one keeps its name until a check finds it gone.
+/// ```
+/// the name is       and the claim                    then
+/// free                                               admit: the claim gets it
+/// held              resumes the holder's session     handOver: same record, new connection
+/// held              is another node's                it waits briefly, and is refused
+/// only recorded     has the recorded creation        handOver
+/// only recorded     is from that container and port  handOverInDoubt: see Slot.Doubt
+/// only recorded     is any other                     it waits for a probe: see decide
+/// ```
 ///
-/// A claim at the place of such a node is its own, or that of a successor at a fixed port. Both
-/// must get the name. If no socket tells them apart, waiting cannot either: the successor is silent
-/// until it has registered, just like a slow node. So the claim takes over the record *in doubt*,
-/// and its first answer settles whether id and age were its own.
+/// The *creation* is the number that tells the runs of an Erlang node apart. A held name is never
+/// probed for life, since EPMD knows no other proof than the connection.
 final class ClaimRules {
     private final Slots slots;
     private final Creations creations;
@@ -51,7 +58,7 @@ final class ClaimRules {
             boolean _ = admit(claim, new WaitingClaims(), now);
         } else if (slot.holder != null && claim.resumes(slot.holder)) {
             slots.emit(new Effect.Dismiss(slot.holder));
-            boolean isSuccessor = slot.doubtedSince != null && claim.contradicts(slot.node);
+            boolean isSuccessor = slot.isInDoubt() && claim.contradicts(slot.node);
             if (claim.isAtPlaceOf(slot.node) && !isSuccessor) {
                 handOver(slot, claim, now);
             } else {
@@ -110,7 +117,7 @@ final class ClaimRules {
         if (claim.describesItself()) {
             node = node.with(Identity.of(after));
             node = node.naming() == Naming.DECLINED ? node : node.with(Naming.NAMED);
-            slot.doubtedSince = null;
+            slot.doubt = null;
         } else if (!node.identity().isVerified()) {
             Identity known = node.identity();
             long creation = known.creation() == 0 ? after.creation() : known.creation();
@@ -130,7 +137,7 @@ final class ClaimRules {
         }
         Naming naming = slot.node.naming() == Naming.DECLINED ? Naming.DECLINED : Naming.UNASKED;
         slot.node = slot.node.with(naming).withSocket(OptionalLong.empty());
-        slot.doubtedSince = now.wall();
+        slot.doubt = new Slot.Doubt(now.wall());
         slot.firstProbe = FirstProbe.AFTER_BOOT;
         handOver(slot, claim, now);
     }
@@ -227,7 +234,8 @@ final class ClaimRules {
         return !lastClaims.getOrDefault(node.place(), node.name()).equals(node.name());
     }
 
-    /// A namesake may have found the short name free when it registered again.
+    /// A container's node is recorded as `app@host` if another node has `app`. After a restart of
+    /// the peer it may get `app` itself, which makes the record under its full name a leftover.
     private boolean isBackUnderShortName(NodeRecord node) {
         Slot first = node.name().isFull() ? slots.get(node.name().withoutHost()) : null;
         return !node.isListed()

@@ -201,4 +201,9 @@ public final class NodeTable {
     public boolean isEmpty() {
         return slots.nodes().noneMatch(NodeRecord::isListed);
     }
+
+    /// Whether each slot is consistent. The seeded tests ask after each step.
+    public boolean keepsInvariants() {
+        return slots.keepInvariants();
+    }
 }

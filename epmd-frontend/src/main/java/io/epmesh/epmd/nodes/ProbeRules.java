@@ -14,8 +14,18 @@ import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The rules for asking nodes: when a [NodeProbe] begins, and what its replies teach. A method that
-/// ends a check returns it, so that [ClaimRules] can decide about the name.
+/// The rules for probing the Erlang nodes of this host. A [NodeProbe] has one of two purposes: to
+/// learn the `@host` of a node's name, which EPMD does not carry (`NAME`), or to find out whether a
+/// node that has no connection to this peer still runs (`CHECK`). Effects do the I/O:
+///
+/// ```
+/// beginIfDue ─► Look: list the ─► looked ─► Dial: begin a ─► replied ─► the probe ends
+///               port's sockets      │       handshake ▲         │
+///               they settle a CHECK ▼                 └─────────┘ the port has another address
+/// ```
+///
+/// A method that ends a `CHECK` returns it, and [ClaimRules] decides whether the node keeps its
+/// name.
 final class ProbeRules {
     /// Further connections wait, unless a claim depends on them.
     static final int MAX_DIALS = 64;
@@ -73,6 +83,7 @@ final class ProbeRules {
         }
     }
 
+    /// A lookup has failed that the full name of this node might have answered.
     void missed(Slot slot, Now now) {
         slot.isMissed = true;
         if (slot.firstProbe == FirstProbe.ON_DEMAND) {
@@ -190,6 +201,10 @@ final class ProbeRules {
         }
     }
 
+    /// Takes the reply of one address. The first case that fits applies: the node has given its
+    /// name; another address is worth a dial; the node refuses strangers; a `NAME` probe must be
+    /// repeated; or the port is closed, so a holder in doubt is a new node. A check is *overtaken*,
+    /// and decides nothing, if a node has registered the name meanwhile.
     Optional<NodeProbe> replied(Slot slot, long number, ProbeReply reply, Now now) {
         NodeProbe probe = current(slot, number);
         if (probe == null) {
@@ -212,8 +227,8 @@ final class ProbeRules {
             slots.update(slot, slot.node.with(Naming.DECLINED));
         } else if (!isCheck) {
             unanswered(slot, now);
-        } else if (reply == ProbeReply.Unnamed.CLOSED && slot.doubtedSince != null) {
-            slot.node = successor(slot, slot.doubtedSince);
+        } else if (reply == ProbeReply.Unnamed.CLOSED && slot.isInDoubt()) {
+            slot.node = successor(slot);
             plan(slot, now);
             slots.update(slot, slot.node);
         }
@@ -242,8 +257,8 @@ final class ProbeRules {
         long creation = reply.creation().orElse(known.creation());
         boolean isNew =
                 hasStarted(node, reply) || (known.isVerified() && creation != known.creation());
-        if (isNew && slot.doubtedSince != null) {
-            node = successor(slot, slot.doubtedSince);
+        if (isNew && slot.isInDoubt()) {
+            node = successor(slot);
         }
         if (probe.hasLostSocket) {
             node = node.withSocket(OptionalLong.empty());
@@ -251,7 +266,7 @@ final class ProbeRules {
         if (!address.equals(node.registration().source())) {
             node = node.at(address);
         }
-        slot.doubtedSince = null;
+        slot.doubt = null;
         slot.askAt = Now.NEVER;
         Identity identity =
                 new Identity(Optional.of(reply.host()), creation, reply.creation().isPresent());
@@ -261,9 +276,11 @@ final class ProbeRules {
         }
     }
 
-    /// Ends a doubt: the holder is another node, and gets its own id and age.
-    private NodeRecord successor(Slot slot, Instant since) {
-        slot.doubtedSince = null;
+    /// Settles a [Slot.Doubt]: the holder is a new node at the old port, so it gets a new id, and
+    /// its age counts from its claim.
+    private NodeRecord successor(Slot slot) {
+        Instant since = Objects.requireNonNull(slot.doubt).claimedAt();
+        slot.doubt = null;
         Registration own = slot.node.registration().asNode(slots.nextId(), since);
         return slot.node.with(own).with(Identity.of(own)).with(Naming.UNASKED);
     }

@@ -5,6 +5,12 @@ import org.jspecify.annotations.Nullable;
 
 /// The whole state of one name: its node's record, and what is under way. Times are [Now#nanos].
 final class Slot {
+    /// The holder has claimed the name from the recorded address and port, so it is the recorded
+    /// node, or a new one at a fixed port. Waiting cannot tell, since a new node answers only after
+    /// it has registered. So it gets the record at once, and its first reply to a probe settles the
+    /// doubt.
+    record Doubt(Instant claimedAt) {}
+
     NodeRecord node;
 
     /// See [Creations].
@@ -18,8 +24,8 @@ final class Slot {
     /// The one open probe.
     @Nullable NodeProbe probe;
 
-    /// When the holder took over, as long as it may be a successor at the recorded node's port.
-    @Nullable Instant doubtedSince;
+    /// Invariant: set only if the node is held.
+    @Nullable Doubt doubt;
 
     long askAt = Now.NEVER;
     int retries;
@@ -35,7 +41,7 @@ final class Slot {
     /// The first of the latest checks that have found neither a proof nor a paused node.
     long unclearSince = Now.NEVER;
 
-    /// Its place in the agenda of [Slots].
+    /// Its place in the agenda of [Slots]. Invariant: the [#nextDeadline], between steps.
     long wakeAt = Now.NEVER;
 
     Slot(NodeRecord node, long counter, WaitingClaims waiting) {
@@ -46,6 +52,16 @@ final class Slot {
 
     boolean isHeld() {
         return holder != null;
+    }
+
+    boolean isInDoubt() {
+        return doubt != null;
+    }
+
+    boolean keepsInvariants() {
+        return isHeld() == (node.tenure() == NodeRecord.Tenure.HELD)
+                && (isHeld() ? checkAt == Now.NEVER : !isInDoubt())
+                && wakeAt == nextDeadline();
     }
 
     long nextDeadline() {

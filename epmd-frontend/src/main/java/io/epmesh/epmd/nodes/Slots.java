@@ -39,6 +39,10 @@ final class Slots {
         return byName.values().stream().map(it -> it.node);
     }
 
+    boolean keepInvariants() {
+        return byName.values().stream().allMatch(Slot::keepsInvariants);
+    }
+
     long nextId() {
         return ++lastId;
     }

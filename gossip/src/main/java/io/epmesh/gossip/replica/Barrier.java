@@ -24,10 +24,18 @@ import java.util.stream.Collectors;
 /// A read barrier: holds a request until this peer has the mappings that the other members have,
 /// and names the members for which it cannot confirm that. Owned by the gossip thread.
 ///
-/// A write supersedes only what its peer has seen, and membership notices a partition only after
-/// seconds. So the members are asked for their digests, with the messages of a [Survey]. An answer
-/// confirms its member if this peer has had the same mappings. Otherwise the member is asked
-/// directly. Both peers then pull, and the member's pull shows which writes to wait for.
+/// A write supersedes only what its peer has seen. If h2 has just added a mapping, a removal on h1
+/// would miss it. So the removal waits here, while h1 asks for *fingerprints*, hashes of all
+/// mappings:
+///
+/// ```
+/// h1 polls all    h3 answers A, which h1 has had too (it is "covered"): h3 is confirmed
+///                 h2 answers B, which is new
+/// h1 asks h2      both pull. h2's pull lists the writes that make up B
+/// they arrive     B is covered: h2 is confirmed, and the removal goes ahead
+/// ```
+///
+/// After a second the request goes ahead anyway, and its result names the unconfirmed members.
 public final class Barrier {
     /// How long after its question an answer counts. However many requests there are, members that
     /// answer are asked no more often than this.

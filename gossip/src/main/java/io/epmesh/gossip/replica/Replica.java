@@ -55,10 +55,17 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.pcollections.PMap;
 
-/// The replication protocol of one peer, without I/O, clock, randomness or threads. Events go in
-/// through the methods; [#ready] returns what is to be done.
+/// The gossip protocol of one peer as a state machine, without I/O, clock or threads. It hands each
+/// event to the part in charge. One thread owns it, and passes in monotonic nanoseconds.
 ///
-/// All times are nanoseconds of one monotonic clock. Owned by one thread.
+/// ```
+/// received, tick ─►┌ Membership:     who is alive               ┐          ┌ messages to send
+/// own ────────────►│ Owners:         each peer's own entries    ├─► ready ─┤ records for the disk
+/// write, durable ─►└ MappingReplica: what any peer may write    ┘          └ a snapshot for readers
+/// ```
+///
+/// A change spreads at once as *news*. Peers also compare digests, and pull what they have missed.
+/// A *line* is one peer's version and state. A peer that counts as dead is *orphaned*.
 public final class Replica {
     private final PeerId self;
     private final OwnEntries own;

@@ -29,12 +29,17 @@ import org.pcollections.PMap;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
-/// The entries of a snapshot by full name. Immutable; any thread. The cost of an update depends on
-/// what has changed.
+/// An index by node name over one snapshot of the gossiped data. Immutable; any thread.
 ///
-/// If a full name has several entries, all peers that know the same ones return the same winner,
-/// see [RankedEntry#WINNER_FIRST]. The exception is a mapping that overrides a registration: it
-/// wins on all hosts but the node's own.
+/// ```
+/// gossiped, by Ref (owner and key)       byName: a lookup returns the first, the "winner"
+/// h2 has registered db, port 4001  ─┬─►  db@h2: [registration 4001, mapping 9100]
+/// a user has mapped db@h2 to 9100  ─┘
+/// ```
+///
+/// All peers rank the same entries alike, see [RankedEntry#WINNER_FIRST]. But a mapping that
+/// overrides a registration wins on all hosts except the node's own. [#next] decodes only what has
+/// changed.
 public final class NameTable {
     private final EntryDecoder entries;
 

@@ -358,7 +358,8 @@ public final class Daemon {
         schedule(lifetime::stop, LEAVE_GRACE_MILLIS);
     }
 
-    /// Its time must run even if nobody asks.
+    /// An [Introduction] starts its clock when it is first asked after the join, so this keeps
+    /// asking.
     private void followIntroduction() {
         if (!introduction.isOver()) {
             schedule(this::followIntroduction, INTRODUCTION_MILLIS);

@@ -27,10 +27,19 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/// Chooses the content of the hosts file. Single use; does no I/O.
+/// Chooses the lines of the hosts file from which Erlang nodes learn the mesh's host names. Nodes
+/// read it before they ask the *system* (DNS and `/etc/hosts`), so it must only add to that.
 ///
-/// Nodes consult the file before the system, so it must not lead a name away from the system's
-/// addresses. While a name's check is pending, the name stays listed or unlisted as it was.
+/// ```
+/// host   the system   the mesh                      line in the file
+/// h1     10.0.0.1     a peer at 10.0.0.1            none for h1
+/// h2     unknown      a peer at 10.0.0.2            10.0.0.2 h2
+/// h3     unknown      a mapped node, without epmd   127.x.y.z h3, an alias that leads to this peer
+/// h4     being asked  anything                      as in the previous file: h4 is "pending"
+/// ```
+///
+/// Single use. It does no I/O: checks run in the background, and an empty `Optional<Boolean>` is
+/// one that has no answer yet.
 public final class HostsSelection {
     /// Each node loads the whole file.
     static final int MAX_HOSTS = 10_000;

@@ -113,6 +113,9 @@ final class SimulatedPeer {
     }
 
     private void perform(List<Effect> effects) {
+        if (!table.keepsInvariants()) {
+            throw new AssertionError("a slot breaks its invariants after " + effects);
+        }
         effects.forEach(trace);
         effects.forEach(this::perform);
         if (table.nextDeadline() != timerAt) {
