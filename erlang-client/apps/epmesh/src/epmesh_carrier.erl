@@ -10,7 +10,7 @@
 %% busy stream borrows a larger one from the node's epmesh_budget.
 %%
 %% It never waits inside a callback. It has no supervisor, because a connection must outlive the
-%% application and each server of the client.
+%% application and each gen_server of this library.
 -module(epmesh_carrier).
 
 -behaviour(gen_server).
@@ -88,7 +88,8 @@ new(Near, Far, Mode, IsForwarded) ->
         resume = epmesh_resume:new(Far, IsForwarded)
     }.
 
-%% Gives a target the cable on which its caller has proved itself.
+%% Gives the called node's carrier a new cable, on which the other node has proved that it knows the
+%% stream's secret.
 -spec offer(pid(), gen_tcp:socket(), non_neg_integer(), epmesh_chunks:input()) -> ok.
 offer(Carrier, Far, Number, Input) ->
     case gen_tcp:controlling_process(Far, Carrier) of
@@ -211,7 +212,8 @@ output({[], Stream}, State) ->
     State#state{stream = Stream};
 output({Bytes, Stream}, #state{far = Far} = State) ->
     ok = epmesh_socket:write(Far, Bytes),
-    %% The relay reads no frames, but must know of an end that falls into a cut.
+    %% The relay does not parse the stream, so only the socket can tell it that this connection has
+    %% ended. It must know that if it is blocking the traffic for a test.
     _ = epmesh_stream:phase(Stream) =:= finished andalso epmesh_socket:shutdown(Far),
     State#state{stream = Stream}.
 

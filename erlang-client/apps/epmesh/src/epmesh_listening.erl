@@ -32,7 +32,9 @@ register_own(Node, Port, Family, Creation) ->
     end.
 
 register_starting(Node, Port, Family, Creation) ->
-    ok = epmesh_self:remember(#{node => Node, port => Port, family => Family, creation => Creation}),
+    ok = epmesh_self:remember(#{
+        node => Node, port => Port, family => Family, creation => Creation
+    }),
     Result =
         case epmesh_container:is_inside() of
             true -> register_in_container(Node, Port, Family, epmesh_self:is_tool());

@@ -4,7 +4,7 @@
 %%       in this container                  directly, at its own port
 %%       in the cached names of the mesh    at a port of the relay of this host's daemon, the peer
 %%       known to the peer                  at a local port of epmesh_via, which passes it to the
-%%       otherwise: DNS and its epmd        peer: for EPMESH_VIA, containers and streams
+%%       otherwise: as erl_epmd finds it    peer: for EPMESH_VIA, containers and streams
 %%
 %% A *stream* is a connection that survives a restart of the peer. An *outage* is such a restart
 %% under way, which best/2 waits for. net_kernel calls this module too, and must never wait: it gets
@@ -33,7 +33,8 @@ best({outage, Node, Outage, Direct}, Family) ->
     Take = fun(Way, _HasTime) -> best(follow(Way, Node, Family, Direct), Family) end,
     epmesh_route:await(Node, Family, Outage, Take);
 best({stream, Node, Listener}, Family) ->
-    %% Rules need the name of a node that has none yet. A listener reads its host.
+    %% A node without a name cannot tell the peer who it is, which cuts need to know. So it takes
+    %% the relay's port, where the relay reads its host from the handshake.
     case node() =/= nonode@nohost andalso epmesh_streams_api:have_room() of
         true -> via(Node, Family);
         false -> Listener
@@ -176,6 +177,7 @@ route(Node, Family, {ok, _, _, _} = Direct) ->
 route(_Node, _Family, Unknown) ->
     Unknown.
 
+%% Turns an epmesh_route:answer() into an address. last: a stream whose wait for the peer is over.
 follow({plain, {Address, Port}}, _Node, Family, {ok, _, _, Version}) ->
     reach({Address, Port, Version}, Family);
 follow({Kind, Listener}, Node, Family, Direct) when Kind =:= stream; Kind =:= last ->

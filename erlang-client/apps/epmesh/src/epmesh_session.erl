@@ -265,7 +265,8 @@ plain(_, State) ->
 welcome(Welcome, #state{link = {greeting, Socket}, forget = Forget} = State) ->
     _ = is_reference(Forget) andalso erlang:cancel_timer(Forget),
     Features = maps:with([ask_for_routes, through_peer, replaces_plain], Welcome),
-    ok = epmesh_kept:set_peer(Features#{stream_address => epmesh_streams_api:address(Welcome, Socket)}),
+    StreamAddress = epmesh_streams_api:address(Welcome, Socket),
+    ok = epmesh_kept:set_peer(Features#{stream_address => StreamAddress}),
     Up = State#state{
         link = {up, Socket},
         welcome = Welcome,

@@ -116,7 +116,8 @@ handle_info({timeout, Timer, wake}, #state{timer = Timer} = State) ->
 handle_info({timeout, Timer, given_up}, #state{given_up = GivenUp} = State) ->
     {noreply, State#state{given_up = maps:filter(fun(_, Its) -> Its =/= Timer end, GivenUp)}};
 handle_info(check, State) ->
-    _ = epmesh_streams_api:check_setting() =:= later andalso erlang:send_after(ms(poll), self(), check),
+    IsUndecided = epmesh_streams_api:check_setting() =:= later,
+    _ = IsUndecided andalso erlang:send_after(ms(poll), self(), check),
     {noreply, State};
 handle_info(accept, State) ->
     {noreply, accept(State)};

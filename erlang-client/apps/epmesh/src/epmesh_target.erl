@@ -67,7 +67,9 @@ open(Near, Far, {ok, Key, #{node := Node, creation := Creation, forwarded := For
     case epmesh_streams_api:publish(Key) of
         true ->
             ok = epmesh_flush:watch(self()),
-            Ends = #{role => target, own => epmesh_self:name(), other => Node, creation => Creation},
+            Ends = #{
+                role => target, own => epmesh_self:name(), other => Node, creation => Creation
+            },
             Identity = #{ends => Ends, key => Key, forwarded => Forwarded},
             epmesh_carrier:stream(Near, Far, Input, Identity);
         false ->

@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 /// our client, and resume it on a new cable if this one is reset.
 ///
 /// It ends when both directions have finished, or when a socket breaks. A stall imitates an
-/// unplugged network, so it hides even that from the other node: the reset follows when the stall
-/// ends.
+/// unplugged network, so it hides even the end of one node from the other: the reset follows when
+/// the stall ends.
 final class Cable {
     /// Keeps the cables of a relay.
     interface Owner {
@@ -296,7 +296,7 @@ final class Cable {
         } else if (why == CloseReason.RESET) {
             resetForGood();
         } else if (outgoing.discards()) {
-            abort(end); // once a write has taken the error, a reset reads like a normal end
+            abort(end); // really a reset: the kernel reported it only to our failed write
         } else {
             incoming.ended(why);
         }
@@ -315,7 +315,7 @@ final class Cable {
         if (outgoing == null || other == null || !other.isOpen()) {
             reset();
         } else if (incoming.isStalled() && isStream && node.isEmpty()) {
-            reset(); // the nodes notice nothing, and resume after the fix
+            reset(); // the nodes notice nothing, and resume when the stall ends
         } else if (incoming.isStalled() && !(incoming.isFinished() && outgoing.isFinished())) {
             incoming.lost();
             outgoing.pump(); // stops reading the other end

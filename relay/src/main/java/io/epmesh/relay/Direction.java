@@ -22,14 +22,14 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// Data is queued until the cable allows it and the receiver is connected, and while a rule (the
-/// [Effect]) delays or stalls it. The sender is read only while its data could be forwarded, so TCP
-/// slows it down, and the queue of an undelayed direction holds at most one read. Data counts
-/// towards [HeldBytes], the relay's memory, until the kernel has taken it.
+/// [Effect]) delays or stalls it. Once it is allowed, the sender is read only while its data could
+/// be forwarded, so TCP slows it down, and the queue of an undelayed direction holds at most one
+/// read. Data counts towards [HeldBytes], the relay's memory, until the kernel has taken it.
 final class Direction {
     /// Most bytes in flight in a delayed direction. With 50 ms of latency, that is 80 MiB/s.
     private static final long MAX_DELAYED_BYTES = 4 << 20;
 
-    /// More than one read can still deliver after reading is switched off.
+    /// Most bytes queued in a stall. It exceeds the one read that may follow after reading stops.
     private static final long MAX_HELD_BYTES = 2 << 20;
 
     /// TLS delivers a read in records of 16 KiB. Up to this much of them goes into one write.
@@ -81,7 +81,8 @@ final class Direction {
     private long passedBytes;
 
     /// @param held by all directions of the relay
-    /// @param whenFinished called after the end of the data was forwarded, and when it is sent
+    /// @param whenFinished called after the end of the data was forwarded, and again when the
+    ///   kernel has taken all of it
     Direction(Channel from, Effect effect, HeldBytes held, Runnable whenFinished) {
         this.from = from;
         this.held = held;

@@ -19,15 +19,16 @@ import java.util.OptionalLong;
 /// ```
 /// the name is       and the claim                    then
 /// free                                               admit: the claim gets it
-/// held              resumes the holder's session     handOver: same record, new connection
+/// held              resumes the holder's session     handOver, if its port is the same
 /// held              is another node's                it waits briefly, and is refused
 /// only recorded     has the recorded creation        handOver
-/// only recorded     is from that container and port  handOverInDoubt: see Slot.Doubt
+/// only recorded     is from that container and port  handOverInDoubt: it may be a new node
 /// only recorded     is any other                     it waits for a probe: see decide
 /// ```
 ///
 /// The *creation* is the number that tells the runs of an Erlang node apart. A held name is never
-/// probed for life, since EPMD knows no other proof than the connection.
+/// probed for life, since EPMD knows no other proof than the connection. A waiting claim is *heard*
+/// once a check of the holder has begun, and only that check may refuse it.
 final class ClaimRules {
     private final Slots slots;
     private final Creations creations;

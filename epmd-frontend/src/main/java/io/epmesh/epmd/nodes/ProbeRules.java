@@ -203,8 +203,9 @@ final class ProbeRules {
 
     /// Takes the reply of one address. The first case that fits applies: the node has given its
     /// name; another address is worth a dial; the node refuses strangers; a `NAME` probe must be
-    /// repeated; or the port is closed, so a holder in doubt is a new node. A check is *overtaken*,
-    /// and decides nothing, if a node has registered the name meanwhile.
+    /// repeated; or the port was closed, so the recorded node has ended, and a node that has
+    /// claimed its name since is a new one. A check is *overtaken*, and decides nothing, if a node
+    /// has registered the name meanwhile.
     Optional<NodeProbe> replied(Slot slot, long number, ProbeReply reply, Now now) {
         NodeProbe probe = current(slot, number);
         if (probe == null) {

@@ -35,7 +35,8 @@ import java.util.stream.Collectors;
 /// they arrive     B is covered: h2 is confirmed, and the removal goes ahead
 /// ```
 ///
-/// After a second the request goes ahead anyway, and its result names the unconfirmed members.
+/// At its deadline the request goes ahead anyway, and its result names the unconfirmed members. A
+/// large mesh asks only the neighbours of this peer.
 public final class Barrier {
     /// How long after its question an answer counts. However many requests there are, members that
     /// answer are asked no more often than this.
@@ -101,7 +102,7 @@ public final class Barrier {
         }
     }
 
-    /// @param askDirectly sends a survey's question to a member, at the given time
+    /// @param askDirectly asks one member for its fingerprint, at the given time
     Barrier(
             Owners owners,
             Neighbours neighbours,

@@ -64,8 +64,8 @@ import org.pcollections.PMap;
 /// write, durable ─►└ MappingReplica: what any peer may write    ┘          └ a snapshot for readers
 /// ```
 ///
-/// A change spreads at once as *news*. Peers also compare digests, and pull what they have missed.
-/// A *line* is one peer's version and state. A peer that counts as dead is *orphaned*.
+/// A stored change spreads as *news*. Peers also compare digests, and pull what they have missed. A
+/// *line* is one peer's version and state. A peer that counts as dead is *orphaned*.
 public final class Replica {
     private final PeerId self;
     private final OwnEntries own;
@@ -98,7 +98,7 @@ public final class Replica {
 
     /// The same with vitals for peers that ask.
     ///
-    /// @param vitals this peer's current vitals
+    /// @param vitals this peer's uptime, memory and clock
     public Replica(
             Owners owners,
             Mappings restored,
@@ -206,7 +206,7 @@ public final class Replica {
 
     /// Publishes findings about an orphaned owner's entries at `seen`.
     ///
-    /// @param seen its last beat in the snapshot that was used
+    /// @param seen its last heartbeat that was known when the checks began
     /// @param findings for each entry that was checked
     public void judge(PeerId peer, Beat seen, PMap<Key, Finding> findings) {
         orphans.judge(peer, seen, findings);

@@ -37,9 +37,9 @@ import org.pcollections.TreePSet;
 /// a user has mapped db@h2 to 9100  ─┘
 /// ```
 ///
-/// All peers rank the same entries alike, see [RankedEntry#WINNER_FIRST]. But a mapping that
-/// overrides a registration wins on all hosts except the node's own. [#next] decodes only what has
-/// changed.
+/// All peers rank the same entries alike, see [RankedEntry#WINNER_FIRST]. But a mapping added with
+/// `--override` wins on all hosts except the node's own. [#next] decodes only what a change
+/// affects.
 public final class NameTable {
     private final EntryDecoder entries;
 
@@ -274,7 +274,7 @@ public final class NameTable {
         return byName.getOrDefault(name, List.of()).stream().filter(one -> !one.shadowed());
     }
 
-    /// {@return the registrations with exactly this name, also one that a mapping shadows}
+    /// {@return the registrations with exactly this name, also one that [#entries] leaves out}
     List<NodeEntry> registrations(FullName name) {
         return byName.getOrDefault(name, List.of()).stream()
                 .map(RankedEntry::entry)

@@ -32,7 +32,7 @@ import java.util.function.Predicate;
 ///
 /// ```
 /// host   the system   the mesh                      line in the file
-/// h1     10.0.0.1     a peer at 10.0.0.1            none for h1
+/// h1     10.0.0.1     a peer at 10.0.0.1            none, but see addBesides
 /// h2     unknown      a peer at 10.0.0.2            10.0.0.2 h2
 /// h3     unknown      a mapped node, without epmd   127.x.y.z h3, an alias that leads to this peer
 /// h4     being asked  anything                      as in the previous file: h4 is "pending"
@@ -271,8 +271,8 @@ public final class HostsSelection {
                 : Optional.of(true);
     }
 
-    /// Lists a host that the system resolves, where that moves no name: in an address family that
-    /// the system lacks, and during an outage at the system's own addresses.
+    /// Lists a host that the system resolves, where a node would get no other answer from it: in an
+    /// address family that the system lacks, and during an outage at the system's own addresses.
     private void addBesides(List<InetAddress> known, String name, HostRoute route) {
         String key = DomainNames.lower(name);
         List<InetAddress> ofMesh =
@@ -303,8 +303,8 @@ public final class HostsSelection {
         return isOfPeer(key) || shared.hasRoom(key, addresses);
     }
 
-    /// An address that no other name has, for a host whose own address has too many. Nodes then
-    /// connect through this peer, which they can only by IPv4.
+    /// An address that no other name has, for a host whose own address has more names than
+    /// [SharedAddresses] allows. Nodes then connect through this peer, which they can only by IPv4.
     private List<InetAddress> alias(String name, List<InetAddress> crowded) {
         if (crowded.stream().anyMatch(Inet4Address.class::isInstance)) {
             return List.of(mapped.alias(name));
