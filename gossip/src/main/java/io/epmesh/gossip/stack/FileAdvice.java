@@ -13,7 +13,9 @@ final class FileAdvice {
     /// Has everything but discovery. The reader may not have our stacks at hand.
     private static final String NEW_FILE =
             "a new file, in place of HERE: <config><TCP/>HERE<MERGE3/><FD_ALL3/><VERIFY_SUSPECT2/>"
-                    + "<pbcast.NAKACK2/><UNICAST3/><pbcast.STABLE/><pbcast.GMS/></config>";
+                    + "<pbcast.NAKACK2/><UNICAST3/><pbcast.STABLE/><pbcast.GMS/></config>"
+                    + " (give TCP your bind_port; for PING or MPING write"
+                    + " <TCPPING/>, and set join)";
 
     static final String USE_TCP = "set gossip-stack = tcp and name other peers in join";
 

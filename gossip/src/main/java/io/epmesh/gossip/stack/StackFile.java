@@ -107,7 +107,9 @@ final class StackFile {
                 || !elements.contains("</config")) {
             throw new StackException(name + " is not in JGroups' XML", advice);
         }
-        byte[] located = locateIncludes(name, elements).getBytes(StandardCharsets.UTF_8);
+        // Keycloak and WildFly write ${env.NAME} for a variable that JGroups calls ${NAME}.
+        String standard = elements.replaceAll("(\\$\\{env\\.)(\\w+)", "$1$2,$2");
+        byte[] located = locateIncludes(name, standard).getBytes(StandardCharsets.UTF_8);
         try {
             return XmlConfigurator.getInstance(new ByteArrayInputStream(located))
                     .getProtocolStack();

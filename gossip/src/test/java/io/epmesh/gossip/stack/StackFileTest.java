@@ -54,6 +54,15 @@ class StackFileTest {
                 .isEqualTo(Map.of("bind_port", "7", "port_range", "3"));
     }
 
+    @Test
+    void variable_asKeycloakWritesIt_comesFromTheEnvironment() throws IOException {
+        String stack =
+                "<config><TCP a=\"${env.PATH:x}\" b=\"${env.UNSET:y}\"/><TCPPING/><pbcast.GMS/></config>";
+        assertThat(read(stack).getFirst().attributes())
+                .containsEntry("a", System.getenv("PATH"))
+                .containsEntry("b", "y");
+    }
+
     private List<Layer> read(String text) throws IOException {
         return StackFile.read(Files.writeString(directory.resolve("stack.xml"), text).toString());
     }
