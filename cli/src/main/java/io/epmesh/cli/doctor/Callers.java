@@ -36,18 +36,16 @@ record Callers(NodeWalk walk, Optional<InetSocketAddress> byEpmd, List<CheckResu
         String callers =
                 "Nodes with %s can connect to %s from this host"
                         .formatted(requirements(answers.getFirst()), walk.node);
+        boolean stopsClient = isWrong("distribution port") || isWrong("relay-port of");
         boolean isFoundByEpmd =
                 !walk.ordinary.hosts().isEmpty()
                         && answers.stream().anyMatch(it -> byEpmd.equals(Optional.of(it.at())));
         if (isFoundByEpmd) {
-            return callers
-                    + (isWrong("distribution port")
-                            ? ", unless they have the Erlang client."
-                            : ".");
+            return callers + (stopsClient ? ", unless they have the Erlang client." : ".");
         }
         return callers
                 + ", if they were started after: "
-                + (isWrong("distribution port") ? "eval \"$(epmesh env)\"" : Words.CLIENT_LINE);
+                + (stopsClient ? "eval \"$(epmesh env)\"" : Words.CLIENT_LINE);
     }
 
     private String requirements(Reply answer) {
@@ -71,6 +69,6 @@ record Callers(NodeWalk walk, Optional<InetSocketAddress> byEpmd, List<CheckResu
 
     private boolean isWrong(String step) {
         return results.stream()
-                .anyMatch(it -> it.step().equals(step) && it.isChecked() && !it.isOk());
+                .anyMatch(it -> it.step().startsWith(step) && it.isChecked() && !it.isOk());
     }
 }

@@ -66,6 +66,7 @@ record ClosedRelayPort(PeerEntry peer, InetSocketAddress address, String reason)
                 "%s cannot be reached from here: %s".formatted(Addresses.text(address), reason),
                 "open port %d of %s to this host, or publish it if that peer runs in a container;"
                                 .formatted(address.getPort(), host)
+                        + " behind NAT, also set gossip-advertise there;"
                         + " until then, connections through this peer"
                         + " do not reach the nodes there");
     }

@@ -226,7 +226,7 @@ final class NodeCheck {
                 "open the port to this host, or forward it if that host is behind NAT%s, and %s"
                         .formatted(range, listen);
         return gossip.isEmpty() || gossip.equals(known.address())
-                ? open
+                ? open + "; behind NAT, also set advertise there to the public address"
                 : ("if this host reaches that one only at %1$s, set advertise ="
                                 + " %1$s for its peer; %2$s")
                         .formatted(Addresses.text(gossip.get()), open);

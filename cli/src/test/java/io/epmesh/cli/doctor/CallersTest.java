@@ -68,6 +68,15 @@ class CallersTest {
     }
 
     @Test
+    void closedRelayPort_keepsOutNodesWithTheClient() {
+        NodeWalk walk = new NodeWalk(FullName.parse("b@h2"), Optional.empty(), 4369, inspector);
+        var _ = walk.dial(PORT);
+        List<CheckResult> results = List.of(CheckResult.wrong("relay-port of h2", "", ""));
+        assertThat(new Callers(walk, Optional.of(PORT), results).sentence())
+                .endsWith("unless they have the Erlang client.");
+    }
+
+    @Test
     void slowPeer_isNoVerdict() {
         inspector.isSlow = true;
         assertThat(report().callers()).hasValue(Callers.UNKNOWN);
@@ -76,7 +85,7 @@ class CallersTest {
     @ParameterizedTest
     @CsvSource({
         "192.0.2.2, 192.0.2.2, true, behind NAT",
-        "192.0.2.2, 192.0.2.2, false, behind NAT",
+        "192.0.2.2, 192.0.2.2, false, set advertise there",
         "10.0.0.2, 192.0.2.2, false, behind NAT",
         "192.0.2.2, 198.51.100.2, false, set advertise = 198.51.100.2"
     })

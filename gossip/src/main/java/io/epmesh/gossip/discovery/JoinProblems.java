@@ -201,7 +201,7 @@ public final class JoinProblems {
                     new JoinProblem(
                             target,
                             "cannot connect to " + where,
-                            "start the peer there with the same key-file, or open its gossip port to this host");
+                            "start the peer there with the same key-file, or open its gossip port to this host; if it runs, compare the port with GOSSIP in 'epmesh peers' there");
             case TLS ->
                     new JoinProblem(
                             target,
