@@ -125,7 +125,7 @@ final class StacksTest {
                 h4$ epmesh keys new other.pem
                 h4$ epmesh start --data-dir other %s
                 h4$ epmesh status || true
-                join …TLS fails…mesh's key…
+                PROBLEM join …TLS fails…mesh's key…
                 """
                         .formatted(flags.replace("mesh.pem", "other.pem")));
         assertThat(mappings(hosts.host(4))).isZero();
