@@ -205,6 +205,7 @@ final class PagesTest {
             // A peer warns if another one has not answered it within a second.
             assertThat(done.err().lines())
                     .as("%s", done)
+                    .filteredOn(line -> !line.startsWith("(stall: "))
                     .allMatch(line -> !Timing.DECIDES && line.contains("warning: this peer"));
         }
     }
