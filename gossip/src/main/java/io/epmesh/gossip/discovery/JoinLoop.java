@@ -21,6 +21,8 @@ public final class JoinLoop {
 
     public JoinLoop() {}
 
+    /// Starts the thread.
+    ///
     /// @param retry the least pause after a failure
     public synchronized void start(
             Thread.Builder kind, PeerSearch search, Duration retry, Attempt attempt) {
@@ -48,6 +50,8 @@ public final class JoinLoop {
         return !closing.await(time.toMillis(), TimeUnit.MILLISECONDS);
     }
 
+    /// Ends the loop, and waits for its thread.
+    ///
     /// @param ifLate gets the thread if it has not ended within the limit
     public synchronized void close(Duration limit, Consumer<Thread> ifLate) {
         closing.countDown();

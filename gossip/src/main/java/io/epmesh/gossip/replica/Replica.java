@@ -61,7 +61,7 @@ import org.pcollections.PMap;
 /// ```
 /// received, tick ─►┌ Membership:     who is alive               ┐          ┌ messages to send
 /// own ────────────►│ Owners:         each peer's own entries    ├─► ready ─┤ records for the disk
-/// write, durable ─►└ MappingReplica: what any peer may write    ┘          └ a snapshot for readers
+/// write, durable ─►└ MappingReplica: what any peer may write    ┘          └ a new snapshot
 /// ```
 ///
 /// A stored change spreads as *news*. Peers also compare digests, and pull what they have missed. A

@@ -24,6 +24,8 @@ import java.util.function.Predicate;
 public record Namespaces(Path proc) {
     private static final Path NETWORK = Path.of("ns", "net");
 
+    /// A running Erlang node.
+    ///
     /// @param process the process id
     /// @param name full or short, as on the command line; empty if it has none
     public record Node(long process, String name) {}

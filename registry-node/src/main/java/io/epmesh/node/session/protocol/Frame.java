@@ -27,6 +27,8 @@ public record Frame(int type, long request, ByteBuffer body) {
     /// Longest frame from a peer.
     public static final int MAX_ANSWER = 1 << 20;
 
+    /// Returns a length that a frame may have.
+    ///
     /// @throws MalformedException unless `length` is between [#MIN_LENGTH] and `max`
     public static int checkLength(int length, int max) {
         if (length < MIN_LENGTH || length > max) {
