@@ -52,6 +52,10 @@ public final class DoctorCommand implements Command {
                         "FILE",
                         "also check that NODE has the cookie in this file",
                         text -> cookieFile = Arguments.file("--cookie-file", text))
+                .note(
+                        "Run it as root, so that it can read the peer's files. The exit"
+                                + " code is 1 if a line says WRONG, or if a check failed to run. A"
+                                + " line with ? was not checked.")
                 .example("epmesh doctor")
                 .example("epmesh doctor rabbit@h2 --cookie-file ~/.erlang.cookie");
     }

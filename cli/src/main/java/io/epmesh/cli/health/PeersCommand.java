@@ -26,7 +26,11 @@ public final class PeersCommand implements Command {
 
     @Override
     public Usage usage() {
-        return peer.usage("Lists the peers of the mesh.").example("epmesh peers");
+        return peer.usage("Lists the peers of the mesh.")
+                .note(
+                        "Other hosts reach a peer's nodes at ADVERTISE, and the peer"
+                                + " itself at GOSSIP.")
+                .example("epmesh peers");
     }
 
     @Override

@@ -27,6 +27,9 @@ public final class MappingsCommand implements Command {
     public Usage usage() {
         return peer.usage("Lists the mappings of the mesh.")
                 .note("'epmesh mappings import FILE' adds the mappings of a file.")
+                .note(
+                        "BY is the host on which a mapping was added. WINS OVER lists"
+                                + " other mappings of the same node, which lookups do not use.")
                 .example("epmesh mappings --format json > mappings.json");
     }
 

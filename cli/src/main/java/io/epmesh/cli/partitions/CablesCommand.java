@@ -42,6 +42,10 @@ public final class CablesCommand implements Command {
     public Usage usage() {
         return peer.usage("Lists cables, and what is cut or slowed.")
                 .note(HelpText.CABLE)
+                .note(
+                        "SOURCE is the node that opened a cable. ON RESTART says"
+                                + " whether it survives the restart of a peer. The cables of"
+                                + " silent and orphaned peers are missing.")
                 .example("epmesh cables");
     }
 

@@ -74,6 +74,9 @@ public final class RunCommand implements Command {
                         List.of("--dashboard"),
                         "serve the dashboard, and print its address",
                         () -> dashboard = true)
+                .note(
+                        "It exits with the command's exit code, and prints the last"
+                                + " cuts if that is not 0. Other hosts and users cannot make cuts.")
                 .example("epmesh run -- mix test")
                 .example("epmesh run --net-ticktime 4 -- rebar3 ct");
     }

@@ -68,6 +68,10 @@ public final class EnvCommand implements Command {
                 .flag(List.of("--ipv6"), "with --tls: nodes connect over IPv6", () -> ipv6 = true)
                 .note(
                         "Without --client, nodes only learn the mesh's host names. They cannot reach a mapped node whose host is in DNS but has no epmd. Either way, only nodes that start afterwards in this shell are affected.")
+                .note(
+                        "It also works before the peer has started. If the peer runs as"
+                                + " another user with its own data-dir, name that in"
+                                + " EPMESH_DATA_DIR.")
                 .example(Words.CLIENT_LINE)
                 .example("eval \"$(epmesh env)\"");
     }

@@ -18,7 +18,11 @@ public final class LeaveCommand implements Command {
 
     @Override
     public Usage usage() {
-        return peer.usage("Makes the peer leave the mesh and exit.").example("epmesh leave");
+        return peer.usage("Makes the peer leave the mesh and exit.")
+                .note(
+                        "Its nodes keep running, but other hosts no longer list them."
+                                + " To only stop a peer, stop its service or send it SIGTERM.")
+                .example("epmesh leave");
     }
 
     @Override

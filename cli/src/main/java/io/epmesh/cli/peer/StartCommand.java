@@ -46,7 +46,7 @@ public final class StartCommand implements Command {
 
     public static Command start(Terminal terminal, Starter starter) {
         return new StartCommand(
-                "Runs a peer in the foreground.",
+                "Runs a peer in the foreground. Each setting is an option.",
                 List.of("epmesh start", "epmesh start --join h1,h2 --key-file mesh.pem"),
                 terminal,
                 starter);
