@@ -8,7 +8,7 @@ BEGIN {
     LEFT = 90; TOP = 92; PANEL = 250; NUMBER = 58; LONGEST = 170; BAR = 14; ROW = 18; GAP = 12
 }
 
-/^## / { inside = ($0 == "## The mesh") }
+/^#/ { inside = ($0 == "## The mesh") }
 
 inside && /^[|] [|]/ { for (i = 3; i < NF; i++) column[$i] = i }
 
@@ -73,7 +73,7 @@ END {
     height = top(rows) + BAR + 18
     printf "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%d\" height=\"%d\"", width, height
     printf " viewBox=\"0 0 %d %d\">\n", width, height
-    print "<!-- Made by bin/plot from docs/performance.md. -->"
+    print "<!-- Made by bin/plot from benchmarks/README.md. -->"
     print "<style>"
     print "text { font: 13px sans-serif; fill: #1f2328 } .bold { font-weight: bold }"
     print ".number { text-anchor: end }"

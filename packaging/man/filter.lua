@@ -43,8 +43,14 @@ local function capitals(heading)
   return pandoc.Header(1, pandoc.utils.stringify(heading):upper())
 end
 
+-- A link that only leads to a guide is of no use in a terminal.
+local function without_guide(link)
+  return pandoc.utils.stringify(link) == "Guide" and {} or nil
+end
+
 return {
   { Header = include },
+  { Link = without_guide },
   {
     Table = definitions,
     Header = capitals,

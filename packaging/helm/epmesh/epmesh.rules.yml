@@ -1,4 +1,4 @@
-# Alerts on the metrics of epmesh, which docs/monitoring.md lists. Each says what to do.
+# Alerts on the metrics of epmesh, which docs/reference/metrics.md lists. Each says what to do.
 groups:
   - name: epmesh
     rules:

@@ -17,7 +17,7 @@ key:
   secretName: epmesh-key
   file: mesh.pem
 
-# Any keys of docs/configuration.md. They override those that the chart sets: gossip-address,
+# Any keys of docs/reference/configuration.md. They override those that the chart sets: gossip-address,
 # key-file, join and data-dir. $(POD_IP) stands for the machine's address.
 config:
   # Add the network of the pods, such as 10.244.0.0/16, to let nodes with the client register.

@@ -1,23 +1,17 @@
 package io.epmesh.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.cli.command.ExitCode;
-import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.command.UsageException;
-import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.node.config.ConfigurationKey;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -33,14 +27,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks the commands, options, keys and exit codes on the pages against the program.
 class DocumentsTest {
-    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final Path ROOT = Manual.ROOT;
     private static final Path DOCS = ROOT.resolve("docs");
 
-    /// Options that every command has, which the guide explains once.
-    private static final Set<String> COMMON =
-            Set.of("--format", "--epmd-port", "--config", "--operator-file", "--help", "--version");
-
-    private static final Pattern OPTION = Pattern.compile("(?<![\\w-])--?[a-z][a-z0-9-]*");
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
 
     /// A line that runs epmesh, with or without a prompt and variables.
@@ -53,44 +42,18 @@ class DocumentsTest {
 
     private static final Pattern WORD = Pattern.compile("'([^']*)'|\"([^\"]*)\"|(\\S+)");
 
-    private static final Epmesh PROGRAM = program();
+    private static final Epmesh PROGRAM = Manual.program();
 
     @TempDir private Path directory;
 
     @Test
-    void guide_hasEveryCommandWithItsOptions_andNoOther() throws IOException {
-        Map<String, Set<String>> told =
-                rows("commands.md", "Commands").stream()
-                        .map(row -> row.getFirst())
-                        .flatMap(cell -> CODE.matcher(cell).results())
-                        .map(code -> code.group(1))
-                        .collect(
-                                Collectors.toMap(
-                                        code -> code.replaceFirst(" +[A-Z\\[-].*", ""),
-                                        DocumentsTest::options,
-                                        (one, other) -> union(one, other)));
-        Map<String, Set<String>> there =
-                PROGRAM.usages().entrySet().stream()
-                        .collect(
-                                Collectors.toMap(
-                                        Map.Entry::getKey, it -> ownOptions(it.getValue())));
-        assertThat(told).isEqualTo(there);
-    }
-
-    @Test
-    void guide_hasEveryKeyWithItsVariables_andNoOther() throws IOException {
-        List<List<String>> rows = rows("configuration.md", "Configuration");
-        assertThat(rows.stream().map(row -> row.getFirst().replace("`", "")))
-                .containsExactlyInAnyOrderElementsOf(
-                        Stream.of(ConfigurationKey.values()).map(ConfigurationKey::key).toList());
-        for (ConfigurationKey key : ConfigurationKey.values()) {
-            String row =
-                    rows.stream()
-                            .filter(each -> each.getFirst().equals("`" + key.key() + "`"))
-                            .findFirst()
-                            .orElseThrow()
-                            .getLast();
-            key.alias().ifPresent(alias -> assertThat(row).contains("`" + alias + "`"));
+    void prose_isWrapped() throws IOException {
+        for (Path page : Manual.pages()) {
+            String prose = Files.readString(page).replaceAll("(?ms)^```.*?^```$", "");
+            assertThat(prose.lines())
+                    .as("%s", page)
+                    .filteredOn(line -> !line.matches("(\\|| {4}).*"))
+                    .allMatch(line -> line.length() <= Manual.COLUMNS);
         }
     }
 
@@ -110,10 +73,10 @@ class DocumentsTest {
             variables.add(key.variable());
             key.alias().ifPresent(variables::add);
         }
-        for (Path page : usersPages()) {
+        for (Path page : Manual.pages()) {
             String text = Files.readString(page);
             assertThat(found("\\bEPMESH_[A-Z_]+\\b", text)).as("%s", page).isSubsetOf(variables);
-            assertThat(found("(?m)(?<=^#?)[a-z-]+(?= = )", blocks(text)))
+            assertThat(found("(?m)(?<=^#?)[a-z-]+(?= = )", Manual.blocks(text)))
                     .filteredOn(key -> key.contains("-"))
                     .as("%s", page)
                     .allMatch(key -> ConfigurationKey.of(key).isPresent());
@@ -122,7 +85,7 @@ class DocumentsTest {
 
     @Test
     void guide_hasEveryExitCode_andNoOther() throws IOException {
-        List<List<String>> rows = rows("commands.md", "Exit codes");
+        List<List<String>> rows = rows("reference/commands.md", "Exit codes");
         assertThat(rows.stream().map(row -> Integer.parseInt(row.getFirst())))
                 .containsExactly(
                         ExitCode.OK, ExitCode.NO, ExitCode.USAGE, ExitCode.NO_PEER, ExitCode.BUG);
@@ -133,9 +96,10 @@ class DocumentsTest {
     void pages_showCommandsThatTheProgramUnderstands() throws IOException {
         int seen = 0;
         List<String> wrong = new ArrayList<>();
-        for (Path page : usersPages()) {
+        for (Path page : Manual.pages()) {
             String text = Files.readString(page);
-            List<String> lines = new ArrayList<>(blocks(text).lines().map(String::strip).toList());
+            List<String> lines =
+                    new ArrayList<>(Manual.blocks(text).lines().map(String::strip).toList());
             int whole = lines.size();
             CODE.matcher(text).results().map(code -> code.group(1)).forEach(lines::add);
             for (int line = 0; line < lines.size(); line++) {
@@ -173,11 +137,11 @@ class DocumentsTest {
         assumeTrue(!run("sh", "-c", "command -v pandoc").isEmpty(), "needs pandoc");
         String command = manualPage("epmesh.1");
         String configuration = manualPage("epmesh.conf.5");
-        assertThat(command).contains("\n.TP\n\\fBadd-node NODE [HOST:]PORT [--override]\\fR\n");
+        assertThat(command).contains("\\fBadd-node [OPTION]... NODE [HOST:]PORT\\fR");
         for (ConfigurationKey key : ConfigurationKey.values()) {
-            assertThat(configuration).contains("\n.TP\n\\fB" + key.key() + "\\fR\ndefault: ");
+            assertThat(configuration).contains("\n\\fB" + key.key() + " = ");
         }
-        assertThat(command + configuration).doesNotContain("`").doesNotContain("](");
+        assertThat(command + configuration).doesNotContain("`", "](", "Guide", "<!--");
         assumeTrue(
                 run("sh", "-c", "command -v man && command -v groff").lines().count() == 2,
                 "needs man, groff");
@@ -238,32 +202,6 @@ class DocumentsTest {
                 .orElse("");
     }
 
-    private static Epmesh program() {
-        PrintStream nowhere = new PrintStream(new ByteArrayOutputStream(), true);
-        Terminal terminal = new Terminal(nowhere, nowhere, Map.of());
-        return new Epmesh(terminal, _ -> fail("nothing is started"));
-    }
-
-    /// The options that the guide explains with their command, by their shortest spelling. Keys
-    /// have their own table.
-    private static Set<String> ownOptions(Usage usage) {
-        return usage.spellings().stream()
-                .map(List::getFirst)
-                .filter(name -> !COMMON.contains(name))
-                .filter(name -> ConfigurationKey.of(name.replaceFirst("--", "")).isEmpty())
-                .collect(Collectors.toCollection(TreeSet::new));
-    }
-
-    private static Set<String> options(String synopsis) {
-        return found(OPTION.pattern(), synopsis);
-    }
-
-    private static Set<String> union(Set<String> one, Set<String> other) {
-        return Stream.of(one, other)
-                .flatMap(Set::stream)
-                .collect(Collectors.toCollection(TreeSet::new));
-    }
-
     private static Set<String> found(String pattern, String text) {
         return Pattern.compile(pattern)
                 .matcher(text)
@@ -288,27 +226,5 @@ class DocumentsTest {
                 .map(line -> line.replaceAll("^\\| | \\|$", ""))
                 .map(line -> List.of(line.split("(?<!\\\\) \\| ", -1)))
                 .toList();
-    }
-
-    /// The text of a page's code blocks, fenced or indented.
-    private static String blocks(String text) {
-        StringBuilder blocks = new StringBuilder();
-        boolean isFenced = false;
-        for (String line : text.split("\n", -1)) {
-            if (line.startsWith("```")) {
-                isFenced = !isFenced;
-            } else if (isFenced || line.startsWith("    ")) {
-                blocks.append(line.strip()).append('\n');
-            }
-        }
-        return blocks.toString();
-    }
-
-    private static List<Path> usersPages() throws IOException {
-        List<Path> pages = new ArrayList<>(List.of(ROOT.resolve("README.md")));
-        try (Stream<Path> files = Files.list(DOCS)) {
-            files.filter(file -> file.toString().endsWith(".md")).sorted().forEach(pages::add);
-        }
-        return pages;
     }
 }

@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -18,13 +17,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// `ApplicationsTest` run those after a prompt as they stand; `commands-run-elsewhere.txt` names
 /// the tests of the others.
 final class PageCommandsTest {
-    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final Path ROOT = Manual.ROOT;
     private static final Path LIST =
             ROOT.resolve("cli/src/test/resources/commands-run-elsewhere.txt");
     private static final Path CHAOS = ROOT.resolve("chaos-tests/src/test/java/io/epmesh/chaos");
 
-    /// Run by `bin/bench`, and by `epmesh_recipes_SUITE`.
-    private static final Set<String> RUN_ELSEWHERE = Set.of("performance.md", "erlang-client.md");
+    /// Run by `epmesh_recipes_SUITE`.
+    private static final String RUN_ELSEWHERE = "erlang-client.md";
 
     private static final Pattern PROMPT = Pattern.compile("(?m)^ *h\\d\\$ ");
     private static final Pattern SECTION = Pattern.compile("(?m)^## ");
@@ -64,7 +63,8 @@ final class PageCommandsTest {
     void everyOtherCommand_isListed_andNoOther() throws IOException {
         List<String> shown = new ArrayList<>();
         for (Path page : pages()) {
-            blocks(Files.readString(page))
+            Manual.blocks(Files.readString(page))
+                    .lines()
                     .map(line -> line.replaceFirst("\\s+#.*", "").strip())
                     .filter(line -> COMMAND.matcher(line).matches())
                     .forEach(shown::add);
@@ -104,27 +104,7 @@ final class PageCommandsTest {
                 .map(line -> List.of(line.split("\t+", -1)));
     }
 
-    /// The lines of a page's code blocks, fenced or indented.
-    private static Stream<String> blocks(String text) {
-        List<String> lines = new ArrayList<>();
-        boolean isFenced = false;
-        for (String line : text.split("\n", -1)) {
-            if (line.startsWith("```")) {
-                isFenced = !isFenced;
-            } else if (isFenced || line.startsWith("    ")) {
-                lines.add(line);
-            }
-        }
-        return lines.stream();
-    }
-
     private static List<Path> pages() throws IOException {
-        List<Path> pages = new ArrayList<>(List.of(ROOT.resolve("README.md")));
-        try (Stream<Path> files = Files.list(ROOT.resolve("docs"))) {
-            files.filter(file -> file.toString().endsWith(".md"))
-                    .filter(file -> !RUN_ELSEWHERE.contains("" + file.getFileName()))
-                    .forEach(pages::add);
-        }
-        return pages;
+        return Manual.pages().stream().filter(page -> !page.endsWith(RUN_ELSEWHERE)).toList();
     }
 }

@@ -71,7 +71,7 @@ class MetricsTest {
 
     @Test
     void everyMetric_isInTheGuide_andNothingElse() throws IOException {
-        String guide = Files.readString(ROOT.resolve("docs/monitoring.md"));
+        String guide = Files.readString(ROOT.resolve("docs/reference/metrics.md"));
         String section = guide.substring(guide.indexOf("## Metrics"));
         section = section.substring(0, section.indexOf("\n## ", 5));
         assertThat(names(section)).isEqualTo(told());

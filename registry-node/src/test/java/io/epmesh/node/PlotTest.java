@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Checks that the plot of `docs/performance.md` shows the figures of that page.
+/// Checks that the plot of `benchmarks/README.md` shows the figures of that page.
 @Tag("integration")
 final class PlotTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
@@ -22,8 +22,8 @@ final class PlotTest {
         String drawn = new String(plot.getInputStream().readAllBytes(), UTF_8);
 
         assertThat(plot.waitFor()).as(drawn).isZero();
-        assertThat(Files.readString(ROOT.resolve("docs/performance.svg")))
-                .as("run bin/plot > docs/performance.svg")
+        assertThat(Files.readString(ROOT.resolve("benchmarks/mesh.svg")))
+                .as("run bin/plot > benchmarks/mesh.svg")
                 .isEqualTo(drawn);
     }
 }

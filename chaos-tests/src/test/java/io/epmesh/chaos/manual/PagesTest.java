@@ -76,7 +76,7 @@ final class PagesTest {
     }
 
     @Test
-    void override() throws Exception {
+    void mappings() throws Exception {
         startPeers("");
         hosts.host(2)
                 .run(
@@ -86,6 +86,7 @@ final class PagesTest {
                                 + " iptables -t nat -A PREROUTING -p tcp --dport 19000 -j REDIRECT"
                                 + " --to-ports 9000")
                 .orFail();
+        follow("docs/mappings.md", "Nodes behind a forwarded port");
         follow("docs/mappings.md", "Adding a mapping");
     }
 
@@ -146,21 +147,21 @@ final class PagesTest {
     @Test
     void fromEpmd() throws Exception {
         follow(KEY);
-        follow("docs/migrating.md", "From epmd");
+        follow("examples/migrations.md", "From epmd");
     }
 
     @Test
     void fromEpmdless() throws Exception {
         Workplace.of(hosts.host(1)).installClient();
         startPeers("");
-        follow("docs/migrating.md", "From epmdless");
+        follow("examples/migrations.md", "From epmdless");
     }
 
     @Test
     @Timed
     void fromEpmdpxy() throws Exception {
         Workplace.of(hosts.host(1)).installClient();
-        follow("docs/migrating.md", "From epmdpxy");
+        follow("examples/migrations.md", "From epmdpxy");
     }
 
     @Test
@@ -215,7 +216,7 @@ final class PagesTest {
     void operatorFile() throws Exception {
         Workplace here = Workplace.of(hosts.host(1));
         String command =
-                commands("docs/configuration.md", "Who may write")
+                commands("docs/security.md", "Who may write")
                         .getFirst()
                         .replace("/etc/epmesh/operator", "operator");
         Commands.run(here.shell(command)).orFail();

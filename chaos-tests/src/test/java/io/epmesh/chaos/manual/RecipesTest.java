@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /// Runs each command of the recipes for partitions exactly as written, on three hosts with ordinary
 /// nodes.
 final class RecipesTest {
-    private static final String PAGE = "docs/partition-examples.md";
+    private static final String PAGE = "examples/partitions.md";
 
     @SuppressWarnings("NullAway.Init") // set before each test
     private Hosts hosts;

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/// Reads the tables "Who reaches what" in docs/mappings.md, and tries each cell with real nodes.
+/// Reads the tables in the resource `who-reaches-what.md`, and tries each cell with real nodes.
 ///
 /// The callers are on h1, whose relay is off. h2 has `relay = module`, and h4 `relay = all`. h5 and
 /// h6 are their containers. h3 has Erlang's epmd, and no peer.
@@ -196,7 +196,7 @@ final class WhoReachesWhatTest {
         if (cell.equals("not reachable") || !holds) {
             return Way.NONE;
         }
-        assertThat(cell).matches("(directly|\\[?through).*");
+        assertThat(cell).matches("(directly|through).*");
         return cell.startsWith("directly") ? Way.DIRECT : Way.FORWARDED;
     }
 
@@ -217,9 +217,8 @@ final class WhoReachesWhatTest {
 
     /// The cells of both tables, without their headers.
     private static List<List<String>> rows() throws IOException {
-        return Files.readAllLines(Peer.ROOT.resolve("docs/mappings.md")).stream()
-                .dropWhile(line -> !line.equals("### Targets on hosts"))
-                .takeWhile(line -> !line.equals("### Connections through the local peer"))
+        Path tables = Peer.ROOT.resolve("chaos-tests/src/test/resources/who-reaches-what.md");
+        return Files.readAllLines(tables).stream()
                 .filter(line -> line.startsWith("| ") && !line.contains("| from a node"))
                 .map(line -> Stream.of(line.substring(1).split("\\|")).map(String::strip).toList())
                 .toList();

@@ -65,7 +65,7 @@ enum Exemption {
 
     /// An ordinary node reaches a node that is only mapped if a peer runs on that node's host, and
     /// the host part is a name or an address of that peer.
-    ORDINARY_NODE_NEEDS_THE_HOSTS_PEER("mappings.md#targets-on-hosts") {
+    ORDINARY_NODE_NEEDS_THE_HOSTS_PEER("mappings.md#which-nodes-can-use-a-mapping") {
         @Override
         boolean applies(Scene scene, Way way, Call call) {
             Target target = call.target();

@@ -227,15 +227,12 @@ final class RunCommandTest {
             strings = {
                 "exunit/test/test_helper.exs",
                 "exunit/test/partition_test.exs",
-                "exunit/test/random_partitions_test.exs",
                 "common_test/test/partition_SUITE.erl",
                 "common_test/rebar.config",
-                "junit/src/test/java/RabbitPartitionTest.java",
-                "ci/partitions.yml"
+                "junit/src/test/java/RabbitPartitionTest.java"
             })
     void page_printsTheExample(String file) throws Exception {
-        String page = file.startsWith("junit/") ? "docs/junit.md" : "docs/test-suites.md";
-        assertThat(Files.readString(ROOT.resolve(page)))
+        assertThat(Files.readString(ROOT.resolve("docs/test-suites.md")))
                 .contains(Files.readString(ROOT.resolve("examples").resolve(file)).strip());
     }
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The three steps of `docs/operations.md`, on three peers that keep talking.
+/// The three steps of `docs/security.md`, on three peers that keep talking.
 class KeyRotationTest {
     private static final int PEERS = 3;
 

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /// A change that one peer has seen, as its log, the mesh session and HTTP report it.
-/// `docs/monitoring.md` lists the kinds and their fields.
+/// `docs/reference/metrics.md` lists the kinds and their fields.
 ///
 /// @param at when the peer saw the change, by its clock
 /// @param kind text of a [Kind], or of a kind from a later version

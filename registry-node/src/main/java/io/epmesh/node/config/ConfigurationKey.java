@@ -4,7 +4,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// All configuration keys; `docs/configuration.md` explains them.
+/// All configuration keys. `start --help` and `docs/reference/configuration.md` are made from them.
 public enum ConfigurationKey {
     EPMD_PORT("PORT", "4369", "port at which the peer answers as epmd; 0 takes any free one"),
     EPMD_ADDRESS(

@@ -35,7 +35,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
-/// A peer's metrics for Prometheus; `docs/monitoring.md` lists them. Thread-safe.
+/// A peer's metrics for Prometheus; `docs/reference/metrics.md` lists them. Thread-safe.
 public final class PeerMetrics {
     /// Formatting iterates over all names, so it must not run on the gossip or relay thread that
     /// delivers the figures.

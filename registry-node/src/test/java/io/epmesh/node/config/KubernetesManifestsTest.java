@@ -133,7 +133,7 @@ final class KubernetesManifestsTest {
                         Stream.of("startupProbe", "readinessProbe", "livenessProbe")
                                 .flatMap(it -> Manifests.at(peer, it + ".httpGet.port")))
                 .isSubsetOf(Manifests.at(peer, "ports.name").toList());
-        String guide = Files.readString(Path.of("..", "docs", "http.md"));
+        String guide = Files.readString(Path.of("..", "docs/reference/http.md"));
         Stream.of("startupProbe", "readinessProbe", "livenessProbe")
                 .flatMap(it -> Manifests.at(peer, it + ".httpGet.path"))
                 .forEach(it -> assertThat(guide).contains("| `" + it.getAsString() + "` |"));
