@@ -182,7 +182,7 @@ function outcome(verb, answer) {
 function remark({kind, one, other}) {
   return {
     noCable: `No cable between ${one} and ${other} now; new ones will be affected.`
-      + ' Ordinary nodes need relay = all on both hosts, and must reconnect if they connected before.',
+      + " Ordinary nodes need relay = all on the called node's host, and must reconnect after that.",
     unattributed: `The relay cannot tell which node opened the cable from ${one} to ${other}, so this may miss it.`,
     silent: `${one} did not answer, so its cables may not be affected yet.`,
     oldRelay: `${one} runs an older version, whose relay cannot follow this rule exactly. Upgrade it.`,
