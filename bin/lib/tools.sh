@@ -5,7 +5,7 @@
 # command=package, for what the tests of "--all" use besides a JDK and Erlang
 tools="rebar3=rebar3 ip=iproute2 iptables=iptables kill=procps unshare=util-linux chromium=chromium"
 tools+=" chromedriver=chromium-driver shellcheck=shellcheck zsh=zsh pandoc=pandoc"
-tools+=" dig=bind9-dnsutils dnsmasq=dnsmasq-base"
+tools+=" dig=bind9-dnsutils dnsmasq=dnsmasq-base curl=curl"
 
 tools_install() {
     echo "verify: installing $*"
@@ -92,5 +92,4 @@ tools_for_long() {
     otp_fetch_busybox target/otp
     otp_fetch_arm target/otp
     otp_fetch_conda target/otp couchdb couchdb=3.3
-    type -P curl >/dev/null || tools_install curl
 }

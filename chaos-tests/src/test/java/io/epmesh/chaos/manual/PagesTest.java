@@ -88,6 +88,7 @@ final class PagesTest {
                 .orFail();
         follow("docs/mappings.md", "Nodes behind a forwarded port");
         follow("docs/mappings.md", "Adding a mapping");
+        follow("docs/reference/http.md", "Changing");
     }
 
     @Test
