@@ -474,6 +474,7 @@
       <id>archive</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
+        <!-- Without Erlang, build with -Depmesh.client.skip, which leaves out the client. -->
         <epmesh.client.skip>false</epmesh.client.skip>
       </properties>
       <build>

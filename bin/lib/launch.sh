@@ -72,6 +72,7 @@ launch_run() {
 # child is in the background, where that has no input and ignores INT and QUIT. So both are restored:
 # by GNU's env, or by Perl. Without those and a terminal, the command gets TERM instead.
 launch_child() {
+    # Where sh is dash, the command gets no variables with a . or a - in their names.
     set -- /bin/sh -c 'exec "$@"' epmesh "$@"
     launch_passed="HUP INT QUIT TERM USR1 USR2" launch_terminal=false
     if (true </dev/tty) 2>/dev/null; then launch_terminal=true; fi
@@ -88,11 +89,13 @@ launch_child() {
     fi
     (true 8<&0) 2>/dev/null || exec </dev/null
     # Before the command starts, which may send a signal at once.
+    # A signal to the whole process group may reach the command twice.
     for launch_signal in $launch_passed; do
         # shellcheck disable=SC2064 # the signal is expanded now, the process later
         trap "launch_waits=true; kill -s ${launch_signal#*:} \$! 2>/dev/null || true" \
             "${launch_signal%:*}"
     done
+    # The command does not inherit the caller's descriptors 8 and 9, which this shell uses.
     { (exec "$@") <&8 8<&- 9>&- & } 8<&0
     launch_pid=$!
     # A terminal sends these to the command itself, and a second Ctrl-C would end an Erlang shell.

@@ -4,6 +4,7 @@ jobs:
   test:
     runs-on: ubuntu-24.04
     env:
+      # Set this variable of your repository to the address of epmesh's tar.gz.
       PACKAGE_URL: ${{ vars.PACKAGE_URL }}
     steps:
       - uses: actions/checkout@v5

@@ -55,6 +55,7 @@ networks:
   default:
     ipam:
       config:
+        # Each host needs its own, or names such as app@172.30.69.3 clash.
         - subnet: *subnet
 
 volumes:

@@ -2,6 +2,7 @@
 #enabled: true
 
 # The name of all objects. Empty: RELEASE, or RELEASE-epmesh in a subchart.
+# Changing it replaces all peers at once. They keep their data.
 fullnameOverride: ""
 
 image:
@@ -38,6 +39,7 @@ resources:
 # Without its peer, the nodes of a machine cannot be found.
 priorityClassName: system-node-critical
 # Adds a ResourceQuota that admits this class in the namespace: true, false, or auto (on GKE).
+# Set false if you are not allowed to create quotas.
 priorityQuota: auto
 tolerations: []
 nodeSelector: {}

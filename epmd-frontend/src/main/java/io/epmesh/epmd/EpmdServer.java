@@ -50,6 +50,7 @@ import java.util.function.LongSupplier;
 /// Serves EPMD. One thread, the event loop `epmd`, owns the connections and the table of
 /// registrations. Any thread may call the methods here.
 public final class EpmdServer implements AutoCloseable {
+    /// Access is checked only after the accept, so a refused host can still fill this queue.
     private static final int BACKLOG = 4096;
 
     /// How late a silent connection may be closed.

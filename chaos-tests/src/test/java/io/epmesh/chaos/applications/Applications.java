@@ -299,6 +299,8 @@ final class Applications {
                 env += withClient(host, quote(CLIENT_PAGE, line));
             }
             write(host, "rabbitmq-env.conf", env);
+            // 3.10 fails to boot if it joins while the first broker creates its tables.
+            // 4 picks the first itself, and fails if DNS has one under both IPv4 and IPv6.
             String conf = recipe.file("rabbitmq.conf");
             write(host, "rabbitmq.conf", version == 3 ? conf : conf.replace(".oldest", ""));
         }

@@ -37,6 +37,7 @@ final class SrvPing extends DNS_PING implements Source {
     /// About this many members of a mesh query DNS in each interval.
     private static final int READERS = 10;
 
+    /// The priority and the weight of a record are ignored.
     private record Service(String host, String port) {}
 
     /// Invariant: the service to resolve next comes first.

@@ -115,6 +115,8 @@ final class StackPlan {
                     "the mesh's key cannot protect gossip over " + transport.name(),
                     FileAdvice.USE_TCP + ", " + AllowedProtocols.OR_INSECURE);
         }
+        // SYM_ENCRYPT is no substitute, since it checks no integrity. Nor is AUTH, since
+        // gossip also flows outside JGroups' view.
         if (!hasKey) {
             throw new StackException(
                     "gossip is neither encrypted nor authenticated without a key",

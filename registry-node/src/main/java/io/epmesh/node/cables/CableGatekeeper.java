@@ -115,6 +115,7 @@ final class CableGatekeeper implements Gatekeeper, AutoCloseable {
                         });
     }
 
+    /// False after a restart of the peer, until the node has registered again.
     private boolean isRegisteredByListener(FullName node, InetSocketAddress address) {
         return registrations
                 .apply(new NodeName(node.name()))

@@ -194,6 +194,7 @@ public final class DistributionHandshake implements AutoCloseable {
         }
         CompletableFuture<?> end = begin(address);
         CompletableFuture<HandshakeResult> done = new CompletableFuture<>();
+        // A made-up name tests the node's default cookie, not one set for a certain caller.
         CookieHandler handler = new CookieHandler(nextName(), node, cookie, done);
         ChannelHandler[] handlers =
                 node.usesTls()

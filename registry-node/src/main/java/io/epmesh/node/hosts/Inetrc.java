@@ -85,6 +85,7 @@ public final class Inetrc {
                 .filter(_ -> !OWN_DOMAIN.matcher(withoutComments(own)).find())
                 .ifPresent(it -> text.append("{domain, " + quoted(it) + "}.\n"));
         text.append(hasOwnHostsFile(own) ? "{file, hosts, " : "{hosts_file, ");
+        // If the path is not ASCII, a node finds the file only in a UTF-8 locale.
         text.append(quoted(hostsFile.toString())).append("}.\n");
         String methods = methods(own);
         if (!methods.contains("file")) {
@@ -151,9 +152,11 @@ public final class Inetrc {
     private String servers(InetSocketAddress peer) {
         StringBuilder text = new StringBuilder("{resolv_conf, \"\"}.\n");
         text.append(server("nameserver", peer));
+        // If these fail, both the peer and the node ask them, which takes twice as long.
         system.conf().servers().stream()
                 .filter(it -> !it.equals(peer))
                 .forEach(it -> text.append(server("nameserver", it)));
+        // A running node keeps these domains, even if resolv.conf changes.
         List<String> search =
                 system.conf().search().stream()
                         .filter(it -> DOMAIN.matcher(it).matches())
