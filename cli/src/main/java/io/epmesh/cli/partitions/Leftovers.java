@@ -11,8 +11,8 @@ import java.time.Duration;
 import java.util.List;
 
 /// The processes that a command has left running. Detached nodes are no longer its descendants, so
-/// they are recognized by a variable that only this command got. That needs Linux's `/proc`.
-/// A process that has cleared its environment stays, and all stay if the peer is killed.
+/// they are recognized by a variable that only this command got. That needs Linux's `/proc`. A
+/// process that has cleared its environment stays, and all stay if the peer is killed.
 final class Leftovers {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 

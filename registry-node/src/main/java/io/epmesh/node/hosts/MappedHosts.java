@@ -59,8 +59,8 @@ public final class MappedHosts {
         return aliases.of(host);
     }
 
-    /// Whether an epmd at the mapped address knows all of the host's nodes. Blocks.
-    /// False from [HostNodes#SAMPLE] mapped nodes on, so such a host always gets an alias.
+    /// Whether an epmd at the mapped address knows all of the host's nodes. Blocks. False from
+    /// [HostNodes#SAMPLE] mapped nodes on, so such a host always gets an alias.
     boolean hasEpmd(HostRoute.Mapped host) {
         List<NodeEntry> nodes = host.nodes();
         Optional<InetAddress> address = Addresses.parseRemote(nodes.getFirst().address());

@@ -24,8 +24,8 @@ public final class ErlFlags {
     private static final List<String> VARIABLES = List.of(AFLAGS, "ERL_FLAGS", "ERL_ZFLAGS");
 
     /// Given `-proto_dist` twice, as by a `vm.args`, OTP 25 ignores both and uses clear text
-    /// without a warning. This ends such a node, and `%s` says who has set the first one.
-    /// It runs after the boot and any earlier `-eval` or `-s`. Until then, the node has no TLS.
+    /// without a warning. This ends such a node, and `%s` says who has set the first one. It runs
+    /// after the boot and any earlier `-eval` or `-s`. Until then, the node has no TLS.
     private static final String GUARD =
             "-eval 'case init:get_argument(proto_dist) of {ok,[_,_|_]} -> io:put_chars("
                     + "standard_error, \"%s sets -proto_dist: remove the other one\""
