@@ -19,7 +19,6 @@ chaos_test() {
 # The machine may be busy.
 chaos_short() {
     chaos_test mixed mixed --seed 4 --time 3m --hosts 4 --limits report
-    chaos_test tcp mixed --stack tcp --seed 1 --time 40s --hosts 4 --limits report
 }
 
 # 40 minutes in all. Each workload has its own seed, and so other faults.

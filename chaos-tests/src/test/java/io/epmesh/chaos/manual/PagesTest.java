@@ -138,14 +138,6 @@ final class PagesTest {
     }
 
     @Test
-    void jgroups() throws Exception {
-        follow(KEY);
-        follow("docs/jgroups.md", "# Gossip over a JGroups stack");
-        run.killPeer(hosts.host(1));
-        follow("docs/jgroups.md", "Through a router");
-    }
-
-    @Test
     void fromEpmd() throws Exception {
         follow(KEY);
         follow("examples/migrations.md", "From epmd");

@@ -13,36 +13,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /// Bad input gets one clear sentence and the documented exit code, and harms nobody else.
 final class BadInputTest {
     private static final int USAGE = 2;
     private static final int NO_PEER = 3;
 
-    @ParameterizedTest
-    @CsvSource({
-        "names --bogus, --bogus",
-        "start --epmd-port 70000, 70000",
-        "start --epmd-port x, x",
-        "start --config /nonexistent/epmesh.conf, /nonexistent/epmesh.conf",
-        "lookup a@b@c, a@b@c",
-        "add-node nohost 8001, nohost",
-        "add-node a@b 0, 0",
-        "add-node a@b 65536, 65536",
-        "start --gossip-address 10.213.77.1, insecure-gossip",
-        "frobnicate, frobnicate"
-    })
-    void commandLine_wrong_saysWhatAndExits2(String arguments, String value) throws Exception {
-        checkRefused(onNoHost(arguments.split(" ", -1)), USAGE, value);
+    /// Shows that the launcher passes the error on. `EpmeshTest` has the kinds of bad usage.
+    @Test
+    void commandLine_wrong_saysWhatAndExits2() {
+        checkRefused(
+                onNoHost("start", "--gossip-address", "10.213.77.1"), USAGE, "insecure-gossip");
     }
 
     @Test
-    void command_noPeer_saysWhereItLookedAndExits3() throws Exception {
-        try (Hosts hosts = Hosts.start(1)) {
-            checkRefused(hosts.host(1).epmesh("names"), NO_PEER, "4369");
-        }
+    void command_noPeer_saysWhereItLookedAndExits3() {
+        checkRefused(onNoHost("names"), NO_PEER, "4369");
     }
 
     @Test

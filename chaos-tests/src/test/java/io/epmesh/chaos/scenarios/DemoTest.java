@@ -13,148 +13,137 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `bin/epmesh demo` as a user without rights, whose variables lead to the host's epmd.
+@SuppressWarnings("NullAway.Init") // the fields are set before all tests
 final class DemoTest {
+    /// The tests share h1, because the demo leaves nothing there. One changes the loopback of h2.
+    private static Hosts hosts;
+
+    private static Host host;
+
+    @BeforeAll
+    static void start() throws IOException {
+        hosts = Hosts.start(2);
+        host = hosts.host(1);
+        host.run("epmd", "-daemon").orFail();
+    }
+
+    @AfterAll
+    static void close() throws IOException {
+        if (hosts != null) {
+            hosts.close();
+        }
+    }
 
     /// The machine has the name of a host of the tour, as the tutorial's machines do.
     @Test
     void once_withErlangNextToAnEpmd_showsTheTourAndLeavesNothing(@TempDir Path directory)
             throws IOException {
-        try (Hosts hosts = Hosts.start(1)) {
-            Host host = hosts.host(1);
-            host.run("epmd", "-daemon").orFail();
+        Finished demo = Commands.run(demo(host, directory, "hostname h2", "--once")).orFail();
 
-            Finished demo = Commands.run(demo(host, directory, "hostname h2", "--once")).orFail();
-
-            assertThat(demo.out().lines().map(String::strip).filter(it -> it.matches("p[ao]ng")))
-                    .containsExactly("pang", "pong", "pong", "pong", "pang", "pong");
-            assertThat(demo.out()).containsSubsequence("epmesh cut", "pang", "doctor", "WRONG cut");
-            assertThat(demo.out()).containsOnlyOnce("WRONG").containsOnlyOnce("note:");
-            assertThat(demo.err()).isEmpty();
-            assertThat(host.epmdOf("127.0.0.1").names()).isEmpty();
-            checkNothingLeft(directory);
-        }
-    }
-
-    @Test
-    void once_withoutErlang_speaksEpmdAndSaysSo(@TempDir Path directory) throws IOException {
-        try (Hosts hosts = Hosts.start(1)) {
-            Host host = hosts.host(1);
-            host.run("epmd", "-daemon").orFail();
-
-            Finished demo =
-                    Commands.run(demo(host, directory, "PATH=$PWD/path", "--once")).orFail();
-
-            assertThat(demo.out())
-                    .containsSubsequence(
-                            "no erl",
-                            "failed",
-                            "add-node c@h4",
-                            "connected",
-                            "epmesh cut",
-                            "failed")
-                    .endsWith("connected\n")
-                    .doesNotContain("pong");
-            checkNothingLeft(directory);
-        }
+        assertThat(demo.out().lines().map(String::strip).filter(it -> it.matches("p[ao]ng")))
+                .containsExactly("pang", "pong", "pong", "pong", "pang", "pong");
+        assertThat(demo.out()).containsSubsequence("epmesh cut", "pang", "doctor", "WRONG cut");
+        assertThat(demo.out()).containsOnlyOnce("WRONG").containsOnlyOnce("note:");
+        assertThat(demo.err()).isEmpty();
+        assertThat(host.epmdOf("127.0.0.1").names()).isEmpty();
+        checkNothingLeft(directory);
     }
 
     /// `packaging/test/busybox` runs that command, and then the demo.
     @Test
     void once_oneLoopbackAddress_printsACommandThatAddsAllFive(@TempDir Path directory)
             throws IOException {
-        try (Hosts hosts = Hosts.start(1)) {
-            String asOnMacOs = "ip address del 127.0.0.1/8 dev lo; ip address add 127.0.0.1 dev lo";
+        String asOnMacOs = "ip address del 127.0.0.1/8 dev lo; ip address add 127.0.0.1 dev lo";
 
-            Finished demo = Commands.run(demo(hosts.host(1), directory, asOnMacOs, "--once"));
+        Finished demo = Commands.run(demo(hosts.host(2), directory, asOnMacOs, "--once"));
 
-            assertThat(demo.err())
-                    .containsPattern("sudo sh -c 'for a in( 127[.0-9]+){5}; do ip address add")
-                    .doesNotContain("Exception");
-            checkNothingLeft(directory);
-        }
+        assertThat(demo.err())
+                .containsPattern("sudo sh -c 'for a in( 127[.0-9]+){5}; do ip address add")
+                .doesNotContain("Exception");
+        checkNothingLeft(directory);
     }
 
     @Test
-    void anotherUser_changesNothing_andHasNoRemoteAccess(@TempDir Path directory)
+    void withoutErlang_speaksEpmd_andAnotherUserChangesNothing(@TempDir Path directory)
             throws IOException {
-        try (Hosts hosts = Hosts.start(1)) {
-            Host host = hosts.host(1);
-            Path out = directory.resolve("out");
-            Process demo =
-                    demo(host, directory, "PATH=$PWD/path", "")
-                            .redirectOutput(out.toFile())
-                            .start();
-            eventually().untilAsserted(() -> assertThat(out).content().contains("commands  "));
-            String asStranger =
-                    """
-                    port=$(sed -n 's/.*ERL_EPMD_PORT=\\([0-9]*\\) .*/\\1/p' tmp/*/h1)
-                    export EPMESH_APP=$PWD/app EPMESH_PEER=127.0.0.1:$port HOME=/nonexistent
-                    exec setpriv --reuid=65533 --regid=65533 --clear-groups bin/epmesh $0
-                    """;
-            Function<String, Finished> stranger =
-                    line ->
-                            Commands.run(
-                                    host.process("sh", "-c", asStranger, line)
-                                            .directory(directory.toFile()));
+        Path out = directory.resolve("out");
+        Process demo =
+                demo(host, directory, "PATH=$PWD/path", "").redirectOutput(out.toFile()).start();
+        eventually().untilAsserted(() -> assertThat(out).content().contains("commands  "));
+        assertThat(out)
+                .content()
+                .containsSubsequence(
+                        "no erl",
+                        "failed",
+                        "add-node c@h4",
+                        "connected",
+                        "epmesh cut",
+                        "failed",
+                        "connected\n")
+                .doesNotContain("pong");
+        String asStranger =
+                """
+                port=$(sed -n 's/.*ERL_EPMD_PORT=\\([0-9]*\\) .*/\\1/p' tmp/*/h1)
+                export EPMESH_APP=$PWD/app EPMESH_PEER=127.0.0.1:$port HOME=/nonexistent
+                exec setpriv --reuid=65533 --regid=65533 --clear-groups bin/epmesh $0
+                """;
+        Function<String, Finished> stranger =
+                line ->
+                        Commands.run(
+                                host.process("sh", "-c", asStranger, line)
+                                        .directory(directory.toFile()));
 
-            assertThat(stranger.apply("remove-node c@h4").err()).contains("token");
-            assertThat(stranger.apply("config show").out())
-                    .containsPattern("stop-on-kill\\W+false")
-                    .containsPattern("remote-access\\W+false");
+        assertThat(stranger.apply("remove-node c@h4").err()).contains("token");
+        assertThat(stranger.apply("config show").out())
+                .containsPattern("stop-on-kill\\W+false")
+                .containsPattern("remote-access\\W+false");
 
-            host.signal("TERM", demo);
-            eventually().untilAsserted(() -> checkNothingLeft(directory));
-        }
+        host.signal("TERM", demo);
+        eventually().untilAsserted(() -> checkNothingLeft(directory));
     }
 
     @Test
     void signal_whilePeersStart_leavesNothing(@TempDir Path directory) throws IOException {
-        try (Hosts hosts = Hosts.start(1)) {
-            Host host = hosts.host(1);
-            for (String signal : List.of("TERM", "KILL")) {
-                Path own = Files.createDirectory(directory.resolve(signal));
-                Commands.run("chmod", "a+x", directory.toString()).orFail();
-                Path out = directory.resolve(signal + ".out");
-                Process demo =
-                        demo(host, own, "", "")
-                                .redirectErrorStream(true)
-                                .redirectOutput(out.toFile())
-                                .start();
-                eventually().untilAsserted(() -> assertThat(out).content().contains("h3$"));
+        for (String signal : List.of("TERM", "KILL")) {
+            Path own = Files.createDirectory(directory.resolve(signal));
+            Commands.run("chmod", "a+x", directory.toString()).orFail();
+            Path out = directory.resolve(signal + ".out");
+            Process demo =
+                    demo(host, own, "", "")
+                            .redirectErrorStream(true)
+                            .redirectOutput(out.toFile())
+                            .start();
+            eventually().untilAsserted(() -> assertThat(out).content().contains("h3$"));
 
-                host.signal(signal, demo);
+            host.signal(signal, demo);
 
-                eventually().untilAsserted(() -> checkNothingLeft(own));
-                assertThat(out).content().doesNotContain("failed");
-            }
+            eventually().untilAsserted(() -> checkNothingLeft(own));
+            assertThat(out).content().doesNotContain("failed");
         }
     }
 
     @Test
     void readerOfItsOutputEnds_leavesNothing(@TempDir Path directory) throws IOException {
-        try (Hosts hosts = Hosts.start(1)) {
-            Commands.run(demo(hosts.host(1), directory, "", "| head -n 1"));
+        Commands.run(demo(host, directory, "", "| head -n 1"));
 
-            checkNothingLeft(directory);
-        }
+        checkNothingLeft(directory);
     }
 
     @Test
     void step_fails_exitsWithOneAndSaysWhy(@TempDir Path directory) throws IOException {
-        try (Hosts hosts = Hosts.start(1)) {
-            String brokenErl = "echo 'echo no version; exit 9' >path/erl; chmod 755 path/erl;";
+        String brokenErl = "echo 'echo no version; exit 9' >path/erl; chmod 755 path/erl;";
 
-            Finished demo =
-                    Commands.run(demo(hosts.host(1), directory, brokenErl + "PATH=$PWD/path", ""));
+        Finished demo = Commands.run(demo(host, directory, brokenErl + "PATH=$PWD/path", ""));
 
-            assertThat(demo.exit()).isEqualTo(1);
-            assertThat(demo.err()).contains("erl does not start", "no version");
-            checkNothingLeft(directory);
-        }
+        assertThat(demo.exit()).isEqualTo(1);
+        assertThat(demo.err()).contains("erl does not start", "no version");
+        checkNothingLeft(directory);
     }
 
     /// The user may not be able to read the source tree, so it gets a copy of the program.

@@ -8,7 +8,6 @@ import io.epmesh.chaos.hosts.Hosts;
 import io.epmesh.chaos.manual.Recipe;
 import io.epmesh.chaos.manual.RecipeRun;
 import java.nio.file.Files;
-import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -17,6 +16,8 @@ import org.junit.jupiter.api.Test;
 /// The main job over each JGroups stack that we ship. Each of h1 to h3 has a peer and an ordinary
 /// node. The nodes of h4 register nowhere, so only a mapping leads to them.
 final class StacksTest {
+    private static final String PAGE = "docs/jgroups.md";
+
     /// With their long names, these make a state of more than 3 MiB.
     private static final int MANY_MAPPINGS = 14_000;
 
@@ -54,33 +55,37 @@ final class StacksTest {
 
     @Test
     void tcp_carriesMappingsThroughFaults_onlyToPeersWithTheKey() throws Exception {
-        mappingsWorkOver("tcp", "--key-file mesh.pem --join h1");
+        run.follow(Recipe.read(PAGE, "# Gossip over a JGroups stack"));
+        mappingsWorkOver("tcp", "--key-file mesh.pem --join h1", 3);
         peer_withAnotherKey_getsNothing();
         peer_thatLeaves_isListedAsLeft();
     }
 
     @Test
     void udp_carriesMappingsThroughFaults() throws Exception {
-        mappingsWorkOver("udp", "--insecure-gossip");
+        mappingsWorkOver("udp", "--insecure-gossip", 1, 2, 3);
         peer_thatLeaves_isListedAsLeft();
         newPeer_getsALargeState();
     }
 
     @Test
     void tunnel_carriesMappingsThroughFaults_onlyToPeersWithTheKey() throws Exception {
-        List<Recipe.Step> page = Recipe.read("docs/jgroups.md", "Through a router").steps();
-        run.follow(new Recipe(page.stream().filter(it -> it.where().equals("h3")).toList()));
-        mappingsWorkOver("tunnel", "--key-file mesh.pem --join h3:12001");
+        run.follow(Recipe.read(PAGE, "Through a router"));
+        mappingsWorkOver("tunnel", "--key-file mesh.pem --join h3:12001", 2, 3);
         peer_withAnotherKey_getsNothing();
         peer_thatLeaves_isListedAsLeft();
         newPeer_getsALargeState();
     }
 
-    private void mappingsWorkOver(String name, String options) throws Exception {
+    /// @param withoutPeer the hosts on which the page has started none
+    private void mappingsWorkOver(String name, String options, int... withoutPeer)
+            throws Exception {
         stack = name;
         flags = "--gossip-stack %s %s".formatted(name, options);
-        for (int host = 1; host <= 3; host++) {
+        for (int host : withoutPeer) {
             startPeer(host);
+        }
+        for (int host = 1; host <= 3; host++) {
             follow("h%d$ eval \"$(epmesh env)\"".formatted(host));
             follow("h%1$d$ erl -sname n%1$d -connect_all false".formatted(host));
         }
