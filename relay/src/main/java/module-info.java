@@ -11,5 +11,5 @@ module io.epmesh.relay {
     exports io.epmesh.relay;
     exports io.epmesh.relay.listing;
     exports io.epmesh.relay.policy;
-    exports io.epmesh.relay.target;
+    exports io.epmesh.relay.destination;
 }

@@ -71,6 +71,19 @@ final class TidyTest {
 
     private static final Pattern LITERAL = Pattern.compile("\"(?:[^\"\\\\]|\\\\.)*\"[,;)]*");
 
+    /// Git and Docker ignore such directories, so a package with that name would be missing.
+    @Test
+    void source_isInNoDirectoryThatIsNamedLikeOutput() throws IOException {
+        try (Stream<Path> sources = Files.list(ROOT).map(module -> module.resolve("src"))) {
+            for (Path source : sources.filter(Files::isDirectory).toList()) {
+                try (Stream<Path> files = Files.walk(source)) {
+                    assertThat(files.map(source::relativize).filter(TidyTest::isGenerated))
+                            .isEmpty();
+                }
+            }
+        }
+    }
+
     @Test
     void javaClass_isShortEnoughToRead() throws IOException {
         assertClean(

@@ -1,11 +1,11 @@
 package io.epmesh.relay;
 
 import io.epmesh.base.threads.Deadlines;
+import io.epmesh.relay.destination.ConnectMode;
+import io.epmesh.relay.destination.StreamPort;
+import io.epmesh.relay.destination.Target;
 import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.relay.policy.Gatekeeper;
-import io.epmesh.relay.target.ConnectMode;
-import io.epmesh.relay.target.StreamPort;
-import io.epmesh.relay.target.Target;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;

@@ -1,12 +1,12 @@
 package io.epmesh.relay;
 
 import io.epmesh.base.threads.IoThread;
+import io.epmesh.relay.destination.StreamPort;
 import io.epmesh.relay.listing.CableListing;
 import io.epmesh.relay.listing.CableView;
 import io.epmesh.relay.policy.Gatekeeper;
 import io.epmesh.relay.policy.Policy;
 import io.epmesh.relay.policy.SourceFinder;
-import io.epmesh.relay.target.StreamPort;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.util.concurrent.Future;

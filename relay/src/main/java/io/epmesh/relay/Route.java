@@ -1,8 +1,8 @@
 package io.epmesh.relay;
 
+import io.epmesh.relay.destination.Target;
 import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.relay.policy.Policy;
-import io.epmesh.relay.target.Target;
 import java.net.InetAddress;
 import java.util.Optional;
 

@@ -1,8 +1,8 @@
 package io.epmesh.relay;
 
+import io.epmesh.relay.destination.ConnectMode;
 import io.epmesh.relay.policy.Gatekeeper;
 import io.epmesh.relay.policy.SourceFinder;
-import io.epmesh.relay.target.ConnectMode;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

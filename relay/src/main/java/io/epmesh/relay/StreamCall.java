@@ -1,6 +1,6 @@
 package io.epmesh.relay;
 
-import io.epmesh.relay.target.StreamPort;
+import io.epmesh.relay.destination.StreamPort;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

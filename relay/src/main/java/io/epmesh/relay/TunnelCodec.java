@@ -1,6 +1,6 @@
 package io.epmesh.relay;
 
-import io.epmesh.relay.target.ConnectMode;
+import io.epmesh.relay.destination.ConnectMode;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.CorruptedFrameException;
 import java.net.InetAddress;

@@ -1,11 +1,11 @@
 package io.epmesh.relay;
 
 import io.epmesh.base.threads.Deadlines;
+import io.epmesh.relay.destination.ConnectMode;
+import io.epmesh.relay.destination.Target;
 import io.epmesh.relay.policy.Policy;
 import io.epmesh.relay.policy.SourceFinder;
 import io.epmesh.relay.policy.Treatment;
-import io.epmesh.relay.target.ConnectMode;
-import io.epmesh.relay.target.Target;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;

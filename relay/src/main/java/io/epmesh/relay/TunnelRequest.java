@@ -1,6 +1,6 @@
 package io.epmesh.relay;
 
-import io.epmesh.relay.target.ConnectMode;
+import io.epmesh.relay.destination.ConnectMode;
 import java.net.InetSocketAddress;
 
 /// A request from one relay to another. [TunnelCodec] defines its bytes.

@@ -1,6 +1,6 @@
 package io.epmesh.relay;
 
-import io.epmesh.relay.target.Targets;
+import io.epmesh.relay.destination.Targets;
 import io.netty.handler.ssl.SslContext;
 import java.net.InetSocketAddress;
 import java.util.Optional;

@@ -12,11 +12,11 @@ import static io.epmesh.relay.Nodes.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.network.Effect;
+import io.epmesh.relay.destination.Target;
 import io.epmesh.relay.listing.CableView;
 import io.epmesh.relay.policy.Policy;
 import io.epmesh.relay.policy.SourceFinder;
 import io.epmesh.relay.policy.Treatment;
-import io.epmesh.relay.target.Target;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;

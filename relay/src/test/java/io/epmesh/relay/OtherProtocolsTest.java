@@ -14,9 +14,9 @@ import static io.epmesh.relay.Nodes.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.ManualIoThread;
+import io.epmesh.relay.destination.Target;
 import io.epmesh.relay.listing.CableView;
 import io.epmesh.relay.policy.Gatekeeper.Refusal;
-import io.epmesh.relay.target.Target;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;

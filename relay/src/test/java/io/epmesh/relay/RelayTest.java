@@ -15,9 +15,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.epmesh.base.ManualIoThread;
 import io.epmesh.base.network.Effect;
+import io.epmesh.relay.destination.Target;
 import io.epmesh.relay.listing.CableView;
 import io.epmesh.relay.policy.Treatment;
-import io.epmesh.relay.target.Target;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.ServerSocket;

@@ -4,11 +4,11 @@ import static io.epmesh.relay.Nodes.LOOPBACK;
 import static io.epmesh.relay.Nodes.get;
 
 import io.epmesh.base.ManualIoThread;
+import io.epmesh.relay.destination.Target;
 import io.epmesh.relay.listing.CableView;
 import io.epmesh.relay.policy.Gatekeeper;
 import io.epmesh.relay.policy.Policy;
 import io.epmesh.relay.policy.SourceFinder;
-import io.epmesh.relay.target.Target;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;

@@ -2,7 +2,7 @@ package io.epmesh.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.relay.target.ConnectMode;
+import io.epmesh.relay.destination.ConnectMode;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -10,14 +10,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.ManualIoThread;
 import io.epmesh.base.network.Effect;
+import io.epmesh.relay.destination.ConnectMode;
+import io.epmesh.relay.destination.StreamPort;
+import io.epmesh.relay.destination.Target;
 import io.epmesh.relay.listing.CableView;
 import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.relay.policy.Policy;
 import io.epmesh.relay.policy.SourceFinder;
 import io.epmesh.relay.policy.Treatment;
-import io.epmesh.relay.target.ConnectMode;
-import io.epmesh.relay.target.StreamPort;
-import io.epmesh.relay.target.Target;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;

@@ -16,12 +16,12 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.epmesh.base.ManualIoThread;
 import io.epmesh.base.network.Effect;
+import io.epmesh.relay.destination.Target;
 import io.epmesh.relay.listing.CableListing;
 import io.epmesh.relay.listing.CableView;
 import io.epmesh.relay.policy.Policy;
 import io.epmesh.relay.policy.SourceFinder;
 import io.epmesh.relay.policy.Treatment;
-import io.epmesh.relay.target.Target;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -6,9 +6,9 @@ import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodeRegistration;
 import io.epmesh.names.table.NameTable;
 import io.epmesh.node.report.Endpoint;
+import io.epmesh.relay.destination.Target;
 import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.relay.policy.Treatment;
-import io.epmesh.relay.target.Target;
 import java.util.Optional;
 
 /// Whether a client can have a stream to a node, by what the mesh knows now.

@@ -14,7 +14,7 @@ import io.epmesh.names.table.NameTable;
 import io.epmesh.node.handshake.HandshakeResult;
 import io.epmesh.node.lookup.HostNodes;
 import io.epmesh.node.lookup.Resolution;
-import io.epmesh.relay.target.Target;
+import io.epmesh.relay.destination.Target;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;

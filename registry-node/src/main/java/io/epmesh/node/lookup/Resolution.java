@@ -3,7 +3,7 @@ package io.epmesh.node.lookup;
 import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
-import io.epmesh.relay.target.Target;
+import io.epmesh.relay.destination.Target;
 
 /// Where a lookup of a node leads.
 public sealed interface Resolution {

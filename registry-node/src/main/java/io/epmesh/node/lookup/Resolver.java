@@ -15,7 +15,7 @@ import io.epmesh.node.local.LocalNode;
 import io.epmesh.node.lookup.Resolution.Direct;
 import io.epmesh.node.lookup.Resolution.SameHost;
 import io.epmesh.node.lookup.Resolution.ViaRelay;
-import io.epmesh.relay.target.Target;
+import io.epmesh.relay.destination.Target;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;

@@ -9,7 +9,7 @@ import io.epmesh.names.PeerDescription;
 import io.epmesh.names.table.NameTable;
 import io.epmesh.node.local.LocalNode;
 import io.epmesh.node.local.PeerAddresses;
-import io.epmesh.relay.target.Target;
+import io.epmesh.relay.destination.Target;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashSet;

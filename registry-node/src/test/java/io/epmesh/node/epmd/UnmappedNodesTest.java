@@ -19,7 +19,7 @@ import io.epmesh.names.MeshState;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.node.handshake.HandshakeResult;
 import io.epmesh.node.lookup.Resolution;
-import io.epmesh.relay.target.Target;
+import io.epmesh.relay.destination.Target;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;

@@ -21,7 +21,7 @@ import io.epmesh.node.config.RelayMode;
 import io.epmesh.node.config.StaticPort;
 import io.epmesh.node.local.LocalNode;
 import io.epmesh.relay.PortRange;
-import io.epmesh.relay.target.Target;
+import io.epmesh.relay.destination.Target;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;

@@ -11,7 +11,7 @@ import io.epmesh.epmd.requests.Registrar;
 import io.epmesh.node.session.protocol.Answer;
 import io.epmesh.node.session.protocol.ErrorCode;
 import io.epmesh.node.session.protocol.Request;
-import io.epmesh.relay.target.StreamPort;
+import io.epmesh.relay.destination.StreamPort;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.util.HexFormat;

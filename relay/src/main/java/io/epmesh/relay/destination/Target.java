@@ -1,4 +1,4 @@
-package io.epmesh.relay.target;
+package io.epmesh.relay.destination;
 
 import java.net.InetSocketAddress;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.epmesh.relay.target;
+package io.epmesh.relay.destination;
 
 /// What the source wants a cable for. A *stream* is a connection that the Erlang clients of both
 /// nodes can continue over another cable. The relay neither reads nor remembers it.
