@@ -12,7 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/// One thing that a process did or saw. `docs/internals/testing.md` lists the functions and their
+/// One thing that a process did or saw. `chaos-tests/README.md` lists the functions and their
 /// fields.
 ///
 /// @param process who: a client (`h3/writer`), a host or `nemesis`
