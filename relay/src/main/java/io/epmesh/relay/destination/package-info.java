@@ -1,5 +1,5 @@
 /// Where a cable leads, and in which way it connects there.
 @NullMarked
-package io.epmesh.relay.target;
+package io.epmesh.relay.destination;
 
 import org.jspecify.annotations.NullMarked;
