@@ -42,7 +42,8 @@ enum Exemption {
     },
 
     /// Both also dial a mapping by name without resolving the name. Such a mapping leads where its
-    /// writer resolved the name, or follows the address that the host advertises.
+    /// writer resolved the name, or follows the address that the host advertises. A peer's name
+    /// never leads to loopback, or Debian's 127.0.1.1 would hide a node that listens in the LAN.
     CLIENT_DIALS_MAPPED_HOST("mappings.md#the-address-of-a-mapping") {
         @Override
         boolean applies(Scene scene, Way way, Call call) {
@@ -57,7 +58,7 @@ enum Exemption {
             Network resolved = Network.of(writer.resolver().getOrDefault(target.hostPart(), ""));
             boolean follows =
                     resolved.isLoopback()
-                            ? !call.isLocal()
+                            ? own.peerHasName(target) || !call.isLocal()
                             : own.peerHasName(target) && resolved == own.advertise().network();
             return Optional.of(follows ? advertised(scene, target, call.round()) : resolved);
         }
