@@ -2,6 +2,9 @@
 %%
 %% It must load on an OTP for which the client was not compiled, to say so. So it leaves the work to
 %% other modules: funs, binaries and most stack frames need instructions that differ by release.
+%%
+%% The flags of "epmesh env --client" load this module at boot, and the others when they are needed.
+%% An upgrade may come in between, so later versions must keep the functions that this one calls.
 -module(epmesh_epmd).
 
 -export([start_link/0, start/0, stop/0, open/0, open/1, open/2]).
@@ -19,7 +22,19 @@ start_link() ->
     end.
 
 load() ->
+    restore_path(),
     code:ensure_loaded(epmesh_sup) =:= {module, epmesh_sup} andalso epmesh_sup:load_whole() =:= ok.
+
+%% Mix removes the client's directory from the code path before it runs a project's code.
+restore_path() ->
+    case erlang:module_loaded(epmesh_sup) of
+        true -> ok;
+        false -> add_directory(code:which(?MODULE))
+    end.
+
+%% If the directory is gone, the caller fails to load the next module.
+add_directory([_ | _] = File) -> code:add_pathsz([filename:dirname(File)]);
+add_directory(_NoFile) -> ok.
 
 %% Nothing else can print this early.
 -spec halt_unfit() -> no_return().
@@ -32,6 +47,7 @@ halt_unfit() ->
 
 -spec start() -> {ok, pid()}.
 start() ->
+    restore_path(),
     ok = epmesh_sup:load_whole(),
     epmesh_owner:attach(by_hand).
 
@@ -70,6 +86,7 @@ listen_port_please(Name, Host) ->
     | {ok, inet:ip_address()}
     | {error, term()}.
 address_please(Name, Host, Family) ->
+    restore_path(),
     epmesh_lookup:address_please(Name, Host, Family).
 
 -spec port_please(name(), host()) ->
@@ -80,6 +97,7 @@ port_please(Name, Host) ->
 -spec port_please(name(), host(), timeout()) ->
     {port, inet:port_number(), Version :: non_neg_integer()} | noport | closed | {error, term()}.
 port_please(Name, Host, Timeout) ->
+    restore_path(),
     epmesh_lookup:port_please(Name, Host, Timeout).
 
 %% The names of this host or container.
@@ -89,4 +107,5 @@ names() ->
 
 -spec names(host()) -> {ok, [{string(), inet:port_number()}]} | {error, address | term()}.
 names(Host) ->
+    restore_path(),
     epmesh_lookup:names(Host).

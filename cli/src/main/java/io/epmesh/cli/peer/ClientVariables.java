@@ -18,6 +18,10 @@ final class ClientVariables {
     private static final String AFLAGS = "ERL_AFLAGS";
     private static final String SWITCHES = "-epmd_module epmesh_epmd";
 
+    /// Loads two small modules before Mix prunes the code path. Missing modules stop no VM.
+    private static final String PRELOAD =
+            "-s code ensure_modules_loaded epmesh_epmd epmesh_preload";
+
     /// The flags of an earlier call, perhaps by another installation. Up to 0.5.0 it had one more.
     private static final Pattern EARLIER =
             Pattern.compile(
@@ -46,7 +50,9 @@ final class ClientVariables {
                 // Ours come first, because the user's may end with -extra.
                 variables.put(
                         variable,
-                        "-pa %s %s %s".formatted(ErlFlags.escaped(ebin), SWITCHES, rest).strip());
+                        "-pa %s %s %s %s"
+                                .formatted(ErlFlags.escaped(ebin), SWITCHES, PRELOAD, rest)
+                                .strip());
             } else if (!rest.equals(flags)) {
                 variables.put(variable, rest);
             }
@@ -66,6 +72,6 @@ final class ClientVariables {
                                 .formatted(variable, module.group(1)));
             }
         }
-        return module.replaceAll("");
+        return module.replaceAll("").replaceAll(PRELOAD + " ?", "");
     }
 }

@@ -163,7 +163,7 @@ public final class EnvCommand implements Command {
         Optional<InetSocketAddress> dns = configuration.dns().filter(it -> it.getPort() != 0);
         if (dns.isPresent()) {
             Inetrc inetrc = new Inetrc(dns.get(), configuration.dataDir());
-            file(inetrc.after(applicationSettings()), configuration)
+            file(inetrc.after(applicationSettings(configuration.dataDir())), configuration)
                     .ifPresent(it -> variables.put(INETRC, it.toString()));
             checkAccess(configuration.dataDir());
             if (!configuration.dataDir().equals(peer.dataDir(host))) {
@@ -177,12 +177,18 @@ public final class EnvCommand implements Command {
             return ExitCode.NO;
         }
         int port = peer.port();
-        if (port != Configuration.EPMD_PORT) {
+        if (port != Configuration.EPMD_PORT
+                || !environment().getOrDefault("ERL_EPMD_PORT", "" + port).equals("" + port)) {
             variables.put("ERL_EPMD_PORT", Integer.toString(port));
         }
         switch (peer.format) {
             case JSON -> peer.json(out -> MeshJson.texts(out, variables));
-            case TABLE -> variables.forEach(this::export);
+            case TABLE -> {
+                variables.forEach(this::export);
+                if (!variables.containsKey(INETRC) && namesLostFile(configuration.dataDir())) {
+                    peer.terminal().out().println("unset " + INETRC);
+                }
+            }
         }
         return ExitCode.OK;
     }
@@ -221,11 +227,34 @@ public final class EnvCommand implements Command {
         peer.terminal().out().println("export " + name + "='" + value.replace("'", "'\\''") + "'");
     }
 
+    /// Whether `ERL_INETRC` names a file from an earlier call that has since been deleted: a copy,
+    /// the peer's inetrc, or that of an earlier peer with its whole data directory.
+    private boolean namesLostFile(Path dataDir) {
+        Path file = Path.of(environment().getOrDefault(INETRC, ""));
+        Path directory = file.resolveSibling("");
+        boolean isOfPeer =
+                file.endsWith(Inetrc.FILE_NAME)
+                        && (directory.equals(dataDir) || Files.notExists(directory));
+        return Files.notExists(file) && (isOfPeer || InetrcCopies.isCopy(file));
+    }
+
     /// The application's own inetrc settings; usually empty.
-    private String applicationSettings() throws ConfigurationException {
+    private String applicationSettings(Path dataDir) throws ConfigurationException {
         String named =
                 extended != null ? extended.toString() : environment().getOrDefault(INETRC, "");
         if (named.isEmpty()) {
+            return "";
+        }
+        Path file = Path.of(named);
+        if (extended == null && (InetrcCopies.isPlain(file) || namesLostFile(dataDir))) {
+            if (InetrcCopies.isExtended(file)
+                    || !(InetrcCopies.isCopy(file) || dataDir.equals(file.getParent()))) {
+                peer.terminal()
+                        .error(
+                                ("%s: %s is gone. If it had settings of yours, set %1$s to your own"
+                                                + " inetrc, and repeat this command")
+                                        .formatted(INETRC, named));
+            }
             return "";
         }
         String origin = extended != null ? "--extend" : INETRC;
@@ -235,7 +264,7 @@ public final class EnvCommand implements Command {
                             .formatted(named));
         }
         try {
-            String own = Inetrc.ownPart(new ResolverFile(Path.of(named)).read());
+            String own = Inetrc.ownPart(new ResolverFile(file).read());
             // Otherwise the file would be damaged, or copied to one that every user may read.
             if (Secrets.mayBeSecret(own) || !Inetrc.isInetrc(own)) {
                 throw new ConfigurationException(
@@ -268,28 +297,30 @@ public final class EnvCommand implements Command {
     }
 
     /// Uses the peer's inetrc if it has this text and this user can read it. Otherwise writes a
-    /// copy to the user's cache.
+    /// copy for the user.
     private Optional<Path> file(String text, Configuration configuration)
             throws ConfigurationException {
         Path ofPeer = configuration.dataDir().resolve(Inetrc.FILE_NAME);
-        Path path = ofPeer;
         try {
             if (extended != null) {
-                path = extended;
-            } else if (isWrittenByOlderPeer(path, text)) {
-                return Optional.of(path);
-            } else if (!new ResolverFile(path).has(text)) {
-                path =
-                        cache().resolve(
-                                        Inetrc.FILE_NAME
-                                                + "-"
-                                                + Integer.toHexString(text.hashCode()));
-                Files.createDirectories(cache());
+                new ResolverFile(extended).write(text);
+                return Optional.of(extended.toAbsolutePath());
             }
-            new ResolverFile(path).write(text);
-            return Optional.of(path.toAbsolutePath());
+            if (isWrittenByOlderPeer(ofPeer, text) || new ResolverFile(ofPeer).has(text)) {
+                return Optional.of(ofPeer.toAbsolutePath());
+            }
+            String identity =
+                    "%s %s %s"
+                            .formatted(
+                                    configuration.host().names().getFirst(),
+                                    ofPeer,
+                                    configuration.dns());
+            return Optional.of(
+                    new InetrcCopies(environment()).write(text, identity).toAbsolutePath());
         } catch (IOException e) {
-            String problem = "cannot write %s: %s".formatted(path, e);
+            String problem =
+                    "cannot write %s: %s"
+                            .formatted(extended != null ? extended : "an inetrc for this user", e);
             boolean fits =
                     Inetrc.ownPart(text).isEmpty()
                             && Files.isReadable(ofPeer)
@@ -318,12 +349,6 @@ public final class EnvCommand implements Command {
         return Inetrc.ownPart(wanted).isEmpty()
                 && Files.isReadable(inetrc)
                 && Files.notExists(inetrc.resolveSibling(Inetrc.HOSTS_FILE_NAME));
-    }
-
-    private Path cache() {
-        String named = environment().getOrDefault("XDG_CACHE_HOME", "");
-        String home = environment().getOrDefault("HOME", System.getProperty("user.home", ""));
-        return named.startsWith("/") ? Path.of(named, "epmesh") : Path.of(home, ".cache", "epmesh");
     }
 
     private Map<String, String> environment() {

@@ -98,7 +98,9 @@ class EnvCommandTest {
                     .containsEntry("CODE_LOADING_MODE", "interactive")
                     .containsEntry(
                             "ERL_AFLAGS",
-                            "-pa %s/my\\ lib/epmesh/ebin -epmd_module epmesh_epmd +S 1"
+                            ("-pa %s/my\\ lib/epmesh/ebin -epmd_module epmesh_epmd -s code"
+                                            + " ensure_modules_loaded epmesh_epmd"
+                                            + " epmesh_preload +S 1")
                                     .formatted(home));
             assertThat(env(home, first, "--client")).isZero();
             assertThat(exported()).containsAllEntriesOf(first);
@@ -173,6 +175,7 @@ class EnvCommandTest {
             assertThat(text()).contains("is not an inetrc").doesNotContain("Zq81", "export");
             assertThat(file).hasContent(content);
             assertThat(home.resolve(".cache")).doesNotExist();
+            assertThat(home.resolve(".local")).doesNotExist();
         }
         assertThat(env(home, Map.of(), "--extend", "" + home)).isEqualTo(2);
         assertThat(text()).contains("not a regular file");
@@ -206,6 +209,60 @@ class EnvCommandTest {
         assertThat(text())
                 .contains("ERL_INETRC: cannot read", ": No such file or directory")
                 .doesNotContain("export");
+    }
+
+    @Test
+    void env_copyIsDeletedOrDamaged_restoresIt(@TempDir Path home) throws Exception {
+        assertThat(env(home, Map.of())).isZero();
+        Map<String, String> first = exported();
+        Path copy = Path.of(first.getOrDefault("ERL_INETRC", ""));
+        String content = Files.readString(copy);
+        assertThat(home.resolve(".cache")).doesNotExist();
+
+        Files.delete(copy);
+        assertThat(env(home, first)).isZero();
+        assertThat(copy).hasContent(content);
+
+        Files.writeString(copy, "{broken");
+        assertThat(env(home, first)).isZero();
+        assertThat(copy).hasContent(content);
+        assertThat(text().lines()).allMatch(line -> line.startsWith("export "));
+    }
+
+    @ParameterizedTest
+    @CsvSource({".cache/epmesh/inetrc-1f3a, false", "inetrc, false", "earlier-peer/inetrc, true"})
+    void env_fileOfAnEarlierCallIsGone_replacesOrUnsetsIt(
+            String file, boolean warns, @TempDir Path home) throws Exception {
+        String gone = home.resolve(file).toString();
+        assertThat(env(home, Map.of("ERL_INETRC", gone))).isZero();
+        assertThat(text().contains(gone + " is gone")).isEqualTo(warns);
+        assertThat(Path.of(exported().getOrDefault("ERL_INETRC", ""))).isRegularFile();
+
+        MeshKeys.certify(home, "h1");
+        assertThat(env(home, Map.of("ERL_INETRC", gone, "EPMESH_DNS", "off"), "--tls")).isZero();
+        assertThat(text()).endsWith("unset ERL_INETRC\n");
+    }
+
+    @Test
+    void env_copyWithOwnSettings_keepsThem_orSaysThatTheyAreGone(@TempDir Path home)
+            throws Exception {
+        Path own = Files.writeString(home.resolve("own"), "{inet6, true}.\n");
+        assertThat(env(home, Map.of("ERL_INETRC", "" + own))).isZero();
+        Map<String, String> first = exported();
+        Path copy = Path.of(first.getOrDefault("ERL_INETRC", ""));
+        assertThat(env(home, first)).isZero();
+        assertThat(exported()).isEqualTo(first);
+        assertThat(copy).content().startsWith("{inet6, true}.");
+
+        Files.delete(copy);
+        assertThat(env(home, first)).isZero();
+        assertThat(text()).contains("set ERL_INETRC to your own inetrc");
+    }
+
+    @Test
+    void env_noStateDirectory_usesTheCache(@TempDir Path home) {
+        assertThat(env(home, Map.of("XDG_STATE_HOME", "/dev/null"))).isZero();
+        assertThat(exported().get("ERL_INETRC")).startsWith(home + "/.cache/epmesh/");
     }
 
     @Test
@@ -276,7 +333,8 @@ class EnvCommandTest {
     void tls_cacheCannotBeWritten_warns_andUsesThePeersInetrcIfThereIsOne(@TempDir Path home)
             throws Exception {
         MeshKeys.certify(home, "h1");
-        Map<String, String> noCache = Map.of("XDG_CACHE_HOME", "/dev/null");
+        Map<String, String> noCache =
+                Map.of("XDG_CACHE_HOME", "/dev/null", "XDG_STATE_HOME", "/dev/null");
         assertThat(env(home, noCache, "--tls")).isZero();
         assertThat(text()).contains("no host names from the mesh");
         assertThat(exported()).containsKey("ERL_AFLAGS").doesNotContainKey("ERL_INETRC");

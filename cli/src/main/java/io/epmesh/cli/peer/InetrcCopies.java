@@ -1,0 +1,69 @@
+package io.epmesh.cli.peer;
+
+import io.epmesh.node.hosts.Inetrc;
+import io.epmesh.node.hosts.ResolverFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.UUID;
+
+/// The files that `env` writes for a user when the peer's inetrc is missing or does not fit.
+///
+/// Shells name such a file for as long as they run. So it is kept in the user's state directory,
+/// which nobody empties, and a later call replaces it under the same name.
+record InetrcCopies(Map<String, String> environment) {
+    private static final String PLAIN = "inetrc-plain-";
+    private static final String EXTENDED = "inetrc-extended-";
+
+    /// Writes a copy, to the cache if the user has no writable state directory.
+    ///
+    /// @param peer identifies the host and its peer, because hosts may share a home directory
+    Path write(String text, String peer) throws IOException {
+        String own = Inetrc.ownPart(text);
+        String name =
+                (own.isEmpty() ? PLAIN : EXTENDED)
+                        + UUID.nameUUIDFromBytes((peer + own).getBytes(StandardCharsets.UTF_8));
+        try {
+            // "epmesh" is the data directory of this user's peer.
+            return writeIn(
+                    base("XDG_STATE_HOME", ".local/state").resolve("epmesh-env"), name, text);
+        } catch (IOException noStateDirectory) {
+            return writeIn(base("XDG_CACHE_HOME", ".cache").resolve("epmesh"), name, text);
+        }
+    }
+
+    /// Whether a path names a copy, also one in the cache of version 0.6.0 or older.
+    static boolean isCopy(Path file) {
+        return isPlain(file)
+                || isExtended(file)
+                || file.toString().matches(".*/epmesh/inetrc-[0-9a-f]{1,8}");
+    }
+
+    /// Whether a path names a copy that has only epmesh's settings.
+    static boolean isPlain(Path file) {
+        return hasPrefix(file, PLAIN);
+    }
+
+    /// Whether a path names a copy that also has an application's settings.
+    static boolean isExtended(Path file) {
+        return hasPrefix(file, EXTENDED);
+    }
+
+    private static boolean hasPrefix(Path file, String prefix) {
+        return String.valueOf(file.getFileName()).matches(prefix + "[0-9a-f-]{36}");
+    }
+
+    private static Path writeIn(Path directory, String name, String text) throws IOException {
+        Path file = Files.createDirectories(directory).resolve(name);
+        new ResolverFile(file).write(text);
+        return file;
+    }
+
+    private Path base(String variable, String inHome) {
+        String named = environment.getOrDefault(variable, "");
+        String home = environment.getOrDefault("HOME", System.getProperty("user.home", ""));
+        return named.startsWith("/") ? Path.of(named) : Path.of(home, inHome);
+    }
+}
