@@ -16,8 +16,14 @@
 
 %% taken: at this node's peer. lost: to a node of another peer, last seen at that monotonic time.
 %% doubtful: a member that has had to get its name back since that time.
+%% mapped: not registered, and its mapping leads to an address or port that is not its own.
 -type standing() ::
-    unknown | member | taken | {doubtful | lost, integer()} | {refused, term(), binary()}.
+    unknown
+    | member
+    | taken
+    | {doubtful | lost, integer()}
+    | {refused, term(), binary()}
+    | {mapped, inet:ip_address(), inet:port_number()}.
 
 -spec start_link() -> {ok, pid()} | {error, term()}.
 start_link() ->
@@ -104,9 +110,24 @@ judge(mesh, #{peer := Peer}, Node, Before) -> by_winner(epmesh:lookup(Node), Pee
 judge(epmd, _, _, _) -> member;
 judge(_, #{outage := {not_allowed, Text}}, _, _) -> {refused, not_allowed, Text};
 judge({no, duplicate_name}, _, _, Before) -> taken(Before, now_ms());
+judge({no, {not_allowed, Text}}, #{link := up}, Node, Before) ->
+    by_mapping(epmesh:lookup(Node), Text, Before);
 judge({no, {Code, Text}}, #{link := up}, _, _) when is_binary(Text) -> {refused, Code, Text};
 judge(_, #{link := up}, _, Before) -> Before;
 judge(_, _, _, Before) -> without_peer(epmesh_self:is_relayed(), Before).
+
+%% A mapping replaces the registration. One that leads elsewhere may belong to a namesake.
+by_mapping({ok, #{source := mapping, address := Address, port := Port}}, _Refusal, _Before) when
+    is_tuple(Address)
+->
+    case {epmesh_container:is_own_address(Address), epmesh_self:listener()} of
+        {true, #{port := Port}} -> member;
+        _ -> {mapped, Address, Port}
+    end;
+by_mapping({error, Reason}, _Refusal, Before) when Reason =/= not_found ->
+    Before;
+by_mapping(_, Refusal, _Before) ->
+    {refused, not_allowed, Refusal}.
 
 %% Without its relay nobody reaches the node, so a namesake may take its place.
 without_peer(_IsRelayed = true, member) -> {doubtful, now_ms()};
@@ -161,6 +182,13 @@ report(_, {lost, _}, Node) ->
     report_taken(Node, "a node on another host");
 report(_, taken, Node) ->
     report_taken(Node, ["another node at the peer (", epmesh_connector:describe(), ")"]);
+report(_, {mapped, Address, Port}, Node) ->
+    logger:notice(
+        "epmesh: the mapping of ~ts leads to port ~b of ~s, where this node does not listen, so "
+        "auto_connect does not apply to it. Unless that port is forwarded here, correct the "
+        "mapping with \"epmesh add-node\".",
+        [Node, Port, inet:ntoa(Address)]
+    );
 report(_, {refused, Code, Text}, _Node) ->
     logger:warning(
         "epmesh: the peer at ~ts does not let this node register (~ts). Until it does, no node "
@@ -181,8 +209,11 @@ report_unreachable(Node) ->
 is_loopback({127, _, _, _}) -> true;
 is_loopback(Interface) -> Interface =:= loopback orelse Interface =:= {0, 0, 0, 0, 0, 0, 0, 1}.
 
-remedy(not_allowed) -> "Add this node's network to the peer's setting register-allow.";
-remedy(_) -> "Run \"epmesh doctor\" at the peer.".
+remedy(not_allowed) ->
+    "Add this node's network to the peer's setting register-allow. A node with a fixed port needs "
+    "only mesh-read-allow, and a mapping from \"epmesh add-node\".";
+remedy(_) ->
+    "Run \"epmesh doctor\" at the peer.".
 
 report_taken(Node, Holder) ->
     logger:warning(

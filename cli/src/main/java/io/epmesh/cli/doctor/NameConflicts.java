@@ -60,7 +60,8 @@ record NameConflicts(int epmdPort, Owners owners, Inspector inspector, CheckResu
             results.note(
                     "register-allow",
                     text + ", so that node runs alone",
-                    "if it belongs to this mesh, add its network to register-allow, and restart the peer");
+                    "if it belongs to this mesh, add its network to register-allow, and restart the peer;"
+                            + " a node with a mapping needs only mesh-read-allow");
         }
     }
 

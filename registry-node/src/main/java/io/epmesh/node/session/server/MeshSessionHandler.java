@@ -392,6 +392,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
                             @Override
                             public void answered(Answer answer) {
                                 nodes.refused().answered(request.node(), nodes.remote(), answer);
+                                nodes.refused().dropMapped(request.node(), nodes.remote(), mesh);
                                 ctx.executor().execute(() -> registered(ctx, frame, answer));
                             }
 

@@ -1,5 +1,8 @@
 package io.epmesh.node.session.server;
 
+import io.epmesh.names.FullName;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.node.mesh.Mesh;
 import io.epmesh.node.report.RefusedNode;
 import io.epmesh.node.session.protocol.Answer;
 import io.epmesh.node.session.protocol.ErrorCode;
@@ -44,6 +47,18 @@ final class RefusedNodes {
             if (answer instanceof Answer.Failure failure && failure.code() == why.number()) {
                 refused(node, source, why);
             }
+        }
+    }
+
+    /// Forgets that a node may not register if it has a mapping, which serves as well. Only for
+    /// nodes with a session: a node that may not read the mesh stays alone.
+    void dropMapped(String node, InetAddress source, Mesh mesh) {
+        RefusedNode refused = new RefusedNode(node, source.getHostAddress(), false);
+        if (refusedAt.containsKey(refused)) {
+            FullName.read(node)
+                    .flatMap(it -> mesh.lookup(it.toString()))
+                    .filter(it -> it.source() == NodeEntry.Source.MAPPING)
+                    .ifPresent(_ -> refusedAt.remove(refused));
         }
     }
 
