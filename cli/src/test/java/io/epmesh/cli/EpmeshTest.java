@@ -136,6 +136,7 @@ class EpmeshTest {
 
     @Test
     void writes_reachTheMesh() {
+        mesh.names = List.of(Samples.onLoopback(Samples.MAPPED)); // add-node dials it
         assertThat(run("add-node", "b@h2", "8002")).isZero();
         assertThat(out())
                 .startsWith("added b@h2 at 8002\nTo reach it, start the calling nodes after: eval");
@@ -405,6 +406,7 @@ class EpmeshTest {
     @Test
     void doctor_fileThatIsNotInUse_isTold() throws Exception {
         mesh.peers = List.of(); // or their addresses would be dialled
+        mesh.mappings = List.of(); // likewise
         Path file = Files.writeString(directory.resolve("epmesh.conf"), "http = 127.0.0.1:4399\n");
         String port = Integer.toString(server.port());
         assertThat(run("doctor", "--epmd-port", port, "--config", file.toString())).isEqualTo(1);

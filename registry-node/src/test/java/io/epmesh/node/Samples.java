@@ -239,4 +239,21 @@ public final class Samples {
         return CompletableFuture.completedFuture(
                 new RuleResult(new WriteOutcome.Done(), List.of(), Optional.of(report)));
     }
+
+    /// The same entry at a closed port of loopback.
+    public static NodeEntry onLoopback(NodeEntry it) {
+        return new NodeEntry(
+                it.node(),
+                it.hostIs(),
+                "127.0.0.1",
+                1,
+                it.type(),
+                it.source(),
+                it.state(),
+                it.peer(),
+                it.creation(),
+                it.since(),
+                it.protocol(),
+                it.standing());
+    }
 }

@@ -166,7 +166,7 @@ final class WhoReachesWhatTest {
         List<String> expected = new ArrayList<>(List.of("added " + node));
         Stream.ofNullable(way).forEach(expected::add);
         if (namesFlag) {
-            expected.add("'-connect_all false'");
+            expected.add("'-hidden'");
         }
         eventually() // the command counts an epmd that has stalled as absent
                 .untilAsserted(() ->

@@ -123,7 +123,7 @@ final class DemoNetwork implements Closeable {
                 unset $(env | sed -nE 's/^((EPMESH|ERL)_[A-Za-z0-9_]*)=.*/\\1/p') XDG_CONFIG_HOME
                 export HOME=%s XDG_CACHE_HOME=
                 export ERL_EPMD_PORT=%d ERL_INETRC=%s ERL_CRASH_DUMP_SECONDS=0
-                export ERL_FLAGS='-start_epmd false -connect_all false \
+                export ERL_FLAGS='-start_epmd false \
                 -kernel inet_dist_use_interface %s'
                 """
                         .formatted(

@@ -187,7 +187,9 @@ final class Tour {
     private Node startUnregisteredNode(String name, Host host)
             throws IOException, InterruptedException, DemoException {
         if (hasErlang) {
-            String line = "erl -sname " + name + " -start_epmd false -erl_epmd_port " + host.port();
+            String line =
+                    "erl -sname %s -start_epmd false -erl_epmd_port %d -hidden"
+                            .formatted(name, host.port());
             return startErlang(name, host, line);
         }
         transcript.remark("%s listens at port %d".formatted(name, host.port()));

@@ -63,11 +63,7 @@ final class HostCheck {
                     "conflict",
                     new NameConflicts(configuration.epmd().port(), owners, inspector, results)
                             ::run);
-            results.attempt(
-                    "mapping",
-                    new MappingAddresses(
-                                    configuration.epmd().port(), peer.peers(), inspector, results)
-                            ::ofMesh);
+            results.attempt("mapping", () -> mappings(peer));
             results.attempt(
                     "port-base", new PortBaseCheck(configuration, owners, inspector, results)::run);
             results.attempt(
@@ -281,6 +277,13 @@ final class HostCheck {
                                             + " library for 64-bit Linux with glibc did not load: "
                                             + reason));
         }
+    }
+
+    private void mappings(PortOccupant.Peer peer) {
+        MappingAddresses addresses =
+                new MappingAddresses(configuration.epmd().port(), peer.peers(), inspector, results);
+        addresses.ofMesh();
+        new MappingPorts(inspector, results).check(addresses.usedHere());
     }
 
     private void relay() {

@@ -43,11 +43,13 @@ final class MappingAddresses {
         this.results = results;
     }
 
+    /// Asks the peer for the mappings that this host uses.
+    List<MappingEntry> usedHere() {
+        return inspector.mappings(epmdPort).stream().filter(this::appliesHere).toList();
+    }
+
     void ofMesh() {
-        List<MappingEntry> named =
-                inspector.mappings(epmdPort).stream()
-                        .filter(it -> appliesHere(it) && isName(hostOf(it)))
-                        .toList();
+        List<MappingEntry> named = usedHere().stream().filter(it -> isName(hostOf(it))).toList();
         List<String> names =
                 named.stream()
                         .map(MappingAddresses::hostOf)

@@ -86,8 +86,9 @@ public final class AddNodeCommand implements Command {
             Optional<NodeEntry> found = client.lookup(name.toString());
             if (found.isPresent() && found.get().source() == NodeEntry.Source.MAPPING) {
                 return reach(client).advice(found.get(), hidesRegistration).stream()
-                        .map(line -> "\n" + line)
-                        .collect(Collectors.joining());
+                                .map(line -> "\n" + line)
+                                .collect(Collectors.joining())
+                        + refusalNote(found.get());
             }
             return found.filter(entry -> entry.conflicting() && !override)
                     .map(AddNodeCommand::registered)
@@ -98,8 +99,15 @@ public final class AddNodeCommand implements Command {
                     + "\n"
                     + MappingReach.USE_CLIENT
                     + "\n"
-                    + MappingReach.connectAll(name);
+                    + MappingReach.hiddenNote(name);
         }
+    }
+
+    private static String refusalNote(NodeEntry mapping) {
+        return MappingProbes.refuses(mapping.address(), mapping.port())
+                ? "\nnote: %s refuses connections. Start the node, or check the port"
+                        .formatted(NodeRows.endpoint(mapping.address(), mapping.port()))
+                : "";
     }
 
     /// Looks for the node's registration first, because the override then hides it.

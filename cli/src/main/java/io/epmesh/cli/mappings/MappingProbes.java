@@ -1,21 +1,42 @@
 package io.epmesh.cli.mappings;
 
+import io.epmesh.base.network.Addresses;
 import io.epmesh.cli.doctor.inspection.EpmdResolution;
 import io.epmesh.epmd.client.EpmdClient;
 import io.epmesh.epmd.client.EpmdResult;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.node.mesh.SystemResolver;
+import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
-/// Asks the system's resolver, and the epmd of a mapped host.
+/// Asks the system's resolver and the epmd of a mapped host, and dials a mapped port.
 ///
 /// @param timeout for each of them
 record MappingProbes(Duration timeout) implements EpmdResolution.Probes {
     /// The usual timeout.
     static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+    /// Whether the host at an address says within [#TIMEOUT] that nothing listens at a port.
+    static boolean refuses(String address, int port) {
+        Optional<InetAddress> host = Addresses.parseRemote(address);
+        if (host.isEmpty()) {
+            return false;
+        }
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(host.get(), port), (int) TIMEOUT.toMillis());
+            return false;
+        } catch (ConnectException refused) {
+            return true;
+        } catch (IOException unreachable) {
+            return false; // other hosts may reach the port, and doctor reports this
+        }
+    }
 
     @Override
     public List<InetAddress> resolve(String host) {

@@ -40,14 +40,14 @@ record MappingReach(List<Setting> settings, List<PeerEntry> peers, EpmdResolutio
             lines.add(USE_CLIENT);
         }
         if (!overrides) {
-            lines.add(connectAll(node));
+            lines.add(hiddenNote(node));
         }
         return lines;
     }
 
     /// The note for a node that is not known to be registered.
-    static String connectAll(FullName node) {
-        return ("note: start %s with '-connect_all false' unless it can find all other"
+    static String hiddenNote(FullName node) {
+        return ("note: start %s with '-hidden' unless it can find all other"
                         + " nodes, or Erlang disconnects them from each other")
                 .formatted(node.name());
     }

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// The peer's host is h1, at 10.0.0.1. The epmds list the nodes called `listed`.
 class MappingReachTest implements EpmdResolution.Probes {
-    private static final String FLAG = "'-connect_all false'";
+    private static final String FLAG = "'-hidden'";
     private static final Map<String, String> SYSTEM =
             Map.of("10.0.0.7", "10.0.0.7", "known", "10.0.0.8", "h1", "10.0.0.1", "h9", "10.0.0.9");
 

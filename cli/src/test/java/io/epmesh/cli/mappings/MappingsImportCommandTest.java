@@ -11,6 +11,8 @@ import io.epmesh.node.daemon.RunningPeer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -158,9 +160,18 @@ class MappingsImportCommandTest {
     }
 
     @Test
+    void addNode_portRefusesConnections_succeedsWithANote() throws Exception {
+        try (ServerSocket open = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            assertThat(run(peer, 0, "add-node", "d@here", "127.0.0.1:" + open.getLocalPort()))
+                    .doesNotContain("refuses");
+        }
+        assertThat(run(peer, 0, "add-node", "d@here", "127.0.0.1:4"))
+                .contains("note: 127.0.0.1:4 refuses connections");
+    }
+
+    @Test
     void override_ofANodeThatIsNotRegistered_namesTheFlag() {
-        assertThat(run(peer, 0, "add-node", "--override", "a@here", "1"))
-                .contains("'-connect_all false'");
+        assertThat(run(peer, 0, "add-node", "--override", "a@here", "1")).contains("'-hidden'");
     }
 
     @Test
