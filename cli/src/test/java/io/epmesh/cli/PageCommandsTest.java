@@ -40,6 +40,7 @@ final class PageCommandsTest {
         String tests =
                 Files.readString(CHAOS.resolve("manual/PagesTest.java"))
                         + Files.readString(CHAOS.resolve("manual/RecipesTest.java"))
+                        + Files.readString(CHAOS.resolve("manual/WithoutAPeerTest.java"))
                         + Files.readString(CHAOS.resolve("scenarios/StacksTest.java"))
                         + Files.readString(CHAOS.resolve("applications/Application.java"))
                         + Files.readString(CHAOS.resolve("applications/Applications.java"));

@@ -1,8 +1,10 @@
 package io.epmesh.chaos.manual;
 
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.Commands;
+import io.epmesh.chaos.hosts.ErlangNode;
 import io.epmesh.chaos.hosts.Finished;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Hosts;
@@ -72,7 +74,26 @@ final class PagesTest {
         if (!hostsResolve) {
             hosts.forgetNames();
         }
-        follow(Recipe.read("README.md"));
+        List<Recipe.Step> steps = Recipe.read("README.md").steps();
+        follow(new Recipe(steps.subList(0, steps.size() - 1)));
+
+        // A recipe would repeat the ping, but a reader types it once.
+        Recipe.Step ping = steps.getLast();
+        ErlangNode caller = run.node(ping.where());
+        assertThat(ping.shown()).containsExactly(List.of("pong"));
+        assertThat(caller.eval(ping.text())).isEqualTo("pong");
+        assertThat(caller.eval("global:sync().")).isEqualTo("ok");
+
+        // A recipe overlooks the lines that its page leaves out, such as a note.
+        Workplace here = Workplace.of(hosts.host(1));
+        eventually()
+                .untilAsserted(() -> {
+                    Finished done = Commands.run(here.shell("epmesh names && epmesh env")).orFail();
+                    assertThat(done.err()).isEmpty();
+                    assertThat(done.out().lines())
+                            .map(line -> line.split(" ", 2)[0])
+                            .containsExactly("NODE", "a@h1", "db@h3", "export");
+                });
     }
 
     @Test

@@ -88,6 +88,11 @@ public final class RecipeRun {
         }
     }
 
+    /// The node that a recipe has last started with this short name; `1` if it has none.
+    ErlangNode node(String name) {
+        return requireNonNull(nodes.get(name), name);
+    }
+
     /// Sends SIGKILL to the peer that a recipe has started on a host, and waits for its end.
     public void killPeer(Host host) {
         host.kill(requireNonNull(peers.get(host)));
