@@ -44,7 +44,9 @@ load_whole() ->
      || File <- Files,
         Name <- modules_in(filename:dirname(File)),
         Prefix <- ["epmesh", "epmdless", "epmdpxy", "Elixir.Cluster.Strategy.Epmesh"],
-        lists:prefix(Prefix, Name)
+        lists:prefix(Prefix, Name),
+        %% An embedded boot runs on_load functions only after distribution has started.
+        {Name, code:get_mode()} =/= {"epmesh_preload", embedded}
     ]).
 
 %% The file server may not run yet.
