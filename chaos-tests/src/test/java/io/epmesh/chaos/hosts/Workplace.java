@@ -66,6 +66,7 @@ public record Workplace(Host host) {
                 .putAll(
                         Map.of(
                                 "HOME", "" + directory,
+                                "XDG_STATE_HOME", "" + directory.resolve(".local/state"),
                                 "LC_ALL", "C.UTF-8",
                                 "PATH", directory.resolve("bin") + ":" + System.getenv("PATH"),
                                 "ERL_LIBS", "" + libraries(),
