@@ -20,6 +20,8 @@ import java.util.OptionalLong;
 /// @param mayAsk whether peers and checks may connect to the node to ask who it is: it is not known
 ///   to be other than the BEAM, and `ask-nodes` is not off on its host
 /// @param localAddress where the nodes of its own host reach it, if not at `address`
+/// @param hasExplicitHost whether it is a mapping that was given another host than the one in the
+///   node's name
 public record NodeEntry(
         FullName node,
         HostIs hostIs,
@@ -34,7 +36,8 @@ public record NodeEntry(
         Protocol protocol,
         Standing standing,
         boolean mayAsk,
-        Optional<String> localAddress) {
+        Optional<String> localAddress,
+        boolean hasExplicitHost) {
 
     public NodeEntry {
         Ranges.check("port", port, 0, 0xffff);
@@ -72,7 +75,8 @@ public record NodeEntry(
                 protocol,
                 standing,
                 type == Type.NORMAL,
-                Optional.empty());
+                Optional.empty(),
+                false);
     }
 
     /// {@return this entry with another standing}
@@ -93,7 +97,8 @@ public record NodeEntry(
                         protocol,
                         other,
                         mayAsk,
-                        localAddress);
+                        localAddress,
+                        hasExplicitHost);
     }
 
     /// {@return this entry for another kind of node}
@@ -112,7 +117,8 @@ public record NodeEntry(
                 protocol,
                 standing,
                 otherMayAsk,
-                localAddress);
+                localAddress,
+                hasExplicitHost);
     }
 
     /// {@return this entry, but a mapping without its time} Each repetition of a write renews that.
@@ -133,7 +139,8 @@ public record NodeEntry(
                         protocol,
                         standing,
                         mayAsk,
-                        localAddress);
+                        localAddress,
+                        hasExplicitHost);
     }
 
     /// {@return whether another entry of the same full name exists}

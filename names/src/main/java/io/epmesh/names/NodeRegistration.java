@@ -162,7 +162,8 @@ public record NodeRegistration(
                             protocol,
                             NodeEntry.Standing.SOLE,
                             mayAsk(description),
-                            localAddress));
+                            localAddress,
+                            false));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }

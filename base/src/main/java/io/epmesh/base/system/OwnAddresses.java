@@ -72,6 +72,11 @@ public final class OwnAddresses {
         }
     }
 
+    /// {@return whether this host has a route to an address}
+    public static boolean hasRouteTo(InetAddress address) {
+        return sourceTo(address).isPresent();
+    }
+
     /// The address from which this host connects to another one; empty if there is no route.
     /// Nothing is sent: connecting a datagram socket only selects the address.
     static Optional<InetAddress> sourceTo(InetAddress remote) {

@@ -127,6 +127,9 @@ record EntryDecoder(
                 OptionalLong.empty(),
                 Instant.ofEpochMilli(mapping.winner().wallMillis()),
                 NodeEntry.Protocol.UNREGISTERED,
-                Standing.SOLE);
+                Standing.SOLE,
+                true,
+                Optional.empty(),
+                node.host().filter(it -> !it.equals(node.node().host())).isPresent());
     }
 }

@@ -13,6 +13,7 @@ import io.epmesh.gossip.Key;
 import io.epmesh.gossip.OwnerEntries;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.FullName;
+import io.epmesh.names.NameReservation;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodeEntry.HostIs;
 import io.epmesh.names.NodeEntry.Protocol;
@@ -53,7 +54,8 @@ public final class LocalNodes {
                     with(
                             nodes.plus(key, node),
                             named.plus(node.registration(), description),
-                            entries.plus(key, node.registration().encode()));
+                            entries.minus(NameReservation.key(node.registration().name()))
+                                    .plus(key, node.registration().encode()));
             return more.entries.areWithinLimits() ? more : this;
         }
 
@@ -66,8 +68,18 @@ public final class LocalNodes {
                     entries.plus(PeerDescription.KEY, named.addTo(now).encode()));
         }
 
-        State minus(Key key) {
-            return with(nodes.minus(key), named.minus(key), entries.minus(key));
+        State minus(NodeName name) {
+            Key key = NodeRegistration.key(name.value());
+            return with(
+                    nodes.minus(key),
+                    named.minus(key),
+                    entries.minus(key).minus(NameReservation.key(name.value())));
+        }
+
+        State reserving(NodeName name, FullName node) {
+            OwnerEntries more =
+                    entries.plus(NameReservation.key(name.value()), NameReservation.value(node));
+            return more.areWithinLimits() ? with(nodes, named, more) : this;
         }
 
         private State with(
@@ -132,7 +144,15 @@ public final class LocalNodes {
     public boolean put(NodeRecord node) {
         Optional<FullName> assumed = assumedName(node.name());
         if (assumed.isEmpty() || !node.isListed()) {
-            remove(node.name());
+            String shortName = node.name().withoutHost().value();
+            // A peer that may not ask the node would not notice its end.
+            boolean mayAsk = state.get().description().asksNodes();
+            unlist(
+                    node.name(),
+                    node.identity()
+                            .host()
+                            .filter(_ -> mayAsk)
+                            .flatMap(host -> FullName.read(shortName + "@" + host)));
             return true;
         }
         long id = node.registration().id();
@@ -158,12 +178,22 @@ public final class LocalNodes {
     }
 
     public void remove(NodeName name) {
-        node(name.value())
-                .ifPresent(node -> {
-                    state.updateAndGet(s -> s.minus(node.registration().key()));
-                    onChange.run();
-                    node.asked().complete(null);
-                });
+        unlist(name, Optional.empty());
+    }
+
+    /// @param reservedFor the node that keeps the name, because it may still run
+    private void unlist(NodeName name, Optional<FullName> reservedFor) {
+        Optional<Node> listed = node(name.value());
+        boolean wasReserved = entries().containsKey(NameReservation.key(name.value()));
+        if (listed.isEmpty() && wasReserved == reservedFor.isPresent()) {
+            return;
+        }
+        state.updateAndGet(before -> {
+            State without = before.minus(name);
+            return reservedFor.map(node -> without.reserving(name, node)).orElse(without);
+        });
+        onChange.run();
+        listed.ifPresent(node -> node.asked().complete(null));
     }
 
     /// Completes when a node's first question has ended; at once if none is to come.

@@ -152,10 +152,13 @@ public final class Resolver {
                 : new SameHost(info);
     }
 
-    /// The client dials this host, so a mapping that leads to another one would not help it.
+    /// The client dials this host, so a mapping that leads to another one would not help it. An
+    /// address without a route may be one that this host has lost, while loopback still works.
     private Optional<PortInfo> unregistered(String name, NameTable table) {
         for (NodeEntry mapping : table.mappingsHere(name)) {
-            if (Addresses.parse(mapping.address()).filter(host.isOwn()).isPresent()) {
+            if (Addresses.parse(mapping.address())
+                    .filter(host.isOwn().or(host.hasRoute().negate()))
+                    .isPresent()) {
                 return Optional.of(PortInfo.ofErlangNode(mapping.port()));
             }
         }
@@ -204,8 +207,19 @@ public final class Resolver {
         Optional<NodeEntry> entry = entry(node, table);
         return target(node, entry, table)
                 .filter(it -> relayMode != RelayMode.OFF || meshHosts.contains(it.node().host()))
-                .flatMap(it -> viaRelay(it, portInfo(it.entry()), table))
+                .flatMap(it ->
+                        mappedHere(it.entry()).or(() -> viaRelay(it, portInfo(it.entry()), table)))
                 .orElseGet(() -> direct(entry));
+    }
+
+    /// A node that is mapped by a name of this host may listen only on loopback. Only the nodes of
+    /// this host may be connected there.
+    private Optional<Resolution> mappedHere(NodeEntry entry) {
+        return Addresses.parse(entry.address())
+                .filter(_ -> entry.source() == NodeEntry.Source.MAPPING && !entry.hasExplicitHost())
+                .filter(host.isOwn())
+                .map(address -> TargetLocator.orLoopback(address, entry.port()))
+                .map(place -> new ViaRelay(entry.node(), place, portInfo(entry)));
     }
 
     /// A `static-port` rule may match any host part, and that would be the address to dial. So it

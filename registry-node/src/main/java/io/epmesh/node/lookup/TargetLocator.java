@@ -165,6 +165,15 @@ public final class TargetLocator {
                 : address(peer.gossipHost(), peer.relayPort());
     }
 
+    /// An address of this host, and then the loopback addresses that a host's own name may have.
+    static Target.Direct orLoopback(InetAddress address, int port) {
+        return new Target.Direct(
+                Stream.of(address, Addresses.LOOPBACK_V4, InetAddress.ofLiteral("127.0.1.1"))
+                        .distinct()
+                        .map(it -> new InetSocketAddress(it, port))
+                        .toList());
+    }
+
     static Target.Direct near(InetSocketAddress address) {
         return new Target.Direct(List.of(address));
     }

@@ -49,6 +49,9 @@ public interface Mesh {
     /// @return the entry, if there is one
     Optional<NodeEntry> lookup(String node);
 
+    /// {@return whether a running peer has a [io.epmesh.names.NameReservation] for the node}
+    boolean isReserved(FullName node);
+
     /// Call this before a lookup. If that would miss while new nodes with the same short name have
     /// not given their full names, they are asked now.
     ///

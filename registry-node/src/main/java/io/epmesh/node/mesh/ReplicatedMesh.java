@@ -12,6 +12,7 @@ import io.epmesh.names.LiveIterator;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.MappingRequest;
 import io.epmesh.names.MappingTarget;
+import io.epmesh.names.NameReservation;
 import io.epmesh.names.NaturalOrder;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodeMapping;
@@ -124,6 +125,14 @@ public final class ReplicatedMesh implements Mesh {
     @Override
     public Runnable onChange(Runnable changed) {
         return published.onChange().apply(changed);
+    }
+
+    @Override
+    public boolean isReserved(FullName node) {
+        NameTable now = table();
+        return now.snapshot().owners().values().stream()
+                .filter(owner -> now.isLiving(owner.id()))
+                .anyMatch(owner -> NameReservation.isAmong(owner.entries(), node));
     }
 
     @Override

@@ -269,6 +269,7 @@ class ResolverTest {
                                                         port)),
                         local -> Optional.of("far").filter(_ -> local.equals(address("alias"))),
                         it -> it.isLoopbackAddress() || it.equals(address("h1")),
+                        _ -> true,
                         address("member")::equals));
     }
 

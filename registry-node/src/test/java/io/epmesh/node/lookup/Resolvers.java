@@ -34,6 +34,7 @@ public final class Resolvers {
 
     /// {@return a host without aliases, which answers no other host's full names}
     public static ThisHost host(NameLookup.Own own, Function<String, Optional<LocalNode>> nodes) {
-        return new ThisHost(own, nodes, _ -> Optional.empty(), OwnAddresses::contains, _ -> false);
+        return new ThisHost(
+                own, nodes, _ -> Optional.empty(), OwnAddresses::contains, _ -> true, _ -> false);
     }
 }

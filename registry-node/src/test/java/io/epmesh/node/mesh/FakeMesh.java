@@ -133,6 +133,11 @@ public final class FakeMesh implements Mesh, Rules {
     }
 
     @Override
+    public boolean isReserved(FullName node) {
+        return false;
+    }
+
+    @Override
     public Optional<NodeEntry> lookup(String node) {
         String full = node.contains("@") ? node : node + "@h1";
         return names.stream().filter(n -> n.node().toString().equals(full)).findFirst();

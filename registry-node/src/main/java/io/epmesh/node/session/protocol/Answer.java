@@ -74,6 +74,9 @@ public sealed interface Answer {
     /// @param existed whether there was a mapping; older peers do not say, which reads as true
     record Removed(boolean existed) implements Answer {}
 
+    /// The answer to a [Request.Reservation].
+    record Reserved(boolean isReserved) implements Answer {}
+
     /// Comes before the answer of a peer that may be behind.
     record Warning(Staleness staleness) implements Answer {}
 

@@ -107,7 +107,9 @@ final class EntryCodec {
                     .u16(node.protocol().lowestVersion())
                     .u8(node.protocol().protocol())
                     .choice(node.standing(), STANDINGS);
-            if (node.localAddress().isPresent()) {
+            if (node.hasExplicitHost()) {
+                fields.bool(node.mayAsk()).string(node.localAddress().orElse("")).bool(true);
+            } else if (node.localAddress().isPresent()) {
                 fields.bool(node.mayAsk()).string(node.localAddress().get());
             } else if (node.type() == NodeEntry.Type.NORMAL && !node.mayAsk()) {
                 fields.bool(false); // without this field the type decides
@@ -143,7 +145,8 @@ final class EntryCodec {
                 f.choice("standing", STANDINGS),
                 f.hasMore() ? f.bool("mayAsk") : type == NodeEntry.Type.NORMAL,
                 Optional.of(f.hasMore() ? f.string("localAddress") : "")
-                        .filter(it -> !it.isEmpty()));
+                        .filter(it -> !it.isEmpty()),
+                f.hasMore() && f.bool("explicitHost"));
     }
 
     static void peer(FieldWriter out, PeerEntry peer) {

@@ -117,6 +117,7 @@ public final class MeshCodec {
             case Request.Names(Scope scope, Optional<String> glob) ->
                     body.choice(scope, SCOPES).optional(glob, FieldWriter::string);
             case Request.Lookup(String node) -> body.string(node);
+            case Request.Reservation(String node) -> body.string(node);
             case Request.AddMapping(
                             String node,
                             var host,
@@ -187,6 +188,7 @@ public final class MeshCodec {
                                     fields.choice("scope", SCOPES),
                                     fields.optional("glob", f -> f.string("glob")));
                     case MessageType.LOOKUP -> new Request.Lookup(fields.string("node"));
+                    case MessageType.RESERVATION -> new Request.Reservation(fields.string("node"));
                     case MessageType.PEERS -> new Request.Peers();
                     case MessageType.MAPPINGS -> new Request.Mappings();
                     case MessageType.ADD_MAPPING, MessageType.OVERRIDE_MAPPING ->
@@ -327,6 +329,7 @@ public final class MeshCodec {
             case Answer.Cables(var more, var rows) -> body.bool(more).list(rows, CableCodec::row);
             case Answer.Route(var route) -> body.optional(route, MeshCodec::endpoint);
             case Answer.Connected outcome -> body.choice(outcome, OUTCOMES);
+            case Answer.Reserved(boolean isReserved) -> body.bool(isReserved);
             case Answer.Removed(boolean existed) -> body.bool(existed);
             case Answer.Warning(Staleness it) -> {
                 type = MessageType.WARNING;
@@ -353,6 +356,8 @@ public final class MeshCodec {
                     new Answer.Nodes(fields.bool("more"), fields.list("nodes", EntryCodec::node));
             case MessageType.ANSWER + MessageType.LOOKUP ->
                     new Answer.Found(fields.optional("node", EntryCodec::node));
+            case MessageType.ANSWER + MessageType.RESERVATION ->
+                    new Answer.Reserved(fields.bool("reserved"));
             case MessageType.ANSWER + MessageType.PEERS ->
                     new Answer.Peers(fields.bool("more"), fields.list("peers", EntryCodec::peer));
             case MessageType.ANSWER + MessageType.MAPPINGS ->
@@ -423,6 +428,7 @@ public final class MeshCodec {
         return switch (request) {
             case Request.Names _ -> MessageType.NAMES;
             case Request.Lookup _ -> MessageType.LOOKUP;
+            case Request.Reservation _ -> MessageType.RESERVATION;
             case Request.Peers _ -> MessageType.PEERS;
             case Request.Mappings _ -> MessageType.MAPPINGS;
             case Request.AddMapping add ->

@@ -17,6 +17,7 @@ public final class MessageType {
     public static final int READINESS = 13;
     static final int ADD_LATE = 14;
     static final int REMOVE_LATE = 15;
+    static final int RESERVATION = 16;
     static final int WATCH = 32;
     static final int UNWATCH = 33;
     static final int EVENTS = 34;

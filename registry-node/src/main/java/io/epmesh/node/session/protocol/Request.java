@@ -23,6 +23,9 @@ public sealed interface Request {
 
     record Lookup(String node) implements ForNode {}
 
+    /// Asks whether a running peer keeps a full name for a node that has not answered it.
+    record Reservation(String node) implements Request {}
+
     record Peers() implements Request {}
 
     record Mappings() implements Request {}
@@ -220,6 +223,7 @@ public sealed interface Request {
                     Mappings _,
                     GetStatus _,
                     GetReadiness _,
+                    Reservation _,
                     Ping _,
                     Report _,
                     Watch _,
@@ -252,6 +256,7 @@ public sealed interface Request {
                     Forget _,
                     Leave _,
                     ShowConfig _,
+                    Reservation _,
                     Ping _,
                     Report _,
                     Watch _,
@@ -280,6 +285,7 @@ public sealed interface Request {
                     GetStatus _,
                     GetReadiness _,
                     ShowConfig _,
+                    Reservation _,
                     Ping _,
                     Report _,
                     Watch _,

@@ -196,6 +196,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
             }
             case Request.Lookup(String node) ->
                     output.write(frame, new Answer.Found(mesh.lookup(node)));
+            case Request.Reservation(String node) -> output.write(frame, nodes.reservation(node));
             case Request.Peers _ ->
                     send(ctx, frame, parts(mesh.peers(), OTHERS_PER_PART, Answer.Peers::new));
             case Request.Mappings _ ->

@@ -87,6 +87,13 @@ record NodeAccess(
                         CompletableFuture.completedFuture(mesh.lookup(node).flatMap(Endpoint::of)));
     }
 
+    /// Tells a client whose connection to a node is paused whether that node may still run.
+    ///
+    /// @throws IllegalArgumentException if `node` is not a full name
+    Answer reservation(String node) {
+        return new Answer.Reserved(mesh.isReserved(FullName.parse(node)));
+    }
+
     /// Gives a session's connection to the relay, which answers the request.
     ///
     /// @param leave ends the session without closing the connection

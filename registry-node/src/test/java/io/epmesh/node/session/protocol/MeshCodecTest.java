@@ -62,6 +62,7 @@ public class MeshCodecTest {
                                     "names-local-match",
                                     new Request.Names(Scope.LOCAL, Optional.of("räbbit*"))),
                             Map.entry("lookup", new Request.Lookup("a@h1")),
+                            Map.entry("reservation", new Request.Reservation("a@h1")),
                             Map.entry("peers", new Request.Peers()),
                             Map.entry("mappings", new Request.Mappings()),
                             Map.entry(
@@ -149,6 +150,10 @@ public class MeshCodecTest {
                                     new Answered(
                                             MessageType.LOOKUP,
                                             new Answer.Found(Optional.empty()))),
+                            Map.entry(
+                                    "reservation",
+                                    new Answered(
+                                            MessageType.RESERVATION, new Answer.Reserved(true))),
                             Map.entry(
                                     "peers",
                                     new Answered(
@@ -348,11 +353,12 @@ public class MeshCodecTest {
         ByteBuffer node = one.toBuffer();
         FieldWriter body = new FieldWriter().bool(false).u32(2);
         for (int i = 0; i < 2; i++) {
-            body.u32(node.remaining() - 4 + 5);
+            body.u32(node.remaining() - 4 + 6);
             for (int at = 4; at < node.remaining(); at++) {
                 body.u8(node.get(at));
             }
-            body.bool(true).string("").u16(0xabcd); // mayAsk, localAddress, and a later field
+            // mayAsk, localAddress, explicitHost, and a later field
+            body.bool(true).string("").bool(false).u16(0xabcd);
         }
 
         assertThat(
