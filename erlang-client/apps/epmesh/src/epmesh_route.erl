@@ -41,7 +41,7 @@ await(Node, Family, Answer, Take, Deadline) ->
     case choose(Answer, Node, Family, Take, now_ms() < Deadline) of
         again ->
             timer:sleep(ms(poll)),
-            await(Node, Family, ask_again(Node, Family), Take, Deadline);
+            await(Node, Family, ask_again(Answer, Node, Family), Take, Deadline);
         Result ->
             Result
     end.
@@ -76,13 +76,14 @@ without(target, Way, Node, Family) ->
 without(own, Way, _Node, _Family) ->
     Way.
 
-%% A peer that is back may not have either node's registration yet.
-ask_again(Node, Family) ->
+%% A peer that is back may not have either node's registration yet. But if no outage was reported,
+%% a node that is no longer listed has ended.
+ask_again(Before, Node, Family) ->
     IsRegistered = maps:get(registered, epmesh_registration:info()) =:= mesh,
-    case ask(Node, Family) of
-        none -> {outage, target, none};
-        {plain, _} = Way -> unless(IsRegistered, Way);
-        Other -> Other
+    case {Before, ask(Node, Family)} of
+        {{outage, _, _}, none} -> {outage, target, none};
+        {_, {plain, _} = Way} -> unless(IsRegistered, Way);
+        {_, Other} -> Other
     end.
 
 peer(own, _Node) ->
