@@ -24,7 +24,10 @@
 
 -compile({no_auto_import, [spawn/2]}).
 
--type progress() :: #{read := integer(), delivered := integer(), is_paused := boolean()}.
+%% is_broken: the stream has lost its cable, and waits for a peer to come back.
+-type progress() :: #{
+    read := integer(), delivered := integer(), is_paused := boolean(), is_broken := boolean()
+}.
 %% forwarded: the other end uses EPMESH_VIA.
 -type identity() :: #{
     ends := epmesh_inquiry:ends(), key := epmesh_opening:key(), forwarded := boolean()
@@ -116,15 +119,24 @@ call(Carrier, Request) ->
     end.
 
 handle_call(progress, _From, #state{mode = streaming, stream = Stream} = State) ->
-    Progress = progress(epmesh_stream:sent(Stream), epmesh_stream:unacknowledged(Stream), State),
-    {reply, Progress, ping(State)};
+    Held =
+        case is_waiting(State) andalso epmesh_stream:keeps_only_ticks(Stream) of
+            true -> 0;
+            false -> epmesh_stream:unacknowledged(Stream)
+        end,
+    {reply, progress(epmesh_stream:sent(Stream), Held, State), ping(State)};
 handle_call(progress, _From, #state{copied = Copied, far = Far} = State) ->
     {reply, progress(Copied, epmesh_socket:queued(Far), State), State};
 handle_call(abandon, _From, State) ->
     {stop, normal, ended, State}.
 
-progress(Read, Held, #state{near = Near}) ->
-    #{read => Read, delivered => Read - Held, is_paused => epmesh_socket:is_paused(Near)}.
+progress(Read, Held, #state{near = Near, resume = Resume, stream = Stream}) ->
+    #{
+        read => Read,
+        delivered => Read - Held,
+        is_paused => epmesh_socket:is_paused(Near),
+        is_broken => epmesh_resume:status(Resume) =:= broken orelse is_resuming(Stream)
+    }.
 
 handle_cast({offered, Far, Number, Input}, State) ->
     next(step({offered, Far, Number, {none, Input}}, State));

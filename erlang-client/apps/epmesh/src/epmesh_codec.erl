@@ -7,14 +7,14 @@
 %% that OTP 29 does not load, and the packages ship one build for both.
 -module(epmesh_codec).
 
--export([hello/2, request/2, split/1, decode/1, node_info/1, local_endpoint/2]).
+-export([hello/2, request/2, split/1, decode/1]).
 
 -export_type([request/0, message/0, node_record/0, node_info/0, mapping/0, peer/0]).
 -export_type([answer/0, version/0, registration/0, raw/0]).
 -export_type([welcome/0, remark/0, row/0, effect/0, mode/0, outcome/0, lag/0]).
 
--import(epmesh_fields, [record/1, string_field/1, optional_field/2, list/2, choice/2, bool/1]).
--import(epmesh_fields, [u8/1, u16/1, u32/1, i64/1, malformed/2, string/1, optional/2]).
+-import(epmesh_fields, [string_field/1, optional_field/2, list/2, choice/2, bool/1]).
+-import(epmesh_fields, [u16/1, u32/1, i64/1, string/1, optional/2]).
 
 -define(OPCODE, 77).
 -define(VERSION, 1).
@@ -42,6 +42,7 @@
     | mappings
     | readiness
     | {lookup, Node :: binary()}
+    | {reservation, Node :: binary()}
     | {add_mapping, Node :: binary(), Host :: binary() | undefined, inet:port_number()}
     | {remove_mapping, Node :: binary()}
     %% Made: when the node made the change, in milliseconds since 1970.
@@ -75,7 +76,7 @@
     streams => {inet:port_number(), Ticket :: binary()} | undefined
 }.
 
-%% A name from the wire; node_info/1 decodes the rest of its record.
+%% A name from the wire; epmesh_entry_codec:node_info/1 decodes the rest of its record.
 -type node_record() :: {Node :: binary(), epmesh_names:endpoint(), raw()}.
 -type raw() :: binary().
 
@@ -92,7 +93,9 @@
     creation := non_neg_integer() | undefined,
     since := integer(),
     conflicting := boolean(),
-    may_ask := boolean()
+    may_ask := boolean(),
+    %% Only in a mapping that was given another host than the one in the node's name.
+    explicit_host => true
 }.
 
 -type mapping() :: #{
@@ -169,6 +172,7 @@
 -type answer() ::
     ok
     | {joined, boolean()}
+    | {reserved, boolean()}
     | {found, node_record() | undefined}
     | {part, More :: boolean(), [node_record()] | [peer()] | [mapping()] | [row()]}
     | {part, More :: boolean(), [epmesh_cable_codec:outcome()]}
@@ -201,6 +205,8 @@ body(names) ->
     {1, <<0, 0>>};
 body({lookup, Node}) ->
     {2, string(Node)};
+body({reservation, Node}) ->
+    {16, string(Node)};
 body(peers) ->
     {3, <<>>};
 body(mappings) ->
@@ -322,23 +328,26 @@ message(Type, Number, Body) ->
     end.
 
 answer(1, Body) ->
-    part(Body, fun node_record/1);
+    part(Body, fun epmesh_entry_codec:node_record/1);
 answer(2, Body) ->
-    {Node, _} = optional_field(Body, fun node_record/1),
+    {Node, _} = optional_field(Body, fun epmesh_entry_codec:node_record/1),
     {found, Node};
 answer(3, Body) ->
-    part(Body, fun peer/1);
+    part(Body, fun epmesh_entry_codec:peer/1);
 answer(4, Body) ->
-    part(Body, fun mapping/1);
+    part(Body, fun epmesh_entry_codec:mapping/1);
 answer(13, Body) ->
     {Joined, _} = bool(Body),
     {joined, Joined};
+answer(16, Body) ->
+    {IsReserved, _} = bool(Body),
+    {reserved, IsReserved};
 answer(32, Body) ->
     {Kind, B1} = choice(Body, [changes, snapshot]),
     {More, B2} = bool(B1),
     {Run, B3} = i64(B2),
     {Number, B4} = i64(B3),
-    {Nodes, B5} = list(B4, fun node_record/1),
+    {Nodes, B5} = list(B4, fun epmesh_entry_codec:node_record/1),
     {Gone, _} = list(B5, fun epmesh_fields:string_field/1),
     {watched, Kind, More, {Run, Number}, Nodes, Gone};
 answer(Type, Body) when Type >= 48, Type =< 50; Type =:= 54; Type =:= 55 ->
@@ -374,7 +383,7 @@ part(Body, Read) ->
 route(Bytes) ->
     {Address, B1} = string_field(Bytes),
     {Port, B2} = u16(B1),
-    {{address(Address), Port}, B2}.
+    {{epmesh_entry_codec:address(Address), Port}, B2}.
 
 code(1) -> malformed;
 code(2) -> unknown_type;
@@ -389,112 +398,3 @@ code(10) -> busy;
 code(11) -> taken;
 code(12) -> limit;
 code(Other) -> Other.
-
-%% Decodes what lookups need, and keeps the record: as maps, a table would be ten times as large.
-node_record(Bytes) ->
-    {Record, Rest} = record(Bytes),
-    #{node := Node, address := Address, port := Port, version := Version} = node_info(Record),
-    %% Copied, because these are small parts of a frame of up to a megabyte.
-    {{binary:copy(Node), {Address, Port, Version}, binary:copy(Record)}, Rest}.
-
-%% Decodes all of a name's record.
--spec node_info(raw()) -> node_info().
-node_info(Record) ->
-    element(1, node_fields(Record)).
-
-%% A name as a node dials it that runs on the host of this peer.
--spec local_endpoint(node_record(), Peer :: binary()) -> node_record().
-local_endpoint({Node, {_, Port, Version}, Record} = Listed, Peer) ->
-    case node_fields(Record) of
-        {#{peer := Peer}, <<_, _/bits>> = Local} -> {Node, {address(Local), Port, Version}, Record};
-        _ -> Listed
-    end.
-
-node_fields(Record) ->
-    {Node, R1} = string_field(Record),
-    {HostIs, R2} = choice(R1, [verified, assumed]),
-    {Address, R3} = string_field(R2),
-    {Port, R4} = u16(R3),
-    {Type, R5} = u8(R4),
-    {Source, R6} = choice(R5, [live, adopted, mapping, static]),
-    {State, R7} = choice(R6, [up, orphaned]),
-    {Peer, R8} = optional_field(R7, fun epmesh_fields:string_field/1),
-    {Creation, R9} = optional_field(R8, fun epmesh_fields:u32/1),
-    {Since, R10} = i64(R9),
-    {Highest, R11} = u16(R10),
-    {_Lowest, R12} = u16(R11),
-    {_Protocol, R13} = u8(R12),
-    {Standing, R14} = choice(R13, [sole, winner, loser]),
-    Info = #{
-        node => Node,
-        address => address(Address),
-        port => Port,
-        version => version(Highest),
-        source => Source,
-        state => State,
-        type => type(Type),
-        host_is => HostIs,
-        peer => Peer,
-        creation => Creation,
-        since => Since,
-        conflicting => Standing =/= sole,
-        may_ask => may_ask(R14, Type)
-    },
-    {Info, local_address(R14)}.
-
-local_address(<<_MayAsk, Field/bits>>) when Field =/= <<>> -> element(1, string_field(Field));
-local_address(_Absent) -> <<>>.
-
-may_ask(<<Flag, _/bits>>, _Type) -> Flag =/= 0;
-may_ask(<<>>, Type) -> Type =:= ?NORMAL.
-
-%% The handshake version to start with: nodes before OTP 23 only speak 5.
-version(Highest) when Highest >= 6 -> 6;
-version(_) -> 5.
-
-type(?NORMAL) -> normal;
-type(72) -> hidden;
-type(Other) -> malformed("node type ~b (expected: 77 or 72)", [Other]).
-
-peer(Bytes) ->
-    {Record, Rest} = record(Bytes),
-    {Id, R1} = string_field(Record),
-    {Hosts, R2} = list(R1, fun epmesh_fields:string_field/1),
-    {State, R3} = choice(R2, [up, orphaned, left, quarantined]),
-    {Advertise, R4} = list(R3, fun epmesh_fields:string_field/1),
-    {_EpmdPort, R5} = u16(R4),
-    {_GossipAddress, R6} = string_field(R5),
-    {_Version, R7} = string_field(R6),
-    {_Incarnation, R8} = i64(R7),
-    {_Names, R9} = u32(R8),
-    {_LastHeard, R10} = optional_field(R9, fun epmesh_fields:i64/1),
-    {Self, _} = bool(R10),
-    {#{id => Id, hosts => Hosts, advertise => Advertise, state => State, self => Self}, Rest}.
-
-mapping(Bytes) ->
-    {Record, Rest} = record(Bytes),
-    {Node, R1} = string_field(Record),
-    {Host, R2} = optional_field(R1, fun epmesh_fields:string_field/1),
-    {Rival, R3} = rival_fields(R2),
-    {Rivals, _} = list(R3, fun rival/1),
-    {Rival#{node => Node, host => Host, conflicts => Rivals}, Rest}.
-
-rival(Bytes) ->
-    {Record, Rest} = record(Bytes),
-    {Rival, _} = rival_fields(Record),
-    {Rival, Rest}.
-
-rival_fields(Bytes) ->
-    {Address, R1} = string_field(Bytes),
-    {Port, R2} = u16(R1),
-    {Writer, R3} = optional_field(R2, fun epmesh_fields:string_field/1),
-    {When, R4} = i64(R3),
-    {#{address => address(Address), port => Port, writer => Writer, since => When}, R4}.
-
-%% An address literal as an inet address, otherwise the host name that the peer sent instead.
-address(Text) ->
-    String = binary_to_list(Text),
-    case inet:parse_strict_address(String) of
-        {ok, Address} -> Address;
-        {error, einval} -> String
-    end.

@@ -44,21 +44,13 @@ preferred(inet6, Hosts) -> lists:reverse(Hosts).
 try_hosts([], _Port, Reason) ->
     {error, Reason};
 try_hosts([Host | Others], Port, _) ->
-    ok = await_resolver(Host),
     Options = [binary, {active, false}, {nodelay, true}, {send_timeout, ms(connect)}],
     %% epmesh_socket needs a port.
     Kind = [{inet_backend, inet} | family(Host)],
-    case gen_tcp:connect(Host, Port, Kind ++ Options, ms(connect)) of
+    case epmesh_resolver:connect(Host, Port, Kind ++ Options, ms(connect)) of
         {ok, Socket} -> {ok, Socket};
         {error, Reason} -> try_hosts(Others, Port, Reason)
     end.
-
-%% The system's resolver starts at its first use, which waits while the kernel's supervisor is
-%% busy. That wait must not use up the time for connecting.
-await_resolver(Host) ->
-    IsFirstUse = is_list(Host) andalso whereis(inet_gethost_native) =:= undefined,
-    _ = IsFirstUse andalso inet:getaddr(Host, inet, ms(connect)),
-    ok.
 
 family(Host) when tuple_size(Host) =:= 8 -> [inet6];
 family(_) -> [].

@@ -201,7 +201,7 @@ explain_unresolved(Node, Host, Family, Reason) ->
 
 %% The host's address in the other family. The mapped form of an IPv4 address does not count.
 other_address(Host, Family) ->
-    case inet:getaddr(Host, hd([inet, inet6] -- [Family]), ms(request)) of
+    case epmesh_resolver:address(Host, hd([inet, inet6] -- [Family]), ms(request)) of
         {ok, {0, 0, 0, 0, 0, 16#ffff, _, _}} -> error;
         {ok, Address} -> {ok, Address};
         {error, _} -> error

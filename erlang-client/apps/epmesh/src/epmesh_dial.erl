@@ -69,7 +69,7 @@ is_open(#{node := Node} = Entry) ->
     end.
 
 accepts(#{address := Address, port := Port}) ->
-    case gen_tcp:connect(Address, Port, [], ms(refusal)) of
+    case epmesh_resolver:connect(Address, Port, [], ms(refusal)) of
         {ok, Socket} -> gen_tcp:close(Socket) =:= ok;
         {error, _} -> false
     end.

@@ -13,7 +13,7 @@ names() ->
         _ -> listed(epmesh_session:request(names, ms(request)))
     end.
 
-listed({ok, Records}) -> [epmesh_codec:node_info(Record) || {_, _, Record} <- Records];
+listed({ok, Records}) -> [epmesh_entry_codec:node_info(Record) || {_, _, Record} <- Records];
 listed({error, _} = Error) -> Error.
 
 -spec lookup(Node :: binary()) ->
@@ -25,5 +25,5 @@ lookup(Node) ->
     end.
 
 found({ok, undefined}) -> {error, not_found};
-found({ok, {_, _, Record}}) -> {ok, epmesh_codec:node_info(Record)};
+found({ok, {_, _, Record}}) -> {ok, epmesh_entry_codec:node_info(Record)};
 found({error, _} = Error) -> Error.

@@ -147,12 +147,23 @@ flush(Carrier, #{delivered := Before} = Last, Goal, MovedAt, Deadline) ->
             delivered;
         _ when Now > Deadline ->
             epmesh_carrier:abandon(Carrier);
-        #{delivered := Before} when IsStuck ->
-            epmesh_carrier:abandon(Carrier);
-        #{delivered := Before} = Next ->
-            flush(Carrier, Next, goal(Last, Next, Goal), MovedAt, Deadline);
-        Next ->
-            flush(Carrier, Next, goal(Last, Next, Goal), Now, Deadline)
+        #{delivered := Delivered} = Next ->
+            case Delivered =/= Before orelse awaits_restart(Next) of
+                true -> flush(Carrier, Next, goal(Last, Next, Goal), Now, Deadline);
+                false when IsStuck -> epmesh_carrier:abandon(Carrier);
+                false -> flush(Carrier, Next, goal(Last, Next, Goal), MovedAt, Deadline)
+            end
+    end.
+
+awaits_restart(#{is_broken := IsBroken}) ->
+    IsBroken andalso not is_host_shutting_down().
+
+%% systemd and sysvinit create the file at the start of a shutdown. A container does not see that
+%% file, only that it got SIGTERM and that its own peer is gone.
+is_host_shutting_down() ->
+    case epmesh_container:is_inside() of
+        true -> epmesh_signal:is_told_to_stop() andalso epmesh_kept:outage() =/= undefined;
+        false -> element(1, file:read_file_info("/run/nologin", [raw])) =:= ok
     end.
 
 goal(#{read := Before, is_paused := false}, #{read := Read, is_paused := false}, Goal) when

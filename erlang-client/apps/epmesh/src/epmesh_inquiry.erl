@@ -21,10 +21,11 @@
 %% rules: asked in this order, up to the first pair that no rule resets.
 -type questions() :: #{nodes := [ends()], rules := [{Id :: term(), ends()}]}.
 
-%% missing: its peer runs, and does not list it. creation: that of the only holder of its name.
+%% missing: the node's peer runs, and does not list it. reserved: the same, but the peer has no
+%% evidence that the node has ended. creation: that of the only holder of the node's name.
 -type facts() :: #{
     patience := non_neg_integer() | infinity,
-    nodes := #{binary() => missing | {creation, non_neg_integer()} | unknown},
+    nodes := #{binary() => missing | reserved | {creation, non_neg_integer()} | unknown},
     reset := [Id :: term()]
 }.
 
@@ -85,15 +86,25 @@ peers_that_are_up() ->
             []
     end.
 
-%% The table may keep a name for a while after the peer has dropped it.
+%% The table may keep a name for a while after the peer has dropped it, so the peer is asked. The
+%% reservation is read first: a node that wakes up between the two requests is then found listed.
 fact(Node, _IsItsPeerUp = true) ->
+    IfUnlisted = reservation(Node),
     case epmesh_session:request({lookup, Node}, ms(ask)) of
-        {ok, {_, _, Record}} -> listed(epmesh_codec:node_info(Record), missing);
-        {ok, undefined} -> missing;
+        {ok, {_, _, Record}} -> listed(epmesh_entry_codec:node_info(Record), IfUnlisted);
+        {ok, undefined} -> IfUnlisted;
         {error, _} -> unknown
     end;
 fact(Node, false) ->
     listed(epmesh_names:info(Node), unknown).
+
+reservation(Node) ->
+    case epmesh_session:request({reservation, Node}, ms(ask)) of
+        {ok, {reserved, true}} -> reserved;
+        {ok, {reserved, false}} -> missing;
+        {error, {unknown_type, _PeerIsOlder}} -> missing;
+        {error, _} -> unknown
+    end.
 
 listed(#{source := static}, IfUnlisted) ->
     IfUnlisted;

@@ -5,12 +5,14 @@
 
 -export([create/0, delete/0]).
 -export([set_peer/1, asks_for_routes/0, is_relayed/0, replaces_plain/0, stream_address/0]).
+-export([peer_id/0, set_outage/1, outage/0, is_first_warning/1]).
 -export([set_in_container/1, set_on_host/0, in_container/0]).
 -export([set_host/2, host/1, set_registration/1, registration/0]).
 -export([set_standing/1, standing/0, set_mistakes/1, mistakes/0]).
 -export([count_resumption/0, resumptions/0, add_subscriber/2, remove_subscriber/1, subscribers/0]).
 
 -type peer() :: #{
+    peer := binary(),
     ask_for_routes := boolean(),
     through_peer := boolean(),
     replaces_plain := boolean(),
@@ -35,6 +37,9 @@ delete() ->
 -spec set_peer(peer()) -> ok.
 set_peer(Peer) -> set(peer, Peer).
 
+-spec peer_id() -> binary() | none.
+peer_id() -> of_peer(peer, none).
+
 -spec asks_for_routes() -> boolean().
 asks_for_routes() -> of_peer(ask_for_routes, false).
 
@@ -48,6 +53,20 @@ replaces_plain() -> of_peer(replaces_plain, false).
 stream_address() -> of_peer(stream_address, undefined).
 
 of_peer(Key, Default) -> maps:get(Key, get(peer, #{}), Default).
+
+%% epmesh_session also writes why it has no connection to the peer, or undefined if it has one.
+
+-spec set_outage(Reason :: term()) -> ok.
+set_outage(Reason) -> set(outage, Reason).
+
+-spec outage() -> Reason :: term().
+outage() -> get(outage, undefined).
+
+%% Any process may note a warning that is to be logged only once.
+
+-spec is_first_warning(Subject :: term()) -> boolean().
+is_first_warning(Subject) ->
+    ets:whereis(?MODULE) =:= undefined orelse ets:insert_new(?MODULE, {{warning, Subject}, true}).
 
 %% epmesh_sup writes what EPMESH_PEER suggests.
 

@@ -66,7 +66,7 @@ begin_registration(State) ->
 %% A node must never take the port of its host's peer, not even while that is down.
 resolves_to_this_host() ->
     {ok, {[Host | _], _Port}} = epmesh_connector:peer(),
-    case inet:getaddr(Host, inet, ms(local_answer)) of
+    case epmesh_resolver:address(Host, inet, ms(resolve)) of
         {ok, Address} -> epmesh_container:is_own_address(Address);
         {error, _} -> false
     end.

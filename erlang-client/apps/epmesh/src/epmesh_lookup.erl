@@ -14,6 +14,7 @@
 -export([address_please/3, plain_address/3, port_please/3, names/1]).
 -export([reach/2, resolve/2, loopback_host/1]).
 
+-import(epmesh_resolver, [within/2]).
 -import(epmesh_times, [ms/1]).
 
 -type name() :: epmesh_text:text().
@@ -29,6 +30,8 @@
 address_please(Name, Host, Family) ->
     best(find(Name, Host, Family), Family).
 
+best({listed, Listed, Found}, Family) ->
+    corrected(best(Found, Family), Listed, Family);
 best({outage, Node, Outage, Direct}, Family) ->
     Take = fun(Way, _HasTime) -> best(follow(Way, Node, Family, Direct), Family) end,
     epmesh_route:await(Node, Family, Outage, Take);
@@ -45,18 +48,36 @@ best(Found, _Family) ->
 %% The same, but a host's node gets the relay's listener, which takes more than one connection.
 -spec plain_address(name(), host(), inet | inet6) -> found().
 plain_address(Name, Host, Family) ->
-    case find(Name, Host, Family) of
-        {stream, _Node, Listener} -> Listener;
-        {outage, Node, {outage, _Whose, Way}, Direct} -> follow(Way, Node, Family, Direct);
-        Found -> Found
-    end.
+    without_stream(find(Name, Host, Family), Family).
+
+without_stream({listed, Listed, Found}, Family) ->
+    corrected(without_stream(Found, Family), Listed, Family);
+without_stream({stream, _Node, Listener}, _Family) ->
+    Listener;
+without_stream({outage, Node, {outage, _Whose, Way}, Direct}, Family) ->
+    follow(Way, Node, Family, Direct);
+without_stream(Found, _Family) ->
+    Found.
+
+%% A port other than the listed one belongs to a relay, and needs no correction.
+corrected({ok, Address, Port, Version} = Found, {_, {_, Port, _}, Record}, Family) ->
+    case self() =:= whereis(net_kernel) of
+        true ->
+            Found;
+        false ->
+            Current = epmesh_direct:port(Record, Address, Port),
+            {ok, epmesh_direct:address(Record, Address, Current, Family), Current, Version}
+    end;
+corrected(Found, _Listed, _Family) ->
+    Found.
 
 find(Name, Host, Family) ->
     case {epmesh_text:full_name(Name, Host), epmesh_self:is_forwarded()} of
         {{ok, Node}, true} ->
             via(Node, Family);
         {{ok, Node}, false} ->
-            case in_container(Node) of
+            case on_this_host(Node) of
+                tunnel -> resolve(Host, Family);
                 {ok, Endpoint} -> reach(Endpoint, Family);
                 down -> {error, not_running};
                 elsewhere -> in_mesh(Node, Host, Family)
@@ -66,9 +87,17 @@ find(Name, Host, Family) ->
     end.
 
 in_mesh(Node, Host, Family) ->
-    case epmesh_names:endpoint(Node) of
+    case epmesh_names:find(Node) of
         undefined -> unknown(Node, Host, Family);
-        Endpoint -> known(Node, Endpoint, Family)
+        {_, Endpoint, _} = Listed -> {listed, Listed, known(Node, Endpoint, Family)}
+    end.
+
+%% A shell with a fixed port for a name such as app@127.0.0.1 means whatever is at that port, often
+%% a tunnel to another host. It must not reach a local node of the same name instead.
+on_this_host(Node) ->
+    case epmesh_self:dials_fixed_port() andalso loopback_host(Node) of
+        {ok, _} -> tunnel;
+        _ -> in_container(Node)
     end.
 
 %% net_kernel does not connect, see unknown/3.
@@ -200,7 +229,7 @@ unknown(Node, Host, Family) ->
             {ok, any(Family)};
         false ->
             case epmesh_session:request({lookup, Node}, ms(ask)) of
-                {ok, {_, Endpoint, _}} -> known(Node, Endpoint, Family);
+                {ok, {_, Endpoint, _} = Listed} -> {listed, Listed, known(Node, Endpoint, Family)};
                 _ -> resolve(Host, Family)
             end
     end.
@@ -232,13 +261,15 @@ as_family({127, _, _, _}, inet6) -> {ok, {0, 0, 0, 0, 0, 0, 0, 1}};
 as_family({A, B, C, D}, inet6) ->
     {ok, {0, 0, 0, 0, 0, 16#ffff, A bsl 8 + B, C bsl 8 + D}}.
 
--spec resolve(host(), inet | inet6) -> {ok, inet:ip_address()} | {error, inet:posix()}.
-resolve(Host, Family) when is_binary(Host) -> resolve(binary_to_list(Host), Family);
+-spec resolve(host(), inet | inet6) -> {ok, inet:ip_address()} | {error, term()}.
 resolve(Host, Family) ->
     case self() =:= whereis(net_kernel) of
         true -> {ok, any(Family)};
-        false -> inet:getaddr(Host, Family)
+        false -> epmesh_resolver:address(Host, Family, resolve_ms())
     end.
+
+resolve_ms() ->
+    max(ms(resolve_required), net_kernel:connecttime()).
 
 %% The kernel passes an address if address_please/3 returned one without a port. The mesh did not
 %% know the node then, so it is not asked again.
@@ -249,7 +280,8 @@ port_please(Name, Host, Timeout) when is_tuple(Host) ->
 port_please(Name, Host, Timeout) ->
     case epmesh_text:full_name(Name, Host) of
         {ok, Node} ->
-            case in_container(Node) of
+            case on_this_host(Node) of
+                tunnel -> plain_port(Name, Host, Timeout);
                 {ok, {_, Port, Version}} -> {port, Port, Version};
                 down -> noport;
                 elsewhere -> port_in_mesh(Node, Name, Host, Timeout)
@@ -259,9 +291,9 @@ port_please(Name, Host, Timeout) ->
     end.
 
 port_in_mesh(Node, Name, Host, Timeout) ->
-    case epmesh_names:endpoint(Node) of
-        {_, Port, Version} ->
-            {port, Port, Version};
+    case epmesh_names:find(Node) of
+        {_, {Address, Port, Version}, Record} ->
+            {port, epmesh_direct:port(Record, Address, Port), Version};
         undefined ->
             case epmesh_session:request({lookup, Node}, min(Timeout, ms(ask))) of
                 {ok, {_, {_, Port, Version}, _}} -> {port, Port, Version};
@@ -313,23 +345,4 @@ host_text(Host) ->
     case epmesh_text:to_binary(Host) of
         {ok, Text} -> Text;
         error -> <<>>
-    end.
-
-%% erl_epmd may wait forever. Everything that it opens is closed when its process ends.
-within(Timeout, Ask) ->
-    {Pid, Mon} = spawn_monitor(fun() -> exit({answer, try_ask(Ask)}) end),
-    receive
-        {'DOWN', Mon, process, Pid, {answer, Answer}} -> Answer;
-        {'DOWN', Mon, process, Pid, Reason} -> {error, Reason}
-    after Timeout ->
-        true = erlang:demonitor(Mon, [flush]),
-        true = exit(Pid, kill),
-        {error, timeout}
-    end.
-
-try_ask(Ask) ->
-    try
-        Ask()
-    catch
-        _:Reason -> {error, Reason}
     end.

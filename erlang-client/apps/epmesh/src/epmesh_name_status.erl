@@ -102,7 +102,7 @@ judge(mesh, #{peer := Peer}, Node, {doubtful, Since} = Before) ->
     %% The table may still be from before the outage.
     IsInformed = epmesh_session:has_joined() orelse now_ms() - Since >= ms(doubt),
     case IsInformed andalso epmesh_session:request({lookup, Node}, ms(standing)) of
-        {ok, {_, _, Record}} -> by_winner({ok, epmesh_codec:node_info(Record)}, Peer, Before);
+        {ok, {_, _, Record}} -> by_winner({ok, epmesh_entry_codec:node_info(Record)}, Peer, Before);
         {ok, undefined} -> member;
         _ -> Before
     end;

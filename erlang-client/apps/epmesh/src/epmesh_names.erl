@@ -5,7 +5,7 @@
 %% A generation is one snapshot and all changes to it. sweep/1 removes earlier generations.
 -module(epmesh_names).
 
--export([put/2, remove/1, sweep/1, clear/0, endpoint/1, info/1, all/0, size/0]).
+-export([put/2, remove/1, sweep/1, clear/0, find/1, endpoint/1, info/1, all/0, size/0]).
 -export([create/0, delete/0]).
 
 -export_type([endpoint/0]).
@@ -52,6 +52,15 @@ clear() ->
     true = ets:delete_all_objects(?NAMES),
     ok.
 
+-spec find(binary()) -> epmesh_codec:node_record() | undefined.
+find(Node) ->
+    try ets:lookup(?NAMES, Node) of
+        [{_, Endpoint, Record, _}] -> {Node, Endpoint, Record};
+        [] -> undefined
+    catch
+        error:badarg -> undefined
+    end.
+
 -spec endpoint(binary()) -> endpoint() | undefined.
 endpoint(Node) ->
     try
@@ -64,7 +73,7 @@ endpoint(Node) ->
 -spec info(binary()) -> epmesh_codec:node_info() | undefined.
 info(Node) ->
     try ets:lookup_element(?NAMES, Node, 3) of
-        Record -> epmesh_codec:node_info(Record)
+        Record -> epmesh_entry_codec:node_info(Record)
     catch
         error:badarg -> undefined
     end.
@@ -72,7 +81,7 @@ info(Node) ->
 -spec all() -> [epmesh_codec:node_info()].
 all() ->
     Records = ets:select(?NAMES, [{{'_', '_', '$1', '_'}, [], ['$1']}]),
-    lists:map(fun epmesh_codec:node_info/1, Records).
+    lists:map(fun epmesh_entry_codec:node_info/1, Records).
 
 -spec size() -> non_neg_integer().
 size() ->

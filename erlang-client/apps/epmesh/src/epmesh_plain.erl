@@ -2,7 +2,7 @@
 %% session's first.
 -module(epmesh_plain).
 
--export([start/1, node_type/2]).
+-export([start/1, node_type/2, port/2]).
 
 -export_type([result/0]).
 
@@ -44,9 +44,24 @@ is_known(Name) ->
 
 %% The type with which a node has registered at an epmd; all but the BEAM are hidden.
 -spec node_type({inet:ip_address(), inet:port_number()}, string()) -> normal | hidden | unknown.
-node_type({Address, Port}, Name) ->
-    case gen_tcp:connect(Address, Port, [binary, {active, false}], ms(plain_answer)) of
-        {ok, Socket} -> look_up(Socket, unicode:characters_to_binary(Name));
+node_type(Epmd, Name) ->
+    case look_up_at(Epmd, unicode:characters_to_binary(Name)) of
+        {Type, _Port} -> Type;
+        unknown -> unknown
+    end.
+
+%% The port with which a node has registered at an epmd.
+-spec port({inet:ip_address() | string(), inet:port_number()}, Name :: binary()) ->
+    {port, inet:port_number()} | unknown.
+port(Epmd, Name) ->
+    case look_up_at(Epmd, Name) of
+        {_Type, Port} -> {port, Port};
+        unknown -> unknown
+    end.
+
+look_up_at({Host, Port}, Name) ->
+    case epmesh_resolver:connect(Host, Port, [binary, {active, false}], ms(plain_answer)) of
+        {ok, Socket} -> look_up(Socket, Name);
         {error, _} -> unknown
     end.
 
@@ -56,7 +71,7 @@ look_up(Socket, Name) ->
     Reply = gen_tcp:recv(Socket, 5, ms(plain_answer)),
     ok = gen_tcp:close(Socket),
     case Reply of
-        {ok, <<$w, 0, _Port:16, $M>>} -> normal;
-        {ok, <<$w, 0, _Port:16, _>>} -> hidden;
+        {ok, <<$w, 0, Port:16, $M>>} -> {normal, Port};
+        {ok, <<$w, 0, Port:16, _>>} -> {hidden, Port};
         _ -> unknown
     end.

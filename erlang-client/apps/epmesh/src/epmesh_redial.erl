@@ -46,6 +46,6 @@ challenged({error, _}, _Socket, _Other, _Carrier) ->
 
 is_contested(Node) ->
     case epmesh_exchange:ask(<<>>, {lookup, Node}, ms(ask)) of
-        {ok, {_, _, Record}} -> map_get(conflicting, epmesh_codec:node_info(Record));
+        {ok, {_, _, Record}} -> map_get(conflicting, epmesh_entry_codec:node_info(Record));
         _ -> false
     end.

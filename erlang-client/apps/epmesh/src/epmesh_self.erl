@@ -4,6 +4,7 @@
 
 -export([name/0, remember/1, listener/0, listen_port/0, is_forwarded/0, is_relayed/0]).
 -export([needs_peer/0, is_kernel_started/0, is_stopping/0, is_tool/0, is_epmdless/0]).
+-export([dials_fixed_port/0]).
 
 -export_type([listener/0]).
 
@@ -47,6 +48,16 @@ listen_port() ->
         {ok, Other} -> error({bad_port, erl_epmd_node_listen_port, Other});
         undefined -> undefined
     end.
+
+%% Whether -erl_epmd_port can only mean the port of other nodes, because this node does not listen.
+-spec dials_fixed_port() -> boolean().
+dials_fixed_port() ->
+    listener() =:= undefined andalso is_pid(whereis(net_kernel)) andalso
+        case {listen_port(), init:get_argument(erl_epmd_port)} of
+            {{ok, Port}, _} -> Port > 0;
+            {undefined, {ok, [[Text] | _]}} -> Text =/= "0";
+            _ -> false
+        end.
 
 -spec is_forwarded() -> boolean().
 is_forwarded() ->

@@ -264,7 +264,7 @@ plain(_, State) ->
 
 welcome(Welcome, #state{link = {greeting, Socket}, forget = Forget} = State) ->
     _ = is_reference(Forget) andalso erlang:cancel_timer(Forget),
-    Features = maps:with([ask_for_routes, through_peer, replaces_plain], Welcome),
+    Features = maps:with([peer, ask_for_routes, through_peer, replaces_plain], Welcome),
     StreamAddress = epmesh_streams_api:address(Welcome, Socket),
     ok = epmesh_kept:set_peer(Features#{stream_address => StreamAddress}),
     Up = State#state{
@@ -331,6 +331,7 @@ link_of(#state{link = {down, Reason}}) -> {down, Reason};
 link_of(_) -> connecting.
 
 announce(State) ->
+    ok = epmesh_kept:set_outage(State#state.outage),
     gen_server:cast(epmesh_registration, {link, link_of(State)}),
     ok = epmesh_streams_api:linked(link_of(State) =:= up),
     State.
@@ -444,7 +445,7 @@ message(_Unknown, State) ->
 from_here(Nodes, #state{welcome = #{peer := Peer}}) ->
     case epmesh_kept:in_container() of
         true -> Nodes;
-        _ -> [epmesh_codec:local_endpoint(Node, Peer) || Node <- Nodes]
+        _ -> [epmesh_entry_codec:local_endpoint(Node, Peer) || Node <- Nodes]
     end.
 
 %% Unless all names are watched, watches each name that was looked up.

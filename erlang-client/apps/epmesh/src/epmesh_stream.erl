@@ -10,6 +10,7 @@
 
 -export([new/0, send/2, finish/1, read/2, acknowledge/2, heartbeat/2, ping/1, break/1, resume/1]).
 -export([phase/1, sent/1, unacknowledged/1, received/1, window/0, send/3]).
+-export([keeps_only_ticks/1]).
 
 -export_type([stream/0]).
 
@@ -23,6 +24,8 @@
 -define(ACK_BYTES, 524288).
 %% A small write costs its sender far more memory than its bytes.
 -define(ACK_FRAMES, 256).
+%% Four bytes, with the nonce and the tag of TLS 1.2. TLS 1.3 needs less.
+-define(TLS_TICK_BYTES, 28).
 
 %% resuming: there is a cable, but the other end has not said where to continue.
 %% finished: the end has been written to this cable.
@@ -61,6 +64,16 @@ sent(#stream{sent = Sent}) -> Sent.
 
 -spec unacknowledged(stream()) -> non_neg_integer().
 unacknowledged(#stream{sent = Sent, acked = Acked}) -> Sent - Acked.
+
+%% Whether the unacknowledged bytes are nothing but distribution's ticks. A tick is four zero bytes,
+%% or with TLS a record of application data that is too short for any message.
+-spec keeps_only_ticks(stream()) -> boolean().
+keeps_only_ticks(#stream{kept = Kept}) -> lists:all(fun are_ticks/1, queue:to_list(Kept)).
+
+are_ticks(<<0:32, Rest/bits>>) -> are_ticks(Rest);
+are_ticks(<<23, 3, 3, Size:16, _:Size/binary, Rest/bits>>) when Size =< ?TLS_TICK_BYTES ->
+    are_ticks(Rest);
+are_ticks(Rest) -> Rest =:= <<>>.
 
 -spec received(stream()) -> position().
 received(#stream{received = Received}) -> Received.

@@ -96,9 +96,15 @@ usual(local_again) -> {pause, 50};
 usual(epmd) -> {limit, 5000};
 %% The same for a listing, if the host has mappings and so may have no epmd.
 usual(unmapped) -> {pause, 2000};
-%% The library for epmdless: for a name that the mesh can do without, and for a port that may be
-%% behind a firewall. The second outlasts one lost SYN.
+%% For a host name without which the client cannot go on. It outlasts two dead name servers.
+usual(resolve_required) -> {limit, 12000};
+%% For a host name that the client can do without.
 usual(resolve) -> {limit, 2000};
+%% For a name of this host. A name for loopback comes from a file, not from a name server.
+usual(resolve_local) -> {limit, 500};
+%% For the EPMD port of a node's host, which may be closed by a firewall, while the peer is down.
+usual(current_port) -> {limit, 500};
+%% For a node's port that may be behind a firewall. It outlasts one lost SYN.
 usual(probe) -> {limit, 1500};
 %% Distribution connects to a carrier at once, unless it only wanted to know the address.
 usual(accept) -> {limit, 10000};
@@ -144,7 +150,7 @@ usual(overlap) -> {pause, 1000};
 %% Between two searches for reasons to give up.
 usual(inquiry) -> {pause, 1000};
 %% A node that its running peer has not listed for this long has ended. A living one has registered
-%% again several times over.
+%% again several times over, unless it is paused, and then its peer reserves the name.
 usual(missing) -> {limit, 8000};
 
 %% The end of the node, see epmesh_flush.

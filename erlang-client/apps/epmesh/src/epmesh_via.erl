@@ -131,7 +131,7 @@ discard({error, _}) ->
 
 dial(Address, Port) ->
     Options = [{inet_backend, inet}, binary, {active, false}],
-    case gen_tcp:connect(Address, Port, Options, join_ms()) of
+    case epmesh_resolver:connect(Address, Port, Options, join_ms()) of
         {ok, Far} -> {ok, Far, <<>>};
         {error, _} -> {error, closed}
     end.

@@ -192,6 +192,6 @@ tell(Change, Record) ->
         [] ->
             ok;
         Subscribers ->
-            Event = {Change, epmesh_codec:node_info(Record)},
+            Event = {Change, epmesh_entry_codec:node_info(Record)},
             lists:foreach(fun({Ref, Pid}) -> Pid ! {epmesh, Ref, Event} end, Subscribers)
     end.

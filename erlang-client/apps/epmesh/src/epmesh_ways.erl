@@ -239,18 +239,19 @@ ask(#ways{streams = Streams, is_linked = IsLinked} = S) ->
         [] -> {Effects, S}
     end.
 
+%% The time of a reservation counts too, so that a reservation does not delay the news of an end.
 note_missing(#stream{ends = #{other := Other}, missing = Since} = Stream, #{nodes := Nodes}, Now) ->
-    case Nodes of
-        #{Other := missing} when Since =:= undefined -> Stream#stream{missing = Now};
-        #{Other := missing} -> Stream;
-        _ -> Stream#stream{missing = undefined}
+    case lists:member(maps:get(Other, Nodes, unknown), [missing, reserved]) of
+        true when Since =:= undefined -> Stream#stream{missing = Now};
+        true -> Stream;
+        false -> Stream#stream{missing = undefined}
     end.
 
 has_ended(Id, #stream{ends = Ends, since = Since, missing = Missing}, Facts, Now) ->
     #{patience := PatienceMs, nodes := Nodes, reset := Reset} = Facts,
+    IsMissing = maps:get(map_get(other, Ends), Nodes, unknown) =:= missing,
     Now - Since > PatienceMs orelse lists:member(Id, Reset) orelse
-        (Missing =/= undefined andalso Now - Missing >= ms(missing)) orelse
-        has_successor(Ends, Nodes).
+        (IsMissing andalso Now - Missing >= ms(missing)) orelse has_successor(Ends, Nodes).
 
 %% Only a target knows the other node's creation. A caller finds a successor when it dials.
 has_successor(#{other := Other, creation := Old}, Nodes) ->

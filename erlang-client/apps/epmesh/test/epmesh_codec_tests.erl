@@ -23,6 +23,7 @@ requests() ->
     [
         {"names", names},
         {"lookup", {lookup, <<"a@h1">>}},
+        {"reservation", {reservation, <<"a@h1">>}},
         {"peers", peers},
         {"mappings", mappings},
         {"add-mapping", {add_mapping, <<"b@h2">>, <<"db">>, 8002}},
@@ -142,7 +143,7 @@ lookup_isRead_test() ->
             conflicting => false,
             may_ask => true
         },
-        epmesh_codec:node_info(Record)
+        epmesh_entry_codec:node_info(Record)
     ).
 
 lookupOfNothing_isRead_test() ->

@@ -36,6 +36,8 @@ quick() ->
         addressChecks_areNotBypassed,
         carrier_survivesBusyNodeAndNewCode,
         stop_onASlowLink_deliversAll,
+        stop_whileAPeerIsDown_deliversAll,
+        connect_toANodeThatHasJustEnded_awaitsNoPeer,
         streams_beyondTheLimit_arePlain,
         toolsAndNodesThatOptOut_haveNoCarrier,
         job_stopsRightAfterItsFirstConnection_deliversAll,
@@ -279,6 +281,32 @@ stop_onASlowLink_deliversAll(Config) ->
     stop(Laptop),
     alone(B),
     ?assertEqual(800, call(B, {epmesh_traffic, count, []})).
+
+stop_whileAPeerIsDown_deliversAll(Config) ->
+    [Job, B] = [node(Host, Config) || Host <- [h1, h2]],
+    connect(Job, B),
+    true = call(B, {epmesh_traffic, sink, []}),
+    stop_peer(h1, "KILL", Config),
+    until(fun() -> call(Job, {epmesh_streams_api, are_waiting, []}) end),
+    ok = epmesh_world:give_deadlines(Job, #{flush_stuck => ?SHORT}),
+    ok = call(Job, {epmesh_traffic, send, [name(B), 1]}),
+    stop(Job),
+    %% The outage lasts longer than a node waits for a connection that is merely stuck.
+    timer:sleep(2000),
+    start_peer(h1, "127.0.0.1", Config),
+    until(fun() -> call(B, {epmesh_traffic, count, []}) =:= 1 end).
+
+%% The node ends between the lookup and the connection. This test plays distribution's part.
+connect_toANodeThatHasJustEnded_awaitsNoPeer(Config) ->
+    [A, #{short := Short} = B] = [node(Host, Config) || Host <- [h1, h2]],
+    await_name(A, B),
+    {ok, Address, Port, _} = call(A, {epmesh_epmd, address_please, [Short, "h2", inet]}),
+    kill(B),
+    until(fun() -> call(A, {epmesh, lookup, [name(B)]}) =:= {error, not_found} end),
+    {ok, Socket} = gen_tcp:connect(Address, Port, [{active, false}]),
+    ?assertEqual({error, closed}, gen_tcp:recv(Socket, 0)),
+    %% A connection that had waited in vain would have left a note for the next one.
+    ?assert(call(A, {epmesh_streams_api, awaits, [atom_to_binary(name(B))]})).
 
 streams_beyondTheLimit_arePlain(Config) ->
     [A, Full, C] = [node(Host, Config) || Host <- [h1, h2, h1]],

@@ -155,3 +155,14 @@ swap({A, B}) -> {B, A}.
 pick(Choices) -> lists:nth(rand:uniform(length(Choices)), Choices).
 
 up_to(Most) -> rand:uniform(Most + 1) - 1.
+
+keepsOnlyTicks_tellsTicksFromMessages_test() ->
+    Send = fun(Bytes, Stream) -> element(2, epmesh_stream:send(Bytes, Stream)) end,
+    Check = fun(Writes) ->
+        epmesh_stream:keeps_only_ticks(lists:foldl(Send, epmesh_stream:new(), Writes))
+    end,
+    Tls = fun(Size) -> <<23, 3, 3, Size:16, 7:Size/unit:8>> end,
+    ?assert(Check([<<0:32>>, <<0:64>>])),
+    ?assert(Check([Tls(21), Tls(28)])),
+    ?assertNot(Check([<<0:32>>, <<0:32, 1:32, 0>>])),
+    ?assertNot(Check([Tls(21), Tls(40)])).

@@ -11,7 +11,7 @@ newConnection_fitsIntoDistributionsTime_test() ->
     ?assert(usual(join) < ?SETUP_MS),
     ?assert(2 * usual(outage) =< ?SETUP_MS),
     ?assert(usual(ask) + usual(epmd) < ?SETUP_MS),
-    ?assert(usual(ask) + usual(resolve) + 2 * usual(probe) < ?SETUP_MS).
+    ?assert(usual(ask) + usual(resolve_local) + usual(resolve) + 2 * usual(probe) < ?SETUP_MS).
 
 client_outwaitsThePeer_test() ->
     ?assert(usual(join) > of_relay("CALL_PATIENCE") + of_relay("RETURN_PATIENCE")),

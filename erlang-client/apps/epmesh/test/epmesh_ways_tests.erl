@@ -65,6 +65,15 @@ missing_givesUpOnlyIfTheNodeIsNeverListedMeanwhile_test() ->
     ?assertEqual([{give_up, a}], Effects(missing)),
     ?assertEqual([], Effects(unknown)).
 
+reserved_givesUpAsSoonAsTheReservationEnds_test() ->
+    Limit = epmesh_times:ms(missing),
+    Step = fun({At, Fact}, Ways) ->
+        epmesh_ways:step({inquired, (nothing())#{nodes := #{a => Fact}}}, At, Ways)
+    end,
+    {[], Waiting} = steps([{broken, a, ends(target, a)}], 0),
+    Facts = [{1, reserved}, {Limit + 1, reserved}, {Limit + 2, missing}],
+    ?assertMatch({[[], [], [{give_up, a}]], _}, lists:mapfoldl(Step, Waiting, Facts)).
+
 ends(Role, Other) -> #{role => Role, own => own, other => Other, peer => far}.
 
 fails(_Id) -> failed.

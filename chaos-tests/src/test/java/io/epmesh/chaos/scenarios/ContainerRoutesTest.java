@@ -250,6 +250,28 @@ final class ContainerRoutesTest {
         awaitCluster(near, "[app@bbb]");
     }
 
+    /// The restarted peer lists neither node, but has evidence only of the one that has ended.
+    @Test
+    void container_pausedWhileItsPeerRestarts_staysConnected() throws Exception {
+        String[] ticks = {"-kernel", "net_ticktime", Ticks.NEVER};
+        ErlangNode paused = inContainer(container(1), "paused@aaa", PORT, ticks);
+        ErlangNode ended = inContainer(host(9), "ended@bbb", PORT, ticks);
+        ErlangNode far = inContainer(container(2), "far@ccc", PORT, ticks);
+        assertThat(far.reaches("paused@aaa") && far.reaches("ended@bbb")).isTrue();
+        assertThat(far.eval("monitor_node(paused@aaa, true).")).isEqualTo("true");
+
+        container(1).signal("STOP", paused.process());
+        peers.getFirst().stop();
+        ended.kill();
+        peers.getFirst().restart();
+        peers.getFirst().awaitHttp();
+        awaitCluster(far, "[paused@aaa]");
+        container(1).signal("CONT", paused.process());
+
+        assertThat(far.reaches("paused@aaa")).isTrue();
+        assertThat(far.eval("receive Down -> Down after 0 -> none end.")).isEqualTo("none");
+    }
+
     private static Host host(int number) {
         return hosts.host(number);
     }

@@ -1,0 +1,114 @@
+%% Corrects the endpoint of a direct connection in the two cases in which plain Erlang knows better
+%% than the mesh. Runs in the process that connects, and may wait.
+%%
+%% A node of this host is dialled at loopback if its host name resolves there, as on Debian. Such a
+%% connection survives the loss of the network, and some nodes listen nowhere else.
+%%
+%% While this node's peer is down, the cached port of a node may be from before that node's restart.
+%% So the EPMD port of the node's host is asked first.
+-module(epmesh_direct).
+
+-export([address/4, port/3, probe/2, is_loopback/1]).
+
+-import(epmesh_times, [ms/1]).
+
+%% The address to dial for a node that the mesh lists at Listed.
+-spec address(epmesh_codec:raw(), Listed :: inet:ip_address(), inet:port_number(), inet | inet6) ->
+    inet:ip_address().
+address(Record, Listed, Port, Family) ->
+    case is_loopback(Listed) of
+        true -> Listed;
+        false -> prefer_loopback(epmesh_entry_codec:node_info(Record), Listed, Port, Family)
+    end.
+
+prefer_loopback(#{node := Node} = Entry, Listed, Port, Family) ->
+    Route = route(Entry, Listed, Family),
+    [_Name, Host] = binary:split(Node, <<"@">>),
+    case Route =/= remote andalso epmesh_resolver:address(Host, Family, ms(resolve_local)) of
+        {ok, Named} ->
+            case is_loopback(Named) andalso listens(Entry, Route, Named, Port) of
+                true -> Named;
+                false -> Listed
+            end;
+        _ ->
+            Listed
+    end.
+
+%% A mapping's explicit address stays as it was given. In a container, loopback is not the host's.
+route(#{explicit_host := true}, _Address, _Family) ->
+    remote;
+route(#{source := Source, peer := Peer}, Address, Family) ->
+    MayBeHere = Source =:= mapping orelse Peer =:= epmesh_kept:peer_id(),
+    case MayBeHere andalso not epmesh_container:is_inside() of
+        true -> system_route(Address, Family);
+        false -> remote
+    end.
+
+%% Connecting a UDP socket sends nothing, but makes the kernel choose a source address. There is no
+%% route to an address that this host has just lost.
+system_route(Address, Family) ->
+    case gen_udp:open(0, [Family, {active, false}]) of
+        {ok, Socket} ->
+            Source = gen_udp:connect(Socket, Address, 9) =:= ok andalso inet:sockname(Socket),
+            ok = gen_udp:close(Socket),
+            case Source of
+                {ok, {Address, _}} -> local;
+                {ok, _} -> remote;
+                _ -> none
+            end;
+        {error, _OutOfDescriptors} ->
+            remote
+    end.
+
+%% A C node may not tolerate a connection that says nothing. So it is dialled at loopback only if
+%% the listed address is useless.
+listens(#{may_ask := true}, _Route, Address, Port) -> probe(Address, Port) =:= open;
+listens(#{may_ask := false}, Route, _Address, _Port) -> Route =:= none.
+
+-spec is_loopback(inet:ip_address()) -> boolean().
+is_loopback({127, _, _, _}) -> true;
+is_loopback({0, 0, 0, 0, 0, 16#ffff, High, _}) -> High bsr 8 =:= 127;
+is_loopback(Address) -> Address =:= {0, 0, 0, 0, 0, 0, 0, 1}.
+
+%% Finds out whether a port accepts connections.
+-spec probe(inet:ip_address(), inet:port_number()) -> open | closed | silent.
+probe(Address, Port) ->
+    case gen_tcp:connect(Address, Port, [{active, false}], ms(probe)) of
+        {ok, Socket} ->
+            ok = gen_tcp:close(Socket),
+            open;
+        {error, timeout} ->
+            silent;
+        {error, _} ->
+            closed
+    end.
+
+%% The port to dial for a node that the cached names have at Address and Cached.
+-spec port(epmesh_codec:raw(), inet:ip_address() | string(), Cached :: inet:port_number()) ->
+    inet:port_number().
+port(Record, Address, Cached) ->
+    Outage = epmesh_kept:outage(),
+    case Outage =/= undefined andalso epmesh_entry_codec:node_info(Record) of
+        #{node := Node, peer := Peer} when is_binary(Peer) ->
+            case has_epmd(Peer, Outage) andalso ask_epmd(Node, Address) of
+                {port, Port} -> Port;
+                _NoAnswer -> Cached
+            end;
+        _UpToDateOrMapped ->
+            Cached
+    end.
+
+%% The EPMD port of this host is the peer that is down, unless Erlang's epmd has replaced it.
+has_epmd(Peer, Outage) ->
+    Peer =/= epmesh_kept:peer_id() orelse Outage =:= plain_epmd.
+
+%% Only a peer finds the full name. Its answer is then the node's own port, even if it has a relay.
+ask_epmd(Node, Address) ->
+    [Name, _Host] = binary:split(Node, <<"@">>),
+    Epmd = {Address, epmesh_connector:epmd_port()},
+    epmesh_resolver:within(ms(current_port), fun() ->
+        case epmesh_plain:port(Epmd, Node) of
+            unknown -> epmesh_plain:port(Epmd, Name);
+            Found -> Found
+        end
+    end).

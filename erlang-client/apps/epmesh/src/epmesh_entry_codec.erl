@@ -1,0 +1,129 @@
+%% Decodes the records for nodes, peers and mappings in the answers of a peer. As in epmesh_codec,
+%% a reader returns the value and the remaining bytes, or throws {malformed, Text}.
+-module(epmesh_entry_codec).
+
+-export([node_record/1, node_info/1, local_endpoint/2, peer/1, mapping/1, address/1]).
+
+-import(epmesh_fields, [record/1, string_field/1, optional_field/2, list/2, choice/2, bool/1]).
+-import(epmesh_fields, [u8/1, u16/1, u32/1, i64/1, malformed/2]).
+
+%% EPMD's NodeType of Erlang nodes, including hidden ones.
+-define(NORMAL, 77).
+
+-type node_record() :: epmesh_codec:node_record().
+
+%% Decodes what lookups need, and keeps the record: as maps, a table would be ten times as large.
+-spec node_record(binary()) -> {node_record(), Rest :: binary()}.
+node_record(Bytes) ->
+    {Record, Rest} = record(Bytes),
+    #{node := Node, address := Address, port := Port, version := Version} = node_info(Record),
+    %% Copied, because these are small parts of a frame of up to a megabyte.
+    {{binary:copy(Node), {Address, Port, Version}, binary:copy(Record)}, Rest}.
+
+%% Decodes all of a name's record.
+-spec node_info(epmesh_codec:raw()) -> epmesh_codec:node_info().
+node_info(Record) ->
+    element(1, node_fields(Record)).
+
+%% A name as a node dials it that runs on the host of this peer.
+-spec local_endpoint(node_record(), Peer :: binary()) -> node_record().
+local_endpoint({Node, {_, Port, Version}, Record} = Listed, Peer) ->
+    case node_fields(Record) of
+        {#{peer := Peer}, <<_, _/bits>> = Local} -> {Node, {address(Local), Port, Version}, Record};
+        _ -> Listed
+    end.
+
+node_fields(Record) ->
+    {Node, R1} = string_field(Record),
+    {HostIs, R2} = choice(R1, [verified, assumed]),
+    {Address, R3} = string_field(R2),
+    {Port, R4} = u16(R3),
+    {Type, R5} = u8(R4),
+    {Source, R6} = choice(R5, [live, adopted, mapping, static]),
+    {State, R7} = choice(R6, [up, orphaned]),
+    {Peer, R8} = optional_field(R7, fun epmesh_fields:string_field/1),
+    {Creation, R9} = optional_field(R8, fun epmesh_fields:u32/1),
+    {Since, R10} = i64(R9),
+    {Highest, R11} = u16(R10),
+    {_Lowest, R12} = u16(R11),
+    {_Protocol, R13} = u8(R12),
+    {Standing, R14} = choice(R13, [sole, winner, loser]),
+    Info = #{
+        node => Node,
+        address => address(Address),
+        port => Port,
+        version => version(Highest),
+        source => Source,
+        state => State,
+        type => type(Type),
+        host_is => HostIs,
+        peer => Peer,
+        creation => Creation,
+        since => Since,
+        conflicting => Standing =/= sole,
+        may_ask => may_ask(R14, Type)
+    },
+    case local_address(R14) of
+        {Local, <<1, _/bits>>} -> {Info#{explicit_host => true}, Local};
+        {Local, _} -> {Info, Local}
+    end.
+
+local_address(<<_MayAsk, Fields/bits>>) when Fields =/= <<>> -> string_field(Fields);
+local_address(_Absent) -> {<<>>, <<>>}.
+
+may_ask(<<Flag, _/bits>>, _Type) -> Flag =/= 0;
+may_ask(<<>>, Type) -> Type =:= ?NORMAL.
+
+%% The handshake version to start with: nodes before OTP 23 only speak 5.
+version(Highest) when Highest >= 6 -> 6;
+version(_) -> 5.
+
+type(?NORMAL) -> normal;
+type(72) -> hidden;
+type(Other) -> malformed("node type ~b (expected: 77 or 72)", [Other]).
+
+-spec peer(binary()) -> {epmesh_codec:peer(), Rest :: binary()}.
+peer(Bytes) ->
+    {Record, Rest} = record(Bytes),
+    {Id, R1} = string_field(Record),
+    {Hosts, R2} = list(R1, fun epmesh_fields:string_field/1),
+    {State, R3} = choice(R2, [up, orphaned, left, quarantined]),
+    {Advertise, R4} = list(R3, fun epmesh_fields:string_field/1),
+    {_EpmdPort, R5} = u16(R4),
+    {_GossipAddress, R6} = string_field(R5),
+    {_Version, R7} = string_field(R6),
+    {_Incarnation, R8} = i64(R7),
+    {_Names, R9} = u32(R8),
+    {_LastHeard, R10} = optional_field(R9, fun epmesh_fields:i64/1),
+    {Self, _} = bool(R10),
+    {#{id => Id, hosts => Hosts, advertise => Advertise, state => State, self => Self}, Rest}.
+
+-spec mapping(binary()) -> {epmesh_codec:mapping(), Rest :: binary()}.
+mapping(Bytes) ->
+    {Record, Rest} = record(Bytes),
+    {Node, R1} = string_field(Record),
+    {Host, R2} = optional_field(R1, fun epmesh_fields:string_field/1),
+    {Rival, R3} = rival_fields(R2),
+    {Rivals, _} = list(R3, fun rival/1),
+    {Rival#{node => Node, host => Host, conflicts => Rivals}, Rest}.
+
+rival(Bytes) ->
+    {Record, Rest} = record(Bytes),
+    {Rival, _} = rival_fields(Record),
+    {Rival, Rest}.
+
+rival_fields(Bytes) ->
+    {Address, R1} = string_field(Bytes),
+    {Port, R2} = u16(R1),
+    {Writer, R3} = optional_field(R2, fun epmesh_fields:string_field/1),
+    {When, R4} = i64(R3),
+    {#{address => address(Address), port => Port, writer => Writer, since => When}, R4}.
+
+%% An address literal as an inet address, otherwise the host name that the peer sent instead.
+-spec address(binary()) -> inet:ip_address() | string().
+address(Text) ->
+    String = binary_to_list(Text),
+    case inet:parse_strict_address(String) of
+        {ok, Address} -> Address;
+        {error, einval} -> String
+    end.

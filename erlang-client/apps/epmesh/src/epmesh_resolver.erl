@@ -1,0 +1,62 @@
+%% Resolves host names with a timeout that works. OTP's native resolver ignores the timeouts of
+%% inet:getaddr/3 and gen_tcp:connect/4, so the client passes no host name to those functions.
+-module(epmesh_resolver).
+
+-export([address/3, connect/4, within/2]).
+
+-import(epmesh_times, [ms/1]).
+
+-type host() :: inet:ip_address() | inet:hostname() | binary().
+
+-spec address(host(), inet | inet6, timeout()) -> {ok, inet:ip_address()} | {error, term()}.
+address(Host, Family, Timeout) ->
+    case addresses(Host, Family, Timeout) of
+        {ok, [First | _]} -> {ok, First};
+        {error, _} = Error -> Error
+    end.
+
+addresses(Host, Family, Timeout) when is_binary(Host) ->
+    addresses(binary_to_list(Host), Family, Timeout);
+addresses(Host, Family, Timeout) ->
+    within(Timeout, fun() -> inet:getaddrs(Host, Family) end).
+
+%% Like gen_tcp:connect/4. The timeout applies to each address of a name.
+-spec connect(host(), inet:port_number(), list(), timeout()) ->
+    {ok, gen_tcp:socket()} | {error, term()}.
+connect(Address, Port, Options, Timeout) when is_tuple(Address) ->
+    gen_tcp:connect(Address, Port, Options, Timeout);
+connect(Name, Port, Options, Timeout) ->
+    case addresses(Name, family(), ms(resolve_required)) of
+        {ok, Addresses} -> connect_first(Addresses, Port, Options, Timeout);
+        {error, _} = Error -> Error
+    end.
+
+%% gen_tcp resolves names to IPv6 addresses if the inetrc has {tcp, inet6_tcp}.
+family() ->
+    (inet_db:tcp_module()):family().
+
+connect_first([Address | Others], Port, Options, Timeout) ->
+    case gen_tcp:connect(Address, Port, Options, Timeout) of
+        {error, _} when Others =/= [] -> connect_first(Others, Port, Options, Timeout);
+        Result -> Result
+    end.
+
+%% Runs a request that may wait forever in a separate process, whose end closes its sockets.
+-spec within(timeout(), fun(() -> Answer)) -> Answer | {error, term()}.
+within(Timeout, Ask) ->
+    {Pid, Mon} = spawn_monitor(fun() -> exit({answer, try_ask(Ask)}) end),
+    receive
+        {'DOWN', Mon, process, Pid, {answer, Answer}} -> Answer;
+        {'DOWN', Mon, process, Pid, Reason} -> {error, Reason}
+    after Timeout ->
+        true = erlang:demonitor(Mon, [flush]),
+        true = exit(Pid, kill),
+        {error, timeout}
+    end.
+
+try_ask(Ask) ->
+    try
+        Ask()
+    catch
+        _:Reason -> {error, Reason}
+    end.
