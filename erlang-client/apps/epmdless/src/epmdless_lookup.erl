@@ -6,7 +6,7 @@
 %% has two networks, and only an attempt to connect tells which.
 -module(epmdless_lookup).
 
--export([address_please/4, plain_address/4, port_please/4, dialled/3]).
+-export([address_please/4, plain_address/4, port_please/4]).
 
 -export_type([found/0, port_found/0]).
 
@@ -43,61 +43,129 @@ checked(Found, _Change, _Family) ->
 
 place(Name, Host, Family, Fallback, InMesh) ->
     case own(Name, Host, Family) of
-        unmapped -> by_name(Name, Host, Family, Fallback, InMesh(Name, Host, Family));
+        unmapped -> unmapped(Name, Host, Family, Fallback, InMesh);
         mesh -> InMesh(Name, Host, Family);
         removed -> epmesh_lookup:resolve(Host, Family);
         Found -> Found
     end.
 
-%% A port other than the entry's is that of a relay, which must not be bypassed.
-by_name(Name, Host, Family, Fallback, {ok, _, Port, _} = InMesh) ->
+unmapped(Name, Host, Family, Fallback, InMesh) ->
+    case tunnel_port(Name, Host) of
+        {ok, Port} -> named(Host, Port, Family);
+        error -> by_name(Name, Host, Family, Fallback, InMesh(Name, Host, Family))
+    end.
+
+%% A shell with EPMDLESS_REMSH_PORT for a name such as app@127.0.0.1 means whatever is at that port.
+tunnel_port(Name, Host) ->
+    IsShell = epmesh_self:listener() =:= undefined andalso not epmesh_self:is_forwarded(),
+    case IsShell andalso epmesh_text:full_name(Name, Host) of
+        {ok, Node} ->
+            case epmesh_lookup:loopback_host(Node) of
+                {ok, _} -> epmdless_port:remsh();
+                error -> error
+            end;
+        _ ->
+            error
+    end.
+
+by_name(Name, Host, Family, Fallback, {ok, _, _, _} = InMesh) ->
     {ok, Node} = epmesh_text:full_name(Name, Host),
     case not epmesh_self:is_forwarded() andalso epmesh_directory:lookup(Node) of
-        {ok, #{port := Port} = Entry} -> against_name(Entry, Host, Family, Fallback, InMesh);
-        _ -> InMesh
+        {ok, Entry} ->
+            case is_relay(InMesh, Entry) of
+                true -> InMesh;
+                false -> against_name(Entry, Host, Family, Fallback, InMesh)
+            end;
+        _ ->
+            InMesh
     end;
 by_name(_Name, _Host, _Family, _Fallback, NotInMesh) ->
     NotInMesh.
 
+%% A relay must not be bypassed. Its listeners are on loopback, at other ports than the node's.
+is_relay({ok, Address, Port, _}, #{port := Listed}) ->
+    Port =/= Listed andalso epmesh_direct:is_loopback(Address).
+
 against_name(#{source := mapping}, _Host, _Family, none, InMesh) ->
     InMesh;
-%% The original's port counts only if the mapping is outdated.
-against_name(#{source := mapping, port := Port}, Host, Family, {_, Other}, InMesh) when
-    Other =/= Port
+%% A mapping with its own address or port comes first. What the original would dial counts only if
+%% that mapping is outdated.
+against_name(#{source := mapping, port := Port} = Entry, Host, Family, {_, Common}, InMesh) when
+    Common =/= Port; is_map_key(explicit_host, Entry)
 ->
-    case probe(InMesh, Family) of
+    case probe(InMesh) of
         open -> InMesh;
-        _ -> if_open(named(Host, Other, 6, Family), InMesh, Family)
+        _ -> fall_back(Host, InMesh, if_open(named(Host, Common, Family), InMesh))
     end;
 %% A C node may not tolerate a connection that says nothing.
 against_name(#{type := hidden}, _Host, _Family, _Fallback, InMesh) ->
     InMesh;
 against_name(_Entry, Host, Family, _Fallback, {ok, _, Port, Version} = InMesh) ->
-    case named(Host, Port, Version, Family) of
+    case at_port(resolve_or_use(Host, Family, InMesh), Port, Version) of
         {error, _} ->
             InMesh;
         InMesh ->
             InMesh;
         Named ->
-            case gives_way(Named, InMesh, Family) of
-                true -> InMesh;
+            case gives_way(Named, InMesh) of
+                true -> fall_back(Host, Named, InMesh);
                 false -> Named
             end
     end.
 
-if_open(Place, Otherwise, Family) ->
-    case probe(Place, Family) of
+%% Returns the second choice, and warns if that may be in another network than the first.
+fall_back(Host, {ok, First, _, _}, {ok, Second, _, _} = Place) when First =/= Second ->
+    warn(Host, ["nothing answers at ", inet:ntoa(First)], Second),
+    Place;
+fall_back(_Host, _First, Place) ->
+    Place.
+
+%% Resolves a name. A slow name server is only waited for if the known place does not answer either.
+resolve_or_use(Host, Family, Known) ->
+    Answer = epmesh_resolver:address(Host, Family, ms(resolve)),
+    case Answer =:= {error, timeout} andalso probe(Known) of
+        false ->
+            Answer;
+        open ->
+            _ = spawn(fun() -> check_late_answer(Host, Family, Known) end),
+            Answer;
+        _ ->
+            %% OTP's resolver joins this request to the query that is still open.
+            epmesh_lookup:resolve(Host, Family)
+    end.
+
+%% Only the answer of a slow name server shows whether the name is in another network.
+check_late_answer(Host, Family, {ok, Dialled, _, _}) ->
+    case epmesh_resolver:address(Host, Family, ms(resolve_required)) of
+        {ok, Named} when Named =/= Dialled ->
+            warn(Host, ["the name server was too slow to answer with ", inet:ntoa(Named)], Dialled);
+        _SameOrNone ->
+            ok
+    end.
+
+%% A connection within this host uses no network.
+warn(Host, Why, Address) ->
+    IsRemote = not epmesh_container:is_own_address(Address),
+    _ =
+        IsRemote andalso epmesh_kept:is_first_warning({fall_back, Host, Address}) andalso
+            logger:warning(
+                "epmesh: using ~s for a node on ~0tp, because ~s. That may be another network. "
+                "If a node must be reached in one network only, let it listen only there.",
+                [inet:ntoa(Address), Host, Why]
+            ),
+    ok.
+
+if_open(Place, Otherwise) ->
+    case probe(Place) of
         open -> Place;
         _ -> Otherwise
     end.
 
-named(Host, Port, Version, Family) when is_binary(Host) ->
-    named(binary_to_list(Host), Port, Version, Family);
-named(Host, Port, Version, Family) ->
-    case inet:getaddr(Host, Family, ms(resolve)) of
-        {ok, Address} -> not_own({ok, Address, Port, Version});
-        {error, _} = Error -> Error
-    end.
+named(Host, Port, Family) ->
+    at_port(epmesh_lookup:resolve(Host, Family), Port, 6).
+
+at_port({ok, Address}, Port, Version) -> not_own({ok, Address, Port, Version});
+at_port({error, _} = Error, _Port, _Version) -> Error.
 
 %% A node that dials itself waits for net_setuptime.
 not_own({ok, Address, Port, _} = Found) ->
@@ -121,21 +189,6 @@ listens_at(Address) ->
             lists:member(Address, [{127, 0, 0, 1}, {0, 0, 0, 0, 0, 0, 0, 1}]);
         Bound ->
             Bound =:= Address
-    end.
-
-%% The address at which this node dials the port of a mapping of the mesh, apart from any relay.
--spec dialled(epmesh:mapping(), inet | inet6, fallback()) -> inet:ip_address() | string().
-dialled(#{node := Node, address := Listed, port := Port}, Family, Fallback) ->
-    [Name, Host] = binary:split(Node, <<"@">>),
-    InMesh = epmesh_lookup:reach({Listed, Port, 6}, Family),
-    Found =
-        case {own(Name, Host, Family), Fallback} of
-            {unmapped, {_, Port}} -> by_name(Name, Host, Family, Fallback, InMesh);
-            {Own, _} -> Own
-        end,
-    case Found of
-        {ok, Address, Port, _} when Found =/= InMesh -> Address;
-        _ -> Listed
     end.
 
 with_port(Name, {ok, Address}, Fallback) ->
@@ -222,12 +275,12 @@ decide(#{to := #{port := Port} = To} = Change, Entry, Host, Family) ->
             mesh;
         #{port := Port, address := Other} ->
             case means_the_same(Change, Entry) of
-                true -> either(Own, epmesh_lookup:reach({Other, Port, 6}, Family), Family);
+                true -> either(Host, Own, epmesh_lookup:reach({Other, Port, 6}, Family));
                 false -> Own
             end;
         #{source := Source} when Source =:= live; Source =:= adopted ->
             %% Another port than the registered one is a forwarded port, or is outdated.
-            if_open(Own, mesh, Family);
+            if_open(Own, mesh);
         _ ->
             Own
     end.
@@ -240,41 +293,35 @@ means_the_same(#{before := Before}, Entry) -> Entry =/= Before.
 
 %% epmdless would dial the own address. With a relay the mesh's comes first, so that rules apply,
 %% and the relay may reach an address that this node does not.
-either(Own, InMesh, Family) ->
+either(Host, Own, InMesh) ->
+    HasRelay = epmesh_kept:asks_for_routes(),
     TakesMesh =
-        case epmesh_kept:asks_for_routes() of
-            true -> probe(InMesh, Family) =:= open orelse probe(Own, Family) =/= open;
-            false -> gives_way(Own, InMesh, Family)
+        case HasRelay of
+            true -> probe(InMesh) =:= open orelse probe(Own) =/= open;
+            false -> gives_way(Own, InMesh)
         end,
     case TakesMesh of
-        true -> mesh;
-        false -> Own
+        true ->
+            _ = HasRelay orelse fall_back(Host, Own, InMesh),
+            mesh;
+        false ->
+            Own
     end.
 
-gives_way(Preferred, Other, Family) ->
-    case probe(Preferred, Family) of
+gives_way(Preferred, Other) ->
+    case probe(Preferred) of
         open -> false;
         closed -> true;
         %% It may only be slow.
-        silent -> probe(Other, Family) =:= open
+        silent -> probe(Other) =:= open
     end.
 
-probe({ok, Address, Port, _Version}, Family) ->
-    case gen_tcp:connect(Address, Port, [Family, {active, false}], ms(probe)) of
-        {ok, Socket} ->
-            ok = gen_tcp:close(Socket),
-            open;
-        {error, timeout} ->
-            silent;
-        {error, _} ->
-            closed
-    end;
-probe({error, _}, _Family) ->
-    closed.
+probe({ok, Address, Port, _Version}) -> epmesh_direct:probe(Address, Port);
+probe({error, _}) -> closed.
 
 %% epmdless resolves the host in a node's name at each connection.
-address(#{host := undefined, address := Before}, Host, Family) ->
-    case epmesh_lookup:resolve(Host, Family) of
+address(#{host := undefined, address := Before, port := Port}, Host, Family) ->
+    case resolve_or_use(Host, Family, epmesh_lookup:reach({Before, Port, 6}, Family)) of
         {ok, Address} -> Address;
         {error, _} -> Before
     end;

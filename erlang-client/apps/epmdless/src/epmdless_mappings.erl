@@ -80,25 +80,13 @@ list() ->
                 %% A new peer may never have had it.
                 ({Node, #{shared := {Id, _}}}) -> Id =/= Peer andalso not is_map_key(Node, InMesh)
             end,
-            with_own(as_dialled(Mappings), lists:filter(Lacks, listable()));
+            with_own(Mappings, lists:filter(Lacks, listable()));
         {error, _} ->
             Known = [Entry || #{source := mapping} = Entry <- epmesh_names:all()],
-            with_own(as_dialled(Known), listable());
+            with_own(Known, listable());
         false ->
             with_mappings(fun(Mappings) -> with_own(Mappings, []) end)
     end.
-
-%% In parallel, since each may wait for the resolver or for a host.
-as_dialled(Mappings) ->
-    Fallback = epmdless_port:fallback(net_kernel:epmd_module()),
-    Family =
-        case epmesh_self:listener() of
-            #{family := Own} -> Own;
-            undefined -> inet
-        end,
-    Dialled = fun(It) -> It#{address := epmdless_lookup:dialled(It, Family, Fallback)} end,
-    Requests = [erpc:send_request(node(), erlang, apply, [Dialled, [It]]) || It <- Mappings],
-    lists:map(fun erpc:receive_response/1, Requests).
 
 listable() ->
     [Own || {_, #{to := To}} = Own <- epmdless_own:all(), is_listable(To)].
@@ -173,7 +161,7 @@ resolve(Host) ->
 resolve(_Name, []) ->
     undefined;
 resolve(Name, [Family | Others]) ->
-    case inet:getaddr(Name, Family) of
+    case epmesh_resolver:address(Name, Family, epmesh_times:ms(resolve_required)) of
         {ok, Address} -> Address;
         {error, _} -> resolve(Name, Others)
     end.

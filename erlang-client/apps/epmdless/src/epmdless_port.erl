@@ -1,7 +1,7 @@
 %% The ports in epmdless's environment variables and flags.
 -module(epmdless_port).
 
--export([dist/0, proto/0, fallback/1]).
+-export([dist/0, proto/0, remsh/0, fallback/1]).
 
 -export_type([fallback/0]).
 
@@ -19,10 +19,15 @@ dist() ->
 proto() ->
     read("EPMDLESS_DIST_PORT").
 
+%% The port of the node that a remote shell is meant for.
+-spec remsh() -> given().
+remsh() ->
+    read("EPMDLESS_REMSH_PORT").
+
 %% The port at which an epmd module expects the nodes that it does not know.
 -spec fallback(epmdless_client | epmdless_static) -> fallback().
 fallback(epmdless_client) ->
-    case {first([read("EPMDLESS_REMSH_PORT"), dist()]), flag()} of
+    case {first([remsh(), dist()]), flag()} of
         {{ok, Port}, error} -> {guess, Port};
         %% With -erl_epmd_port no epmd is asked, and the flag's port would pass for its answer.
         {{ok, Port}, {ok, _}} -> {fixed, Port};

@@ -12,6 +12,7 @@ all() ->
         variablePorts_addNodeOnOneNode_makesAFullMesh,
         setNodes_replacesTheOwnMappings,
         remoteShell_takesThePortFromTheEnvironment,
+        remoteShell_withThePortOfATunnel_ignoresALocalNodeOfThatName,
         staticPort_isThatOfEveryNode,
         protoDist_takesItsPort,
         protoDist_takesItsTransport,
@@ -28,6 +29,8 @@ all() ->
         twoAddresses_theOwnCountsWhileItAccepts,
         twoAddresses_ofARegisteredNode_theOwnCounts,
         twoAddresses_withoutAnOwnMapping_theNameCounts,
+        resolverHangs_isAwaitedOnlyIfTheKnownAddressIsDead,
+        nameLeadsNowhere_fallsBackWithOneWarning,
         outdatedMapping_givesWayToTheCommonPort,
         lonePeerLosesItsData_mappingsAreSharedAgain,
         peerOfAMeshLosesItsData_aRemovalHolds,
@@ -136,6 +139,22 @@ remoteShell_takesThePortFromTheEnvironment(Config) ->
     ?assertEqual({0, <<"pang">>}, Ask("ERL_DIST_PORT", epmesh_world:free_port(), Deaf)),
     %% A node that dialled itself would log that, and wait for net_setuptime.
     ?assertEqual({0, <<"pang">>}, Ask("ERL_DIST_PORT", epmesh_world:free_port(), [])).
+
+remoteShell_withThePortOfATunnel_ignoresALocalNodeOfThatName(Config) ->
+    [Port, Nobody, Tunnel, Closed] = [epmesh_world:free_port() || _ <- lists:seq(1, 4)],
+    _ = epmesh_world:peer(?config(dir, Config), Port),
+    _Local = start(Config, Port, app, epmesh_epmd, []),
+    #{pid := Far} = start(Config, Nobody, app, epmdless_client, [{"ERL_DIST_PORT", str(Tunnel)}]),
+    Reached = fun(Module, Env, Flags) ->
+        Shell = start(Config, Port, shell, Module, Env, ["-dist_listen", "false" | Flags]),
+        Pid = epmesh_world:call(Shell, {rpc, call, [app@localhost, os, getpid, []]}),
+        ok = epmesh_world:stop(Shell),
+        Pid
+    end,
+    ?assertEqual(str(Far), Reached(epmesh_epmd, [], ["-erl_epmd_port", str(Tunnel)])),
+    ?assertEqual(str(Far), Reached(epmdless_static, [], ["-erl_epmd_port", str(Tunnel)])),
+    ?assertEqual(str(Far), Reached(epmdless_client, [{"EPMDLESS_REMSH_PORT", str(Tunnel)}], [])),
+    ?assertEqual({badrpc, nodedown}, Reached(epmesh_epmd, [], ["-erl_epmd_port", str(Closed)])).
 
 staticPort_isThatOfEveryNode(Config) ->
     Port = str(epmesh_world:free_port()),
@@ -392,7 +411,7 @@ twoAddresses_theOwnCountsWhileItAccepts(Config) ->
     InMesh = in_table(A, <<"b@localhost">>),
     ?assertNotEqual(Own, InMesh),
     ?assertEqual({Own, BPort}, place(A, "b")),
-    ?assertEqual([{{"b", Own}, {"localhost", BPort}}], dist(A, list_nodes, [])),
+    ?assertEqual([{{"b", InMesh}, {"localhost", BPort}}], dist(A, list_nodes, [])),
 
     %% The host has moved, and only the mesh knows. To repeat the mapping changes nothing.
     ok = gen_tcp:close(Listen),
@@ -432,17 +451,55 @@ twoAddresses_withoutAnOwnMapping_theNameCounts(Config) ->
     ?assertNotEqual(Named, in_table(A, <<"b@localhost">>)),
     ?assertEqual({Named, BPort}, place(A, "b")),
 
-    %% Another node's mapping at the common port.
+    %% Another node's mappings at the common port: only an explicit address comes before the name.
     ok = dist(B, add_node, [c@localhost, "127.0.0.3", BPort]),
-    _ = in_table(A, <<"c@localhost">>),
-    ?assertEqual({Named, BPort}, place(A, "c")),
-    ?assertEqual([{{"c", Named}, {"localhost", BPort}}], dist(A, list_nodes, [])),
+    Explicit = in_table(A, <<"c@localhost">>),
+    ?assertEqual({{127, 0, 0, 3}, BPort}, place(A, "c")),
+    ?assertEqual([{{"c", Explicit}, {"localhost", BPort}}], dist(A, list_nodes, [])),
+    ok = dist(B, add_node, [e@localhost, BPort]),
+    ?assertNotEqual(Named, in_table(A, <<"e@localhost">>)),
+    ?assertEqual({Named, BPort}, place(A, "e")),
 
     %% Where the original would not connect, the mesh's address counts.
     Bound = ["-kernel", "inet_dist_use_interface", address("127.0.0.1")],
     _ = start(Config, Port, d, epmdless_client, [], Bound),
     _ = in_table(A, <<"d@localhost">>),
     ?assertEqual(pong, ping(A, d@localhost)).
+
+resolverHangs_isAwaitedOnlyIfTheKnownAddressIsDead(Config) ->
+    Port = epmesh_world:free_port(),
+    _ = epmesh_world:peer(?config(dir, Config), Port),
+    A = start(Config, Port, a, epmdless_client, []),
+    Before = resolves_localhost(A, {127, 0, 0, 2}),
+    {ok, Listen} = gen_tcp:listen(0, [{ip, Before}, {backlog, 128}]),
+    {ok, BPort} = inet:port(Listen),
+    ok = dist(A, add_node, [b@localhost, BPort]),
+    _ = in_table(A, <<"b@localhost">>),
+    ok = epmesh_world:call(A, {inet_db, set_lookup, [[native]]}),
+    {ok, Now} = epmesh_world:call(A, {inet, getaddr, ["localhost", inet]}),
+    ok = epmesh_world:call(A, {sys, suspend, [inet_gethost_native, infinity]}),
+    ?assertEqual([{"b", BPort}], ports(A)),
+    ok = epmesh_world:give_deadlines(A, #{resolve => 1}),
+    ?assertEqual({Before, BPort}, place(A, "b")),
+
+    ok = gen_tcp:close(Listen),
+    Resume = [?SHORT, sys, resume, [inet_gethost_native]],
+    {ok, _} = epmesh_world:call(A, {timer, apply_after, Resume}),
+    ?assertEqual({Now, BPort}, place(A, "b")).
+
+%% Nothing connects to the advertised address, which is one for documentation.
+nameLeadsNowhere_fallsBackWithOneWarning(Config) ->
+    Port = epmesh_world:free_port(),
+    Flags = ["--gossip-port", "0", "--host-name", "db", "--advertise", "192.0.2.7"],
+    _ = new_peer(Config, Port, Flags),
+    A = start(Config, Port, a, epmdless_client, [{"EPMDLESS_REMSH_PORT", "8001"}]),
+    ok = mesh(A, add_node, [b@db, 8001]),
+    InMesh = in_table(A, <<"b@db">>),
+    Ask = {epmdless_client, address_please, ["b", "db", inet]},
+    ok = epmesh_world:call(A, {inet_db, set_lookup, [[file]]}),
+    ok = epmesh_world:call(A, {inet_db, add_host, [{127, 0, 0, 2}, ["db"]]}),
+    [?assertEqual({ok, InMesh, 8001, 6}, epmesh_world:call(A, Ask)) || _ <- [first, second]],
+    logged_once(A, "using 192.0.2.7 for a node on \"db\", because nothing answers at 127.0.0.2").
 
 outdatedMapping_givesWayToTheCommonPort(Config) ->
     [Port, Nobody, Common, Old] = [epmesh_world:free_port() || _ <- [peer, nobody, common, old]],
