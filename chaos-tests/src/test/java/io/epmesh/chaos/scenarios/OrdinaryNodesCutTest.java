@@ -10,6 +10,7 @@ import io.epmesh.chaos.hosts.ErlangNode;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Hosts;
 import io.epmesh.chaos.hosts.Peer;
+import io.epmesh.chaos.hosts.Ticks;
 import io.epmesh.chaos.hosts.Timed;
 import io.epmesh.chaos.hosts.Timing;
 import io.epmesh.testkit.Cut;
@@ -47,7 +48,20 @@ final class OrdinaryNodesCutTest {
         for (Host host : hosts.all()) {
             // The open ports of hosts that confine their nodes; no distribution port is open.
             host.acceptOnly("4369", "4370", "4372", "29000:29009");
-            NODES.add(ErlangNode.start(host, "b", 9100));
+            for (String name : List.of("a", "b")) {
+                int port = 9100 + NODES.size();
+                NODES.add(
+                        ErlangNode.start(
+                                host,
+                                name,
+                                port,
+                                "-kernel",
+                                "net_ticktime",
+                                Ticks.SHORT,
+                                // otherwise Erlang itself disconnects others once one pair is cut
+                                "prevent_overlapping_partitions",
+                                "false"));
+            }
         }
     }
 
@@ -59,10 +73,37 @@ final class OrdinaryNodesCutTest {
         }
     }
 
+    @Test
+    @Timed
+    void cut_partsThePairAlone_andMendsItself() throws Exception {
+        ErlangNode a1 = NODES.get(0);
+        ErlangNode b1 = NODES.get(1);
+        for (String other : List.of("a@h2", "b@h2")) {
+            assertThat(a1.reaches(other)).isTrue();
+            assertThat(b1.reaches(other)).isTrue();
+        }
+        eventually().untilAsserted(() -> checkCables("a@h1 a@h2", "b@h1 a@h2"));
+
+        hosts.host(2).epmesh("cut", "a@h1", "a@h2", "--for", "1h").orFailUnlessLate();
+
+        eventually()
+                .untilAsserted(() -> {
+                    Ticks.passWhereStalled(hosts.all(), NODES);
+                    assertThat(connected(a1)).doesNotContain("a@h2");
+                });
+        assertThat(connected(a1)).contains("b@h2");
+        assertThat(connected(b1)).contains("a@h2");
+
+        // It replaces the first rule. Its exit code says whether a broken cable is left.
+        assertThat(hosts.host(2).epmesh("cut", "a@h1", "a@h2", "--for", "1s").out())
+                .containsPattern("^cut .* for 1s\n");
+        eventually().untilAsserted(() -> assertThat(a1.reaches("a@h2")).isTrue());
+    }
+
     /// The cables end with their peer, but the nodes keep running.
     @Test
     void peerIsKilledAndStarted_nodesConnectAgain() throws Exception {
-        ErlangNode b1 = NODES.getFirst();
+        ErlangNode b1 = NODES.get(1);
         assertThat(b1.reaches("b@h2")).isTrue();
         Peer peer = PEERS.get(1);
         peer.kill();
