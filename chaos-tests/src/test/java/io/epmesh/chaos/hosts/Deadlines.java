@@ -14,8 +14,9 @@ public final class Deadlines {
     /// A shell command that gives the client its usual deadlines again, for a peer that is frozen.
     public static final String USUAL_FOR_CLIENT = "export ERL_ZFLAGS='%s'\n".formatted(OTHER_FLAGS);
 
-    /// `bin/verify --long` sets properties such as `epmesh.join.long`.
-    private static final boolean ARE_USUAL =
+    /// Whether the usual deadlines apply. `bin/verify --long` sets properties such as
+    /// `epmesh.join.long`.
+    public static final boolean ARE_USUAL =
             Timing.DECIDES
                     || System.getProperties().stringPropertyNames().stream()
                             .anyMatch(it -> it.matches("epmesh\\..*\\.long"));

@@ -10,6 +10,11 @@ record Call(Round round, int from, Target target) {
         return from == target.host();
     }
 
+    /// The same call before the scene's change.
+    Call before() {
+        return new Call(Round.BEFORE, from, target);
+    }
+
     @Override
     public String toString() {
         return "from h%d to %s, %s the change"

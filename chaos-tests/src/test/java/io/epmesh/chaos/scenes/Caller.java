@@ -1,30 +1,77 @@
 package io.epmesh.chaos.scenes;
 
+import static io.epmesh.chaos.hosts.Polling.HANG_MILLIS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.chaos.hosts.Deadlines;
 import io.epmesh.chaos.hosts.ErlangNode;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// A hidden node that connects to targets, each time with a new connection.
-record Caller(ErlangNode node) {
-    /// The network over which it connects; empty if it does not. A connection within one host
-    /// counts as loopback, whichever address it has.
-    Optional<Network> connect(Call call) throws IOException, InterruptedException {
-        // The target says where the connection comes from, since a peer may have forwarded it.
-        String connect =
+record Caller(Scene scene, ErlangNode node) {
+    /// Binds `T` to a target, and `Call` to a function that calls it. The target says where the
+    /// connection comes from, since a peer may have forwarded it.
+    private static final String CALL =
+            """
+            T = '%s', Call = fun() -> \
+            case timer:tc(rpc, call, [T, net_kernel, node_info, [node(), address]]) of \
+            {Us, {ok, {net_address, {From, _}, _, _, _}}} -> \
+            disconnect_node(T), {Us div 1000, inet:ntoa(From)}; \
+            {Us, {badrpc, nodedown}} -> {Us div 1000, pang} end end, \
+            """;
+
+    private static final Pattern ANSWER = Pattern.compile("\\{(\\d+),(?:pang|\"([0-9.]+)\")}");
+
+    /// Makes a call once, or gets the outcome of the call that [#callAtNodedown] has prepared.
+    Outcome call(Call call) throws IOException, InterruptedException {
+        String answer =
+                eval(
+                        call,
+                        """
+                        case whereis(T) of undefined -> Call(); \
+                        Pid -> Pid ! self(), receive {Pid, Outcome} -> Outcome end end.\
+                        """);
+        Matcher fields = ANSWER.matcher(answer);
+        assertThat(fields.matches()).as("%s: %s (expected: an outcome)", call, answer).isTrue();
+        return new Outcome(
+                Optional.ofNullable(fields.group(2)).map(source -> network(call, source)),
+                Duration.ofMillis(Long.parseLong(fields.group(1))));
+    }
+
+    /// Connects to a target that is about to end, and calls it at the moment of its `nodedown`. The
+    /// mesh may still list the target then.
+    void callAtNodedown(Call call) throws IOException, InterruptedException {
+        String prepare =
                 """
-                T = '%s', case rpc:call(T, net_kernel, node_info, [node(), address]) of \
-                {ok, {net_address, {From, _}, _, _, _}} -> disconnect_node(T), inet:ntoa(From); \
-                {badrpc, nodedown} -> pang end.\
-                """
-                        .formatted(call.target().name());
-        String answer = node.eval(connect);
-        if (answer.equals("pang")) {
-            return Optional.empty();
+                pong = net_adm:ping(T), register(T, spawn(fun() -> monitor_node(T, true), \
+                Outcome = receive {nodedown, T} -> Call() end, \
+                receive Asker -> Asker ! {self(), Outcome} end end)).\
+                """;
+        assertThat(eval(call, prepare)).as("%s", call).isEqualTo("true");
+    }
+
+    private String eval(Call call, String expression) throws IOException, InterruptedException {
+        return node.eval(timeouts(call) + CALL.formatted(call.target().name()) + expression);
+    }
+
+    /// In CI, a timeout of the client expires only if the scene withholds the answer.
+    private String timeouts(Call call) {
+        String expiring = scene.waitsForDns(call) ? "{resolve, 1}, {resolve_local, 1}, " : "";
+        return Deadlines.ARE_USUAL
+                ? ""
+                : "application:set_env(epmesh, times, [%s{all, %d}]), "
+                        .formatted(expiring, HANG_MILLIS);
+    }
+
+    /// A relay hides the source address, so scenes with a relay have only one network.
+    private Network network(Call call, String source) {
+        if (scene.hasRelay()) {
+            return call.isLocal() ? Network.LOOPBACK : Network.LAN;
         }
-        if (!answer.matches("\"[0-9.]+\"")) {
-            throw new AssertionError("%s: %s (expected: an address)".formatted(call, answer));
-        }
-        return Optional.of(
-                call.isLocal() ? Network.LOOPBACK : Network.of(answer.replace("\"", "")));
+        return Network.of(source);
     }
 }

@@ -15,6 +15,7 @@ import io.epmesh.chaos.scenes.Target.Registered;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
@@ -22,6 +23,7 @@ import java.util.TreeMap;
 /// demand anything of us.
 final class Dice {
     private static final int TARGETS = 10;
+    private static final int FIRST_PORT = 9100;
 
     private final SplittableRandom random;
     private final List<Network> networks;
@@ -30,9 +32,23 @@ final class Dice {
     /// Whether both peers have the same main name, as two clones of one machine do.
     private final boolean areNamesakes;
 
+    private final boolean hasRelay;
+    private final boolean hasSharedPort;
+
+    /// Empty if only a peer stops or restarts.
+    private final Optional<Change> otherChange;
+
     private Dice(long seed) {
+        // A separate generator, so that these dimensions leave a seed's names and nodes alone.
+        SplittableRandom dimensions = new SplittableRandom(~seed);
+        otherChange = otherChange(dimensions);
+        hasSharedPort = dimensions.nextInt(5) == 0;
+        hasRelay =
+                !hasSharedPort
+                        && otherChange.filter(Dice::affectsOnlyTargets).isPresent()
+                        && dimensions.nextBoolean();
         random = new SplittableRandom(seed);
-        networks = oneIn(5) ? List.of(LAN) : List.of(LAN, VPN);
+        networks = oneIn(5) || hasRelay ? List.of(LAN) : List.of(LAN, VPN);
         hasLongNames = random.nextBoolean();
         areNamesakes = oneIn(5);
     }
@@ -41,13 +57,37 @@ final class Dice {
         return new Dice(seed).scene();
     }
 
+    private static Optional<Change> otherChange(SplittableRandom dimensions) {
+        int host = 1 + dimensions.nextInt(2);
+        return switch (dimensions.nextInt(8)) {
+            case 0 -> Optional.of(new Change.StopAndMissRestarts(host));
+            case 1 -> Optional.of(new Change.RestartTargets(host));
+            case 2 -> Optional.of(new Change.EndTargets(host));
+            case 3 -> Optional.of(new Change.LoseAddresses(host));
+            case 4 -> Optional.of(new Change.SilenceDns(host));
+            default -> Optional.empty();
+        };
+    }
+
+    private static boolean affectsOnlyTargets(Change change) {
+        return change instanceof Change.EndTargets || change instanceof Change.RestartTargets;
+    }
+
     private Scene scene() {
         List<Site> sites = Scene.HOSTS.stream().map(this::site).toList();
         List<Target> targets = new ArrayList<>(List.of(control()));
-        while (targets.size() < TARGETS) {
+        while (targets.size() < (hasSharedPort ? 1 + Scene.HOSTS.size() : TARGETS)) {
             targets.add(target(targets.size(), sites));
         }
-        return new Scene(networks.contains(VPN), hasLongNames, sites, targets, change(any(sites)));
+        Change change = otherChange.orElseGet(() -> change(any(sites)));
+        return new Scene(
+                networks.contains(VPN),
+                hasLongNames,
+                hasRelay,
+                hasSharedPort,
+                sites,
+                targets,
+                change);
     }
 
     private Site site(int host) {
@@ -83,15 +123,23 @@ final class Dice {
     /// Plain Erlang always reaches this node, so no scene is without demands.
     private Target control() {
         String hostPart = hasLongNames ? "127.0.0.1" : "localhost";
-        return new Target(0, any(Scene.HOSTS), hostPart, new Everywhere(), registered());
+        return new Target(
+                0, any(Scene.HOSTS), hostPart, FIRST_PORT, new Everywhere(), registered());
     }
 
     private Target target(int number, List<Site> sites) {
-        int host = any(Scene.HOSTS);
+        int host = hasSharedPort ? number : any(Scene.HOSTS);
+        int port = hasSharedPort ? Scene.SHARED_PORT : FIRST_PORT + number;
         String hostPart = hasLongNames && oneIn(3) ? any(networks).address(host) : any(names(host));
-        Binding binding = oneIn(2) ? new Everywhere() : new Only(bound(hostPart, any(sites)));
-        Listing listing = oneIn(3) ? mapped(host, hostPart, binding, sites) : registered();
-        return new Target(number, host, hostPart, binding, listing);
+        Binding binding =
+                hasSharedPort || oneIn(2)
+                        ? new Everywhere()
+                        : new Only(bound(hostPart, any(sites)));
+        Listing listing =
+                oneIn(hasSharedPort ? 2 : 3)
+                        ? mapped(host, hostPart, binding, sites)
+                        : registered();
+        return new Target(number, host, hostPart, port, binding, listing);
     }
 
     /// Usually the network to which the host part leads a caller.

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.function.BiPredicate;
 import org.junit.jupiter.api.Test;
 
-/// The few scenes that CI runs must hold the situations in which 0.5.0 failed. If a change of
-/// [Dice] breaks these tests, choose other seeds.
+/// The few scenes that CI runs must hold the situations in which releases have failed. If a change
+/// of [Dice] breaks these tests, choose other seeds.
 final class DiceTest {
     private static final List<Scene> USUAL =
             ScenesTest.seedsOf(ScenesTest.USUAL_SEEDS).mapToObj(Dice::draw).toList();
@@ -45,6 +45,48 @@ final class DiceTest {
     void usualScenes_mappedNodeWhosePeerStops_isAmongThem() {
         checkSomeTarget(
                 (scene, target) -> target.isMapped() && !scene.hasPeer(target.host(), Round.AFTER));
+    }
+
+    @Test
+    void usualScenes_explicitAddressAtASharedPort_isAmongThem() {
+        checkSomeTarget((scene, target) ->
+                scene.hasSharedPort()
+                        && target.listing() instanceof MappedByAddress mapping
+                        && scene.named(fromAfar(target))
+                                .filter(it -> it != mapping.network())
+                                .isPresent());
+    }
+
+    @Test
+    void usualScenes_registeredNodeWhoseNameWaitsForDns_isAmongThem() {
+        checkSomeTarget(
+                (scene, target) -> !target.isMapped() && scene.waitsForDns(fromAfar(target)));
+    }
+
+    @Test
+    void usualScenes_newPortThatTheCallersPeerMisses_isAmongThem() {
+        checkSomeTarget((scene, target) ->
+                !scene.hasPeer(Scene.otherThan(target.host()), Round.AFTER)
+                        && scene.named(fromAfar(target)).filter(target::listensOn).isPresent()
+                        && scene.port(target, Round.AFTER) != target.port());
+    }
+
+    @Test
+    void usualScenes_offlineHostWhoseNameIsLoopback_isAmongThem() {
+        checkSomeTarget((scene, target) ->
+                scene.isOffline(target.host(), Round.AFTER)
+                        && !target.isNamedByLoopback()
+                        && resolved(scene, target.host(), target).startsWith("127."));
+    }
+
+    @Test
+    void usualScenes_nodeOnLoopbackThatIsMappedByName_isAmongThem() {
+        checkSomeTarget((_, target) ->
+                target.isOnlyOnLoopback() && target.listing() instanceof Target.MappedByName);
+    }
+
+    private static Call fromAfar(Target target) {
+        return new Call(Round.AFTER, Scene.otherThan(target.host()), target);
     }
 
     private static void checkSomeTarget(BiPredicate<Scene, Target> situation) {

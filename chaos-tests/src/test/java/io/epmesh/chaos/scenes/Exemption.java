@@ -28,7 +28,7 @@ enum Exemption {
     },
 
     /// The client dials the address of a mapping, whatever the host part resolves to. So does the
-    /// library at a port that the original would not know (`migrating.md`).
+    /// library (`migrating.md`).
     CLIENT_DIALS_MAPPED_ADDRESS("client-connections.md#which-address-is-dialled") {
         @Override
         boolean applies(Scene scene, Way way, Call call) {
@@ -41,13 +41,15 @@ enum Exemption {
         }
     },
 
-    /// Both also dial a mapping by name without resolving the name. Such a mapping leads where its
-    /// writer resolved the name, or follows the address that the host advertises. A peer's name
-    /// never leads to loopback, or Debian's 127.0.1.1 would hide a node that listens in the LAN.
+    /// A mapping by name leads where its writer resolved the name, or follows the address that the
+    /// host advertises. The client dials that address unless the name resolves to loopback. So does
+    /// the library, at a port that the original would not know.
     CLIENT_DIALS_MAPPED_HOST("mappings.md#the-address-of-a-mapping") {
         @Override
         boolean applies(Scene scene, Way way, Call call) {
-            return !way.isOrdinary() && call.target().listing() instanceof MappedByName;
+            return (way == Way.CLIENT || (way == Way.LIBRARY && !scene.hasSharedPort()))
+                    && call.target().listing() instanceof MappedByName
+                    && scene.named(call).filter(Network::isLoopback).isEmpty();
         }
 
         @Override

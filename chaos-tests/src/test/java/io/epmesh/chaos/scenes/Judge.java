@@ -1,57 +1,81 @@
 package io.epmesh.chaos.scenes;
 
-import static io.epmesh.chaos.hosts.Polling.within;
-
+import io.epmesh.chaos.hosts.Timing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import org.awaitility.core.ConditionTimeoutException;
 
-/// Makes the calls that the oracles demand, and collects those that fail.
-final class Judge implements MeshRun.Calling {
-    private final Oracles oracles;
-    private final Duration patience;
-    private final List<String> faults = new ArrayList<>();
-    private int calls;
+/// Judges the first and only outcome of each of our calls in a scene.
+record Judge(Oracles oracles, Map<Attempt, Outcome> ours) {
+    /// How much longer than with plain Erlang a call may take in the timing run.
+    private static final Duration MARGIN = Duration.ofSeconds(1);
 
-    /// @param patience for how long it repeats a call, because a probe of ours may be late on a
-    ///   busy machine. After one fault the verdict is certain, so it repeats no more.
-    Judge(Oracles oracles, Duration patience) {
-        this.oracles = oracles;
-        this.patience = patience;
+    /// The calls that failed although nothing demands them, unless the last release connects.
+    List<Attempt> excused() {
+        return ours.entrySet().stream()
+                .filter(it -> !it.getValue().isConnected())
+                .map(Map.Entry::getKey)
+                .filter(it -> oracles.demand(it).isEmpty() && isPossible(it))
+                .toList();
     }
 
-    @Override
-    public void call(Way way, Call call, Caller caller) throws Exception {
-        Optional<Demand> demanded = oracles.demand(way, call);
-        if (demanded.isEmpty()) {
-            return;
-        }
-        calls++;
-        Demand demand = demanded.get();
-        Optional<Network> got = caller.connect(call);
-        if (!demand.isMetBy(got) && !(faults.isEmpty() && isMetLater(demand, call, caller))) {
-            String outcome = got.map(network -> "connects over " + network).orElse("gets pang");
-            faults.add(
-                    "%s: a node with %s %s, but %s".formatted(call, way, outcome, demand.reason()));
-        }
-    }
-
-    private boolean isMetLater(Demand demand, Call call, Caller caller) {
-        try {
-            within(patience).until(() -> demand.isMetBy(caller.connect(call)));
-            return true;
-        } catch (ConditionTimeoutException never) {
+    /// False if no release could connect. Leaving such calls out saves most runs of the last one.
+    private boolean isPossible(Attempt attempt) {
+        Scene scene = oracles.scene();
+        Call call = attempt.call();
+        Target target = call.target();
+        if (!scene.isRunning(target, call.round())) {
             return false;
         }
+        if (!call.isLocal()
+                && (scene.isOffline(scene.change().host(), call.round())
+                        || (target.isOnlyOnLoopback() && !scene.hasRelay()))) {
+            return false;
+        }
+        // An ordinary node asks the EPMD port at the address of the name, and dials that address.
+        return !attempt.way().isOrdinary()
+                || scene.named(call)
+                        .map(it ->
+                                target.listensOn(it) && scene.hasPeer(target.host(), call.round()))
+                        .orElse(attempt.way() == Way.ENV);
     }
 
-    int calls() {
-        return calls;
+    /// @param older the outcomes of the [#excused] calls with the last release, if there is one
+    List<String> failures(Map<Attempt, Outcome> older) {
+        List<String> failures = new ArrayList<>();
+        ours.forEach((attempt, outcome) ->
+                unmetDemand(attempt, outcome)
+                        .or(() -> outcome.isConnected() ? Optional.empty() : loss(attempt, older))
+                        .or(() -> delay(attempt, outcome))
+                        .ifPresent(why ->
+                                failures.add("%s %s, but %s".formatted(attempt, outcome, why))));
+        return failures;
     }
 
-    List<String> faults() {
-        return List.copyOf(faults);
+    private Optional<String> unmetDemand(Attempt attempt, Outcome outcome) {
+        return oracles.demand(attempt)
+                .filter(demand -> !demand.isMetBy(outcome.network()))
+                .map(Demand::reason);
+    }
+
+    /// Why a `pang` is wrong even where plain Erlang gets one too.
+    private Optional<String> loss(Attempt attempt, Map<Attempt, Outcome> older) {
+        return connected(ours, attempt.before())
+                .filter(_ -> oracles.scene().waitsForDns(attempt.call()))
+                .map(it -> "it needs no DNS: before the change it " + it)
+                .or(() -> connected(older, attempt).map(it -> "the last release " + it));
+    }
+
+    private static Optional<Outcome> connected(Map<Attempt, Outcome> outcomes, Attempt attempt) {
+        return Optional.ofNullable(outcomes.get(attempt)).filter(Outcome::isConnected);
+    }
+
+    private Optional<String> delay(Attempt attempt, Outcome outcome) {
+        return Optional.ofNullable(oracles.plain().get(attempt.call()))
+                .filter(plain ->
+                        Timing.DECIDES && outcome.time().minus(plain.time()).compareTo(MARGIN) > 0)
+                .map(plain -> "plain Erlang " + plain);
     }
 }

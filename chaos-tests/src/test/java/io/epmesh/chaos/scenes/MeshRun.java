@@ -13,6 +13,7 @@ import io.epmesh.chaos.scenes.Target.Registered;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -24,33 +25,46 @@ final class MeshRun {
     private final Stage stage;
     private final List<Peer> peers = new ArrayList<>();
     private final Map<Seat, Caller> callers = new HashMap<>();
+    private final List<Attempt> attempts;
+    private final Map<Attempt, Outcome> outcomes = new LinkedHashMap<>();
 
-    private record Seat(Way way, int host) {}
-
-    /// Makes one call, or leaves it out.
-    interface Calling {
-        void call(Way way, Call call, Caller caller) throws Exception;
+    private record Seat(Way way, int host) {
+        static Seat of(Attempt attempt) {
+            return new Seat(attempt.way(), attempt.call().from());
+        }
     }
 
-    private MeshRun(Scene scene, Release release, Stage stage) {
+    private MeshRun(Scene scene, Release release, Stage stage, List<Attempt> attempts) {
         this.scene = scene;
         this.release = release;
         this.stage = stage;
+        this.attempts = attempts;
     }
 
-    /// Offers each call of each way to `calling`, once the mesh is at rest.
-    static void play(Scene scene, Release release, Calling calling) throws Exception {
+    /// Makes each attempt once, when the mesh is ready for its round.
+    static Map<Attempt, Outcome> outcomes(Scene scene, Release release, List<Attempt> attempts)
+            throws Exception {
         try (Stage stage = Stage.build(scene)) {
-            MeshRun run = new MeshRun(scene, release, stage);
             try {
-                run.start();
-                run.call(Round.BEFORE, calling);
-                run.change();
-                run.call(Round.AFTER, calling);
+                return new MeshRun(scene, release, stage, attempts).play();
             } finally {
                 stage.keepLogs("scenes-" + release.name());
             }
         }
+    }
+
+    private Map<Attempt, Outcome> play() throws Exception {
+        start();
+        awaitMesh(Round.BEFORE);
+        call(Round.BEFORE);
+        change();
+        // These two changes tell the peers nothing that a call could depend on.
+        if (!(scene.change() instanceof Change.LoseAddresses
+                || scene.change() instanceof Change.SilenceDns)) {
+            awaitMesh(Round.AFTER);
+        }
+        call(Round.AFTER);
+        return outcomes;
     }
 
     private void start() throws Exception {
@@ -58,25 +72,31 @@ final class MeshRun {
             peers.add(startPeer(site));
         }
         peers.forEach(Peer::awaitHttp);
-        for (Target target : scene.targets()) {
-            Way way = target.listing() instanceof Registered(Way own) ? own : Way.NO_SETTING;
-            stage.launch(target, release.erl(way, stage.host(target.host()), target.port()));
-        }
-        for (int host : Scene.HOSTS) {
-            for (Way way : Way.values()) {
-                Stage.Erl erl = port -> release.erl(way, stage.host(host), port);
-                callers.put(
-                        new Seat(way, host), stage.launchCaller(host, erl, release.callerFlags()));
-            }
+        stage.launchTargets(this::erl);
+        for (Seat seat : attempts.stream().map(Seat::of).distinct().toList()) {
+            callers.put(seat, launchCaller(seat.way(), seat.host()));
         }
         stage.awaitNodes();
         awaitPeers(Round.BEFORE);
         scene.targets().forEach(this::map);
     }
 
+    private Stage.Erl erl(Target target) {
+        Way way = target.listing() instanceof Registered(Way own) ? own : Way.NO_SETTING;
+        return port -> release.erl(way, stage.host(target.host()), port);
+    }
+
+    /// A caller that has the shared port cannot listen there, because a target does.
+    private Caller launchCaller(Way way, int host) throws IOException {
+        boolean shares = way == Way.LIBRARY && scene.hasSharedPort();
+        Stage.Erl erl = own -> release.erl(way, stage.host(host), shares ? Scene.SHARED_PORT : own);
+        return stage.launchCaller(host, erl, shares ? "-dist_listen false" : "");
+    }
+
     private Peer startPeer(Site site) throws IOException {
         List<String> lines = new ArrayList<>(site.settings());
         lines.add("gossip-address = " + Network.LAN.address(site.host()));
+        lines.add("relay = " + (scene.hasRelay() ? "module" : "off"));
         lines.add("join = " + Network.LAN.address(1) + "," + Network.LAN.address(2));
         return Peer.startWith(
                 release.launcher(), stage.host(site.host()), String.join("\n", lines));
@@ -98,26 +118,47 @@ final class MeshRun {
         stage.host(writer).put("mappings/" + node, json);
     }
 
-    private void change() throws IOException {
-        int host = scene.change().host();
-        peers.get(host - 1).stop();
-        if (scene.hasPeer(host, Round.AFTER)) {
-            startPeer(scene.site(host, Round.AFTER)).awaitHttp();
+    private void change() throws Exception {
+        for (Attempt attempt : attempts) {
+            Call call = attempt.call();
+            if (!scene.isRunning(call.target(), call.round()) && hasConnected(attempt.before())) {
+                caller(attempt).callAtNodedown(call);
+            }
         }
+        int host = scene.change().host();
+        if (scene.change() instanceof Change.Restart) {
+            peers.get(host - 1).stop();
+            startPeer(scene.site(host, Round.AFTER)).awaitHttp();
+        } else if (!scene.hasPeer(host, Round.AFTER)) {
+            peers.get(host - 1).stop();
+            awaitClients(host, "maps:get(link, epmesh:info()) =/= up.");
+        }
+        stage.change(this::erl);
     }
 
-    private void call(Round round, Calling calling) throws Exception {
-        awaitPeers(round);
-        awaitCallers(round);
-        for (Call call : scene.calls(round)) {
-            for (Way way : Way.values()) {
-                calling.call(way, call, caller(way, call.from()));
+    /// A call that has needed DNS before would only wait for the silent name server.
+    private void call(Round round) throws Exception {
+        for (Attempt attempt : attempts) {
+            Call call = attempt.call();
+            if (call.round() == round
+                    && (!scene.waitsForDns(call) || hasConnected(attempt.before()))) {
+                outcomes.put(attempt, caller(attempt).call(call));
             }
         }
     }
 
-    private Caller caller(Way way, int host) {
-        return requireNonNull(callers.get(new Seat(way, host)));
+    private boolean hasConnected(Attempt attempt) {
+        Outcome outcome = outcomes.get(attempt);
+        return outcome != null && outcome.isConnected();
+    }
+
+    private Caller caller(Attempt attempt) {
+        return requireNonNull(callers.get(Seat.of(attempt)));
+    }
+
+    private void awaitMesh(Round round) {
+        awaitPeers(round);
+        awaitCallers(round);
     }
 
     private List<Integer> hostsWithPeers(Round round) {
@@ -128,22 +169,34 @@ final class MeshRun {
     private void awaitPeers(Round round) {
         List<Integer> running = hostsWithPeers(round);
         for (int host : running) {
-            eventually().untilAsserted(() -> checkNodesAreKnown(host));
+            eventually().untilAsserted(() -> checkNodesAreKnown(host, round));
         }
         for (int host : running) {
             eventually().untilAsserted(() -> checkAgreement(stage.host(host), running.size()));
         }
     }
 
-    private void checkNodesAreKnown(int host) {
-        List<String> verified =
-                stage.host(host).api("names?scope=local").findParents("node").stream()
-                        .filter(name -> name.path("hostIs").asText().equals("verified"))
-                        .map(name -> name.path("node").asText())
-                        .toList();
-        assertThat(scene.targets())
-                .filteredOn(target -> target.host() == host && !target.isMapped())
-                .allSatisfy(target -> assertThat(verified).contains(target.name()));
+    private void checkNodesAreKnown(int host, Round round) {
+        List<JsonNode> names = stage.host(host).api("names?scope=local").findParents("node");
+        for (Target target : scene.targets()) {
+            if (target.host() == host && !target.isMapped() && scene.isRunning(target, round)) {
+                assertThat(names).as("%s", target).anyMatch(it -> describes(it, target, round));
+            }
+        }
+    }
+
+    /// A peer learns a node's host part, and the only address at which it listens, after the node
+    /// has registered.
+    private boolean describes(JsonNode entry, Target target, Round round) {
+        boolean hasAddress =
+                !(target.binding() instanceof Target.Only(Network only))
+                        || only.isLoopback()
+                        || target.isNamedByAddress()
+                        || entry.path("address").asText().equals(only.address(target.host()));
+        return hasAddress
+                && entry.path("node").asText().equals(target.name())
+                && entry.path("hostIs").asText().equals("verified")
+                && entry.path("port").asInt() == scene.port(target, round);
     }
 
     private static void checkAgreement(Host host, int running) {
@@ -167,13 +220,31 @@ final class MeshRun {
                             + " element(1, inet:getaddr(\"%s\", inet)) =:= ok.".formatted(mark);
             String isListed =
                     "epmesh_names:endpoint(<<\"mark@%s\">>) =/= undefined.".formatted(mark);
-            await(caller(Way.ENV, host), resolves);
-            await(caller(Way.CLIENT, host), isListed);
-            await(caller(Way.LIBRARY, host), isListed);
+            await(new Seat(Way.ENV, host), resolves);
+            awaitClients(host, isListed);
+            scene.targets().stream()
+                    .filter(it -> it.host() == host && !it.isMapped() && it.isOnlyOnLoopback())
+                    .filter(it -> scene.isRunning(it, round))
+                    .forEach(this::awaitLoopbackAddress);
         }
     }
 
-    private static void await(Caller caller, String condition) {
+    /// Only the clients of a node's own host are told that it listens on loopback.
+    private void awaitLoopbackAddress(Target target) {
+        String firstByte = "element(1, element(1, epmesh_names:endpoint(<<\"%s\">>)))";
+        awaitClients(target.host(), firstByte.formatted(target.name()) + " =:= 127.");
+    }
+
+    private void awaitClients(int host, String condition) {
+        await(new Seat(Way.CLIENT, host), condition);
+        await(new Seat(Way.LIBRARY, host), condition);
+    }
+
+    private void await(Seat seat, String condition) {
+        Caller caller = callers.get(seat);
+        if (caller == null) {
+            return;
+        }
         eventually()
                 .untilAsserted(() ->
                         assertThat(caller.node().eval(condition)).as(condition).isEqualTo("true"));

@@ -31,6 +31,6 @@ enum Network {
         return Stream.of(LAN, VPN)
                 .filter(it -> address.startsWith(it.pattern.replace("%d", "")))
                 .findAny()
-                .orElse(LOOPBACK);
+                .orElse(address.equals(SECOND_LOOPBACK.pattern) ? SECOND_LOOPBACK : LOOPBACK);
     }
 }

@@ -1,65 +1,47 @@
 package io.epmesh.chaos.scenes;
 
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// What plain Erlang and the last release did in a scene, and so what we must do.
-final class Oracles {
-    private final Scene scene;
-    private final Map<Call, Network> plain;
-    private final Map<Attempt, Network> older = new HashMap<>();
-
-    private record Attempt(Way way, Call call) {}
-
-    /// @param plain the calls that connected with plain Erlang
-    Oracles(Scene scene, Map<Call, Network> plain) {
-        this.scene = scene;
-        this.plain = plain;
+/// Derives what our calls must do from what plain Erlang did in the same scene.
+///
+/// @param plain the outcomes with plain Erlang
+record Oracles(Scene scene, Map<Call, Outcome> plain) {
+    /// Empty if plain Erlang does not connect, or if the manual says that we do not.
+    Optional<Demand> demand(Attempt attempt) {
+        return Optional.ofNullable(plain.get(attempt.call()))
+                .flatMap(Outcome::network)
+                .flatMap(network -> demand(attempt.way(), attempt.call(), network));
     }
 
-    /// Notes a call that connected with the last release.
-    void addOlder(Way way, Call call, Network network) {
-        older.put(new Attempt(way, call), network);
-    }
-
-    /// Empty if the call may fail.
-    Optional<Demand> demand(Way way, Call call) {
-        return ofPlainErlang(way, call).or(() -> ofLastRelease(way, call));
-    }
-
-    private Optional<Demand> ofPlainErlang(Way way, Call call) {
-        Network network = plain.get(call);
-        if (network == null) {
-            return Optional.empty();
-        }
+    private Optional<Demand> demand(Way way, Call call, Network network) {
         String reason = "plain Erlang connects over " + network;
         Optional<Exemption> exemption =
                 Stream.of(Exemption.values())
                         .filter(it -> it.applies(scene, way, call))
                         .findFirst();
         if (exemption.isEmpty()) {
-            return Optional.of(new Demand(Set.of(network), reason));
+            return Optional.of(new Demand(equivalent(network, call), reason));
         }
         return exemption
                 .get()
                 .dialled(scene, call)
                 .filter(call.target()::listensOn)
-                .map(dialled -> call.isLocal() ? Network.LOOPBACK : dialled)
-                .map(taken ->
+                .filter(it -> it.isLoopback() || !scene.isOffline(call.from(), call.round()))
+                .map(dialled ->
                         new Demand(
-                                Set.of(taken),
-                                "%s, and %s says %s".formatted(reason, exemption.get(), taken)));
+                                equivalent(dialled, call),
+                                "%s, and %s says %s".formatted(reason, exemption.get(), dialled)));
     }
 
-    /// It says nothing about the network, because a release may have taken the wrong one.
-    private Optional<Demand> ofLastRelease(Way way, Call call) {
-        return Optional.ofNullable(older.get(new Attempt(way, call)))
-                .map(network ->
-                        new Demand(
-                                Set.of(Network.values()),
-                                "the last release connects over " + network));
+    /// A connection within one host never leaves it, whichever of the host's addresses it has. But
+    /// only one over loopback survives the loss of those addresses.
+    private static Set<Network> equivalent(Network network, Call call) {
+        if (network.isLoopback()) {
+            return Set.of(Network.LOOPBACK, Network.SECOND_LOOPBACK);
+        }
+        return call.isLocal() ? Set.of(Network.values()) : Set.of(network);
     }
 }

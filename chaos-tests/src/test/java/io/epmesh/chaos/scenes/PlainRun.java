@@ -13,12 +13,13 @@ import java.util.Map;
 /// Plays a scene with Erlang's own epmd, and nothing of ours. A mapped target is called by a node
 /// that has its fixed port in `-erl_epmd_port`.
 final class PlainRun {
-    private static final List<String> ERL = List.of("erl");
+    private static final Stage.Erl ERL = _ -> List.of("erl");
 
     private final Scene scene;
     private final Stage stage;
     private final List<Process> epmds = new ArrayList<>();
     private final Map<Kind, Caller> callers = new HashMap<>();
+    private final Map<Call, Outcome> outcomes = new HashMap<>();
 
     /// Calls of one kind share a caller.
     private record Kind(int host, String flags) {
@@ -34,22 +35,34 @@ final class PlainRun {
         this.stage = stage;
     }
 
-    /// The network of each call that connects.
-    static Map<Call, Network> connections(Scene scene) throws Exception {
+    /// The outcome of each call, except those that would only wait for a silent name server.
+    static Map<Call, Outcome> outcomes(Scene scene) throws Exception {
         try (Stage stage = Stage.build(scene)) {
             return new PlainRun(scene, stage).play();
         }
     }
 
-    private Map<Call, Network> play() throws Exception {
+    private Map<Call, Outcome> play() throws Exception {
         startEpmds();
         startNodes();
-        Map<Call, Network> connections = call(Round.BEFORE);
-        if (scene.change() instanceof Change.Stop(int host)) {
+        call(Round.BEFORE);
+        change();
+        call(Round.AFTER);
+        return outcomes;
+    }
+
+    private void change() throws Exception {
+        for (Call call : scene.calls(Round.AFTER)) {
+            if (!scene.isRunning(call.target(), Round.AFTER)
+                    && requireNonNull(outcomes.get(call.before())).isConnected()) {
+                caller(call).callAtNodedown(call);
+            }
+        }
+        int host = scene.change().host();
+        if (!scene.hasPeer(host, Round.AFTER)) {
             stage.host(host).kill(epmds.get(host - 1));
         }
-        connections.putAll(call(Round.AFTER));
-        return connections;
+        stage.change(_ -> ERL);
     }
 
     private void startEpmds() throws IOException {
@@ -61,21 +74,22 @@ final class PlainRun {
     }
 
     private void startNodes() throws Exception {
-        for (Target target : scene.targets()) {
-            stage.launch(target, ERL);
-        }
+        stage.launchTargets(_ -> ERL);
         for (Kind kind : scene.calls(Round.BEFORE).stream().map(Kind::of).distinct().toList()) {
-            callers.put(kind, stage.launchCaller(kind.host(), _ -> ERL, kind.flags()));
+            callers.put(kind, stage.launchCaller(kind.host(), ERL, kind.flags()));
         }
         stage.awaitNodes();
     }
 
-    private Map<Call, Network> call(Round round) throws Exception {
-        Map<Call, Network> connections = new HashMap<>();
+    private void call(Round round) throws Exception {
         for (Call call : scene.calls(round)) {
-            Caller caller = requireNonNull(callers.get(Kind.of(call)));
-            caller.connect(call).ifPresent(network -> connections.put(call, network));
+            if (!scene.waitsForDns(call)) {
+                outcomes.put(call, caller(call).call(call));
+            }
         }
-        return connections;
+    }
+
+    private Caller caller(Call call) {
+        return requireNonNull(callers.get(Kind.of(call)));
     }
 }

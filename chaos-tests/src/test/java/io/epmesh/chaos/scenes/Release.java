@@ -12,38 +12,42 @@ import java.util.List;
 /// @param name for the directory of its logs
 /// @param launcher its `bin/epmesh`
 /// @param libraries the directory with its Erlang applications
-/// @param callerFlags more flags for the `erl` of its callers
-record Release(String name, String launcher, Path libraries, String callerFlags) {
+record Release(String name, String launcher, Path libraries) {
 
-    /// What this build made.
+    /// What this build made, or the package in the property `epmesh.launcher`.
     ///
     /// @param libraries gets the compiled applications
     static Release ours(Path libraries) {
+        if (System.getProperty("epmesh.launcher") != null) {
+            return new Release(
+                    "ours", Peer.LAUNCHER, Path.of(Peer.LAUNCHER).resolveSibling("../lib/erlang"));
+        }
         Path _ = ErlangClient.install(libraries);
-        return new Release("ours", Peer.LAUNCHER, libraries, "");
+        return new Release("ours", Peer.LAUNCHER, libraries);
     }
 
-    /// An unpacked package. Its callers give up after Erlang's usual time, because some of their
-    /// calls hang. So a busy machine can only make it demand less of us.
+    /// An unpacked package.
     static Release older(Path directory) {
         return new Release(
                 "older",
                 directory.resolve("bin/epmesh").toString(),
-                directory.resolve("lib/erlang"),
-                "-kernel net_setuptime 7");
+                directory.resolve("lib/erlang"));
     }
 
     /// The command for the `erl` of a node that listens at a port. The host's peer must be running.
     List<String> erl(Way way, Host host, int port) {
         String libs = "ERL_LIBS=" + libraries;
+        // Hidden nodes, such as the callers, otherwise make no streams through a relay.
+        String resume = "EPMESH_RESUME=true";
         return switch (way) {
             case NO_SETTING -> List.of("erl");
             case ENV -> List.of("sh", "-c", env(host) + "\nexec erl \"$@\"", "erl");
-            case CLIENT -> List.of("env", libs, "erl", "-epmd_module", "epmesh_epmd");
+            case CLIENT -> List.of("env", libs, resume, "erl", "-epmd_module", "epmesh_epmd");
             case LIBRARY ->
                     List.of(
                             "env",
                             libs,
+                            resume,
                             "ERL_DIST_PORT=" + port,
                             "erl",
                             "-epmd_module",
@@ -54,6 +58,7 @@ record Release(String name, String launcher, Path libraries, String callerFlags)
     private String env(Host host) {
         ProcessBuilder env = Peer.withApp(host.process(launcher, "env"));
         env.environment().put("XDG_CACHE_HOME", host.directory().toString());
+        env.environment().put("XDG_STATE_HOME", host.directory().toString());
         return Commands.run(env).orFail().out();
     }
 }

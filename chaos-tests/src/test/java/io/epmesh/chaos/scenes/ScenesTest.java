@@ -1,12 +1,14 @@
 package io.epmesh.chaos.scenes;
 
-import static io.epmesh.chaos.hosts.Polling.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.chaos.hosts.Hosts;
+import io.epmesh.chaos.hosts.Timed;
+import io.epmesh.chaos.hosts.Timing;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -17,25 +19,24 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Wherever plain Erlang connects, each of our ways in connects too, over the same network, unless
-/// an [Exemption] applies. So does each call that connected with the last release.
+/// Wherever plain Erlang connects, the first call of each [Way] connects too, over the same
+/// network, unless an [Exemption] applies. So does each call that connects with the last release.
+/// In the timing run, no call may take a second longer than with plain Erlang.
 ///
-/// A seed gives a [Scene]. It is played with Erlang's epmd, then with the release in
-/// `OLDER_PACKAGE` if that is set, and last with this build.
+/// A seed gives a [Scene]. It is played with Erlang's epmd, and then with this build. If
+/// `OLDER_PACKAGE` is set, the calls that have failed are made with that release too.
 @SuppressWarnings("NullAway.Init")
 final class ScenesTest {
     /// [DiceTest] says what they must contain.
-    static final String USUAL_SEEDS = "75,292";
+    static final String USUAL_SEEDS = "191,212,692,3228";
 
+    private static final String TIMING_SEEDS = USUAL_SEEDS + ",1..14";
     private static final String LONG_SEEDS = "1..200";
 
     private static final Optional<Path> OLDER =
             Optional.ofNullable(System.getenv("OLDER_PACKAGE"))
                     .filter(it -> !it.isEmpty())
                     .map(Path::of);
-
-    private static final Duration PATIENCE =
-            Duration.ofSeconds(Long.getLong("epmesh.scenes.patience", HANG.toSeconds()));
 
     private static Release ours;
 
@@ -46,7 +47,8 @@ final class ScenesTest {
     }
 
     static LongStream seeds() {
-        String usual = Boolean.getBoolean("epmesh.scenes.long") ? LONG_SEEDS : USUAL_SEEDS;
+        String few = Timing.DECIDES ? TIMING_SEEDS : USUAL_SEEDS;
+        String usual = Boolean.getBoolean("epmesh.scenes.long") ? LONG_SEEDS : few;
         return seedsOf(System.getProperty("epmesh.scenes.seeds", usual));
     }
 
@@ -59,21 +61,24 @@ final class ScenesTest {
                                 Long.parseLong(ends[0]), Long.parseLong(ends[ends.length - 1])));
     }
 
+    @Timed
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void call_anOracleConnects_connectsToo(long seed) {
         Scene scene = Dice.draw(seed);
-        Judge judge;
+        List<String> failures;
         try {
-            judge = new Judge(consultOracles(scene), PATIENCE);
-            MeshRun.play(scene, ours, judge);
+            Oracles oracles = new Oracles(scene, PlainRun.outcomes(scene));
+            List<Attempt> attempts = attempts(scene);
+            assertThat(attempts).anyMatch(it -> oracles.demand(it).isPresent());
+            Judge judge = new Judge(oracles, MeshRun.outcomes(scene, ours, attempts));
+            failures = judge.failures(withLastRelease(scene, judge.excused()));
         } catch (Exception | AssertionError e) {
             throw new AssertionError(story(seed, scene, "The scene did not end: " + e), e);
         }
-        if (!judge.faults().isEmpty()) {
-            throw new AssertionError(story(seed, scene, String.join("\n", judge.faults())));
+        if (!failures.isEmpty()) {
+            throw new AssertionError(story(seed, scene, String.join("\n", failures)));
         }
-        assertThat(judge.calls()).as(story(seed, scene, "No call was demanded.")).isPositive();
     }
 
     /// Makes a long run without its second oracle incomplete.
@@ -88,16 +93,23 @@ final class ScenesTest {
         assertThat(Path.of(Release.older(OLDER.orElseThrow()).launcher())).isExecutable();
     }
 
-    private static Oracles consultOracles(Scene scene) throws Exception {
-        Oracles oracles = new Oracles(scene, PlainRun.connections(scene));
-        if (OLDER.isPresent()) {
-            MeshRun.play(
-                    scene,
-                    Release.older(OLDER.get()),
-                    (way, call, caller) ->
-                            caller.connect(call).ifPresent(it -> oracles.addOlder(way, call, it)));
+    private static List<Attempt> attempts(Scene scene) {
+        return Stream.of(Round.values())
+                .flatMap(round -> scene.calls(round).stream())
+                .flatMap(call -> Stream.of(Way.values()).map(way -> new Attempt(way, call)))
+                .toList();
+    }
+
+    private static Map<Attempt, Outcome> withLastRelease(Scene scene, List<Attempt> attempts)
+            throws Exception {
+        if (OLDER.isEmpty() || attempts.isEmpty()) {
+            return Map.of();
         }
-        return oracles;
+        // All targets with one host part decide together where that name leads.
+        List<String> hosts = attempts.stream().map(it -> it.call().target().hostPart()).toList();
+        List<Target> called =
+                scene.targets().stream().filter(it -> hosts.contains(it.hostPart())).toList();
+        return MeshRun.outcomes(scene.withOnly(called), Release.older(OLDER.get()), attempts);
     }
 
     private static String story(long seed, Scene scene, String faults) {

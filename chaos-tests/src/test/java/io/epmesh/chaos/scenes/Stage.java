@@ -1,11 +1,17 @@
 package io.epmesh.chaos.scenes;
 
+import static java.util.Objects.requireNonNull;
+
+import io.epmesh.chaos.hosts.Deadlines;
 import io.epmesh.chaos.hosts.ErlangNode;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Hosts;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 
 /// The hosts of a scene with their networks and resolvers, which are the same in each of its runs.
 /// Closing it ends all processes on them.
@@ -15,9 +21,17 @@ final class Stage implements AutoCloseable {
             "+S 1:1 +SDcpu 1 +SDio 1 +P 4096 +Q 1024 +sbwt none +sbwtdcpu none +sbwtdio none"
                     + " -connect_all false";
 
+    /// All runs of a scene have the same one.
+    private static final String SETUP_TIME =
+            Deadlines.ARE_USUAL ? "-kernel net_setuptime 7" : ErlangNode.SETUP_TIME;
+
+    /// If the name server is silent, a query takes longer than any [#SETUP_TIME].
+    private static final String RESOLVER = "nameserver 127.0.0.1\noptions timeout:30 attempts:5\n";
+
     private final Scene scene;
     private final Hosts hosts;
     private final List<ErlangNode> starting = new ArrayList<>();
+    private final Map<Target, ErlangNode> targets = new HashMap<>();
     private int callers;
 
     private Stage(Scene scene, Hosts hosts) {
@@ -40,6 +54,7 @@ final class Stage implements AutoCloseable {
         hosts.forgetNames();
         for (Site site : scene.sites()) {
             hosts.write(host(site.host()), "hosts", site.hostsFile());
+            hosts.write(host(site.host()), "resolv.conf", RESOLVER);
         }
         if (scene.hasVpn()) {
             ip(1, "link add vpn type veth peer name vpn netns " + host(2).entry().network());
@@ -59,8 +74,39 @@ final class Stage implements AutoCloseable {
         return hosts.host(number);
     }
 
-    /// @param erl the command for its `erl`
-    void launch(Target target, List<String> erl) throws IOException {
+    /// Launches the targets.
+    ///
+    /// @param erl gives the command for the `erl` of each
+    void launchTargets(Function<Target, Erl> erl) throws IOException {
+        for (Target target : scene.targets()) {
+            launch(target, erl.apply(target), Round.BEFORE);
+        }
+    }
+
+    /// Makes the scene's change to networks and targets. The caller changes peers or epmds first.
+    void change(Function<Target, Erl> erl) throws IOException, InterruptedException {
+        if (scene.change() instanceof Change.SilenceDns(int host)) {
+            host(host).run("iptables -w -I INPUT -p udp --dport 53 -j DROP".split(" ")).orFail();
+        }
+        if (scene.change() instanceof Change.LoseAddresses(int host)) {
+            ip(host, "address flush scope global");
+            // As a router would report. Otherwise each call to that host would wait for seconds.
+            for (Network network : List.of(Network.LAN, Network.VPN)) {
+                ip(Scene.otherThan(host), "route add unreachable " + network.address(host));
+            }
+        }
+        for (Target target : scene.targets()) {
+            if (scene.restarts(target) || !scene.isRunning(target, Round.AFTER)) {
+                requireNonNull(targets.get(target)).kill();
+            }
+            if (scene.restarts(target)) {
+                launch(target, erl.apply(target), Round.AFTER);
+            }
+        }
+        awaitNodes();
+    }
+
+    private void launch(Target target, Erl erl, Round round) throws IOException {
         String flags = FRUGAL;
         if (target.binding() instanceof Target.Only(Network network)) {
             String address = network.address(target.host()).replace('.', ',');
@@ -70,7 +116,8 @@ final class Stage implements AutoCloseable {
             // No epmd has port 1, so the node registers nowhere.
             flags += " -erl_epmd_port %d -epmd_port 1".formatted(target.port());
         }
-        ErlangNode _ = launch(erl, target.host(), target.name(), target.port(), flags);
+        int port = scene.port(target, round);
+        targets.put(target, launch(erl.at(port), target.host(), target.name(), port, flags));
     }
 
     /// @param erl gives the command for its `erl`
@@ -78,7 +125,8 @@ final class Stage implements AutoCloseable {
         callers++;
         String name = "c%d@h%d%s".formatted(callers, host, scene.hasLongNames() ? ".example" : "");
         int port = 9200 + callers;
-        return new Caller(launch(erl.at(port), host, name, port, FRUGAL + " -hidden " + flags));
+        return new Caller(
+                scene, launch(erl.at(port), host, name, port, FRUGAL + " -hidden " + flags));
     }
 
     /// The command for the `erl` of a node that listens at a port.
@@ -88,7 +136,8 @@ final class Stage implements AutoCloseable {
 
     private ErlangNode launch(List<String> erl, int host, String name, int port, String flags)
             throws IOException {
-        ErlangNode node = ErlangNode.launchWith(erl, host(host), name, port, flags.split(" +"));
+        String[] all = (flags + " " + SETUP_TIME).split(" +");
+        ErlangNode node = ErlangNode.launchWith(erl, host(host), name, port, all);
         starting.add(node);
         return node;
     }

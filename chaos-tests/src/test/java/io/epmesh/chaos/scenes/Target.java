@@ -5,7 +5,8 @@ package io.epmesh.chaos.scenes;
 /// @param number unique in its scene
 /// @param host the number of the host on which it runs
 /// @param hostPart its name after the `@`
-record Target(int number, int host, String hostPart, Binding binding, Listing listing) {
+/// @param port at which it listens before the change
+record Target(int number, int host, String hostPart, int port, Binding binding, Listing listing) {
 
     /// The addresses of its host on which it listens.
     sealed interface Binding {}
@@ -31,10 +32,6 @@ record Target(int number, int host, String hostPart, Binding binding, Listing li
         return "t" + number + "@" + hostPart;
     }
 
-    int port() {
-        return 9100 + number;
-    }
-
     boolean isMapped() {
         return !(listing instanceof Registered);
     }
@@ -46,6 +43,10 @@ record Target(int number, int host, String hostPart, Binding binding, Listing li
     /// Whether its name means another node on each host.
     boolean isNamedByLoopback() {
         return hostPart.equals("localhost") || hostPart.startsWith("127.");
+    }
+
+    boolean isOnlyOnLoopback() {
+        return binding instanceof Only(Network network) && network.isLoopback();
     }
 
     boolean listensOn(Network network) {
