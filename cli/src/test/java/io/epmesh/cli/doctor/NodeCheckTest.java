@@ -102,8 +102,8 @@ class NodeCheckTest {
                         listed.protocol(),
                         listed.standing(),
                         true,
-                        Optional.of("127.0.0.1")),
-                        false);
+                        Optional.of("127.0.0.1"),
+                        false));
         inspector.hosts.put("h2", epmd.getAddress());
         inspector.ports.put(epmd, found(9100));
         inspector.handshakes.put(

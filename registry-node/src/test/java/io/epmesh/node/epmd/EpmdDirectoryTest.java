@@ -4,13 +4,13 @@ import static io.epmesh.node.local.Nodes.LOOPBACK;
 import static io.epmesh.node.local.Nodes.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.names.Glob;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.node.config.StaticPort;
-import io.epmesh.node.local.HostAliases;
 import io.epmesh.node.local.LocalNodes;
 import io.epmesh.node.local.Nodes;
 import io.epmesh.node.local.PeerAddresses;
@@ -169,7 +169,14 @@ class EpmdDirectoryTest {
         PeerAddresses peers = new PeerAddresses(() -> mesh.table(1));
         Resolver resolver =
                 Resolvers.withoutRelay(
-                        rules, ThisHost.of(nodes, new HostAliases(), peers::contains));
+                        rules,
+                        new ThisHost(
+                                nodes::entry,
+                                nodes::find,
+                                _ -> Optional.empty(),
+                                OwnAddresses::contains,
+                                _ -> true,
+                                peers::contains));
         return new EpmdDirectory(
                 resolver,
                 () -> mesh.table(1),

@@ -392,8 +392,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
                         new SessionRegistration.Client() {
                             @Override
                             public void answered(Answer answer) {
-                                nodes.refused().answered(request.node(), nodes.remote(), answer);
-                                nodes.refused().dropMapped(request.node(), nodes.remote(), mesh);
+                                nodes.registrationAnswered(request.node(), answer);
                                 ctx.executor().execute(() -> registered(ctx, frame, answer));
                             }
 

@@ -87,6 +87,12 @@ record NodeAccess(
                         CompletableFuture.completedFuture(mesh.lookup(node).flatMap(Endpoint::of)));
     }
 
+    /// Notes for `doctor` whether this client's node was refused, and so runs alone.
+    void registrationAnswered(String node, Answer answer) {
+        refused.answered(node, remote, answer);
+        refused.dropMapped(node, remote, mesh);
+    }
+
     /// Tells a client whose connection to a node is paused whether that node may still run.
     ///
     /// @throws IllegalArgumentException if `node` is not a full name
