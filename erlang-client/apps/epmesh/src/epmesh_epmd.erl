@@ -18,8 +18,12 @@
 start_link() ->
     case load() of
         true -> epmesh_attachment:start_link(distribution);
-        false -> halt_unfit()
+        false -> not_loaded(code:which(epmesh_sup))
     end.
+
+%% A running VM must survive the removal of the client's directory.
+not_loaded(non_existing) -> {error, {epmesh_client_removed, "restart this VM with its new path"}};
+not_loaded(_File) -> halt_unfit().
 
 load() ->
     restore_path(),

@@ -25,13 +25,29 @@ record InetrcCopies(Map<String, String> environment) {
         String name =
                 (own.isEmpty() ? PLAIN : EXTENDED)
                         + UUID.nameUUIDFromBytes((peer + own).getBytes(StandardCharsets.UTF_8));
+        // "epmesh" is the data directory of this user's peer.
+        Path state = base("XDG_STATE_HOME", ".local/state").resolve("epmesh-env");
+        Path cache = base("XDG_CACHE_HOME", ".cache").resolve("epmesh");
         try {
-            // "epmesh" is the data directory of this user's peer.
-            return writeIn(
-                    base("XDG_STATE_HOME", ".local/state").resolve("epmesh-env"), name, text);
+            return writeIn(isShared(cache) || isOfAnotherUser(state) ? cache : state, name, text);
         } catch (IOException noStateDirectory) {
-            return writeIn(base("XDG_CACHE_HOME", ".cache").resolve("epmesh"), name, text);
+            return writeIn(cache, name, text);
         }
+    }
+
+    /// A cache outside the home directory may have been chosen so that other users can read it.
+    private boolean isShared(Path cache) {
+        return !environment.containsKey("XDG_STATE_HOME") && !cache.startsWith(home());
+    }
+
+    /// Root may have a user's `HOME`. If it created the state directory there, that user's peer
+    /// could not create its data directory.
+    private static boolean isOfAnotherUser(Path directory) throws IOException {
+        Path parent = directory.getParent();
+        if (parent != null && !Files.exists(directory)) {
+            return isOfAnotherUser(parent);
+        }
+        return !Files.getOwner(directory).getName().equals(System.getProperty("user.name"));
     }
 
     /// Whether a path names a copy, also one in the cache of version 0.6.0 or older.
@@ -63,7 +79,10 @@ record InetrcCopies(Map<String, String> environment) {
 
     private Path base(String variable, String inHome) {
         String named = environment.getOrDefault(variable, "");
-        String home = environment.getOrDefault("HOME", System.getProperty("user.home", ""));
-        return named.startsWith("/") ? Path.of(named) : Path.of(home, inHome);
+        return named.startsWith("/") ? Path.of(named) : home().resolve(inHome);
+    }
+
+    private Path home() {
+        return Path.of(environment.getOrDefault("HOME", System.getProperty("user.home", "")));
     }
 }

@@ -260,6 +260,12 @@ class EnvCommandTest {
     }
 
     @Test
+    void env_cacheOutsideTheHome_usesIt(@TempDir Path home, @TempDir Path shared) {
+        assertThat(env(home, Map.of("XDG_CACHE_HOME", "" + shared))).isZero();
+        assertThat(exported().get("ERL_INETRC")).startsWith(shared + "/epmesh/");
+    }
+
+    @Test
     void env_noStateDirectory_usesTheCache(@TempDir Path home) {
         assertThat(env(home, Map.of("XDG_STATE_HOME", "/dev/null"))).isZero();
         assertThat(exported().get("ERL_INETRC")).startsWith(home + "/.cache/epmesh/");
