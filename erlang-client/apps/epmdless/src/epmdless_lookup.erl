@@ -122,16 +122,23 @@ fall_back(_Host, _First, Place) ->
 
 %% Resolves a name. A slow name server is only waited for if the known place does not answer either.
 resolve_or_use(Host, Family, Known) ->
-    Answer = epmesh_resolver:address(Host, Family, ms(resolve)),
-    case Answer =:= {error, timeout} andalso probe(Known) of
+    {_, Query} = spawn_monitor(fun() -> exit(epmesh_lookup:resolve(Host, Family)) end),
+    Answer = await(Query, ms(resolve)),
+    case Answer =:= pending andalso probe(Known) of
         false ->
             Answer;
         open ->
+            true = demonitor(Query, [flush]),
             _ = spawn(fun() -> check_late_answer(Host, Family, Known) end),
-            Answer;
+            {error, timeout};
         _ ->
-            %% OTP's resolver joins this request to the query that is still open.
-            epmesh_lookup:resolve(Host, Family)
+            await(Query, infinity)
+    end.
+
+await(Query, Timeout) ->
+    receive
+        {'DOWN', Query, process, _, Answer} -> Answer
+    after Timeout -> pending
     end.
 
 %% Only the answer of a slow name server shows whether the name is in another network.
