@@ -224,7 +224,14 @@ public final class EnvCommand implements Command {
     }
 
     private void export(String name, String value) {
-        peer.terminal().out().println("export " + name + "='" + value.replace("'", "'\\''") + "'");
+        peer.terminal().out().println("export " + name + "=" + quoted(value));
+    }
+
+    /// Uses one pair of quotes, because systemd does not join quoted parts as a shell does.
+    private static String quoted(String value) {
+        return value.contains("'")
+                ? '"' + value.replaceAll("[\"\\\\$`]", "\\\\$0") + '"'
+                : "'" + value + "'";
     }
 
     /// Whether `ERL_INETRC` names a file from an earlier call that has since been deleted: a copy,

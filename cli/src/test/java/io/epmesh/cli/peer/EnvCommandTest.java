@@ -367,13 +367,26 @@ class EnvCommandTest {
                 .endsWith("ssl_dist.conf -hidden");
     }
 
-    /// The variables printed since the last call.
+    @Test
+    void tls_flagsWithSpecialCharacters_areKept(@TempDir Path home) throws Exception {
+        MeshKeys.certify(home, "h1");
+        String flags = "-a 'b c' \"$d\" `e` f\\ g\\";
+        assertThat(env(home, Map.of("ERL_AFLAGS", flags), "--tls")).isZero();
+        assertThat(exported().get("ERL_AFLAGS")).endsWith(flags);
+    }
+
+    /// The variables printed since the last call, in the forms that sh and systemd read alike.
     private Map<String, String> exported() {
         Map<String, String> variables = new HashMap<>();
-        Pattern.compile("(?m)^export (\\w+)='(.*)'$")
+        Pattern.compile("(?m)^export (\\w+)=(?:'([^']*)'|\"((?:[^\"\\\\$`]|\\\\.)*+)\")$")
                 .matcher(text())
                 .results()
-                .forEach(it -> variables.put(it.group(1), it.group(2).replace("'\\''", "'")));
+                .forEach(it ->
+                        variables.put(
+                                it.group(1),
+                                it.group(2) != null
+                                        ? it.group(2)
+                                        : it.group(3).replaceAll("\\\\([\"\\\\$`])", "$1")));
         said.reset();
         return variables;
     }
