@@ -53,6 +53,8 @@ final class NodeTlsTest {
             assertThat(doctor.out())
                     .contains("accept clear text from other hosts: clear@h1")
                     .contains("cannot connect to each other");
+            assertThat(mesh.host(1).epmesh("status").out())
+                    .containsPattern("PROBLEM .* clear text from other hosts: clear@h1;");
             for (ErlangNode node : List.of(a, b, c, clear1, clear2)) {
                 assertThat(node.logged()).as("the log of %s", node.fullName()).isEmpty();
             }

@@ -6,11 +6,16 @@ import io.epmesh.cli.doctor.inspection.SystemInspector;
 import io.epmesh.cli.doctor.report.CheckResult;
 import io.epmesh.cli.doctor.report.Report;
 import io.epmesh.names.FullName;
+import io.epmesh.names.NaturalOrder;
 import io.epmesh.names.NodeEntry;
+import io.epmesh.names.Scope;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationException;
+import io.epmesh.node.config.ReportedSettings;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.handshake.Cookie;
+import io.epmesh.node.session.client.MeshClient;
+import io.epmesh.node.session.client.MeshClientException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,6 +62,17 @@ public final class Doctor {
                         false,
                         String.valueOf(reason.getMessage()),
                         "correct it: no peer can start with this configuration"));
+    }
+
+    /// Reports the nodes of a peer with `node-tls` that accept clear text from other hosts.
+    public Optional<CheckResult> clearText(MeshClient peer) throws MeshClientException {
+        boolean relaysAll = new ReportedSettings(peer.settings()).relaysAll();
+        List<NodeEntry> nodes =
+                NaturalOrder.byNode(peer.names(Scope.LOCAL, Optional.empty()), NodeEntry::node);
+        try (SystemInspector inspector = new SystemInspector(deadlines)) {
+            return new NodeTransports(relaysAll, new Owners(peer.peers()), inspector)
+                    .clearText(nodes);
+        }
     }
 
     /// Checks a name in `epmesh.internal`, given without a final dot.

@@ -1,5 +1,8 @@
 package io.epmesh.cli.doctor;
 
+import static io.epmesh.cli.doctor.NodeTransports.with;
+
+import io.epmesh.cli.doctor.NodeTransports.Probed;
 import io.epmesh.cli.doctor.inspection.Inspector;
 import io.epmesh.cli.doctor.inspection.Inspector.Transport;
 import io.epmesh.cli.doctor.report.CheckResults;
@@ -10,8 +13,6 @@ import io.epmesh.node.config.RelayMode;
 import io.epmesh.node.tls.NodeCertificate;
 import io.epmesh.node.tls.TlsFiles;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributes;
@@ -20,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /// Checks how the nodes of this host are protected: which of them speak clear text, and whether
@@ -31,8 +31,6 @@ record TlsCheck(
     private static final int MAX_NODES = 128;
 
     private static final int MAX_LISTED = 5;
-
-    private record Probed(NodeEntry entry, Transport transport) {}
 
     void run() {
         List<NodeEntry> own = running(Scope.LOCAL);
@@ -63,14 +61,14 @@ record TlsCheck(
 
     private List<NodeEntry> running(Scope scope) {
         return inspector.nodes(configuration.epmd().port(), scope).stream()
-                .filter(it ->
-                        it.source() == NodeEntry.Source.LIVE
-                                || it.source() == NodeEntry.Source.ADOPTED)
-                .filter(it -> it.port() != 0)
+                .filter(NodeTransports::isRunning)
                 .toList();
     }
 
-    /// All at once, since each may take seconds.
+    private NodeTransports transports() {
+        return new NodeTransports(configuration.relay().mode() == RelayMode.ALL, owners, inspector);
+    }
+
     private List<Probed> probe(List<NodeEntry> all, String where) {
         List<NodeEntry> nodes = all.stream().filter(NodeEntry::mayAsk).toList();
         if (nodes.size() < all.size()) {
@@ -87,15 +85,7 @@ record TlsCheck(
                     "checked only %d of %d nodes %s".formatted(MAX_NODES, nodes.size(), where),
                     "");
         }
-        List<CompletableFuture<Probed>> probes =
-                nodes.stream()
-                        .limit(MAX_NODES)
-                        .map(node ->
-                                CompletableFuture.supplyAsync(
-                                        () -> new Probed(node, transport(node)),
-                                        Thread::startVirtualThread))
-                        .toList();
-        List<Probed> probed = probes.stream().map(CompletableFuture::join).toList();
+        List<Probed> probed = transports().probe(nodes.stream().limit(MAX_NODES).toList());
         List<NodeEntry> silent = with(Transport.UNKNOWN, probed);
         if (!silent.isEmpty()) {
             results.skipped(
@@ -107,39 +97,9 @@ record TlsCheck(
         return probed;
     }
 
-    private Transport transport(NodeEntry node) {
-        Optional<InetAddress> address =
-                listening(node).stream()
-                        .filter(it -> !it.isAnyLocalAddress())
-                        .findFirst()
-                        .or(() -> inspector.resolve(node.address()).stream().findFirst());
-        return address.map(it -> inspector.transport(new InetSocketAddress(it, node.port())))
-                .orElse(Transport.UNKNOWN);
-    }
-
-    /// Where a node listens; nowhere known if it runs in another network.
-    private List<InetAddress> listening(NodeEntry node) {
-        return inspector.resolve(node.address()).stream().anyMatch(inspector::isOwn)
-                ? inspector.bound(node.port())
-                : List.of();
-    }
-
-    private boolean isExposed(NodeEntry node) {
-        List<InetAddress> addresses = listening(node);
-        return configuration.relay().mode() == RelayMode.ALL
-                || addresses.isEmpty()
-                || !addresses.stream().allMatch(InetAddress::isLoopbackAddress);
-    }
-
-    /// With `relay = all` the peer opens a port of the host for each node.
-    private boolean isOnlyInItsNetwork(NodeEntry node) {
-        return owners.isBehindRelay(node)
-                && configuration.relay().mode() != RelayMode.ALL
-                && inspector.resolve(node.address()).stream().noneMatch(inspector::isOwn);
-    }
-
     private void exposure(List<NodeEntry> clear, List<NodeEntry> encrypted) {
-        List<NodeEntry> contained = clear.stream().filter(this::isOnlyInItsNetwork).toList();
+        List<NodeEntry> contained =
+                clear.stream().filter(transports()::isOnlyInItsNetwork).toList();
         if (!contained.isEmpty()) {
             results.hardening(
                     "clear text",
@@ -147,23 +107,21 @@ record TlsCheck(
                             + list(contained),
                     "other hosts connect through the relay, so do not publish or route these nodes' ports");
         }
-        List<NodeEntry> exposed =
-                clear.stream().filter(it -> isExposed(it) && !contained.contains(it)).toList();
-        if (!exposed.isEmpty()) {
+        List<NodeEntry> exposed = transports().openToOtherHosts(clear);
+        if (!exposed.isEmpty() && configuration.nodeTls()) {
+            results.add(NodeTransports.despiteNodeTls(exposed));
+        } else if (!exposed.isEmpty()) {
             results.hardening(
                     "clear text",
                     "nodes that accept clear text from other hosts: " + list(exposed),
                     "anybody with the cookie can run code there, and the network sees all"
-                            + " messages: %sstart them with 'epmesh env --tls'"
-                                    .formatted(
-                                            configuration.nodeTls()
-                                                    ? ""
-                                                    : "set key-file and node-tls = true, and "));
+                            + " messages: set key-file and node-tls = true, and start them with"
+                            + " 'epmesh env --tls'");
         } else if (!encrypted.isEmpty()) {
             results.ok("node-tls", "nodes of this host with TLS: " + list(encrypted));
         }
         for (NodeEntry node : configuration.nodeTls() ? clear : exposed) {
-            if (!listening(node).isEmpty() && inspector.lacksSsl(node.port())) {
+            if (!transports().listening(node).isEmpty() && inspector.lacksSsl(node.port())) {
                 results.note(
                         "release",
                         "the release of %s lacks the application ssl, so it cannot start with TLS"
@@ -180,7 +138,8 @@ record TlsCheck(
                 encrypted.stream().map(it -> it.node().name()).collect(Collectors.toSet());
         List<NodeEntry> open =
                 clear.stream()
-                        .filter(it -> names.contains(it.node().name()) && isExposed(it))
+                        .filter(it ->
+                                names.contains(it.node().name()) && transports().isExposed(it))
                         .toList();
         if (configuration.nodeTls() && !open.isEmpty()) {
             results.wrong(
@@ -246,10 +205,6 @@ record TlsCheck(
                     "so its members can act as a peer: give %s to the peer's user, and chmod 600 it"
                             .formatted(meshKey.get()));
         }
-    }
-
-    private static List<NodeEntry> with(Transport transport, List<Probed> nodes) {
-        return nodes.stream().filter(it -> it.transport() == transport).map(Probed::entry).toList();
     }
 
     private static String list(List<NodeEntry> nodes) {

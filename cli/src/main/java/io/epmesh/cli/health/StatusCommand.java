@@ -8,6 +8,7 @@ import io.epmesh.cli.terminal.Table;
 import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.node.config.ConfigurationException;
+import io.epmesh.node.config.ReportedSettings;
 import io.epmesh.node.json.StatusJson;
 import io.epmesh.node.report.Readiness;
 import io.epmesh.node.report.Status;
@@ -78,8 +79,19 @@ public final class StatusCommand implements Command {
         }
         printLine(summary.dashboard());
         summary.problems().forEach(this::printLine);
+        if (new ReportedSettings(summary.settings()).nodeTls()) {
+            clearText().map(StatusSummary::problem).ifPresent(this::printLine);
+        }
         printLine("");
         printLine(summary.verdict());
+    }
+
+    private Optional<String> clearText() {
+        try (MeshClient client = peer.connect()) {
+            return peer.doctor().clearText(client).map(it -> it.text() + "; " + it.advice());
+        } catch (ConfigurationException | MeshClientException e) {
+            return Optional.of("cannot check that the nodes use TLS: " + e.getMessage());
+        }
     }
 
     private void printLine(String line) {

@@ -62,6 +62,17 @@ class TlsCheckTest {
     }
 
     @Test
+    void run_clearTextWithNodeTls_namesEachNodeInTheMainPart() throws Exception {
+        turnOn("rw-------");
+        for (String name : List.of("a", "b", "c", "d", "e", "f")) {
+            node(name + "@h1", HERE, "0.0.0.0", Transport.CLEAR_TEXT);
+        }
+        node("closed@h1", HERE, "127.0.0.1", Transport.CLEAR_TEXT);
+        assertThat(results()).allMatch(CheckResult::isOk).noneMatch(CheckResult::isHardening);
+        assertThat(texts()).anyMatch(it -> it.endsWith(": a@h1, b@h1, c@h1, d@h1, e@h1, f@h1"));
+    }
+
+    @Test
     void run_tlsHereAndClearTextElsewhere_isAMixture() throws Exception {
         node("a@h1", HERE, "0.0.0.0", Transport.TLS);
         node("silent@h2", THERE, "0.0.0.0", Transport.UNKNOWN);

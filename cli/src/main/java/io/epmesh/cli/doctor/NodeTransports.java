@@ -1,0 +1,98 @@
+package io.epmesh.cli.doctor;
+
+import io.epmesh.cli.doctor.inspection.Inspector;
+import io.epmesh.cli.doctor.inspection.Inspector.Transport;
+import io.epmesh.cli.doctor.report.CheckResult;
+import io.epmesh.names.NodeEntry;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/// Finds out which nodes accept clear text, and from where.
+///
+/// @param relaysAll whether this host's peer has `relay = all`
+record NodeTransports(boolean relaysAll, Owners owners, Inspector inspector) {
+    record Probed(NodeEntry entry, Transport transport) {}
+
+    static boolean isRunning(NodeEntry node) {
+        return node.port() != 0
+                && (node.source() == NodeEntry.Source.LIVE
+                        || node.source() == NodeEntry.Source.ADOPTED);
+    }
+
+    /// Probes all nodes at once, since each may take seconds.
+    List<Probed> probe(List<NodeEntry> nodes) {
+        List<CompletableFuture<Probed>> probes =
+                nodes.stream()
+                        .map(node ->
+                                CompletableFuture.supplyAsync(
+                                        () -> new Probed(node, transport(node)),
+                                        Thread::startVirtualThread))
+                        .toList();
+        return probes.stream().map(CompletableFuture::join).toList();
+    }
+
+    static List<NodeEntry> with(Transport transport, List<Probed> nodes) {
+        return nodes.stream().filter(it -> it.transport() == transport).map(Probed::entry).toList();
+    }
+
+    /// Probes the nodes of a host with `node-tls`, and reports those that are open without TLS.
+    Optional<CheckResult> clearText(List<NodeEntry> local) {
+        List<NodeEntry> open =
+                openToOtherHosts(
+                        local.stream().filter(it -> isRunning(it) && it.mayAsk()).toList());
+        List<NodeEntry> clear = with(Transport.CLEAR_TEXT, probe(open));
+        return clear.isEmpty() ? Optional.empty() : Optional.of(despiteNodeTls(clear));
+    }
+
+    /// The result fails no command, because such nodes are expected while a cluster switches.
+    static CheckResult despiteNodeTls(List<NodeEntry> clear) {
+        return new CheckResult(
+                "clear text",
+                true,
+                "node-tls is on, but these nodes accept clear text from other hosts: "
+                        + clear.stream()
+                                .map(it -> it.node().toString())
+                                .collect(Collectors.joining(", ")),
+                "restart them with the variables of 'epmesh env --tls', and check that no script"
+                        + " or EnvironmentFile overwrites ERL_AFLAGS");
+    }
+
+    List<NodeEntry> openToOtherHosts(List<NodeEntry> nodes) {
+        return nodes.stream().filter(it -> isExposed(it) && !isOnlyInItsNetwork(it)).toList();
+    }
+
+    private Transport transport(NodeEntry node) {
+        Optional<InetAddress> address =
+                listening(node).stream()
+                        .filter(it -> !it.isAnyLocalAddress())
+                        .findFirst()
+                        .or(() -> inspector.resolve(node.address()).stream().findFirst());
+        return address.map(it -> inspector.transport(new InetSocketAddress(it, node.port())))
+                .orElse(Transport.UNKNOWN);
+    }
+
+    /// Where a node listens; nowhere known if it runs in another network.
+    List<InetAddress> listening(NodeEntry node) {
+        return inspector.resolve(node.address()).stream().anyMatch(inspector::isOwn)
+                ? inspector.bound(node.port())
+                : List.of();
+    }
+
+    boolean isExposed(NodeEntry node) {
+        List<InetAddress> addresses = listening(node);
+        return relaysAll
+                || addresses.isEmpty()
+                || !addresses.stream().allMatch(InetAddress::isLoopbackAddress);
+    }
+
+    /// With `relay = all` the peer opens a port of the host for each node.
+    boolean isOnlyInItsNetwork(NodeEntry node) {
+        return owners.isBehindRelay(node)
+                && !relaysAll
+                && inspector.resolve(node.address()).stream().noneMatch(inspector::isOwn);
+    }
+}
