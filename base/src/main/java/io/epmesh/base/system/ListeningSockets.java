@@ -69,6 +69,11 @@ public final class ListeningSockets {
         return read(TABLES, ports);
     }
 
+    /// Like [#read(Set)], for the network namespace of another process.
+    public static Optional<ListeningSockets> readOfProcess(long pid, Set<Integer> ports) {
+        return read(Path.of("/proc/" + pid + "/net"), ports);
+    }
+
     static Optional<ListeningSockets> read(Path directory, Set<Integer> ports) {
         Map<Integer, List<Listener>> byPort = new HashMap<>();
         boolean any = false;

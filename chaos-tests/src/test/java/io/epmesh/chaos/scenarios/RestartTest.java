@@ -222,6 +222,8 @@ final class RestartTest {
 
         assertThat(refused.exit()).as("%s", refused).isEqualTo(1);
         assertThat(refused.err()).contains("another epmesh peer");
+        assertThat(host.epmesh("start", "--data-dir", host.directory() + "/other").err())
+                .contains("another epmesh peer");
         assertThat(peer.log()).doesNotContain("stopped by an epmd client");
         assertThat(host.epmdOf("127.0.0.1").names()).isEmpty();
     }

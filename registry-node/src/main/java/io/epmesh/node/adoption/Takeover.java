@@ -227,6 +227,10 @@ public final class Takeover {
                     ? Optional.empty()
                     : Optional.of("not allowed to stop the epmd");
         }
+        Optional<SocketUnits> units = SocketUnits.at(port);
+        if (units.isPresent()) {
+            return Optional.of("port %d is in use: %s".formatted(port, units.get().explanation()));
+        }
         List<Holder> holders = SocketHolders.of(listening());
         for (Holder holder : holders) {
             if (!holder.isEpmd()) {

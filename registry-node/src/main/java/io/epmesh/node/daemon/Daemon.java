@@ -6,6 +6,7 @@ import io.epmesh.base.threads.Deadlines;
 import io.epmesh.base.threads.TaskThread;
 import io.epmesh.epmd.EpmdServer;
 import io.epmesh.gossip.transport.MeshKey;
+import io.epmesh.node.adoption.PortHolder;
 import io.epmesh.node.cables.PeerRelay;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationKey;
@@ -129,6 +130,11 @@ public final class Daemon {
                     configuration.operatorFile().isPresent()
                             ? Operator.read(configuration.operatorFile().get())
                             : Operator.ANY_USER;
+            Optional<String> obstacle = PortHolder.obstacle(configuration.epmd(), deadlines);
+            if (obstacle.isPresent()) {
+                LOG.log(Level.ERROR, obstacle.get());
+                return 1;
+            }
             return new Daemon(configuration, key, operator, deadlines).run(up);
         } catch (DataDirectory.InUseException | IOException e) {
             LOG.log(Level.ERROR, e.getMessage());
