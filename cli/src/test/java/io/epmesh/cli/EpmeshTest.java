@@ -185,7 +185,7 @@ class EpmeshTest {
         assertThat(out())
                 .isEqualTo(
                         """
-                        cut 1 of 2 pairs for 10m
+                        cut part of a@h1,*@h3 | *@h2 for 10m
                         no cable: a@h1 b@h2
                         not attributed: unknown@h1 -> c@h2
                         silent: h3 (ffeeddccbbaa99887766554433221100)

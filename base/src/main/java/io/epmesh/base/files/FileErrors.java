@@ -1,8 +1,10 @@
 package io.epmesh.base.files;
 
+import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.Objects;
 
 /// Says why an operation on a file failed. For some errors, Java's message names only the file.
@@ -19,5 +21,16 @@ public final class FileErrors {
                     default -> cause.getMessage();
                 };
         return Objects.requireNonNullElse(text, cause.toString());
+    }
+
+    /// Whether a directory on the way keeps this user from seeing the file. `Files.exists` and its
+    /// relatives return false then, as for a missing file.
+    public static boolean isInaccessible(Path file) {
+        try {
+            file.getFileSystem().provider().checkAccess(file);
+            return false;
+        } catch (IOException e) {
+            return e instanceof AccessDeniedException;
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.epmesh.cli.doctor;
 
+import io.epmesh.base.files.FileErrors;
 import io.epmesh.cli.doctor.report.CheckResults;
 import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.transport.KeySource;
@@ -38,10 +39,7 @@ final class HostFiles {
     void run() {
         running.ifPresentOrElse(this::dataDirectoryOf, this::dataDirectory);
         modes();
-        configuration
-                .operatorFile()
-                .ifPresentOrElse(
-                        this::operatorFile, () -> results.ok("operator-file", "not configured"));
+        configuration.operatorFile().ifPresentOrElse(this::operatorFile, this::noOperatorFile);
         configuration.gossip().key().ifPresent(this::key);
     }
 
@@ -60,7 +58,9 @@ final class HostFiles {
     /// Checks whether the next start could use the directory.
     private void dataDirectory() {
         Path directory = configuration.dataDir();
-        if (!Files.isDirectory(directory)) {
+        if (FileErrors.isInaccessible(directory)) {
+            notChecked("data-dir", directory);
+        } else if (!Files.isDirectory(directory)) {
             results.note(
                     "data-dir",
                     directory + " does not exist yet",
@@ -118,6 +118,14 @@ final class HostFiles {
             results.failed(
                     "data-dir", "the modes of its files were not checked: " + e, "check the disk");
         }
+    }
+
+    private void noOperatorFile() {
+        results.hardening(
+                "operator-file",
+                "is not set, so any user of this host can change the whole mesh",
+                "create a token with '(umask 077; head -c 32 /dev/urandom | base64 > FILE)', and"
+                        + " set operator-file");
     }
 
     private void operatorFile(Path file) {
@@ -205,7 +213,9 @@ final class HostFiles {
             wrong(
                     step,
                     text.startsWith(step + ": ") ? text.substring(step.length() + 2) : text,
-                    advice);
+                    isUnreadable(file)
+                            ? "make sure that the peer's user can read it, and check as that user or with sudo"
+                            : advice);
         }
     }
 

@@ -5,6 +5,7 @@ import io.epmesh.cli.command.Arguments;
 import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.command.UsageException;
 import io.epmesh.cli.session.PeerOptions;
+import io.epmesh.cli.terminal.Table;
 import io.epmesh.cli.terminal.Words;
 import io.epmesh.names.rules.Links;
 import io.epmesh.names.rules.Partition;
@@ -106,8 +107,16 @@ final class RuleOptions {
         String time = request.lasts().isPresent() ? "for " + duration : "until fixed";
         if (idle >= pairs) {
             return ("%s nothing yet: no cable (a connection through a peer) is known"
-                            + " between these nodes. The rule stays %s")
+                            + " between these nodes. The rule will apply to their later cables,"
+                            + " and stays %s")
                     .formatted(done, time);
+        }
+        // A pattern stands for any number of nodes, so a count of pairs would mislead.
+        if (!request.links().all().stream()
+                .allMatch(it -> it.from().isName() && it.to().isName())) {
+            return Table.printable(
+                    "%s %s%s %s"
+                            .formatted(done, idle == 0 ? "" : "part of ", request.links(), time));
         }
         String part = idle == 0 ? "" : (pairs - idle) + " of ";
         return "%s %s%s %s".formatted(done, part, Words.count(pairs, "pair"), time);

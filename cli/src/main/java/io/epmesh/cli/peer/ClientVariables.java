@@ -1,5 +1,6 @@
 package io.epmesh.cli.peer;
 
+import io.epmesh.base.files.FileErrors;
 import io.epmesh.node.tls.ErlFlags;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,7 +38,13 @@ final class ClientVariables {
     /// @throws IOException says why nodes cannot load the client, and what to do
     static Map<String, String> of(Map<String, String> environment) throws IOException {
         Path ebin = Path.of(System.getProperty(PROPERTY, ""), "epmesh", "ebin").toAbsolutePath();
-        if (!Files.isReadable(ebin.resolve("epmesh.app"))) {
+        Path app = ebin.resolve("epmesh.app");
+        if (FileErrors.isInaccessible(app) || (Files.exists(app) && !Files.isReadable(app))) {
+            throw new IOException(
+                    "--client: this user cannot read %s. Run chmod -R a+rX on epmesh's directory"
+                            .formatted(app));
+        }
+        if (!Files.exists(app)) {
             throw new IOException(
                     "--client: no Erlang client in %s. Install Erlang, and build epmesh again"
                             .formatted(ebin));

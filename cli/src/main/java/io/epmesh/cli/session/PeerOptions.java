@@ -27,6 +27,7 @@ import io.epmesh.node.session.client.MeshClient;
 import io.epmesh.node.session.client.MeshClientException;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -158,7 +159,7 @@ public final class PeerOptions {
                                 case JSON -> json(out -> CableJson.done(out, result));
                                 case TABLE ->
                                         RuleOutput.print(
-                                                done.apply(result), result, terminal.out());
+                                                done.apply(result), result, client, terminal.out());
                             }
                             yield result.remarks().isEmpty() ? ExitCode.OK : ExitCode.NO;
                         }
@@ -263,7 +264,10 @@ public final class PeerOptions {
         try {
             return file.isPresent() ? Operator.read(file.get()).token() : "";
         } catch (IOException e) {
-            throw new ConfigurationException(String.valueOf(e.getMessage()));
+            boolean isDenied =
+                    file.filter(it -> !Files.isReadable(it) && !Files.notExists(it)).isPresent();
+            throw new ConfigurationException(
+                    e.getMessage() + (isDenied ? ". " + Operator.SERVICE_ADVICE : ""));
         }
     }
 

@@ -2,8 +2,12 @@ package io.epmesh.cli.session;
 
 import io.epmesh.cli.terminal.Table;
 import io.epmesh.names.NaturalOrder;
+import io.epmesh.names.PeerEntry;
 import io.epmesh.names.rules.RuleResult;
 import io.epmesh.names.rules.RuleResult.Remark;
+import io.epmesh.node.config.ReportedSettings;
+import io.epmesh.node.session.client.MeshClient;
+import io.epmesh.node.session.client.MeshClientException;
 import java.io.PrintStream;
 import java.util.Comparator;
 import java.util.List;
@@ -20,7 +24,7 @@ final class RuleOutput {
 
     private RuleOutput() {}
 
-    static void print(String done, RuleResult result, PrintStream out) {
+    static void print(String done, RuleResult result, MeshClient peer, PrintStream out) {
         out.println(done);
         result.report()
                 .flatMap(RuleResult.Report::rule)
@@ -30,7 +34,7 @@ final class RuleOutput {
                 .forEach(it ->
                         out.println(Table.printable("remains: " + it.rule() + " " + it.text())));
         result.remarks().stream().sorted(REMARK_ORDER).map(RuleOutput::text).forEach(out::println);
-        advice(result.remarks()).forEach(out::println);
+        advice(result.remarks(), peer).forEach(out::println);
     }
 
     private static String text(Remark remark) {
@@ -46,7 +50,7 @@ final class RuleOutput {
 
     /// A pair may only seem to have no cable because its source is unknown. Reconnecting does not
     /// help then.
-    private static Stream<String> advice(List<Remark> remarks) {
+    private static Stream<String> advice(List<Remark> remarks, MeshClient peer) {
         List<Remark> unknown =
                 remarks.stream()
                         .filter(it -> it.kind() == Remark.Kind.UNATTRIBUTED)
@@ -58,8 +62,29 @@ final class RuleOutput {
                         .filter(it -> it.kind() == Remark.Kind.NO_CABLE)
                         .filter(it -> !targets.contains(it.one()) && !targets.contains(it.other()))
                         .limit(1)
-                        .map(RuleOutput::reconnectAdvice),
+                        .flatMap(it -> Stream.of(relayAdvice(peer), reconnectAdvice(it))),
                 unknown.stream().limit(1).map(RuleOutput::attributionAdvice));
+    }
+
+    private static String relayAdvice(MeshClient peer) {
+        return isRelaySetUp(peer)
+                ? "The rule applies to nodes that are not connected yet as soon as they connect"
+                        + " through a relay."
+                : "A connection gets a cable if the called node's peer runs with '--relay all'."
+                        + " If the caller has the Erlang client, its own peer needs that instead.";
+    }
+
+    /// Other peers announce only whether they have a relay, and not its mode.
+    private static boolean isRelaySetUp(MeshClient peer) {
+        try {
+            peer.extendDeadline();
+            return new ReportedSettings(peer.settings()).relaysAll()
+                    && peer.peers().stream()
+                            .filter(it -> !it.self() && it.state() == PeerEntry.State.UP)
+                            .allMatch(it -> it.relayPort() != 0);
+        } catch (MeshClientException unknown) {
+            return false; // the rule is stored, and the general advice is still true
+        }
     }
 
     private static String attributionAdvice(Remark remark) {
@@ -74,10 +99,7 @@ final class RuleOutput {
         String one = Table.printable(remark.one());
         String other = Table.printable(remark.other());
         boolean isPair = !(one + other).matches(".*[*?].*");
-        return "A connection gets a cable if the called node's peer runs with '--relay"
-                + " all'. If the caller has the Erlang client, its own peer needs that"
-                + " instead.\n"
-                + "Nodes that connected before must reconnect: restart one of the two,"
+        return "Nodes that connected before must reconnect: restart one of the two,"
                 + " or type in the shell of %s:".formatted(isPair ? one : "one")
                 + " erlang:disconnect_node('%s')."
                         .formatted(isPair ? other : "NAME@HOST of the other");

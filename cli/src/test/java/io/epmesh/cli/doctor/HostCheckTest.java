@@ -58,6 +58,8 @@ class HostCheckTest {
         inspector.own.add(OWN);
         inspector.atPort = peer(self("192.0.2.1"), "peers", true);
         flags.put(ConfigurationKey.REMOTE_ACCESS, "false");
+        Path token = Files.writeString(Files.createTempFile(directory, "", ""), "0123456789abcdef");
+        flags.put(ConfigurationKey.OPERATOR_FILE, token.toString());
     }
 
     @Test

@@ -40,6 +40,14 @@ class HostFilesTest {
                 .containsExactly(key + " has mode 0644 (expected: 0640)");
     }
 
+    @Test
+    void run_noToken_isAdviceOnHardening() throws Exception {
+        assertThat(results(Optional.empty()))
+                .filteredOn(it -> it.isHardening() && it.isOk())
+                .extracting(CheckResult::step)
+                .containsExactly("operator-file");
+    }
+
     @Tag("integration")
     @ParameterizedTest(name = "peer runs: {0}")
     @ValueSource(booleans = {false, true})

@@ -1,5 +1,6 @@
 package io.epmesh.gossip.discovery;
 
+import io.epmesh.base.files.FileErrors;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -135,8 +136,10 @@ public final class JdbcTransactions {
     private static String password(Path file) throws SQLException {
         String problem;
         try {
-            if (!Files.isRegularFile(file)) {
-                problem = "no such file";
+            if (FileErrors.isInaccessible(file)) {
+                problem = "the peer's user cannot read it. Let that user enter its directory";
+            } else if (!Files.isRegularFile(file)) {
+                problem = Files.exists(file) ? "not a regular file" : "no such file";
             } else if (Files.getPosixFilePermissions(file)
                     .contains(PosixFilePermission.OTHERS_READ)) {
                 problem = "other users can read it. Run chmod o-r on it";

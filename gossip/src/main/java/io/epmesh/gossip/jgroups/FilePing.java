@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.DSYNC;
 
 import io.epmesh.base.files.AtomicFile;
+import io.epmesh.base.files.FileErrors;
 import io.epmesh.gossip.PeerId;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -69,7 +70,10 @@ final class FilePing extends FILE_PING implements SharedList.Store {
     @Override
     public SharedList.Listing list() throws IOException {
         if (!Files.isDirectory(root)) {
-            throw new IOException("no such directory");
+            throw new IOException(
+                    FileErrors.isInaccessible(root)
+                            ? "the peer's user cannot enter a directory above it"
+                            : "no such directory");
         }
         files.clear();
         List<Path> unreadable = new ArrayList<>();

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.epmesh.base.certificates.Issuer;
 import io.epmesh.base.certificates.IssuerLoader;
+import io.epmesh.base.files.FileErrors;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.OpenSsl;
@@ -133,6 +134,12 @@ public final class MeshKey {
     }
 
     private static void checkPermissions(Path file) throws IOException {
+        if (FileErrors.isInaccessible(file)) {
+            throw new IOException(
+                    ("%s: this user cannot read it, since its directory is closed. Let the peer's"
+                                    + " user enter that directory, or move the key")
+                            .formatted(file));
+        }
         if (!Files.exists(file) || Files.isDirectory(file)) {
             throw new IOException(
                     ("%s: no such file. Create the key once with 'epmesh keys new FILE', and copy"

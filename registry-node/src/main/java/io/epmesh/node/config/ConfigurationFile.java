@@ -2,6 +2,7 @@ package io.epmesh.node.config;
 
 import io.epmesh.base.files.TextFile;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -91,6 +92,11 @@ final class ConfigurationFile {
         } catch (NoSuchFileException e) {
             throw new ConfigurationException(
                     "configuration file %s: no such file (from flag --config)".formatted(path));
+        } catch (AccessDeniedException e) {
+            throw new ConfigurationException(
+                    ("configuration file %s: this user cannot read it. Use sudo, or check the"
+                                    + " modes of the file and its directory")
+                            .formatted(path));
         } catch (TextFile.NotTextException e) {
             throw new ConfigurationException(
                     "configuration file %s: %s".formatted(path, e.getMessage()));

@@ -2,6 +2,7 @@ package io.epmesh.node.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.epmesh.base.files.FileErrors;
 import io.epmesh.base.files.TextFile;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -19,6 +20,10 @@ public final class Operator {
     /// Requires no token.
     public static final Operator ANY_USER = new Operator("");
 
+    /// How a user gets the token of the packages' service.
+    public static final String SERVICE_ADVICE =
+            "If the peer runs as a service, use sudo, or join the group epmesh.";
+
     private static final int MAX_BYTES = 4_096;
     private static final String TOKEN_PATTERN = "[!-~]{16,256}";
     private static final Set<PosixFilePermission> WORLD_ACCESS =
@@ -35,8 +40,11 @@ public final class Operator {
     ///
     /// @throws IOException if the file is unusable; the message names the key and the file
     public static Operator read(Path file) throws IOException {
+        if (FileErrors.isInaccessible(file)) {
+            throw unusable(file, "this user cannot read it, since its directory is closed");
+        }
         if (!Files.isRegularFile(file)) {
-            throw unusable(file, "no such file");
+            throw unusable(file, Files.exists(file) ? "not a regular file" : "no such file");
         }
         if (Files.getFileAttributeView(file, PosixFileAttributeView.class) != null
                 && Files.getPosixFilePermissions(file).stream().anyMatch(WORLD_ACCESS::contains)) {

@@ -2,10 +2,12 @@ package io.epmesh.node.config;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.epmesh.base.files.FileErrors;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -101,10 +103,22 @@ public final class Secrets {
                     default -> false;
                 };
         if (mayBeSecret && !PATH.matcher(value).matches() && !new File(value).exists()) {
+            boolean isDenied = isInaccessible(value);
             throw new ConfigurationException(
-                    ("%s: no such file. The value is not shown, since it may be the secret itself"
+                    ("%s: %s. The value is not shown, since it may be the secret itself"
                                     + " (expected: the path of a file; from %s)")
-                            .formatted(key.key(), setting.origin()));
+                            .formatted(
+                                    key.key(),
+                                    isDenied ? "this user cannot read it" : "no such file",
+                                    setting.origin()));
+        }
+    }
+
+    private static boolean isInaccessible(String value) {
+        try {
+            return FileErrors.isInaccessible(Path.of(value));
+        } catch (InvalidPathException notAPath) {
+            return false;
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.epmesh.node.session.server;
 
+import io.epmesh.node.config.Operator;
 import io.epmesh.node.session.protocol.Request;
 import java.util.Optional;
 
@@ -21,7 +22,8 @@ enum Rights {
         if (this == LOCAL && request.isWrite()) {
             return Optional.of(
                     "not allowed without the operator's token. Name the peer's operator-file with"
-                            + " --operator-file or EPMESH_OPERATOR_FILE.");
+                            + " --operator-file or EPMESH_OPERATOR_FILE. "
+                            + Operator.SERVICE_ADVICE);
         }
         return Optional.empty();
     }

@@ -160,7 +160,8 @@ class MeshSessionHandlerTest extends SessionFixture {
                     request,
                     ErrorCode.NOT_ALLOWED,
                     "not allowed without the operator's token. Name the peer's operator-file with"
-                            + " --operator-file or EPMESH_OPERATOR_FILE.");
+                            + " --operator-file or EPMESH_OPERATOR_FILE. If the peer runs as a"
+                            + " service, use sudo, or join the group epmesh.");
         }
         assertThat(mesh.writes).isEmpty();
         send(5, new Request.ShowConfig());
