@@ -307,8 +307,7 @@ final class JGroupsStackNetwork implements MeshNetwork {
     }
 
     private SourceWatch watchSources(StackChannel running, StackLog log) {
-        return new SourceWatch(
-                new StackSources(running, search.initial()::isSelf, log::clear)::review);
+        return new SourceWatch(new StackSources(running, search.initial()::isSelf, log)::review);
     }
 
     /// Tries the whole stack without opening a port. Runs on the thread of a [SourceWatch].

@@ -28,14 +28,16 @@ import org.jgroups.util.Responses;
 final class StackSources {
     private final StackChannel running;
     private final Predicate<InetSocketAddress> isSelf;
-    private final Runnable onListed;
+    private final StackLog log;
     private final Set<FILE_PING> listing = new HashSet<>();
+    private final ReviewPace pace = new ReviewPace();
+    private boolean namesOnlySelf;
 
-    /// @param onListed runs when a shared list begins to name this peer
-    StackSources(StackChannel running, Predicate<InetSocketAddress> isSelf, Runnable onListed) {
+    /// @param log is cleared when a shared list begins to name this peer
+    StackSources(StackChannel running, Predicate<InetSocketAddress> isSelf, StackLog log) {
         this.running = running;
         this.isSelf = isSelf;
-        this.onListed = onListed;
+        this.log = log;
     }
 
     /// Keeps a coordinator in its shared lists. Returns whether all sources name only this peer.
@@ -43,6 +45,21 @@ final class StackSources {
         if (!running.isCoordinator()) {
             return false;
         }
+        Set<Address> view = running.group().view();
+        if (pace.isDue(view, log.complaint().isPresent())) {
+            namesOnlySelf = readSources();
+            boolean isListed =
+                    running.discovery().stream()
+                            .allMatch(it ->
+                                    !(it instanceof FILE_PING list) || listing.contains(list));
+            if (isListed && (namesOnlySelf || view.size() > 1)) {
+                pace.settled(view);
+            }
+        }
+        return namesOnlySelf;
+    }
+
+    private boolean readSources() throws Exception {
         boolean isOnly = true;
         for (Discovery source : running.discovery()) {
             List<InetSocketAddress> named =
@@ -72,7 +89,7 @@ final class StackSources {
             return List.of();
         }
         if (listing.add(list)) {
-            onListed.run();
+            log.clear();
         }
         List<InetSocketAddress> named = new ArrayList<>();
         entries.forEach(it -> named.add(socketAddress(it.getPhysicalAddr())));
