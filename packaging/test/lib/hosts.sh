@@ -76,6 +76,15 @@ host_start() {
     host_pid[$name]=$(pgrep -P $!) || fail "$name did not start: $(tail -n 3 "$work/$name/log")"
 }
 
+# Shuts the host $1 down. host_start boots it again, with its files.
+host_stop() {
+    on "$1" systemctl --no-block start poweroff.target
+    within 300 "$1 shuts down" test ! -d "/proc/${host_pid[$1]}"
+    within 60 "its network is gone" refuses ip link show "$1"
+    umount "$work/$1/tree"
+    find "$(hosts_groups)/${work##*/}/$1" -depth -type d -exec rmdir {} +
+}
+
 # Waits until systemd has started everything on host $1, including RabbitMQ.
 host_await() {
     within 300 "$1 runs with systemd" on "$1" systemctl is-active multi-user.target
