@@ -26,9 +26,9 @@ deb_prepare() {
     local script
     : "${root:?}" "${tree:?}" "${version:?}"
     install -D -t "$1/control" "$root"/packaging/debian/{control,conffiles,pre*,post*}
-    # These run while the package's files are not there.
+    # These may run while the package's files are not there.
     for script in packaging/service/{epmd,client}.sh; do
-        sed -i -e "\,^\. $script,{r $root/$script" -e 'd}' "$1"/control/{preinst,postrm}
+        sed -i -e "\,^\. $script,{r $root/$script" -e 'd}' "$1"/control/{preinst,prerm,postrm}
     done
     install -D -t "$1/doc" "$tree/share/doc/copyright"
     printf '\nSee also %s and\n%s.\n' /usr/share/common-licenses/{Apache-2.0,GPL-2} >>"$1/doc/copyright"
