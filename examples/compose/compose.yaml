@@ -25,9 +25,11 @@ services:
       - 127.0.0.1:4371:4371 # dashboard
     volumes: [peer:/var/lib/epmesh, client:/epmesh]
     # Healthy once it has joined the mesh. A node that starts earlier would find no others.
+    # Older engines wait one interval before the first check, so it is short. Later checks start
+    # no JVM. /dev/shm is empty after each start.
     healthcheck:
-      test: [CMD, epmesh, wait]
-      interval: 30s
+      test: if [ -e /dev/shm/joined ]; then epmd -started; else epmesh wait && touch /dev/shm/joined; fi
+      interval: 5s
       timeout: 90s
       start_period: 2m
     read_only: true
