@@ -214,7 +214,7 @@ final class HostFiles {
                     step,
                     text.startsWith(step + ": ") ? text.substring(step.length() + 2) : text,
                     isUnreadable(file)
-                            ? "make sure that the peer's user can read it, and check as that user or with sudo"
+                            ? "let the peer's user read it, and repeat this check with sudo"
                             : advice);
         }
     }

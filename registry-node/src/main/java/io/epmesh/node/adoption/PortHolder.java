@@ -43,8 +43,8 @@ public final class PortHolder {
         if (isPeer(taken.get(), port, deadlines)) {
             return Optional.of(
                     ("epmd-port: %1$d is in use by another epmesh peer, which 'epmesh status"
-                                    + " --epmd-port %1$d' shows. Stop it first, or give this peer its own"
-                                    + " epmd-port, port-base and data-dir")
+                                    + " --epmd-port %1$d' shows. Stop it first, or give this peer"
+                                    + " its own epmd-port, port-base and data-dir")
                             .formatted(port));
         }
         return Optional.empty();
