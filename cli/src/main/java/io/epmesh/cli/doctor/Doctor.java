@@ -65,7 +65,7 @@ public final class Doctor {
     }
 
     /// Reports the nodes of a peer with `node-tls` that accept clear text from other hosts.
-    public Optional<CheckResult> clearText(MeshClient peer) throws MeshClientException {
+    public List<CheckResult> clearText(MeshClient peer) throws MeshClientException {
         boolean relaysAll = new ReportedSettings(peer.settings()).relaysAll();
         List<NodeEntry> nodes =
                 NaturalOrder.byNode(peer.names(Scope.LOCAL, Optional.empty()), NodeEntry::node);

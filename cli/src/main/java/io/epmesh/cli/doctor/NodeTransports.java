@@ -3,6 +3,7 @@ package io.epmesh.cli.doctor;
 import io.epmesh.cli.doctor.inspection.Inspector;
 import io.epmesh.cli.doctor.inspection.Inspector.Transport;
 import io.epmesh.cli.doctor.report.CheckResult;
+import io.epmesh.cli.doctor.report.CheckResults;
 import io.epmesh.names.NodeEntry;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -39,13 +40,29 @@ record NodeTransports(boolean relaysAll, Owners owners, Inspector inspector) {
         return nodes.stream().filter(it -> it.transport() == transport).map(Probed::entry).toList();
     }
 
-    /// Probes the nodes of a host with `node-tls`, and reports those that are open without TLS.
-    Optional<CheckResult> clearText(List<NodeEntry> local) {
+    /// Probes the nodes of a host with `node-tls`, and reports those that may be open without TLS.
+    List<CheckResult> clearText(List<NodeEntry> local) {
         List<NodeEntry> open =
                 openToOtherHosts(
                         local.stream().filter(it -> isRunning(it) && it.mayAsk()).toList());
-        List<NodeEntry> clear = with(Transport.CLEAR_TEXT, probe(open));
-        return clear.isEmpty() ? Optional.empty() : Optional.of(despiteNodeTls(clear));
+        List<Probed> probed = probe(open);
+        List<NodeEntry> clear = with(Transport.CLEAR_TEXT, probed);
+        List<NodeEntry> silent = with(Transport.UNKNOWN, probed);
+        CheckResults results = new CheckResults();
+        if (!clear.isEmpty()) {
+            results.add(despiteNodeTls(clear));
+        }
+        if (!silent.isEmpty()) {
+            results.skipped(
+                    "node-tls",
+                    "these nodes do not answer, so their TLS was not checked: " + names(silent),
+                    "try again, or run 'epmesh doctor NODE'");
+        }
+        return results.all();
+    }
+
+    private static String names(List<NodeEntry> nodes) {
+        return nodes.stream().map(it -> it.node().toString()).collect(Collectors.joining(", "));
     }
 
     /// The result fails no command, because such nodes are expected while a cluster switches.
@@ -54,9 +71,7 @@ record NodeTransports(boolean relaysAll, Owners owners, Inspector inspector) {
                 "clear text",
                 true,
                 "node-tls is on, but these nodes accept clear text from other hosts: "
-                        + clear.stream()
-                                .map(it -> it.node().toString())
-                                .collect(Collectors.joining(", ")),
+                        + names(clear),
                 "restart them with the variables of 'epmesh env --tls', and check that no script"
                         + " or EnvironmentFile overwrites ERL_AFLAGS");
     }

@@ -18,6 +18,7 @@ import io.epmesh.node.session.client.MeshClientException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The command `status`. Its tables come first, so that the summary stays on the screen.
 public final class StatusCommand implements Command {
@@ -80,17 +81,18 @@ public final class StatusCommand implements Command {
         printLine(summary.dashboard());
         summary.problems().forEach(this::printLine);
         if (new ReportedSettings(summary.settings()).nodeTls()) {
-            clearText().map(StatusSummary::problem).ifPresent(this::printLine);
+            clearText().map(StatusSummary::problem).forEach(this::printLine);
         }
         printLine("");
         printLine(summary.verdict());
     }
 
-    private Optional<String> clearText() {
+    private Stream<String> clearText() {
         try (MeshClient client = peer.connect()) {
-            return peer.doctor().clearText(client).map(it -> it.text() + "; " + it.advice());
+            return peer.doctor().clearText(client).stream()
+                    .map(it -> it.text() + "; " + it.advice());
         } catch (ConfigurationException | MeshClientException e) {
-            return Optional.of("cannot check that the nodes use TLS: " + e.getMessage());
+            return Stream.of("cannot check that the nodes use TLS: " + e.getMessage());
         }
     }
 

@@ -73,6 +73,18 @@ class TlsCheckTest {
     }
 
     @Test
+    void clearText_silentNode_isNamedAsUnchecked() {
+        node("a@h1", HERE, "0.0.0.0", Transport.TLS);
+        node("silent@h1", HERE, "0.0.0.0", Transport.UNKNOWN);
+        NodeTransports transports = new NodeTransports(false, new Owners(List.of()), inspector);
+        assertThat(transports.clearText(inspector.nodes(0, Scope.LOCAL)))
+                .extracting(CheckResult::text)
+                .singleElement()
+                .asString()
+                .endsWith("not checked: silent@h1");
+    }
+
+    @Test
     void run_tlsHereAndClearTextElsewhere_isAMixture() throws Exception {
         node("a@h1", HERE, "0.0.0.0", Transport.TLS);
         node("silent@h2", THERE, "0.0.0.0", Transport.UNKNOWN);
