@@ -50,7 +50,6 @@ names_client() {
 describe_if_lazy() {
     flags=" $(tr '\0' ' ' <"$1/cmdline")" || return 0
     grep -qsF "${client#/usr}" "$1/cmdline" "$1/environ" || return 0
-    names_client "$1" || return 0
     ! grep -qsxF "$(process_identity "$1")" "$whole_nodes" || return 0
     # A container may have its own copy at that path.
     [ "$(stat -c %d:%i "$client" "$1/root$client" 2>/dev/null | uniq | wc -l)" = 1 ] || return 0
@@ -61,5 +60,10 @@ describe_if_lazy() {
     *" -epmesh_preload "* | *"/mix "*) return 0 ;;
     esac
     name=$(printf '%s\n' "$flags" | sed -n 's/.* -s\{0,1\}name \([^ ]*\).*/\1 /p')
-    printf ', %s(process %s)' "$name" "${1#/proc/}"
+    if names_client "$1"; then
+        printf ', %s(process %s)' "$name" "${1#/proc/}"
+    else
+        echo "epmesh: $name(process ${1#/proc/}) has the old Erlang client on its code path." \
+            "If its code calls epmesh, restart it after the upgrade." >&2
+    fi
 }
