@@ -7,12 +7,14 @@ import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// The content of the hosts file that nodes read. Treat it as immutable.
 ///
@@ -74,11 +76,31 @@ public record HostsFile(SequencedMap<String, Host> hosts) {
         StringBuilder text = new StringBuilder(header);
         // Peers on one machine use loopback addresses, which must still map back to localhost.
         LOCALHOST.stream().filter(named::contains).forEach(it -> line(text, it, "localhost"));
-        for (List<Host> group : List.of(first, others)) {
-            group.sort(Comparator.comparing(Host::name));
-            group.forEach(host -> host.addresses().forEach(it -> line(text, it, host.name())));
-        }
+        first.sort(Comparator.comparing(Host::name));
+        others.sort(Comparator.comparing(Host::name));
+        Map<InetAddress, Long> ranks = ranks();
+        Stream.concat(first.stream(), others.stream())
+                .flatMap(host -> host.addresses().stream().map(it -> Map.entry(it, host.name())))
+                .sorted(Comparator.comparing(it -> ranks.getOrDefault(it.getKey(), 0L)))
+                .forEach(it -> line(text, it.getKey(), it.getValue()));
         return text.toString();
+    }
+
+    /// For each address, how many addresses of its family a host prefers to it. Erlang orders the
+    /// addresses of a name by their first lines, even if those lines belong to other names.
+    private Map<InetAddress, Long> ranks() {
+        Map<InetAddress, Long> ranks = new HashMap<>();
+        for (Host host : hosts.values()) {
+            for (InetAddress address : host.addresses()) {
+                long preferred =
+                        host.addresses().stream()
+                                .takeWhile(it -> !it.equals(address))
+                                .filter(address.getClass()::isInstance)
+                                .count();
+                ranks.merge(address, preferred, Math::max);
+            }
+        }
+        return ranks;
     }
 
     private static void line(StringBuilder text, InetAddress address, String name) {

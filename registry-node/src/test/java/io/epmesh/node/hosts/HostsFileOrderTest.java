@@ -1,0 +1,15 @@
+package io.epmesh.node.hosts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+/// A node that listened on one address of its host was missed if an earlier line had the other.
+class HostsFileOrderTest {
+    @Test
+    void text_otherNameHasTheSecondAddress_listsThePreferredAddressFirst() {
+        HostsFile file = HostsFile.parse("192.0.2.2 alias\n192.0.2.1 h2\n192.0.2.2 h2\n");
+
+        assertThat(file.text("")).isEqualTo("192.0.2.1 h2\n192.0.2.2 alias\n192.0.2.2 h2\n");
+    }
+}
