@@ -13,11 +13,11 @@ import java.util.regex.Pattern;
 
 /// A hidden node that connects to targets, each time with a new connection.
 record Caller(Scene scene, ErlangNode node) {
-    /// Binds `T` to a target, and `Call` to a function that calls it. The target says where the
-    /// connection comes from, since a peer may have forwarded it.
+    /// Binds `Call` to a function that calls the target `T`. The target says where the connection
+    /// comes from, since a peer may have forwarded it.
     private static final String CALL =
             """
-            T = '%s', Call = fun() -> \
+            Call = fun() -> \
             case timer:tc(rpc, call, [T, net_kernel, node_info, [node(), address]]) of \
             {Us, {ok, {net_address, {From, _}, _, _, _}}} -> \
             disconnect_node(T), {Us div 1000, inet:ntoa(From)}; \
@@ -55,7 +55,8 @@ record Caller(Scene scene, ErlangNode node) {
     }
 
     private String eval(Call call, String expression) throws IOException, InterruptedException {
-        return node.eval(timeouts(call) + CALL.formatted(call.target().name()) + expression);
+        String target = "T = '%s', ".formatted(call.target().name());
+        return node.eval(timeouts(call) + target + CALL + expression);
     }
 
     /// In CI, a timeout of the client expires only if the scene withholds the answer.

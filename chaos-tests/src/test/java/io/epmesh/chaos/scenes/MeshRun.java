@@ -140,11 +140,16 @@ final class MeshRun {
     private void call(Round round) throws Exception {
         for (Attempt attempt : attempts) {
             Call call = attempt.call();
-            if (call.round() == round
-                    && (!scene.waitsForDns(call) || hasConnected(attempt.before()))) {
+            if (call.round() == round && (!scene.waitsForDns(call) || needsNoDns(attempt))) {
                 outcomes.put(attempt, caller(attempt).call(call));
             }
         }
+    }
+
+    /// Erlang's own resolver takes loopback for the host's own name, but only after DNS has failed.
+    private boolean needsNoDns(Attempt attempt) {
+        boolean isOwnName = attempt.call().target().hostPart().equals("h" + attempt.call().from());
+        return hasConnected(attempt.before()) && !(attempt.way().isOrdinary() && isOwnName);
     }
 
     private boolean hasConnected(Attempt attempt) {
