@@ -104,7 +104,9 @@ purge_ofAConnectedNode_killsNoProcess(Config) ->
 load_again() ->
     Beams = filelib:wildcard("*.beam", filename:dirname(code:which(epmesh_epmd))),
     Modules = [list_to_atom(filename:rootname(Beam)) || Beam <- Beams],
-    ok = code:atomic_load(Modules),
+    %% atomic_load/1 takes no module with an on_load function.
+    ok = code:atomic_load(Modules -- [epmesh_preload]),
+    {module, _} = code:load_file(epmesh_preload),
     Modules.
 
 in_old_code(Modules) ->
