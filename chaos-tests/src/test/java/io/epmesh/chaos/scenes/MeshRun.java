@@ -236,8 +236,8 @@ final class MeshRun {
 
     /// Only the clients of a node's own host are told that it listens on loopback.
     private void awaitLoopbackAddress(Target target) {
-        String firstByte = "element(1, element(1, epmesh_names:endpoint(<<\"%s\">>)))";
-        awaitClients(target.host(), firstByte.formatted(target.name()) + " =:= 127.");
+        String endpoint = "epmesh_names:endpoint(<<\"%s\">>)".formatted(target.name());
+        awaitClients(target.host(), "element(1, element(1, " + endpoint + ")) =:= 127.");
     }
 
     private void awaitClients(int host, String condition) {
