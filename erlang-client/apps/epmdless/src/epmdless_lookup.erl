@@ -88,6 +88,9 @@ is_relay({ok, Address, Port, _}, #{port := Listed}) ->
 
 against_name(#{source := mapping}, _Host, _Family, none, InMesh) ->
     InMesh;
+%% A C node may not tolerate a connection that says nothing.
+against_name(#{type := hidden}, _Host, _Family, _Fallback, InMesh) ->
+    InMesh;
 %% A mapping with its own address or port comes first. What the original would dial counts only if
 %% that mapping is outdated.
 against_name(#{source := mapping, port := Port} = Entry, Host, Family, {_, Common}, InMesh) when
@@ -97,9 +100,6 @@ against_name(#{source := mapping, port := Port} = Entry, Host, Family, {_, Commo
         open -> InMesh;
         _ -> fall_back(Host, InMesh, if_open(named(Host, Common, Family), InMesh))
     end;
-%% A C node may not tolerate a connection that says nothing.
-against_name(#{type := hidden}, _Host, _Family, _Fallback, InMesh) ->
-    InMesh;
 against_name(_Entry, Host, Family, _Fallback, {ok, _, Port, Version} = InMesh) ->
     case at_port(resolve_or_use(Host, Family, InMesh), Port, Version) of
         {error, _} ->

@@ -187,6 +187,7 @@ final class DropInTest {
                         "--override")
                 .orFail();
         assertThat(verifier().epmesh("doctor", node).out()).contains("was not checked, since");
+        assertThat(verifier().epmesh("doctor").out()).isNotEmpty();
         Workplace workplace = Workplace.of(verifier());
         workplace.installClient();
         try (ErlangNode caller =

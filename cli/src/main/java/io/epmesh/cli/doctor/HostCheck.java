@@ -7,8 +7,10 @@ import io.epmesh.cli.doctor.peers.PeerCheck;
 import io.epmesh.cli.doctor.report.CheckResult;
 import io.epmesh.cli.doctor.report.CheckResults;
 import io.epmesh.cli.terminal.Words;
+import io.epmesh.names.MappingEntry;
 import io.epmesh.names.NaturalOrder;
 import io.epmesh.names.PeerEntry;
+import io.epmesh.names.Scope;
 import io.epmesh.node.config.AddressSelector;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.Setting;
@@ -283,7 +285,11 @@ final class HostCheck {
         MappingAddresses addresses =
                 new MappingAddresses(configuration.epmd().port(), peer.peers(), inspector, results);
         addresses.ofMesh();
-        new MappingPorts(inspector, results).check(addresses.usedHere());
+        List<MappingEntry> used = addresses.usedHere();
+        if (!used.isEmpty()) {
+            new MappingPorts(inspector, results)
+                    .check(used, inspector.nodes(configuration.epmd().port(), Scope.MESH));
+        }
     }
 
     private void relay() {

@@ -4,12 +4,16 @@ import io.epmesh.base.network.Addresses;
 import io.epmesh.base.network.HostPort;
 import io.epmesh.cli.doctor.inspection.Inspector;
 import io.epmesh.cli.doctor.report.CheckResults;
+import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
+import io.epmesh.names.NodeEntry;
 import java.net.InetSocketAddress;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /// Finds mappings at whose port nothing answers. Their nodes may be stopped on purpose, so these
 /// are notes.
@@ -20,7 +24,15 @@ record MappingPorts(Inspector inspector, CheckResults results) {
     private static final String STEP = "mapping";
     private static final int MAX_LISTED = 5;
 
-    void check(List<MappingEntry> mappings) {
+    /// @param names those of the mesh, which say what must not be dialled, such as a C node
+    void check(List<MappingEntry> all, List<NodeEntry> names) {
+        Set<FullName> leftAlone =
+                names.stream()
+                        .filter(it -> !it.mayAsk())
+                        .map(NodeEntry::node)
+                        .collect(Collectors.toSet());
+        List<MappingEntry> mappings =
+                all.stream().filter(it -> !leftAlone.contains(it.node())).toList();
         List<CompletableFuture<Optional<String>>> dials =
                 mappings.stream()
                         .sorted(Comparator.comparing(MappingEntry::when).reversed())

@@ -103,8 +103,9 @@ public final class AddNodeCommand implements Command {
         }
     }
 
+    /// A C node may end if a connection says nothing, so such a node is not dialled.
     private static String refusalNote(NodeEntry mapping) {
-        return MappingProbes.refuses(mapping.address(), mapping.port())
+        return mapping.mayAsk() && MappingProbes.refuses(mapping.address(), mapping.port())
                 ? "\nnote: %s refuses connections. Start the node, or check the port"
                         .formatted(NodeRows.endpoint(mapping.address(), mapping.port()))
                 : "";

@@ -41,7 +41,8 @@ class MappingPortsTest {
                 .check(
                         IntStream.rangeClosed(1, count)
                                 .mapToObj(MappingPortsTest::mapping)
-                                .toList());
+                                .toList(),
+                        List.of());
         assertThat(results.all()).allMatch(CheckResult::isOk);
         return results.all().stream().map(CheckResult::text).toList();
     }
