@@ -11,6 +11,7 @@ import io.epmesh.chaos.hosts.Finished;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Hosts;
 import io.epmesh.chaos.hosts.Peer;
+import io.epmesh.chaos.hosts.SavedNodes;
 import io.epmesh.chaos.hosts.Ticks;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -260,8 +261,9 @@ final class ContainerRoutesTest {
         assertThat(far.reaches("paused@aaa") && far.reaches("ended@bbb")).isTrue();
         assertThat(far.eval("monitor_node(paused@aaa, true).")).isEqualTo("true");
 
+        SavedNodes.await(host(1), "paused");
         container(1).signal("STOP", paused.process());
-        peers.getFirst().stop();
+        peers.getFirst().kill();
         ended.kill();
         peers.getFirst().restart();
         peers.getFirst().awaitHttp();
