@@ -1,7 +1,7 @@
 %% The entries of the mesh: from this node's table if that has the answer, otherwise from the peer.
 -module(epmesh_directory).
 
--export([names/0, lookup/1]).
+-export([names/0, lookup/1, cached/1]).
 
 -import(epmesh_times, [ms/1]).
 
@@ -27,3 +27,28 @@ lookup(Node) ->
 found({ok, undefined}) -> {error, not_found};
 found({ok, {_, _, Record}}) -> {ok, epmesh_entry_codec:node_info(Record)};
 found({error, _} = Error) -> Error.
+
+%% The table's entry, for a new connection. A mapping may have been replaced or removed while the
+%% watch was interrupted, and the old node may still answer. So the peer is asked about it first.
+%% net_kernel does not connect, and must not wait.
+-spec cached(Node :: binary()) -> epmesh_codec:node_record() | undefined.
+cached(Node) ->
+    NeedsNoCheck = epmesh_watch:is_current(Node) orelse self() =:= whereis(net_kernel),
+    case NeedsNoCheck orelse epmesh_names:info(Node) of
+        #{source := mapping} -> confirm_mapping(Node);
+        _ -> epmesh_names:find(Node)
+    end.
+
+%% A peer that has not joined the mesh may have lost its data, so its "not found" proves nothing.
+confirm_mapping(Node) ->
+    case epmesh_session:request({lookup, Node}, ms(current_port)) of
+        {ok, {_, _, _} = Current} ->
+            Current;
+        {ok, undefined} ->
+            case epmesh_session:has_joined() of
+                true -> undefined;
+                false -> epmesh_names:find(Node)
+            end;
+        {error, _} ->
+            epmesh_names:find(Node)
+    end.

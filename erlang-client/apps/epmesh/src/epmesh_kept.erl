@@ -6,6 +6,7 @@
 -export([create/0, delete/0]).
 -export([set_peer/1, asks_for_routes/0, is_relayed/0, replaces_plain/0, stream_address/0]).
 -export([peer_id/0, set_outage/1, outage/0, is_first_warning/1]).
+-export([set_current_generation/1, current_generation/0]).
 -export([set_in_container/1, set_on_host/0, in_container/0]).
 -export([set_host/2, host/1, set_registration/1, registration/0]).
 -export([set_standing/1, standing/0, set_mistakes/1, mistakes/0]).
@@ -120,6 +121,12 @@ count_resumption() -> set(resumptions, resumptions() + 1).
 resumptions() -> get(resumptions, 0).
 
 %% epmesh_watch writes.
+
+-spec set_current_generation(non_neg_integer() | none) -> ok.
+set_current_generation(Generation) -> set(current_generation, Generation).
+
+-spec current_generation() -> non_neg_integer() | none.
+current_generation() -> get(current_generation, none).
 
 -spec add_subscriber(reference(), pid()) -> ok.
 add_subscriber(Ref, Pid) -> set({subscriber, Ref}, Pid).

@@ -87,7 +87,7 @@ find(Name, Host, Family) ->
     end.
 
 in_mesh(Node, Host, Family) ->
-    case epmesh_names:find(Node) of
+    case epmesh_directory:cached(Node) of
         undefined -> unknown(Node, Host, Family);
         {_, Endpoint, _} = Listed -> {listed, Listed, known(Node, Endpoint, Family)}
     end.
@@ -291,7 +291,7 @@ port_please(Name, Host, Timeout) ->
     end.
 
 port_in_mesh(Node, Name, Host, Timeout) ->
-    case epmesh_names:find(Node) of
+    case epmesh_directory:cached(Node) of
         {_, {Address, Port, Version}, Record} ->
             {port, epmesh_direct:port(Record, Address, Port), Version};
         undefined ->

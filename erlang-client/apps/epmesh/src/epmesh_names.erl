@@ -6,7 +6,7 @@
 -module(epmesh_names).
 
 -export([put/2, remove/1, sweep/1, clear/0, find/1, endpoint/1, info/1, all/0, size/0]).
--export([create/0, delete/0]).
+-export([generation/1, create/0, delete/0]).
 
 -export_type([endpoint/0]).
 
@@ -74,6 +74,14 @@ endpoint(Node) ->
 info(Node) ->
     try ets:lookup_element(?NAMES, Node, 3) of
         Record -> epmesh_entry_codec:node_info(Record)
+    catch
+        error:badarg -> undefined
+    end.
+
+-spec generation(binary()) -> non_neg_integer() | undefined.
+generation(Node) ->
+    try
+        ets:lookup_element(?NAMES, Node, 4)
     catch
         error:badarg -> undefined
     end.

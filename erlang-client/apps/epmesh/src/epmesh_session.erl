@@ -295,6 +295,7 @@ fail(Cause, #state{link = {Was, Socket}, requests = Requests, retry_ms = Ms} = S
             _ -> {Cause, failure(Cause)}
         end,
     _ = is_reference(Socket) orelse gen_tcp:close(Socket),
+    ok = epmesh_watch:interrupted(),
     lists:foreach(
         fun(#{timer := Timer} = Request) ->
             _ = erlang:cancel_timer(Timer),
@@ -366,9 +367,14 @@ ask(From, _Request, _Timeout, #state{requests = Requests} = State) when
 ->
     reply(#{from => From}, {error, busy}),
     State;
-ask(From, _Request, _Timeout, #state{link = {down, Reason}} = State) ->
-    reply(#{from => From}, {error, failure(Reason)}),
-    State;
+ask(From, Request, Timeout, #state{link = {down, Reason}} = State) ->
+    case connects_at_once(Request, Reason) of
+        true ->
+            ask(From, Request, Timeout, connect(State));
+        false ->
+            reply(#{from => From}, {error, failure(Reason)}),
+            State
+    end;
 ask(From, Request, Timeout, #state{next = Number, requests = Requests} = State) ->
     Waiting = #{
         from => From,
@@ -381,6 +387,12 @@ ask(From, Request, Timeout, #state{next = Number, requests = Requests} = State) 
         {up, _} -> send(epmesh_codec:request(Number, Request), More);
         _ -> More
     end.
+
+%% The peer may have returned since the last attempt, so a lookup does not wait for the next one.
+%% A peer or epmd that has refused the session would only log another refusal.
+connects_at_once({lookup, _}, {Reason, _}) -> Reason =:= unreachable orelse Reason =:= lost;
+connects_at_once({lookup, _}, Reason) -> Reason =:= hangs orelse Reason =:= closed;
+connects_at_once(_Request, _Reason) -> false.
 
 next(16#ffffffff) -> 1;
 next(Number) -> Number + 1.

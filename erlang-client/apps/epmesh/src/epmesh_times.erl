@@ -102,7 +102,8 @@ usual(resolve_required) -> {limit, 12000};
 usual(resolve) -> {limit, 2000};
 %% For a name of this host. A name for loopback comes from a file, not from a name server.
 usual(resolve_local) -> {limit, 500};
-%% For the EPMD port of a node's host, which may be closed by a firewall, while the peer is down.
+%% For checking a cached port during an outage: at the EPMD port of the node's host, which a
+%% firewall may close, or for a mapping at this node's peer, which may hang.
 usual(current_port) -> {limit, 500};
 %% For a node's port that may be behind a firewall. It outlasts one lost SYN.
 usual(probe) -> {limit, 1500};

@@ -6,6 +6,7 @@
 -module(epmesh_watch).
 
 -export([new/0, kind/1, begin_all/1, begun/2, watched/3, failed/3, found/2, sweep/2, forget/1]).
+-export([interrupted/0, is_current/1]).
 -export([subscribe/1, unsubscribe/1, subscriber_down/1, has_subscribers/0]).
 
 -export_type([watch/0]).
@@ -65,6 +66,16 @@ begun(Number, #{begins := all} = Watch) ->
 begun(Number, #{begins := Node, named := Named} = Watch) ->
     Watch#{named := Named ++ [{Number, Node}], begins := all}.
 
+%% The session has ended, so the table misses changes until the next watch has caught up.
+-spec interrupted() -> ok.
+interrupted() ->
+    epmesh_kept:set_current_generation(none).
+
+%% Whether the running watch keeps the cached entry of this node up to date. Any process may ask.
+-spec is_current(Node :: binary()) -> boolean().
+is_current(Node) ->
+    epmesh_names:generation(Node) =:= epmesh_kept:current_generation().
+
 %% The peer has refused a watch.
 -spec failed(pos_integer(), term(), watch()) -> watch().
 failed(Number, _Reason, #{number := Number} = Watch) ->
@@ -104,6 +115,7 @@ watched(Number, {watched, Kind, More, Version, Nodes, Gone}, #{number := Number}
     case epmesh_names:size() > ?MOST_NAMES of
         true ->
             ok = epmesh_names:clear(),
+            ok = epmesh_kept:set_current_generation(0),
             {[{unwatch, Number}], Filling#{
                 kind := on_demand, number := undefined, version := undefined, filling := false
             }};
@@ -130,6 +142,7 @@ filling(_, Watch) ->
     Watch.
 
 complete({Run, _} = Version, #{filling := Filling, run := Before} = Watch) ->
+    ok = epmesh_kept:set_current_generation(map_get(generation, Watch)),
     Complete = Watch#{kind := all, version := Version, run := Run, filling := false},
     case Filling of
         true when Before =:= undefined; Before =:= Run -> sweep(Complete);

@@ -10,6 +10,9 @@
 all() ->
     [
         lookup_readsTheTable_whilePeerIsAway,
+        lookup_betweenAttemptsToConnect_reachesThePeer,
+        lookup_mappingRemovedDuringAnOutage_isNotUsed,
+        lookup_peerHasNotJoined_keepsTheCachedMapping,
         reconnect_resumesTheWatch,
         registration_isRenewedWithCreationAndSecret,
         registration_taken_isRefusedAtBootAndRetriedLater,
@@ -57,6 +60,37 @@ lookup_readsTheTable_whilePeerIsAway(_Config) ->
     ?assertMatch([#{node := <<"a@h">>}], epmesh:names()),
     ?assertMatch({ok, #{port := 4000}}, epmesh:lookup('a@h')),
     ?assertMatch({ok, [{"a", 4000}]}, epmesh_epmd:names("h")).
+
+%% The session gets the end of its connection and then the request, before any timer can fire.
+lookup_betweenAttemptsToConnect_reachesThePeer(_Config) ->
+    Peer = welcomed(),
+    _ = watched(Peer),
+    ok = sys:suspend(epmesh_session),
+    ok = epmesh_session:reconnect(),
+    Tag = epmesh_session:request_async({lookup, <<"a@h">>}, ?HANG),
+    ok = sys:resume(epmesh_session),
+    Again = welcomed(),
+    ?assertMatch({ok, {<<"a@h">>, _, _}}, serve_until(Tag, Again, #{2 => [1, record(<<"a@h">>)]})).
+
+lookup_mappingRemovedDuringAnOutage_isNotUsed(_Config) ->
+    ?assertEqual({ok, {10, 9, 9, 9}}, look_up_mapping_after_restart(_Joined = 1)).
+
+lookup_peerHasNotJoined_keepsTheCachedMapping(_Config) ->
+    ?assertEqual({ok, {10, 0, 0, 1}, 4000, 6}, look_up_mapping_after_restart(_Joined = 0)).
+
+%% The peer restarts, and no longer has a mapping that the node has cached.
+look_up_mapping_after_restart(Joined) ->
+    Peer = welcomed(),
+    Mapping = record(<<"m@10.9.9.9">>, _Source = 2),
+    answer(Peer, watched(Peer), 160, [<<1, 0, 2:64, 5:64, 1:32>>, Mapping, <<0:32>>]),
+    until_known(<<"m@10.9.9.9">>),
+    hang_up(Peer),
+    Again = welcomed(),
+    snapshot(Again, watched(Again), [<<"b@h">>]),
+    until_known(<<"b@h">>),
+    Self = self(),
+    spawn_link(fun() -> Self ! {found, epmesh_epmd:address_please("m", "10.9.9.9", inet)} end),
+    serve_until(found, Again, #{2 => <<0>>, 13 => <<Joined>>}).
 
 reconnect_resumesTheWatch(_Config) ->
     Peer = welcomed(),
@@ -309,6 +343,23 @@ request(Peer, Type) ->
         _ -> request(Peer, Type)
     end.
 
+%% Answers requests by their type until the test gets {Tag, Result}, and returns that result.
+serve_until(Tag, Peer, Answers) ->
+    case get(Peer) of
+        <<Length:32, _:Length/binary, _/binary>> ->
+            <<Type, Number:32, _/binary>> = received(Peer, 4),
+            [answer(Peer, Number, Type + 128, Body) || #{Type := Body} <- [Answers]],
+            serve_until(Tag, Peer, Answers);
+        Partial ->
+            receive
+                {Tag, Result} ->
+                    Result;
+                {got, Peer, Data} ->
+                    put(Peer, <<Partial/binary, Data/binary>>),
+                    serve_until(Tag, Peer, Answers)
+            end
+    end.
+
 watched(Peer) ->
     {Number, _} = request(Peer, 32),
     Number.
@@ -330,10 +381,13 @@ records(Names) ->
     [<<(length(Names)):32>> | lists:map(fun record/1, Names)].
 
 record(Name) ->
+    record(Name, _Live = 0).
+
+record(Name, Source) ->
     Fields =
         <<
-            (byte_size(Name)):16, Name/binary, 0, 8:16, "10.0.0.1", 4000:16, 77, 0, 0, 0, 0, 0:64,
-            6:16, 5:16, 0, 0
+            (byte_size(Name)):16, Name/binary, 0, 8:16, "10.0.0.1", 4000:16, 77, Source, 0, 0, 0,
+            0:64, 6:16, 5:16, 0, 0
         >>,
     <<(byte_size(Fields)):32, Fields/binary>>.
 
