@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 /// @param grace how long after a fault an alarm may still refer to it
 public record AlarmChecker(Duration grace) implements Checker {
     private static final Map<String, String> CAUSES =
-            Map.of("down", "killed", "paused", "frozen", "cut", "cut off");
+            Map.of("down", "crash", "paused", "pause", "cut", "partition");
 
     @Override
     public Result check(List<Operation> history) {
@@ -31,29 +31,28 @@ public record AlarmChecker(Duration grace) implements Checker {
         Heals heals = Heals.of(history);
         int strained = 0;
         int justified = 0;
-        for (Operation alarm : functions(history, "orphaned")) {
+        for (Operation alarm : Operation.select(history, "orphaned")) {
             String observer = alarm.process();
             String peer = alarm.field("peer");
             OptionalLong since = clean.connectedSince(observer, peer, alarm.start());
             if (isFalse(since, alarm)) {
                 boolean wasEqual = heals.anyWithin(since.getAsLong(), alarm.start());
                 (wasEqual ? falseAlarms : late)
-                        .add(
-                                "%s considered %s gone at %s"
-                                        .formatted(observer, peer, Times.millis(alarm.start())));
+                        .add("%s considered %s gone: %s".formatted(observer, peer, alarm.toJson()));
             } else if (isFalse(all.connectedSince(observer, peer, alarm.start()), alarm)) {
                 strained++;
             } else {
                 justified++;
             }
         }
-        long faults = functions(history, "fault").size();
+        long faults = Operation.select(history, "fault").size();
         Map<String, String> figures = new LinkedHashMap<>();
         figures.put("false alarms", (falseAlarms.size() + late.size()) + "/" + faults + " faults");
-        figures.put("alarms of faults", "" + justified);
+        figures.put("correct alarms", "" + justified);
         figures.put("alarms over lossy links", "" + strained);
         detections(history)
-                .forEach((cause, times) -> figures.put(cause + " to orphaned", times.toString()));
+                .forEach(
+                        (cause, times) -> figures.put(cause + " detected after", times.toString()));
         return Result.of("alarms", faults, figures, falseAlarms, late);
     }
 
@@ -68,7 +67,7 @@ public record AlarmChecker(Duration grace) implements Checker {
         List<Operation> faults =
                 history.stream().filter(op -> CAUSES.containsKey(op.function())).toList();
         Map<String, Times> detections = new TreeMap<>();
-        for (Operation alarm : functions(history, "orphaned")) {
+        for (Operation alarm : Operation.select(history, "orphaned")) {
             String peer = alarm.field("peer");
             OptionalLong broken = clean.brokenAt(alarm.process(), peer, alarm.start());
             OptionalLong runs = clean.runningSince(alarm.process(), alarm.start());
@@ -89,9 +88,5 @@ public record AlarmChecker(Duration grace) implements Checker {
                 .filter(op -> op.function().equals("cut") || op.field("host").equals(peer))
                 .map(op -> CAUSES.getOrDefault(op.function(), op.function()))
                 .collect(Collectors.toSet());
-    }
-
-    private static List<Operation> functions(List<Operation> history, String function) {
-        return history.stream().filter(op -> op.function().equals(function)).toList();
     }
 }

@@ -2,7 +2,10 @@ package io.epmesh.chaos.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.chaos.history.Operation;
+import io.epmesh.chaos.history.Outcome;
 import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class AlarmCheckerTest {
@@ -26,7 +29,16 @@ class AlarmCheckerTest {
         assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
         assertThat(result.violations())
                 .singleElement()
-                .isEqualTo("h1 considered h3 gone at 20000.0 ms");
+                .isEqualTo(
+                        "h1 considered h3 gone: "
+                                + new Operation(
+                                                "h1",
+                                                "orphaned",
+                                                Outcome.INFO,
+                                                20_000_000,
+                                                20_000_000,
+                                                Map.of("peer", "h3"))
+                                        .toJson());
         assertThat(result.figures()).containsEntry("false alarms", "1/1 faults");
     }
 
@@ -36,9 +48,8 @@ class AlarmCheckerTest {
 
         assertThat(result.verdict()).isEqualTo(Verdict.VALID);
         assertThat(result.figures())
-                .containsEntry(
-                        "killed to orphaned", "p50 400.0 ms, p99 400.0 ms, max 400.0 ms of 1")
-                .doesNotContainKey("frozen to orphaned");
+                .containsEntry("crash detected after", "median 400.0 ms, max 400.0 ms (n = 1)")
+                .doesNotContainKey("pause detected after");
     }
 
     @Test
@@ -82,10 +93,10 @@ class AlarmCheckerTest {
     @Test
     void detection_isTimedWhereItsPeerRan() {
         Script killed = hosts().saw("nemesis", "down", 18_000, 30_000, "host", "h3");
-        assertThat(alarmAt20(killed).figures()).containsKey("killed to orphaned");
+        assertThat(alarmAt20(killed).figures()).containsKey("crash detected after");
         Script frozen = hosts().saw("nemesis", "down", 10_000, 30_000, "host", "h3");
         frozen.saw("nemesis", "paused", 8_000, 19_500, "host", "h1");
-        assertThat(alarmAt20(frozen).figures()).doesNotContainKey("killed to orphaned");
+        assertThat(alarmAt20(frozen).figures()).doesNotContainKey("crash detected after");
     }
 
     @Test

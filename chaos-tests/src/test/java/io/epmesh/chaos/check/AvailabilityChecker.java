@@ -46,8 +46,8 @@ public record AvailabilityChecker(Duration bound, Duration warm) implements Chec
             }
         }
         Map<String, String> figures = new LinkedHashMap<>();
-        figures.put("local look-ups", times.toString());
-        figures.put("the same of peers just started", young.toString());
+        figures.put("local lookup latency", times.toString());
+        figures.put("local lookup latency just after a peer's start", young.toString());
         return Result.of("availability", times.count(), figures, violations, late);
     }
 

@@ -2,8 +2,10 @@ package io.epmesh.chaos.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.chaos.history.Operation;
 import io.epmesh.chaos.history.Outcome;
 import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /// The smaller checkers: what each accepts, and that each can fail.
@@ -134,7 +136,11 @@ class CheckersTest {
         CreationChecker checker = new CreationChecker();
         assertThat(registered("4", "5").judgedBy(checker).verdict()).isEqualTo(Verdict.VALID);
         assertThat(registered("4", "4").judgedBy(checker).violations())
-                .containsExactly("x@h1: creation 4 after 4");
+                .containsExactly(
+                        "x@h1: creation 4 after 4: "
+                                + Operation.select(registered("4", "4").history(), "register")
+                                        .getLast()
+                                        .toJson());
         assertThat(registered("5", "4").judgedBy(checker).verdict()).isEqualTo(Verdict.INVALID);
         assertThat(Script.hosts(1).judgedBy(checker).verdict()).isEqualTo(Verdict.UNKNOWN);
     }
@@ -148,7 +154,16 @@ class CheckersTest {
                                 .saw("h1", "error", 5, 5, "line", "a bug has stopped this peer")
                                 .judgedBy(checker)
                                 .violations())
-                .containsExactly("h1 logged: a bug has stopped this peer");
+                .containsExactly(
+                        "h1 logged an error: "
+                                + new Operation(
+                                                "h1",
+                                                "error",
+                                                Outcome.INFO,
+                                                5_000,
+                                                5_000,
+                                                Map.of("line", "a bug has stopped this peer"))
+                                        .toJson());
     }
 
     @Test

@@ -49,8 +49,8 @@ public record ConvergenceChecker(Duration bound, Duration started) implements Ch
             }
         }
         Map<String, String> figures = new LinkedHashMap<>();
-        figures.put("heal to equal dumps", running.toString());
-        figures.put("the same where peers were started", restarted.toString());
+        figures.put("converged after", running.toString());
+        figures.put("converged after, with restarted peers", restarted.toString());
         return Result.of("convergence", heals.size(), figures, violations, late);
     }
 

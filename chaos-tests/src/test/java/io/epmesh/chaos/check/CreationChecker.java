@@ -26,8 +26,12 @@ public record CreationChecker() implements Checker {
             Long before = last.put(registration.process(), creation);
             if (before != null && creation <= before) {
                 violations.add(
-                        "%s: creation %d after %d"
-                                .formatted(registration.field("node"), creation, before));
+                        "%s: creation %d after %d: %s"
+                                .formatted(
+                                        registration.field("node"),
+                                        creation,
+                                        before,
+                                        registration.toJson()));
             }
         }
         return Result.of(

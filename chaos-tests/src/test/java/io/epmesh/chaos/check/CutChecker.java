@@ -47,13 +47,13 @@ public record CutChecker(Duration bound) implements Checker {
             }
         }
         Map<String, String> figures = new LinkedHashMap<>();
-        figures.put("orders", "" + count(history, Outcome.OK));
-        figures.put("orders of unknown outcome", "" + count(history, Outcome.INFO));
-        figures.put("orders refused", "" + count(history, Outcome.FAIL));
-        figures.put("cut under faults, and not reached", "" + heldInFaults);
+        figures.put("rule changes", "" + count(history, Outcome.OK));
+        figures.put("rule changes of unknown outcome", "" + count(history, Outcome.INFO));
+        figures.put("rule changes refused", "" + count(history, Outcome.FAIL));
+        figures.put("calls blocked by a cut during faults", "" + heldInFaults);
         for (Expected expected : Expected.values()) {
             figures.put(
-                    "at rest " + expected.name().toLowerCase(Locale.ROOT),
+                    "calls on a healthy mesh, expected " + expected.name().toLowerCase(Locale.ROOT),
                     "" + atRest.getOrDefault(expected, 0));
         }
         long tried =

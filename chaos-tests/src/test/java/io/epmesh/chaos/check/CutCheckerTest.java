@@ -83,7 +83,7 @@ class CutCheckerTest {
                     .startsWith("cut but reached");
             Result not = atRest(order(hosts(), how, "h1", 1_000), Outcome.FAIL, 10_000);
             assertThat(not.violations()).as(how).isEmpty();
-            assertThat(not.figures()).containsEntry("at rest cut", "1");
+            assertThat(not.figures()).containsEntry("calls on a healthy mesh, expected cut", "1");
         }
     }
 
@@ -128,7 +128,8 @@ class CutCheckerTest {
             script.saw("nemesis", "cut", 500, 9_500, "links", "h1>h3 h3>h1 h2>h3 h3>h2");
             order(script, "stall", "h3", 2_000);
             Result result = atRest(heal(script, 9_500, 10_000), outcome, 11_000);
-            assertThat(result.figures()).containsEntry("at rest unknown", "1");
+            assertThat(result.figures())
+                    .containsEntry("calls on a healthy mesh, expected unknown", "1");
             assertThat(result.violations()).isEmpty();
         }
     }
@@ -166,11 +167,11 @@ class CutCheckerTest {
             Script given = order(wrongClock("h1", 500, 4_000), "stall", "h1", 1_000);
             assertThat(atRest(given, outcome, 10_000).figures())
                     .as("given by a wrong clock")
-                    .containsEntry("at rest unknown", "1");
+                    .containsEntry("calls on a healthy mesh, expected unknown", "1");
             Script now = order(wrongClock("h3", 3_000, 8_000), "stall", "h1", 1_000);
             assertThat(atRest(now, outcome, 10_000).figures())
                     .as("wrong until just now")
-                    .containsEntry("at rest unknown", "1");
+                    .containsEntry("calls on a healthy mesh, expected unknown", "1");
         }
         Script fixed = order(hosts(), "stall", "h1", 1_000);
         order(fixed, "fix", "h1", 4_000).saw("nemesis", "stepped", 3_000, 9_000, "host", "h1");

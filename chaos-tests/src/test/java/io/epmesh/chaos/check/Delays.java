@@ -36,11 +36,11 @@ public final class Delays {
                 .filter(op -> !ConvergenceChecker.hasStarted(history, op))
                 .forEach(op -> healed.add(op.micros()));
         Map<String, String> delays = new LinkedHashMap<>();
-        delays.put("registration acknowledged to seen by a watcher, in calm", seen.toString());
-        delays.put("node ended to gone for a watcher, in calm", gone.toString());
+        delays.put("registration visible to a watcher after (no faults)", seen.toString());
+        delays.put("ended node gone for a watcher after (no faults)", gone.toString());
         detections.forEach(
-                (cause, times) -> delays.put(cause + " to orphaned elsewhere", times.toString()));
-        delays.put("heal to equal dumps, no peer started", healed.toString());
+                (cause, times) -> delays.put(cause + " detected after", times.toString()));
+        delays.put("converged after, without restarts", healed.toString());
         return delays;
     }
 

@@ -12,7 +12,7 @@ import java.util.Map;
 /// Reads `whole` (`cycle`, `missing`), timed from the heal. Pings (`ping`) are counted, and some
 /// must have been answered.
 ///
-/// @param bound the longest time from the heal to a whole cluster
+/// @param bound the longest time from the cluster fully connected after
 public record DistributionChecker(Duration bound) implements Checker {
     @Override
     public Result check(List<Operation> history) {
@@ -45,7 +45,7 @@ public record DistributionChecker(Duration bound) implements Checker {
             }
         }
         Map<String, String> figures = new LinkedHashMap<>();
-        figures.put("heal to a whole cluster", times.toString());
+        figures.put("cluster fully connected after", times.toString());
         figures.put("pings answered", "" + answered);
         figures.put("pings not answered, faults included", "" + unanswered);
         return Result.of(

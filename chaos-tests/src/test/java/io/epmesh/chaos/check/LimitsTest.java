@@ -94,7 +94,7 @@ class LimitsTest {
         Result result = script.judgedBy(checker);
         assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
         assertThat(result.withLimitsReported().verdict()).isEqualTo(Verdict.VALID);
-        assertThat(result.withLimitsReported().figures()).containsKey("missed limits of time");
+        assertThat(result.withLimitsReported().figures()).containsKey("missed time limits");
     }
 
     private static void assertWrong(Script script, Checker checker) {

@@ -17,7 +17,7 @@ public record LogChecker() implements Checker {
                         .filter(op -> op.function().equals("error"))
                         .filter(op -> !isToldOfAFullDisk(op, history))
                         .filter(op -> !isToldOfADamagedJournal(op, history))
-                        .map(op -> op.process() + " logged: " + op.field("line"))
+                        .map(op -> op.process() + " logged an error: " + op.toJson())
                         .toList();
         return Result.of("logs", hosts, Map.of("errors", "" + violations.size()), violations);
     }

@@ -73,9 +73,9 @@ public record LookupChecker(Duration bound) implements Checker {
             }
         }
         Map<String, String> figures = new LinkedHashMap<>();
-        figures.put("look-ups that named a port", "" + named);
-        figures.put("of them a dead one, time since it could be known", stale.toString());
-        figures.put("of them a dead one behind a fault, time since its end", unknowable.toString());
+        figures.put("lookups that found a port", "" + named);
+        figures.put("age of stale answers", stale.toString());
+        figures.put("age of stale answers during a fault", unknowable.toString());
         return Result.of("look-ups", named, figures, violations, late);
     }
 }

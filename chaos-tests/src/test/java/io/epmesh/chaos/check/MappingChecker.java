@@ -68,7 +68,7 @@ public record MappingChecker() implements Checker {
         figures.put("writes refused", "" + count(writes, Outcome.FAIL));
         figures.put("writes of unknown outcome", "" + count(writes, Outcome.INFO));
         figures.put("keys", "" + byKey.size());
-        figures.put("look-ups of mappings", "" + finds);
+        figures.put("lookups of mappings", "" + finds);
         return Result.of(
                 "mappings", Math.min(count(writes, Outcome.OK), dumps.size()), figures, violations);
     }
@@ -122,7 +122,7 @@ public record MappingChecker() implements Checker {
 
     /// A peer answers from its journal before it has met another, and the journal may have lost the
     /// removal.
-    private static boolean isFromACutJournal(Operation find, List<Operation> history) {
+    static boolean isFromACutJournal(Operation find, List<Operation> history) {
         return history.stream()
                 .filter(op -> LogChecker.isTruncationOn(find.field("at"), op))
                 .filter(fault -> fault.start() <= find.start())

@@ -42,7 +42,7 @@ public record NamesChecker() implements Checker {
         return Result.of(
                 "names",
                 dumps,
-                new TreeMap<>(Map.of("dumps", "" + dumps, "most names in one", "" + most)),
+                new TreeMap<>(Map.of("dumps", "" + dumps, "names in the largest dump", "" + most)),
                 violations);
     }
 }

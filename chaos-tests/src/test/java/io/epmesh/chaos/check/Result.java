@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 /// @param checker its name
 /// @param tried how often the history could have shown a violation
 /// @param figures counts and measurements, for people
-/// @param violations one sentence each
+/// @param violations one sentence each. It ends with the violating operation as JSON, or names a
+///   cycle, so that the report can find its place in the timeline.
 /// @param late those of the violations that a busy machine can explain: a limit of time was missed
 public record Result(
         String checker,
@@ -58,7 +59,7 @@ public record Result(
             return this;
         }
         Map<String, String> more = new LinkedHashMap<>(figures);
-        more.put("missed limits of time", late.size() + ", the first: " + late.getFirst());
+        more.put("missed time limits", late.size() + ", the first: " + late.getFirst());
         Set<String> excused = new HashSet<>(late);
         List<String> wrong = violations.stream().filter(it -> !excused.contains(it)).toList();
         return of(checker, tried, more, wrong);

@@ -36,7 +36,8 @@ public record SpreadChecker(Duration bound) implements Checker {
         private final Map<String, Times> times = new LinkedHashMap<>();
 
         void time(String what, boolean calm, long micros) {
-            times.computeIfAbsent(what + (calm ? ", in calm" : ", under faults"), _ -> new Times())
+            times.computeIfAbsent(
+                            what + (calm ? " (no faults)" : " (during faults)"), _ -> new Times())
                     .add(micros);
         }
     }
@@ -111,13 +112,13 @@ public record SpreadChecker(Duration bound) implements Checker {
         counts.stable += isStable && saw > 0 ? 1 : 0;
         if (isWhole && saw > 0) {
             counts.time(
-                    element.kind() + " acknowledged to seen on all",
+                    element.kind() + " visible everywhere after",
                     isCalm(disturbances, element.acknowledged(), seenByAll),
                     seenByAll - element.acknowledged());
         }
         if (ends && saw > 0) {
             counts.time(
-                    "node ended to gone on all",
+                    "ended node gone everywhere after",
                     isCalm(disturbances, element.until(), goneForAll),
                     goneForAll - element.until());
         }

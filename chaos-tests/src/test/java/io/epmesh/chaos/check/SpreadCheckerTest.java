@@ -42,15 +42,15 @@ class SpreadCheckerTest {
                 .containsEntry("stable", "1")
                 .containsEntry("stale", "0, for none")
                 .containsEntry(
-                        "registration acknowledged to seen on all, in calm",
-                        "p50 5.0 ms, p99 5.0 ms, max 5.0 ms of 1")
+                        "registration visible everywhere after (no faults)",
+                        "median 5.0 ms, max 5.0 ms (n = 1)")
                 .containsEntry(
-                        "node ended to gone on all, in calm",
-                        "p50 7.0 ms, p99 7.0 ms, max 7.0 ms of 1");
+                        "ended node gone everywhere after (no faults)",
+                        "median 7.0 ms, max 7.0 ms (n = 1)");
         assertThat(Delays.of(script.history()))
                 .containsEntry(
-                        "registration acknowledged to seen by a watcher, in calm",
-                        "p50 5.0 ms, p99 5.0 ms, max 5.0 ms of 2");
+                        "registration visible to a watcher after (no faults)",
+                        "median 5.0 ms, max 5.0 ms (n = 2)");
     }
 
     @Test
@@ -100,7 +100,7 @@ class SpreadCheckerTest {
 
         assertThat(result.verdict()).isEqualTo(Verdict.VALID);
         assertThat(result.figures())
-                .containsEntry("stale", "1, for p50 200.0 ms, p99 200.0 ms, max 200.0 ms of 1");
+                .containsEntry("stale", "1, for median 200.0 ms, max 200.0 ms (n = 1)");
     }
 
     @Test

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Locale;
 
 /// A collection of durations in microseconds.
-final class Times {
+public final class Times {
+    /// With fewer samples, the 99th percentile is little more than the maximum.
+    public static final int MIN_SAMPLES_FOR_P99 = 200;
+
     private final List<Long> micros = new ArrayList<>();
 
     void add(long length) {
@@ -17,7 +20,7 @@ final class Times {
         return micros.size();
     }
 
-    /// As `p50 1.2 ms, p99 3.4 ms, max 5.6 ms of 1000`.
+    /// As `median 1.2 ms, p99 3.4 ms, max 5.6 s (n = 1000)`.
     @Override
     public String toString() {
         if (micros.isEmpty()) {
@@ -25,12 +28,23 @@ final class Times {
         }
         List<Long> sorted = new ArrayList<>(micros);
         Collections.sort(sorted);
-        return "p50 %s, p99 %s, max %s of %d"
+        String p99 =
+                sorted.size() < MIN_SAMPLES_FOR_P99
+                        ? ""
+                        : ", p99 " + format(quantile(sorted, 0.99));
+        return "median %s%s, max %s (n = %d)"
                 .formatted(
-                        millis(quantile(sorted, 0.5)),
-                        millis(quantile(sorted, 0.99)),
-                        millis(sorted.getLast()),
+                        format(quantile(sorted, 0.5)),
+                        p99,
+                        format(sorted.getLast()),
                         sorted.size());
+    }
+
+    /// A duration in milliseconds, or in seconds if it is that long.
+    static String format(long micros) {
+        return micros < 1_000_000
+                ? millis(micros)
+                : String.format(Locale.ROOT, "%.1f s", micros / 1e6);
     }
 
     static String millis(long micros) {

@@ -24,9 +24,9 @@ public record VersionChecker() implements Checker {
                 upgrades == 0 || !saysMore ? history.size() : told,
                 new TreeMap<>(
                         Map.of(
-                                "rolling upgrades, there or back",
+                                "rolling upgrades and downgrades",
                                 "" + upgrades,
-                                "told that a newer version speaks",
+                                "messages from a newer version logged",
                                 "" + told)),
                 List.of());
     }

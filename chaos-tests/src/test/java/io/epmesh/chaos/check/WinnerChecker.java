@@ -48,7 +48,7 @@ public record WinnerChecker() implements Checker {
         });
         Map<String, String> figures = new LinkedHashMap<>();
         figures.put("names asked for on all hosts, at each heal", "" + answers.size());
-        figures.put("of them with several nodes", "" + contended.size());
+        figures.put("names with several nodes", "" + contended.size());
         return Result.of("winners", contended.size(), figures, violations);
     }
 }

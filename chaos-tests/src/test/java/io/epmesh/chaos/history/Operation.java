@@ -9,8 +9,10 @@ import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 
 /// One thing that a process did or saw. `chaos-tests/README.md` lists the functions and their
 /// fields.
@@ -37,6 +39,12 @@ public record Operation(
                     "%s: %d..%d (expected: 0 <= start <= end)".formatted(function, start, end));
         }
         value = Collections.unmodifiableMap(new LinkedHashMap<>(value));
+    }
+
+    /// {@return the operations of a history that have one of these functions}
+    public static List<Operation> select(List<Operation> history, String... functions) {
+        Set<String> wanted = Set.of(functions);
+        return history.stream().filter(op -> wanted.contains(op.function())).toList();
     }
 
     /// A field of the value.

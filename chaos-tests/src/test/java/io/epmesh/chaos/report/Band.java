@@ -6,10 +6,11 @@ import java.util.List;
 /// A time that the plots and the timeline shade.
 ///
 /// @param kind what it is
-/// @param label for people
+/// @param name the kind of fault, as on the command line; empty for other bands
+/// @param label the details, for a tooltip
 /// @param from microseconds since the start of the run
 /// @param to the same for its end
-record Band(Kind kind, String label, long from, long to) {
+record Band(Kind kind, String name, String label, long from, long to) {
     /// Why a time is shaded.
     enum Kind {
         /// Something is broken.
@@ -25,10 +26,18 @@ record Band(Kind kind, String label, long from, long to) {
                 .filter(op -> op.function().equals("fault") || op.function().equals("converge"))
                 .map(op ->
                         op.function().equals("fault")
-                                ? new Band(Kind.FAULT, op.field("what"), op.start(), op.end())
+                                ? new Band(
+                                        Kind.FAULT,
+                                        op.field("kind").replace('_', '-'),
+                                        op.field("what"),
+                                        op.start(),
+                                        op.end())
                                 : new Band(
                                         Kind.HEALED,
-                                        "cycle " + op.field("cycle") + ": healed, not equal yet",
+                                        "",
+                                        "cycle "
+                                                + op.field("cycle")
+                                                + ": healed, not converged yet",
                                         op.start(),
                                         op.end()))
                 .toList();

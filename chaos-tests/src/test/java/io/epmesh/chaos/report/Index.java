@@ -35,6 +35,7 @@ record Index(Report report, Path directory) {
         body.add(
                 "<h1>%s: <span class=\"verdict %s\">%s</span></h1>",
                 Markup.escape(title), verdict, verdict);
+        violations(body);
         if (about.containsKey("replay")) {
             body.add(
                     "<p>Run it again: <code>%s</code><br/>Judge its history again: <code>%s</code>"
@@ -43,7 +44,7 @@ record Index(Report report, Path directory) {
         }
         files(body);
         checkers(body);
-        body.add("<h2>Delays</h2>");
+        body.add("<h2>Propagation times</h2>");
         table(body, "Measured, not judged", report.delays());
         body.add("<h2>The run</h2>").add("<div class=\"cards\">");
         table(body, "About", about);
@@ -52,11 +53,31 @@ record Index(Report report, Path directory) {
         table(body, "Load average of the machine", results.load());
         body.add("</div>");
         body.add(
-                "<h2>Plots</h2><p>Red: a fault is active. Yellow: all is healed, but the peers are"
-                        + " not equal yet.</p>");
+                "<h2>Plots</h2><p>Each fault is shaded in the colour of its label. In grey periods"
+                        + " all faults are healed, but the peers have not converged yet.</p>");
         PLOTS.forEach((file, what) ->
                 body.add("<a href=\"%s\"><img src=\"%s\" alt=\"%s\"/></a>", file, file, what));
         return Page.html(title + ": " + verdict, body.toString());
+    }
+
+    private void violations(Markup body) {
+        List<Violation> earliest = Violation.earliest(report);
+        if (earliest.isEmpty()) {
+            return;
+        }
+        body.add("<h2>First violations</h2><ol>");
+        for (Violation violation : earliest) {
+            body.add("<li class=\"violation\">");
+            if (violation.operation() != null) {
+                body.add(
+                        "<a href=\"%s#violation\">%s</a>",
+                        violation.page(), Timeline.clock(violation.start()));
+            }
+            body.add(
+                    "<b>%s</b>: %s</li>",
+                    Markup.escape(violation.checker()), Markup.escape(violation.text()));
+        }
+        body.add("</ol>");
     }
 
     private void files(Markup body) throws IOException {

@@ -34,6 +34,7 @@ final class Page {
             .op:hover { overflow: visible; z-index: 2; outline: 1px solid var(--ink) }
             .op.ok { background: var(--ok) } .op.info { background: var(--info) }
             .op.fail { background: var(--fail) }
+            #violation { outline: 3px solid var(--bad); z-index: 1; scroll-margin: 50vh }
             .band { left: 56px; right: 0 } .band span { display: none }
             .band.fault { background: #d332 } .band.healed { background: #ea03 }
             """;

@@ -29,8 +29,8 @@ final class Plot {
             .title { font-size: 15px }
             .back { fill: #fff }
             .grid { stroke: #0002 }
-            .fault { fill: #d33; fill-opacity: .13 }
-            .healed { fill: #ea0; fill-opacity: .18 }
+            .fault { fill-opacity: .13 }
+            .healed { fill-opacity: .3 }
             path { fill: none; stroke-width: 1.5 }
             .dots { stroke-width: 3; stroke-linecap: round; stroke-opacity: .7 }
             .ok, .blue { stroke: #1f77c4 } .info, .orange { stroke: #d97b00 }
@@ -69,7 +69,9 @@ final class Plot {
     }
 
     String svg() {
-        int height = TOP + panels.size() * (HIGH + GAP) + 16;
+        FaultLabels labels = new FaultLabels(bands, this::x);
+        int top = TOP + labels.height() + 8;
+        int height = top + panels.size() * (HIGH + GAP) + 16;
         Markup out = new Markup();
         out.add(
                 "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\" width=\"%d\">",
@@ -77,26 +79,28 @@ final class Plot {
         out.add("%s", STYLE);
         out.add("<rect class=\"back\" width=\"%d\" height=\"%d\"/>", WIDTH, height);
         label(out, LEFT, 16, "class=\"title\"", title);
+        labels.draw(out, TOP);
         for (int i = 0; i < panels.size(); i++) {
-            draw(out, panels.get(i), TOP + i * (HIGH + GAP));
+            draw(out, panels.get(i), top + i * (HIGH + GAP), labels);
         }
         if (panels.isEmpty()) {
-            label(out, LEFT, TOP + 12, "", "nothing of this kind happened");
+            label(out, LEFT, top + 12, "", "nothing of this kind happened");
         }
         return out.add("</svg>").toString();
     }
 
-    private void draw(Markup out, Panel panel, int top) {
+    private void draw(Markup out, Panel panel, int top, FaultLabels labels) {
         for (Band band : bands) {
             double from = x(band.from() / 1e6);
             out.add(
-                    "<rect class=\"%s\" x=\"%.2f\" y=\"%d\" width=\"%.2f\" height=\"%d\">"
-                            + "<title>%s</title></rect>",
+                    "<rect class=\"%s\" x=\"%.2f\" y=\"%d\" width=\"%.2f\" height=\"%d\""
+                            + " fill=\"%s\"><title>%s</title></rect>",
                     band.kind().name().toLowerCase(Locale.ROOT),
                     from,
                     top,
                     Math.max(0.5, x(band.to() / 1e6) - from),
                     HIGH,
+                    labels.colour(band),
                     Markup.escape(band.label()));
         }
         for (double tick : time.ticks()) {

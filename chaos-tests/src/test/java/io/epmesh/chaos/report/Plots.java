@@ -1,6 +1,7 @@
 package io.epmesh.chaos.report;
 
 import io.epmesh.chaos.check.Spread;
+import io.epmesh.chaos.check.Times;
 import io.epmesh.chaos.history.Operation;
 import io.epmesh.chaos.history.Outcome;
 import java.util.ArrayList;
@@ -69,14 +70,18 @@ final class Plots {
             if (ok.isEmpty()) {
                 return;
             }
-            Series median = new Series("p50", "blue", Series.Kind.LINE);
+            Series median = new Series("median", "blue", Series.Kind.LINE);
             Series high = new Series("p99", "orange", Series.Kind.LINE);
-            Series most = new Series("worst", "red", Series.Kind.LINE);
+            Series most = new Series("max", "red", Series.Kind.LINE);
             byWindow(ok, window)
                     .forEach((at, lengths) -> {
                         Arrays.sort(lengths);
                         median.add(at, quantile(lengths, 0.5));
-                        high.add(at, quantile(lengths, 0.99));
+                        high.add(
+                                at,
+                                lengths.length < Times.MIN_SAMPLES_FOR_P99
+                                        ? Double.NaN
+                                        : quantile(lengths, 0.99));
                         most.add(at, quantile(lengths, 1));
                     });
             plot.panel(function + ", ms", lengths(ok), List.of(median, high, most));
@@ -111,8 +116,8 @@ final class Plots {
     /// How long after each heal the peers were equal, and how many peers were considered gone.
     String convergence() {
         Plot plot = new Plot("Convergence", end, bands);
-        Series equal = new Series("equal", "ok", Series.Kind.POINTS);
-        Series not = new Series("not equal", "fail", Series.Kind.POINTS);
+        Series equal = new Series("converged", "ok", Series.Kind.POINTS);
+        Series not = new Series("not converged", "fail", Series.Kind.POINTS);
         double most = 0;
         for (Operation op : history) {
             if (op.function().equals("converge")) {
@@ -121,7 +126,9 @@ final class Plots {
             }
         }
         plot.panel(
-                "from heal to equal dumps of all peers, s", Axis.even(most), List.of(equal, not));
+                "time from the heal until all peers have converged, s",
+                Axis.even(most),
+                List.of(equal, not));
         Series gone = gone();
         plot.panel(
                 "peers considered gone, summed over observers",

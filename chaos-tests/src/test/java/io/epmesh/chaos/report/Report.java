@@ -23,7 +23,18 @@ import java.util.Set;
 public record Report(Map<String, String> about, List<Operation> history, List<Result> results) {
     /// What clients request; everything else in a history was done by the nemesis, or observed.
     static final Set<String> REQUESTS =
-            Set.of("put", "remove", "lookup", "find", "register", "reach", "ping", "order");
+            Set.of(
+                    "put",
+                    "remove",
+                    "lookup",
+                    "find",
+                    "register",
+                    "reach",
+                    "ping",
+                    "order",
+                    "call",
+                    "first-call",
+                    "ended-call");
 
     /// Copies.
     public Report {
@@ -56,6 +67,13 @@ public record Report(Map<String, String> about, List<Operation> history, List<Re
         Files.writeString(directory.resolve("rate.svg"), plots.rates());
         Files.writeString(directory.resolve("convergence.svg"), plots.convergence());
         Files.writeString(directory.resolve("timeline.html"), new Timeline(history, from).html());
+        for (Violation violation : Violation.earliest(this)) {
+            if (violation.operation() != null) {
+                Files.writeString(
+                        directory.resolve(violation.page()),
+                        Timeline.around(history, violation.operation()).html());
+            }
+        }
         Files.writeString(directory.resolve("index.html"), new Index(this, directory).html());
     }
 

@@ -106,6 +106,7 @@ class ReportTest {
                 .containsExactlyInAnyOrder(
                         "index.html",
                         "timeline.html",
+                        Violation.earliest(report(script().history())).getFirst().page(),
                         "latency-raw.svg",
                         "latency-quantiles.svg",
                         "rate.svg",
@@ -187,7 +188,7 @@ class ReportTest {
         var links = index.getElementsByTagName("a");
         List<String> targets = new ArrayList<>();
         for (int i = 0; i < links.getLength(); i++) {
-            targets.add(((Element) links.item(i)).getAttribute("href"));
+            targets.add(((Element) links.item(i)).getAttribute("href").replace("#violation", ""));
         }
         assertThat(targets)
                 .contains("logs/h1.log", "timeline.html", "history.jsonl", "results.json")
@@ -195,7 +196,66 @@ class ReportTest {
         String text = index.getDocumentElement().getTextContent();
         assertThat(text)
                 .contains("lookups, seed 7", "invalid", "bin/chaos --seed 7")
-                .contains("equal only 2000.0 ms after the heal", "look-ups that named a port: 1");
+                .contains("equal only 2000.0 ms after the heal", "lookups that found a port: 1");
+    }
+
+    @Test
+    void plots_labelEachFault_andColourItByItsKind(@TempDir Path directory) throws Exception {
+        Script script =
+                script().saw("nemesis", "fault", 25_000, 40_000, "kind", "kill_all")
+                        .saw("nemesis", "fault", 60_000, 70_000, "kind", "halves");
+        report(script.history()).write(directory, 0);
+
+        Document plot = parse(directory.resolve("rate.svg"));
+        List<Element> labels = ofClass(plot, "text", "label");
+        assertThat(labels)
+                .extracting(Element::getTextContent)
+                .containsExactly("halves", "kill-all", "halves");
+        assertThat(labels.get(0).getAttribute("y")).isNotEqualTo(labels.get(1).getAttribute("y"));
+        List<String> colours =
+                ofClass(plot, "rect", "fault").stream().map(it -> it.getAttribute("fill")).toList();
+        assertThat(colours.get(0)).isNotEqualTo(colours.get(1)).isEqualTo(colours.get(2));
+    }
+
+    @Test
+    void index_invalidRun_beginsWithALinkToTheFirstViolation(@TempDir Path directory)
+            throws Exception {
+        Script script =
+                script().did(
+                                "h2/reader",
+                                "lookup",
+                                Outcome.OK,
+                                35_000,
+                                35_001,
+                                "node",
+                                "x@h2",
+                                "port",
+                                "666");
+        for (int i = 0; i < Timeline.MOST; i++) {
+            script.did("h2/reader", "find", Outcome.OK, i, i);
+        }
+        report(script.history()).write(directory, 0);
+
+        Element link =
+                (Element) parse(directory.resolve("index.html")).getElementsByTagName("a").item(0);
+        assertThat(link.getParentNode().getTextContent()).contains("0:00:35.000", "foreign port");
+        String[] target = link.getAttribute("href").split("#", 2);
+        assertThat(ofClass(parse(directory.resolve(target[0])), "div", "op"))
+                .filteredOn(op -> op.getAttribute("id").equals(target[1]))
+                .singleElement()
+                .satisfies(op -> assertThat(op.getAttribute("title")).contains("port: 666"));
+    }
+
+    @Test
+    void summary_olderResults_showsTheirFigures(@TempDir Path directory) throws Exception {
+        Files.writeString(
+                directory.resolve("results.json"),
+                """
+                {"checkers": [{"checker": "alarms", "figures":
+                  {"cut off to orphaned": "p50 1.0 ms, p99 2.0 ms, max 3.0 ms of 9"}}]}
+                """);
+
+        assertThat(Summary.of(directory).text()).contains("| 3.0 ms, – |");
     }
 
     @Test
@@ -227,7 +287,7 @@ class ReportTest {
                 .asString()
                 .startsWith(
                         "| lookups | 7 | unknown | unknown s | unknown | invalid | 1 | 1 | unknown |"
-                                + " 2000.0 ms;")
+                                + " 2.0 s;")
                 .endsWith("| –, – | – | 1.5, 1.5 |");
     }
 }

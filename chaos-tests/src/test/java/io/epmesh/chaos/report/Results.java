@@ -62,7 +62,7 @@ record Results(Report report) {
         text.append("load         %s%n".formatted(load()));
         report.delays()
                 .forEach((what, times) ->
-                        text.append("delay        %s: %s%n".formatted(what, times)));
+                        text.append("propagation  %s: %s%n".formatted(what, times)));
         for (Result result : report.results()) {
             text.append(
                     "%-12s %s %s%n"

@@ -18,6 +18,16 @@ import java.util.TreeMap;
 public record Summary(List<Map<String, String>> runs) {
     private static final String REPORT = "report";
 
+    /// The current names of figures that older results have under another name.
+    private static final Map<String, String> FORMER_NAMES =
+            Map.of(
+                    "alarms/cut off to orphaned", "alarms/partition detected after",
+                    "alarms/frozen to orphaned", "alarms/pause detected after",
+                    "availability/local look-ups", "availability/local lookup latency",
+                    "convergence/heal to equal dumps", "convergence/converged after",
+                    "convergence/the same where peers were started",
+                            "convergence/converged after, with restarted peers");
+
     /// Copies.
     public Summary {
         runs = List.copyOf(runs);
@@ -79,8 +89,8 @@ public record Summary(List<Map<String, String>> runs) {
     public String text() {
         StringBuilder text = new StringBuilder();
         text.append("| workload | seed | hosts | time | revision | verdict | requests answered |");
-        text.append(" faults | false alarms | heal to equal, worst |");
-        text.append(" cut off, frozen to orphaned, worst | local lookup, worst |");
+        text.append(" faults | false alarms | converged after, max |");
+        text.append(" partition, pause detected, max | local lookup, max |");
         text.append(" load, median, peak |\n");
         text.append("|---".repeat(13)).append("|\n");
         for (Map<String, String> run : runs) {
@@ -98,9 +108,9 @@ public record Summary(List<Map<String, String>> runs) {
                                     sum(run, "faults/", ""),
                                     text(run, "alarms/false alarms").replaceFirst("/.*", ""),
                                     worst(run),
-                                    most(text(run, "alarms/cut off to orphaned")),
-                                    most(text(run, "alarms/frozen to orphaned")),
-                                    most(text(run, "availability/local look-ups")),
+                                    most(text(run, "alarms/partition detected after")),
+                                    most(text(run, "alarms/pause detected after")),
+                                    most(text(run, "availability/local lookup latency")),
                                     text(run, "load/median"),
                                     text(run, "load/most")));
         }
@@ -126,13 +136,13 @@ public record Summary(List<Map<String, String>> runs) {
 
     /// The longest heal without and with started peers, as `4.4 ms; peers started: 24.9 ms`.
     private static String worst(Map<String, String> run) {
-        return most(text(run, "convergence/heal to equal dumps"))
+        return most(text(run, "convergence/converged after"))
                 + "; peers started: "
-                + most(text(run, "convergence/the same where peers were started"));
+                + most(text(run, "convergence/converged after, with restarted peers"));
     }
 
     private static String most(String times) {
-        return times.equals("unknown") ? "–" : times.replaceFirst(".*max (.*) of \\d+", "$1");
+        return times.equals("unknown") ? "–" : times.replaceFirst(".*max (\\S+ m?s) .*", "$1");
     }
 
     /// All texts and numbers of a file; figures of checkers by the checker's name.
@@ -155,7 +165,7 @@ public record Summary(List<Map<String, String>> runs) {
                                     case "figures" -> checker + "/" + name;
                                     default -> in + "/" + name;
                                 };
-                        fields.put(key, json.getText());
+                        fields.put(FORMER_NAMES.getOrDefault(key, key), json.getText());
                     }
                     default -> {}
                 }

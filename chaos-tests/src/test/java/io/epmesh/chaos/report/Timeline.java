@@ -10,13 +10,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Who did what when: a column for each process, time downwards, faults shaded in the background.
 /// It has only the first operations from the requested time on, so that a browser can handle it.
 ///
 /// @param history all operations
 /// @param from microseconds since the start of the run
-record Timeline(List<Operation> history, long from) {
+/// @param marked an operation that is highlighted, at the anchor `#violation`
+record Timeline(List<Operation> history, long from, @Nullable Operation marked) {
     /// Most operations that it has.
     static final int MOST = 10_000;
 
@@ -37,10 +39,20 @@ record Timeline(List<Operation> history, long from) {
     /// Height of a line of text, in pixels.
     private static final int LINE = 11;
 
+    Timeline(List<Operation> history, long from) {
+        this(history, from, null);
+    }
+
+    /// A timeline that starts five seconds before an operation, and highlights it.
+    static Timeline around(List<Operation> history, Operation marked) {
+        return new Timeline(history, Math.max(0, marked.start() - 5_000_000), marked);
+    }
+
     String html() {
         List<Operation> all =
                 history.stream()
-                        .filter(op -> !BEHIND.contains(op.function()) && op.end() >= from)
+                        .filter(op -> !BEHIND.contains(op.function()) || op.equals(marked))
+                        .filter(op -> op.end() >= from)
                         .sorted(Comparator.comparingLong(Operation::start))
                         .toList();
         Map<String, Integer> columns = columns(all);
@@ -96,8 +108,9 @@ record Timeline(List<Operation> history, long from) {
         return (at - from) * (double) SECOND / 1_000_000;
     }
 
-    /// The nemesis first, then clients, then hosts, then as many nodes as there is room for.
-    private static Map<String, Integer> columns(List<Operation> all) {
+    /// The nemesis and the marked process first, then clients, then hosts, then as many nodes as
+    /// there is room for.
+    private Map<String, Integer> columns(List<Operation> all) {
         Map<String, Set<String>> functions =
                 all.stream()
                         .collect(
@@ -116,8 +129,8 @@ record Timeline(List<Operation> history, long from) {
         return columns;
     }
 
-    private static int rank(String process, Map<String, Set<String>> functions) {
-        if (process.equals("nemesis")) {
+    private int rank(String process, Map<String, Set<String>> functions) {
+        if (process.equals("nemesis") || (marked != null && process.equals(marked.process()))) {
             return 0;
         }
         boolean isNode = functions.getOrDefault(process, Set.of()).contains("register");
@@ -129,13 +142,14 @@ record Timeline(List<Operation> history, long from) {
         long end = Math.min(to, op.end());
         double height = Math.max(2, y(end) - y(start));
         body.add(
-                "<div class=\"op %s\" style=\"left:%dpx;top:%.1fpx;height:%.1fpx\" title=\"%s\">"
-                        + "%s</div>",
+                "<div class=\"op %s\" style=\"left:%dpx;top:%.1fpx;height:%.1fpx\" title=\"%s\""
+                        + "%s>%s</div>",
                 op.outcome().name().toLowerCase(Locale.ROOT),
                 LEFT + column * COLUMN,
                 TOP + y(start),
                 height,
                 Markup.escape(about(op)),
+                op.equals(marked) ? " id=\"violation\"" : "",
                 height < LINE ? "" : Markup.escape(brief(op)));
     }
 
