@@ -25,7 +25,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        workload: [cuts, distribution, lookups, mappings, mesh-host, mixed, registrations, streams]
+        workload: [add-node, add-node-relay, cuts, distribution, lookups, mappings, mesh-host, mixed, registrations, streams]
         seed: [1, 2, 3]
     uses: ./.github/workflows/debian.yml
     with:

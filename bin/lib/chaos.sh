@@ -3,7 +3,7 @@
 
 : "${root:?}"
 
-chaos_workloads="cuts distribution lookups mappings mesh-host mixed registrations streams"
+chaos_workloads="add-node add-node-relay cuts distribution lookups mappings mesh-host mixed registrations streams"
 
 # Runs the workload $2 with the other arguments as flags, and prints its outcome as the test $1.
 chaos_test() {
@@ -18,10 +18,11 @@ chaos_test() {
 
 # The machine may be busy.
 chaos_short() {
-    chaos_test mixed mixed --seed 4 --time 3m --hosts 4 --limits report
+    chaos_test mixed mixed --seed 4 --time 80s --hosts 4 --limits report
+    chaos_test add-node add-node --seed 1 --time 60s --hosts 4 --limits report
 }
 
-# 40 minutes in all. Each workload has its own seed, and so other faults.
+# An hour in all. Each workload has its own seed, and so other faults.
 chaos_long() {
     local workload seed=0
     for workload in $chaos_workloads; do

@@ -108,9 +108,9 @@ final class ChaosRun {
             hurt(clients, nemesis, cycle);
             nemesis.heal(cycle.number());
             clients.cluster().checkPeers();
-            if (nemesis.hasDeserted()) {
+            if (nemesis.hasHostsWithoutNodes()) {
                 quietly(clients, () -> awaitEqual(clients, history.now(), cycle.number()));
-                nemesis.populate();
+                nemesis.restartNodes();
             }
             converge(clients, history.now(), cycle.number());
             churn(clients, cycle.calm());
@@ -146,7 +146,7 @@ final class ChaosRun {
     }
 
     /// Lets time pass while now and then a node ends and another one takes its name.
-    private void churn(Clients clients, Duration time) throws IOException {
+    private void churn(Clients clients, Duration time) throws Exception {
         long end = System.nanoTime() + time.toNanos();
         long pause = options.workload().pause().toNanos();
         while (end - System.nanoTime() > 0) {

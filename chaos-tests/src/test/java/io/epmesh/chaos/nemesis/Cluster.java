@@ -164,6 +164,11 @@ public final class Cluster {
         }
     }
 
+    /// The hosts that are on, and on which nothing is frozen.
+    public List<Host> responsive() {
+        return hosts.running().stream().filter(host -> !isPaused(host)).toList();
+    }
+
     boolean isPaused(Host host) {
         return pausedSince.containsKey(host);
     }
@@ -261,7 +266,8 @@ public final class Cluster {
         return peer;
     }
 
-    private int port(Host host) {
+    /// The next port for a node of a host. No other host uses the same numbers.
+    public int port(Host host) {
         int number = nextPort.merge(host, 1, Integer::sum);
         return FIRST_PORT + hosts.all().indexOf(host) * PORTS_A_HOST + number % PORTS_A_HOST;
     }

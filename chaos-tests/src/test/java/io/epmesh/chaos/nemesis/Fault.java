@@ -16,24 +16,25 @@ import java.util.stream.Collectors;
 /// @param hosts numbers of the affected hosts, from 1; for some kinds the order matters
 /// @param delay after the start of its cycle
 /// @param amount percentage of packets, or of the journal, that is lost; seconds that a clock is
-///   off; 0 for other kinds
+///   off; milliseconds of the longest round trip; 0 for other kinds
 public record Fault(Kind kind, List<Integer> hosts, Duration delay, int amount) {
     /// The kinds of faults; [Nemesis] says what each does.
     public enum Kind {
         HALVES(Group.NETWORK),
-        ONE(Group.NETWORK),
+        ISOLATE(Group.NETWORK),
         BRIDGE(Group.NETWORK),
         ONE_WAY(Group.NETWORK),
         RING(Group.NETWORK),
         HUBS(Group.NETWORK),
         RESET(Group.NETWORK),
         LOSS(Group.NETWORK),
+        DELAY(Group.NETWORK),
         KILL_PEERS(Group.PROCESSES),
         KILL_NODES(Group.PROCESSES),
         KILL_HOSTS(Group.PROCESSES),
         KILL_ALL(Group.PROCESSES),
-        STORM(Group.PROCESSES),
-        DESERT(Group.PROCESSES),
+        CRASH_LOOP(Group.PROCESSES),
+        KILL_PEERS_AND_NODES(Group.PROCESSES),
         POWER(Group.PROCESSES),
         BLACKOUT(Group.PROCESSES),
         TRUNCATE(Group.PROCESSES),
@@ -45,6 +46,9 @@ public record Fault(Kind kind, List<Integer> hosts, Duration delay, int amount) 
         FREEZE(Group.STANDSTILL),
         DISK_FULL(Group.SURROUNDINGS),
         CLOCK(Group.SURROUNDINGS);
+
+        private static final Map<String, Kind> FORMER_NAMES =
+                Map.of("one", ISOLATE, "storm", CRASH_LOOP, "desert", KILL_PEERS_AND_NODES);
 
         private final Group group;
 
@@ -62,7 +66,7 @@ public record Fault(Kind kind, List<Integer> hosts, Duration delay, int amount) 
                             .collect(Collectors.toMap(Kind::word, kind -> kind));
             Set<Kind> kinds = EnumSet.noneOf(Kind.class);
             for (String name : list.split(",", -1)) {
-                Kind kind = names.get(name);
+                Kind kind = FORMER_NAMES.getOrDefault(name, names.get(name));
                 if (kind == null) {
                     throw new IllegalArgumentException(
                             "--nemesis: %s (expected: all, or a comma-separated list from %s)"
@@ -107,7 +111,12 @@ public record Fault(Kind kind, List<Integer> hosts, Duration delay, int amount) 
     @Override
     public String toString() {
         String hit = hosts.stream().map(number -> "h" + number).toList().toString();
-        String much = kind == Kind.CLOCK ? "%+d s".formatted(amount) : amount + "%";
+        String much =
+                switch (kind) {
+                    case CLOCK -> "%+d s".formatted(amount);
+                    case DELAY -> amount + " ms";
+                    default -> amount + "%";
+                };
         return kind + " " + hit + (amount == 0 ? "" : " " + much);
     }
 }

@@ -5,6 +5,7 @@ import static io.epmesh.chaos.hosts.Polling.eventually;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.epmesh.chaos.history.History;
 import io.epmesh.chaos.history.Outcome;
+import io.epmesh.chaos.hosts.DelayLine;
 import io.epmesh.chaos.hosts.Disk;
 import io.epmesh.chaos.hosts.Host;
 import java.io.IOException;
@@ -24,10 +25,12 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Carries out the faults of a schedule, and undoes them. Records `fault` (`kind`, `what`,
 /// `cycle`), and for the network `cut` (`links`) and `lossy` (`host`), each from before its start
-/// to after its end. Used by one thread.
+/// to after its end. For a delay it records a `round-trip` (`from`, `to`, `ordered` and `measured`
+/// in milliseconds). Used by one thread.
 public final class Nemesis {
     private static final String[] SILENT = {"DROP"};
 
@@ -43,9 +46,10 @@ public final class Nemesis {
     private final Map<String, Long> cuts = new LinkedHashMap<>();
     private final Map<Host, Long> lossy = new LinkedHashMap<>();
     private final Surroundings surroundings;
+    private @Nullable DelayLine delayLine;
 
-    /// Hosts whose nodes stay away until [#populate].
-    private final Set<Host> deserted = new HashSet<>();
+    /// Hosts whose nodes stay away until [#restartNodes].
+    private final Set<Host> withoutNodes = new HashSet<>();
 
     /// It holds `quiet` while nobody may write.
     public Nemesis(Cluster cluster, History history, Lock quiet) {
@@ -61,7 +65,7 @@ public final class Nemesis {
         int half = hosts.size() / 2;
         switch (fault.kind()) {
             case HALVES -> cut(hosts, apart(half, half), SILENT);
-            case ONE -> cut(hosts, apart(1, 1), SILENT);
+            case ISOLATE -> cut(hosts, apart(1, 1), SILENT);
             // One host in the middle reaches both halves, which cannot reach each other.
             case BRIDGE -> cut(hosts, apart(half, half + 1), SILENT);
             // Nothing from the first quarter of the hosts reaches the last quarter.
@@ -89,6 +93,7 @@ public final class Nemesis {
                     lose(
                             new ArrayList<>(hosts.subList(0, Math.max(1, hosts.size() / 3))),
                             fault.amount());
+            case DELAY -> delay(hosts, fault.amount());
             case KILL_PEERS -> hosts.forEach(cluster::killPeer);
             case KILL_NODES -> {
                 for (Host host : hosts) {
@@ -97,7 +102,7 @@ public final class Nemesis {
             }
             case KILL_HOSTS -> killHosts(hosts);
             case KILL_ALL -> hosts.forEach(cluster::killPeer);
-            case STORM -> {
+            case CRASH_LOOP -> {
                 for (Host host : hosts) {
                     cluster.killPeer(host);
                     cluster.startPeer(host);
@@ -115,11 +120,11 @@ public final class Nemesis {
                     cluster.restartPeer(host, fault.kind() == Fault.Kind.ROLLING_UPGRADE);
                 }
             }
-            case DESERT -> {
+            case KILL_PEERS_AND_NODES -> {
                 for (Host host : hosts) {
                     cluster.killPeer(host);
                     cluster.killNodes(host);
-                    deserted.add(host);
+                    withoutNodes.add(host);
                 }
             }
             case PAUSE -> hosts.forEach(cluster::pause);
@@ -128,9 +133,9 @@ public final class Nemesis {
         }
     }
 
-    /// Repeats what recurs during a fault: the peers of a storm are killed again.
+    /// Repeats what recurs during a fault: the peers of a crash loop are killed again.
     public void again(Fault fault) throws Exception {
-        if (fault.kind() == Fault.Kind.STORM && faults.containsKey(fault)) {
+        if (fault.kind() == Fault.Kind.CRASH_LOOP && faults.containsKey(fault)) {
             for (int number : fault.hosts()) {
                 Host host = cluster.hosts().host(number);
                 cluster.killPeer(host);
@@ -141,6 +146,10 @@ public final class Nemesis {
 
     /// Undoes all faults: first in the network, then of frozen processes, then of killed ones.
     public void heal(int cycle) throws Exception {
+        if (delayLine != null) {
+            delayLine.close();
+            delayLine = null;
+        }
         if (!cuts.isEmpty() || !lossy.isEmpty()) {
             cluster.hosts().running().parallelStream().forEach(Host::dropNothing);
         }
@@ -154,7 +163,7 @@ public final class Nemesis {
         surroundings.heal();
         cluster.startPeers();
         for (Host host : cluster.hosts().all()) {
-            if (!deserted.contains(host)) {
+            if (!withoutNodes.contains(host)) {
                 cluster.startNodes(host);
             }
         }
@@ -175,17 +184,17 @@ public final class Nemesis {
         faults.clear();
     }
 
-    /// Whether some nodes stay away after the heal, until [#populate].
-    public boolean hasDeserted() {
-        return !deserted.isEmpty();
+    /// Whether some nodes stay away after the heal, until [#restartNodes].
+    public boolean hasHostsWithoutNodes() {
+        return !withoutNodes.isEmpty();
     }
 
     /// Starts the nodes that stayed away.
-    public void populate() throws Exception {
-        for (Host host : deserted) {
+    public void restartNodes() throws Exception {
+        for (Host host : withoutNodes) {
             cluster.startNodes(host);
         }
-        deserted.clear();
+        withoutNodes.clear();
     }
 
     /// Cuts the first `left` hosts off from those with an index of at least `right`.
@@ -227,6 +236,30 @@ public final class Nemesis {
             lossy.put(host, history.now());
             host.lose(percent / 100.0 + "");
         }
+    }
+
+    private void delay(List<Host> hosts, int millis) {
+        List<Host> running = hosts.stream().filter(cluster.hosts().running()::contains).toList();
+        if (running.size() < 2) {
+            return;
+        }
+        delayLine = new DelayLine(running, Duration.ofMillis(millis));
+        long start = history.now();
+        Duration measured = DelayLine.measure(running.get(0), running.get(1));
+        history.add(
+                "nemesis",
+                "round-trip",
+                Outcome.INFO,
+                start,
+                Map.of(
+                        "from",
+                        running.get(0).name(),
+                        "to",
+                        running.get(1).name(),
+                        "ordered",
+                        "" + millis,
+                        "measured",
+                        "" + measured.toMillis()));
     }
 
     /// The hosts vanish from the network before everything on them is killed.

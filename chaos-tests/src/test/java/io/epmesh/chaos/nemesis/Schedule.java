@@ -85,20 +85,26 @@ public final class Schedule {
         Duration delay = Duration.ofMillis(random.nextInt((int) hold.toMillis() / 3));
         List<Integer> hit =
                 switch (kind) {
-                    case KILL_PEERS, KILL_NODES, KILL_HOSTS, STORM, DESERT, POWER ->
+                    case KILL_PEERS,
+                            KILL_NODES,
+                            KILL_HOSTS,
+                            CRASH_LOOP,
+                            KILL_PEERS_AND_NODES,
+                            POWER ->
                             order.subList(0, count);
                     case TRUNCATE, REPLACE -> order.subList(0, 1);
                     case CLONE -> order.subList(0, 2);
                     case PAUSE, FREEZE -> order.subList(hosts - count, hosts);
                     case DISK_FULL, CLOCK -> order.subList(most, most + count);
                     case HALVES,
-                            ONE,
+                            ISOLATE,
                             BRIDGE,
                             ONE_WAY,
                             RING,
                             HUBS,
                             RESET,
                             LOSS,
+                            DELAY,
                             KILL_ALL,
                             BLACKOUT,
                             ROLLING_RESTART,
@@ -108,6 +114,7 @@ public final class Schedule {
         int amount =
                 switch (kind) {
                     case LOSS -> 10 * count;
+                    case DELAY -> random.nextBoolean() ? 1_000 : random.nextInt(100, 1_000);
                     case TRUNCATE -> random.nextInt(1, 101);
                     case CLOCK -> random.nextInt(1, 600) * (random.nextBoolean() ? 1 : -1);
                     default -> 0;

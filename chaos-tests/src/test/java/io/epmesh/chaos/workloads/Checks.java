@@ -5,6 +5,7 @@ import io.epmesh.chaos.check.AvailabilityChecker;
 import io.epmesh.chaos.check.Checker;
 import io.epmesh.chaos.check.ConvergenceChecker;
 import io.epmesh.chaos.check.CreationChecker;
+import io.epmesh.chaos.check.DelayChecker;
 import io.epmesh.chaos.check.LogChecker;
 import io.epmesh.chaos.check.LookupChecker;
 import io.epmesh.chaos.check.NamesChecker;
@@ -36,6 +37,9 @@ final class Checks {
     /// Within this time an order is known, or over, everywhere.
     static final Duration ORDERED = Duration.ofSeconds(3);
 
+    /// A call to a node that has ended needs only a lookup and a refused connection.
+    static final Duration ENDED = Duration.ofSeconds(2);
+
     private Checks() {}
 
     /// The checkers of every run, and those that a workload adds.
@@ -47,6 +51,7 @@ final class Checks {
                                 new ConvergenceChecker(CONVERGED, STARTED),
                                 new NamesChecker(),
                                 new LogChecker(),
+                                new DelayChecker(),
                                 new VersionChecker()));
         all.addAll(List.of(others));
         return all;

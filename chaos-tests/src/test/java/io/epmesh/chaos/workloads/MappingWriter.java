@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Adds and removes mappings at its host's peer, for its own keys, one after another, and for keys
@@ -46,6 +47,22 @@ final class MappingWriter {
         clients.start(host, name, writer::run);
     }
 
+    /// Adds one mapping at a host's peer, and records the write.
+    static void put(Host at, Clients clients, String key, String address, int port) {
+        once(at, clients, writer -> writer.writeTo(key, false, address, port));
+    }
+
+    /// Removes one mapping at a host's peer, and records the write.
+    static void remove(Host at, Clients clients, String key) {
+        once(at, clients, writer -> writer.writeTo(key, true));
+    }
+
+    private static void once(Host at, Clients clients, Function<MappingWriter, Outcome> write) {
+        MappingWriter writer = new MappingWriter(at, "writer", clients, Duration.ZERO, 0);
+        var _ = at.call(() -> write.apply(writer));
+        writer.close();
+    }
+
     private void run() {
         while (!clients.hasEnded()) {
             clients.writing().readLock().lock();
@@ -79,6 +96,10 @@ final class MappingWriter {
         int number = clients.nextValue();
         String address =
                 "10.%d.%d.%d".formatted(number >> 16 & 0xff, number >> 8 & 0xff, number & 0xff);
+        return writeTo(key, remove, address, 8001);
+    }
+
+    private Outcome writeTo(String key, boolean remove, String address, int port) {
         long start = clients.history().now();
         Outcome outcome = Outcome.FAIL;
         String error = "";
@@ -90,7 +111,7 @@ final class MappingWriter {
                 open.remove(key);
             } else {
                 clients.written(key);
-                open.add(key, address, 8001);
+                open.add(key, address, port);
             }
             outcome = Outcome.OK;
             warning = open.warning();
@@ -113,7 +134,7 @@ final class MappingWriter {
                                         "key",
                                         key,
                                         "value",
-                                        address + ":8001",
+                                        address + ":" + port,
                                         "error",
                                         error,
                                         "warning",

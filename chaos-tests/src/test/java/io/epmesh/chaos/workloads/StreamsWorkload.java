@@ -5,16 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.chaos.check.Checker;
 import io.epmesh.chaos.check.StreamChecker;
 import io.epmesh.chaos.history.Outcome;
-import io.epmesh.chaos.hosts.Commands;
 import io.epmesh.chaos.hosts.ErlangClient;
 import io.epmesh.chaos.hosts.ErlangNode;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.nemesis.Fault;
 import io.epmesh.chaos.nemesis.Plan;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
@@ -41,21 +37,14 @@ final class StreamsWorkload implements Workload {
         return EnumSet.of(
                 Fault.Kind.KILL_PEERS,
                 Fault.Kind.KILL_ALL,
-                Fault.Kind.STORM,
+                Fault.Kind.CRASH_LOOP,
                 Fault.Kind.REPLACE,
                 Fault.Kind.ROLLING_RESTART,
                 Fault.Kind.ROLLING_UPGRADE);
     }
 
     private static List<String> installClient(Host host) {
-        Path modules = ErlangClient.install(host.directory().resolve("lib"));
-        Path source = modules.resolve("numbered.erl");
-        try (InputStream text = StreamsWorkload.class.getResourceAsStream("/numbered.erl")) {
-            Files.copy(text, source);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        Commands.run("erlc", "-Werror", "-o", "" + modules, "" + source).orFail();
+        Path modules = ErlangClient.installWith("numbered", host.directory().resolve("lib"));
         return List.of("-pa", "" + modules, "-epmd_module", "epmesh_epmd");
     }
 

@@ -5,7 +5,6 @@ import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.nemesis.Cluster;
 import io.epmesh.chaos.nemesis.Fault;
 import io.epmesh.chaos.nemesis.Plan;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -26,7 +25,7 @@ public interface Workload {
     /// Starts the clients, once all peers and nodes are up.
     ///
     /// @param seed of their choices; their timing depends on the machine
-    void start(Clients clients, long seed) throws IOException, InterruptedException;
+    void start(Clients clients, long seed) throws Exception;
 
     /// Time between two calls of [#churn].
     default Duration pause() {
@@ -35,7 +34,7 @@ public interface Workload {
 
     /// Lets nodes come and go, at any time except between a heal and equal dumps. By default a
     /// random node, if it is alive, is replaced by another one with its name.
-    default void churn(Cluster cluster, Random random) throws IOException {
+    default void churn(Cluster cluster, Random random) throws Exception {
         List<Host> hosts = cluster.hosts().all();
         cluster.renew(
                 hosts.get(random.nextInt(hosts.size())), random.nextInt(cluster.plan().raw()));

@@ -10,6 +10,10 @@ public final class Workloads {
     private static final Map<String, Supplier<Workload>> ALL =
             new TreeMap<>(
                     Map.of(
+                            "add-node",
+                            () -> new AddNodeWorkload("off"),
+                            "add-node-relay",
+                            () -> new AddNodeWorkload("module"),
                             "cuts",
                             CutsWorkload::new,
                             "distribution",
