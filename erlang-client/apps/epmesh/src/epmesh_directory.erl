@@ -19,21 +19,23 @@ listed({error, _} = Error) -> Error.
 -spec lookup(Node :: binary()) ->
     {ok, epmesh_codec:node_info()} | {error, not_found | epmesh_session:failure()}.
 lookup(Node) ->
-    case epmesh_names:info(Node) of
+    case cached(Node) of
         undefined -> found(epmesh_session:request({lookup, Node}, ms(request)));
-        Entry -> {ok, Entry}
+        Cached -> found({ok, Cached})
     end.
 
 found({ok, undefined}) -> {error, not_found};
 found({ok, {_, _, Record}}) -> {ok, epmesh_entry_codec:node_info(Record)};
 found({error, _} = Error) -> Error.
 
-%% The table's entry, for a new connection. A mapping may have been replaced or removed while the
-%% watch was interrupted, and the old node may still answer. So the peer is asked about it first.
-%% net_kernel does not connect, and must not wait.
+%% The table's entry for a node. A mapping may have been replaced or removed while the
+%% watch was interrupted, and the old node may still answer. So the peer is asked about it first,
+%% unless it hangs. net_kernel does not connect, and must not wait.
 -spec cached(Node :: binary()) -> epmesh_codec:node_record() | undefined.
 cached(Node) ->
-    NeedsNoCheck = epmesh_watch:is_current(Node) orelse self() =:= whereis(net_kernel),
+    NeedsNoCheck =
+        epmesh_watch:is_current(Node) orelse self() =:= whereis(net_kernel) orelse
+            not epmesh_session:is_responsive(),
     case NeedsNoCheck orelse epmesh_names:info(Node) of
         #{source := mapping} -> confirm_mapping(Node);
         _ -> epmesh_names:find(Node)

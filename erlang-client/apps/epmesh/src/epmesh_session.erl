@@ -8,7 +8,7 @@
 -behaviour(gen_server).
 
 -export([start_link/0, request/2, request_async/2, announce/0, retry/0, reconnect/0, info/0]).
--export([subscribe/1, unsubscribe/1, has_joined/0, hurry/0]).
+-export([subscribe/1, unsubscribe/1, has_joined/0, hurry/0, is_responsive/0]).
 -export([init/1, handle_continue/2, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
 -export_type([link/0, failure/0]).
@@ -42,6 +42,9 @@
     welcome = #{} :: map(),
     %% Why the link was last down; undefined once it is up.
     outage :: term(),
+    %% The socket of an attempt that got no welcome in time. It stays open until the next attempt,
+    %% because data or a close on it shows that the peer has stopped hanging.
+    unanswered :: gen_tcp:socket() | undefined,
     received = <<>> :: binary(),
     %% For the link's current state: the next attempt, the welcome's deadline, the next ping.
     timer :: reference() | undefined,
@@ -121,6 +124,12 @@ has_joined() ->
         {error, _} -> false
     end.
 
+%% Whether a lookup at the peer can be expected to succeed or fail at once.
+-spec is_responsive() -> boolean().
+is_responsive() ->
+    Outage = epmesh_kept:outage(),
+    Outage =:= undefined orelse is_cheap_to_retry(Outage).
+
 -spec subscribe(pid()) -> {ok, reference()} | {error, no_peer}.
 subscribe(Pid) ->
     call({subscribe, Pid}).
@@ -180,13 +189,19 @@ handle_info({tcp, Socket, Data}, #state{link = {_, Socket}, received = Before} =
     {noreply, frames(State#state{received = <<Before/binary, Data/binary>>, heard = true})};
 handle_info({tcp_closed, Socket}, #state{link = {greeting, Socket}, received = <<>>} = State) ->
     %% A forwarded port closes like a C epmd while the peer behind it restarts. So may a peer
-    %% that stops, and streams cannot wait for the slow way back.
-    case epmesh_self:is_forwarded() orelse epmesh_streams_api:exist() of
+    %% that stops, and streams cannot wait for the slow way back. A hanging peer that is killed
+    %% closes in the same way.
+    HasHung = lists:member(State#state.outage, [hangs, {lost, hangs}]),
+    case HasHung orelse epmesh_self:is_forwarded() orelse epmesh_streams_api:exist() of
         true -> {noreply, fail(closed, State)};
         false -> {noreply, fail(plain_epmd, State)}
     end;
 handle_info({tcp_closed, Socket}, #state{link = {_, Socket}} = State) ->
     {noreply, fail(closed, State)};
+handle_info({tcp, Socket, _LateWelcome}, #state{unanswered = Socket} = State) ->
+    {noreply, connect(State#state{outage = closed})};
+handle_info({tcp_closed, Socket}, #state{unanswered = Socket} = State) ->
+    {noreply, connect(State#state{outage = closed})};
 handle_info({tcp_error, Socket, Reason}, #state{link = {_, Socket}} = State) ->
     {noreply, fail(Reason, State)};
 handle_info({'DOWN', Mon, process, _, Result}, #state{link = {connecting, Mon}} = State) ->
@@ -223,6 +238,9 @@ terminate(Reason, _State) ->
 
 %% The link.
 
+connect(#state{unanswered = Socket} = State) when Socket =/= undefined ->
+    ok = gen_tcp:close(Socket),
+    connect(State#state{unanswered = undefined});
 connect(State) ->
     {_Pid, Mon} = epmesh_connector:start(inet),
     Connecting = State#state{link = {connecting, Mon}, question = undefined, questions = 0},
@@ -240,8 +258,8 @@ timer(connect, State) ->
 timer(ask_plainly, State) ->
     {_Pid, Mon} = epmesh_plain:start(epmesh_self:name()),
     State#state{question = Mon};
-timer(no_welcome, State) ->
-    fail(hangs, State);
+timer(no_welcome, #state{link = {greeting, Socket}} = State) ->
+    fail(hangs, State#state{unanswered = Socket});
 timer(ping, #state{heard = false} = State) ->
     fail(hangs, State);
 timer(ping, State) ->
@@ -294,7 +312,7 @@ fail(Cause, #state{link = {Was, Socket}, requests = Requests, retry_ms = Ms} = S
             up -> {{lost, Cause}, closed};
             _ -> {Cause, failure(Cause)}
         end,
-    _ = is_reference(Socket) orelse gen_tcp:close(Socket),
+    _ = is_reference(Socket) orelse Socket =:= State#state.unanswered orelse gen_tcp:close(Socket),
     ok = epmesh_watch:interrupted(),
     lists:foreach(
         fun(#{timer := Timer} = Request) ->
@@ -389,10 +407,15 @@ ask(From, Request, Timeout, #state{next = Number, requests = Requests} = State) 
     end.
 
 %% The peer may have returned since the last attempt, so a lookup does not wait for the next one.
-%% A peer or epmd that has refused the session would only log another refusal.
-connects_at_once({lookup, _}, {Reason, _}) -> Reason =:= unreachable orelse Reason =:= lost;
-connects_at_once({lookup, _}, Reason) -> Reason =:= hangs orelse Reason =:= closed;
+connects_at_once({lookup, _}, Reason) -> is_cheap_to_retry(Reason);
 connects_at_once(_Request, _Reason) -> false.
+
+%% After a timeout the next attempt would probably wait too, and a peer or epmd that has refused the
+%% session would log another refusal. A host without IPv6 reports other errors than econnrefused.
+is_cheap_to_retry({unreachable, Error}) ->
+    lists:member(Error, [econnrefused, eaddrnotavail, eafnosupport, enetunreach]);
+is_cheap_to_retry(Reason) ->
+    Reason =:= closed orelse Reason =:= {lost, closed}.
 
 next(16#ffffffff) -> 1;
 next(Number) -> Number + 1.

@@ -103,7 +103,7 @@ usual(resolve) -> {limit, 2000};
 %% For a name of this host. A name for loopback comes from a file, not from a name server.
 usual(resolve_local) -> {limit, 500};
 %% For checking a cached port during an outage: at the EPMD port of the node's host, which a
-%% firewall may close, or for a mapping at this node's peer, which may hang.
+%% firewall may close, or for a mapping at this node's peer, which may be starting.
 usual(current_port) -> {limit, 500};
 %% For a node's port that may be behind a firewall. It outlasts one lost SYN.
 usual(probe) -> {limit, 1500};

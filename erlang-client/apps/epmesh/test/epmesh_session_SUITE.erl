@@ -13,6 +13,7 @@ all() ->
         lookup_betweenAttemptsToConnect_reachesThePeer,
         lookup_mappingRemovedDuringAnOutage_isNotUsed,
         lookup_peerHasNotJoined_keepsTheCachedMapping,
+        lookup_peerHangs_usesTheCachedMappingWithoutAsking,
         reconnect_resumesTheWatch,
         registration_isRenewedWithCreationAndSecret,
         registration_taken_isRefusedAtBootAndRetriedLater,
@@ -78,13 +79,26 @@ lookup_mappingRemovedDuringAnOutage_isNotUsed(_Config) ->
 lookup_peerHasNotJoined_keepsTheCachedMapping(_Config) ->
     ?assertEqual({ok, {10, 0, 0, 1}, 4000, 6}, look_up_mapping_after_restart(_Joined = 0)).
 
-%% The peer restarts, and no longer has a mapping that the node has cached.
-look_up_mapping_after_restart(Joined) ->
+%% A lookup that asked the suspended session would never return.
+lookup_peerHangs_usesTheCachedMappingWithoutAsking(_Config) ->
+    Peer = with_mapping(),
+    epmesh_world:give_deadlines(#{welcome => ?SHORT}),
+    hang_up(Peer),
+    epmesh_world:until(fun() -> map_get(outage, epmesh:info()) =:= hangs end),
+    ok = sys:suspend(epmesh_session),
+    ?assertEqual({port, 4000, 6}, epmesh_epmd:port_please("m", "10.9.9.9")),
+    ok = sys:resume(epmesh_session).
+
+with_mapping() ->
     Peer = welcomed(),
     Mapping = record(<<"m@10.9.9.9">>, _Source = 2),
     answer(Peer, watched(Peer), 160, [<<1, 0, 2:64, 5:64, 1:32>>, Mapping, <<0:32>>]),
     until_known(<<"m@10.9.9.9">>),
-    hang_up(Peer),
+    Peer.
+
+%% The peer restarts, and no longer has a mapping that the node has cached.
+look_up_mapping_after_restart(Joined) ->
+    hang_up(with_mapping()),
     Again = welcomed(),
     snapshot(Again, watched(Again), [<<"b@h">>]),
     until_known(<<"b@h">>),
