@@ -16,10 +16,11 @@ chaos_test() {
     fi
 }
 
-# The machine may be busy.
+# The machine may be busy. The first cycles of these seeds have partitions, an upgrade, a power
+# failure, a full disk, a delay, and killed hosts and peers.
 chaos_short() {
-    chaos_test mixed mixed --seed 4 --time 80s --hosts 4 --limits report
-    chaos_test add-node add-node --seed 1 --time 60s --hosts 4 --limits report
+    chaos_test mixed mixed --seed 36415 --time 80s --hosts 4 --limits report
+    chaos_test add-node add-node --seed 1626 --time 60s --hosts 4 --limits report
 }
 
 # An hour in all. Each workload has its own seed, and so other faults.

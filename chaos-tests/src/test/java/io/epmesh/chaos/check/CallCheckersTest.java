@@ -72,7 +72,7 @@ final class CallCheckersTest {
         add("first-call", Outcome.FAIL, 3, 4, "port 0 expected 0");
         assertValid(new FirstCallChecker());
 
-        add("first-call", outcome, 5, 6, fields);
+        add("first-call", outcome, 5, 8_000, fields);
         assertViolation(new FirstCallChecker(), message);
     }
 

@@ -12,7 +12,7 @@ import java.util.Map;
 /// Reads `whole` (`cycle`, `missing`), timed from the heal. Pings (`ping`) are counted, and some
 /// must have been answered.
 ///
-/// @param bound the longest time from the cluster fully connected after
+/// @param bound the longest time from the heal to a whole cluster
 public record DistributionChecker(Duration bound) implements Checker {
     @Override
     public Result check(List<Operation> history) {

@@ -10,15 +10,11 @@ import java.util.Map;
 /// Checks each `first-call` after the peers have converged. It must be answered by the node at the
 /// `expected` port, or by no node if that is 0 because the mapping was removed.
 public record FirstCallChecker() implements Checker {
-    /// The callers' `net_setuptime`. A call that fails after this long has missed a time limit.
-    private static final long SETUP_MICROS = 7_000_000;
-
     @Override
     public Result check(List<Operation> history) {
         Times living = new Times();
         Times removed = new Times();
         List<String> violations = new ArrayList<>();
-        List<String> late = new ArrayList<>();
         for (Operation call : Operation.select(history, "first-call")) {
             boolean isRemoved = call.field("expected").equals("0");
             (isRemoved ? removed : living).add(call.micros());
@@ -30,13 +26,12 @@ public record FirstCallChecker() implements Checker {
             } else if (call.outcome() == Outcome.OK) {
                 violations.add("answered by the wrong node: " + call.toJson());
             } else {
-                (call.micros() < SETUP_MICROS ? violations : late)
-                        .add("a living node was not reached: " + call.toJson());
+                violations.add("a living node was not reached: " + call.toJson());
             }
         }
         Map<String, String> figures = new LinkedHashMap<>();
         figures.put("first call to a living node", "" + living);
         figures.put("first call after a mapping's removal", "" + removed);
-        return Result.of("first calls", living.count(), figures, violations, late);
+        return Result.of("first calls", living.count(), figures, violations);
     }
 }

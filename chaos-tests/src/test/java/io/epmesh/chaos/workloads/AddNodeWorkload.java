@@ -189,6 +189,14 @@ final class AddNodeWorkload implements Workload {
                 }
             }
         }
+        String last = MappedNodes.NAMES.getLast();
+        MappedNodes.Instance ending = running.get(ports.getOrDefault(last, 0));
+        if (ending != null) {
+            ending.node().kill();
+            for (Caller caller : callers) {
+                caller.callEnded(last);
+            }
+        }
     }
 
     /// Two nodes share one connection, so only the earlier one in the list makes a first call.
