@@ -85,7 +85,7 @@ public final class PendingNames {
     public Optional<CompletionStage<Void>> await(String text) {
         FullName node = text.contains("@") ? FullName.read(text).orElse(null) : null;
         // Under the names of its own host, a node is found without a question.
-        if (node == null || isFound(node) || table().peerOfHost(node.host()).isPresent()) {
+        if (node == null || isFound(node) || isHostOfAPeer(node.host())) {
             return Optional.empty();
         }
         List<CompletableFuture<Void>> answers =
@@ -106,6 +106,14 @@ public final class PendingNames {
                     });
         }
         return Optional.of(limit.apply(settled));
+    }
+
+    /// Remembered peers count too. Until a restarted peer has met them again, a lookup of one of
+    /// their nodes would otherwise wait for unrelated nodes with the same short name.
+    private boolean isHostOfAPeer(String host) {
+        return table().peerOfHost(host).isPresent()
+                || published.absent().get().stream()
+                        .anyMatch(peer -> peer.description().hosts().contains(host));
     }
 
     private boolean isFound(FullName node) {

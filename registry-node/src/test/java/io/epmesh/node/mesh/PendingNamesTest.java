@@ -7,6 +7,7 @@ import io.epmesh.names.events.EventHistory;
 import io.epmesh.names.watch.NameHistory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -15,12 +16,13 @@ class PendingNamesTest {
     private final MeshState mesh = new MeshState();
     private final List<Runnable> listeners = new ArrayList<>();
     private final List<CompletableFuture<Void>> timed = new ArrayList<>();
+    private final List<RememberedMember> absent = new ArrayList<>();
     private final CompletableFuture<Void> localAnswer = new CompletableFuture<>();
     private final PendingNames pending =
             new PendingNames(
                     new ReplicatedMesh.Published(
                             () -> NameHistory.begin(1, mesh.table(1)),
-                            List::of,
+                            () -> absent,
                             () -> EventHistory.begin(1),
                             listener -> {
                                 listeners.add(listener);
@@ -51,6 +53,16 @@ class PendingNamesTest {
         for (String name : List.of("app", "app@h1", "app@h2", "other@web")) {
             assertThat(pending.await(name)).as(name).isEmpty();
         }
+    }
+
+    @Test
+    void await_hostOfAPeerThatHasNotRejoined_doesNotWait() {
+        MeshState before = new MeshState();
+        before.describe(4, "h4", "h4");
+        var description = before.table(4).description(MeshState.id(4)).orElseThrow();
+        absent.add(new RememberedMember(MeshState.id(4), 1, Optional.empty(), description));
+
+        assertThat(pending.await("app@h4")).isEmpty();
     }
 
     @Test
