@@ -136,6 +136,12 @@ final class PagesTest {
             startPeers("");
             CompletableFuture.delayedExecutor(20, TimeUnit.SECONDS).execute(hosts::heal);
             follow(recipe);
+        } finally {
+            for (Host host : hosts.all()) {
+                if (Files.exists(RabbitMq.detachedLog(host))) {
+                    System.out.println(host + ":\n" + Files.readString(RabbitMq.detachedLog(host)));
+                }
+            }
         }
     }
 

@@ -67,9 +67,18 @@ public record RabbitMq(Host host, Process process) {
                             script.append("export %s='%s'\n".formatted(name, value)));
             script.append(
                     "export RABBITMQ_CONFIG_FILE='%s/rabbitmq'\n".formatted(host.directory()));
+            // A detached broker has no standard output.
+            script.append(
+                    "[ \"$1\" != -detached ] || export RABBITMQ_LOGS='%s'\n"
+                            .formatted(detachedLog(host)));
             script.append("exec '%s/sbin/%s' \"$@\"\n".formatted(unpacked, program));
             workplace.install(program, script.toString());
         }
+    }
+
+    /// The log of an installed broker that was started with `-detached`.
+    public static Path detachedLog(Host host) {
+        return host.directory().resolve("rabbitmq/detached.log");
     }
 
     /// Skips the calling test if there is no RabbitMQ.
