@@ -87,16 +87,21 @@ peers_that_are_up() ->
     end.
 
 %% The table may keep a name for a while after the peer has dropped it, so the peer is asked. The
-%% reservation is read first: a node that wakes up between the two requests is then found listed.
+%% lookup is repeated after the reservation is read, because the node may have woken up in between.
 fact(Node, _IsItsPeerUp = true) ->
-    IfUnlisted = reservation(Node),
+    case look_up(Node, missing) of
+        missing -> look_up(Node, reservation(Node));
+        Fact -> Fact
+    end;
+fact(Node, false) ->
+    listed(epmesh_names:info(Node), unknown).
+
+look_up(Node, IfUnlisted) ->
     case epmesh_session:request({lookup, Node}, ms(ask)) of
         {ok, {_, _, Record}} -> listed(epmesh_entry_codec:node_info(Record), IfUnlisted);
         {ok, undefined} -> IfUnlisted;
         {error, _} -> unknown
-    end;
-fact(Node, false) ->
-    listed(epmesh_names:info(Node), unknown).
+    end.
 
 reservation(Node) ->
     case epmesh_session:request({reservation, Node}, ms(ask)) of
