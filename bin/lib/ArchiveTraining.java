@@ -56,7 +56,8 @@ final class ArchiveTraining {
                     + "mappings,peers,remove-node train@127.0.0.1,cables,status,config show,"
                     + "version,--help,names --help";
 
-    /// Only the package's own settings count.
+    /// Variables that child processes do not inherit, so that the builder's settings do not affect
+    /// the training.
     private static final String IGNORED_VARIABLES = "EPMESH_.*|ERL_EPMD_.*|.*JAVA_(TOOL_)?OPTIONS";
 
     private final Path work = Files.createTempDirectory("epmesh-training");
@@ -76,14 +77,15 @@ final class ArchiveTraining {
         Runtime.getRuntime().addShutdownHook(new Thread(training::cleanUp));
         training.mesh();
         training.lonePeer();
-        training.lonePeer(); // now it has a data directory to read
+        training.lonePeer(); // the second start also reads an existing data directory
         for (String kind : List.of("peer", "commands")) {
             Files.write(Path.of(arguments[0], kind + ".classes"), training.classes(kind));
         }
     }
 
-    /// Three peers with a key, of which one is killed and restarts under a connection. That is when
-    /// peers are busy enough without loading classes.
+    /// Runs three peers with a mesh key, and kills and restarts one while two nodes are connected
+    /// through it. Real peers are busiest during such a restart, so its classes belong in the
+    /// archive.
     private void mesh() throws IOException, InterruptedException {
         Path key = work.resolve("key");
         command("unlisted", 0, "keys", "new", key.toString());
@@ -131,7 +133,8 @@ final class ArchiveTraining {
         }
     }
 
-    /// The list of a killed peer may end within a line, so the restarted peer overwrites it.
+    /// Starts a peer and waits until it is up. A restarted peer of the mesh overwrites its earlier
+    /// class list, because the list of a killed process may end in the middle of a line.
     private Peer peer(String name, int epmdPort, List<String> flags)
             throws IOException, InterruptedException {
         List<String> words = new ArrayList<>(List.of("start", "--data-dir=" + work.resolve(name)));
@@ -146,7 +149,8 @@ final class ArchiveTraining {
         return new Peer(process, log, epmd, Integer.parseInt(up.group(2)), up.group(3));
     }
 
-    /// Exit code 1, "no", is an answer too.
+    /// Runs a command and returns its output. Exit code 1 is accepted, because it only means a
+    /// negative result.
     private String command(String kind, int epmdPort, String... words)
             throws IOException, InterruptedException {
         ProcessBuilder builder = epmesh(kind + "-" + ++runs, List.of(words));
@@ -218,8 +222,8 @@ final class ArchiveTraining {
         }
     }
 
-    /// Registers a node without the client, lists it and looks it up. It stays until the socket is
-    /// closed.
+    /// Registers a node with the plain EPMD protocol, lists it and looks it up. The node stays
+    /// registered until the returned socket is closed.
     private static Socket registerByEpmd(Peer peer) throws IOException {
         Socket node = new Socket(LOOPBACK, peer.epmd());
         node.setSoTimeout((int) TIMEOUT.toMillis());
@@ -244,7 +248,7 @@ final class ArchiveTraining {
         retry(() -> two.connect(one, mode));
     }
 
-    /// A node with the Erlang client.
+    /// Simulates a node that runs epmesh's Erlang client.
     private static final class Node {
         private final String name;
         private final int peer;
@@ -257,7 +261,8 @@ final class ArchiveTraining {
             this.peer = peer;
         }
 
-        /// Then only a handshake proves the node, as in a container.
+        /// Reopens the distribution port. A restarted peer then cannot recognize the node by its
+        /// socket, and must verify it with a handshake, as for a node in a container.
         void replaceSocket() throws IOException, InterruptedException {
             distribution.socket().close();
             distribution.thread().join();

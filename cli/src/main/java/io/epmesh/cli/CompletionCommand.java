@@ -59,8 +59,8 @@ final class CompletionCommand implements Command {
         return ExitCode.OK;
     }
 
-    /// Arms of a `case` on the words before the cursor, which both shells understand. In reverse
-    /// order, a subcommand comes before its group.
+    /// Generates the arms of a shell `case` on the words before the cursor, valid in bash and zsh.
+    /// The arms are in reverse alphabetical order, so that `keys new` matches before `keys`.
     private static String table(Map<String, Usage> usages) {
         NavigableMap<String, Set<String>> following = new TreeMap<>();
         for (String name : usages.keySet()) {

@@ -61,14 +61,14 @@ public final class Epmesh {
 
     private final Terminal terminal;
 
-    /// By name. A subcommand's name has two words.
+    /// Command factories by command name. A subcommand's name has two words.
     private final Map<String, Function<Terminal, Command>> commands = new LinkedHashMap<>();
 
     private final List<Topic> topics = new ArrayList<>();
 
     /// Commands that the help lists together.
     ///
-    /// @param note explains a word that they use; may be empty
+    /// @param note explains a term in the commands' descriptions; may be empty
     private record Topic(
             String title, String note, Map<String, Function<Terminal, Command>> commands) {}
 
@@ -95,7 +95,7 @@ public final class Epmesh {
         return run(Timing.REAL, starter, arguments);
     }
 
-    /// The same, with other limits of time.
+    /// Runs one command with the given timeouts, and returns its exit code.
     public static int run(Timing timing, Starter starter, String... arguments) {
         Terminal terminal =
                 new Terminal(utf8(System.out), utf8(System.err), System.getenv(), timing);
@@ -110,7 +110,8 @@ public final class Epmesh {
         return exitCode;
     }
 
-    /// A pipe has no position. Its reader, such as `head`, may stop early, which is no error.
+    /// Whether standard output is a file, which unlike a pipe has a position. A failed write to a
+    /// pipe is not an error, because a reader such as `head` may stop early.
     private static boolean printsToFile() {
         try {
             return new FileOutputStream(FileDescriptor.out).getChannel().position() >= 0;
@@ -119,11 +120,12 @@ public final class Epmesh {
         }
     }
 
-    /// The same, with other output and variables than this process has.
+    /// Runs one command with the given output streams and environment, and returns its exit code.
     public static int run(Terminal terminal, Starter starter, String... arguments) {
         try {
             return new Epmesh(terminal, starter).run(List.of(arguments));
-        } catch (Exception | Error bug) { // the JVM would exit with 1, which means "no"
+        // Uncaught, this would give exit code 1, which scripts read as a negative result.
+        } catch (Exception | Error bug) {
             terminal.error("internal error. Please report it with the following lines");
             bug.printStackTrace(terminal.err());
             return ExitCode.BUG;
@@ -248,7 +250,7 @@ public final class Epmesh {
         return hasOperand ? help(words.subList(0, 1)) : unknownCommand(words);
     }
 
-    /// Lists the commands of a group by topic, or all if it is empty.
+    /// Lists the commands of a group by topic, or all commands if `group` is empty.
     private String overview(String group) {
         String prefix = group.isEmpty() ? "" : group + " ";
         Map<String, Usage> usages = usages();

@@ -6,10 +6,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/// Says what to type instead of a command that does not exist. It only advises: a guess that ran
-/// could remove a peer.
+/// Suggests what to type instead of an unknown command. A suggestion is never run automatically,
+/// because a wrong guess could remove a peer.
 ///
-/// @param commands the names of all commands; a subcommand's has two words
+/// @param commands the names of all commands; a subcommand's name has two words
 record Suggestions(Set<String> commands) {
     /// Advice for an unknown first word.
     ///
@@ -24,7 +24,8 @@ record Suggestions(Set<String> commands) {
         if (word.startsWith("-")) {
             return forOption(word);
         }
-        // The habits are about nodes and mappings, so they would mislead after "config" or "keys".
+        // The advice for words such as "ls" and "rm" is about nodes and mappings, so it would
+        // mislead after "config" or "keys".
         return Spelling.question(subcommands(group, word))
                 .or(() -> group.equals("mappings") ? forHabit(word) : Optional.empty());
     }
@@ -62,7 +63,7 @@ record Suggestions(Set<String> commands) {
         return commands.stream().filter(it -> it.startsWith(group + " ")).toList();
     }
 
-    /// Words that people know from other programs.
+    /// Advice for command words that people know from other programs, such as `stop` or `ls`.
     private static Optional<String> forHabit(String word) {
         String typed = word.toLowerCase(Locale.ROOT);
         return switch (typed) {

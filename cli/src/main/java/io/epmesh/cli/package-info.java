@@ -1,6 +1,7 @@
-/// The command line: starts a peer, or asks a running one over the mesh session. This package has
-/// the list of commands, and those about the program itself. The others are grouped as in `epmesh
-/// --help`, and built from the packages `command`, `terminal` and `session`.
+/// The `epmesh` command line, which starts a peer or sends requests to a running one. This package
+/// holds the table of commands, and `help`, `completion` and `version`. The other commands are in
+/// subpackages that follow the topics of the help, and build on `command`, `terminal` and
+/// `session`.
 @NullMarked
 package io.epmesh.cli;
 

@@ -18,7 +18,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Types into real shells on a terminal, which zsh's module `zpty` provides.
 @Tag("integration")
 class CompletionCommandTest {
-    /// `epmesh` is a function there that notes its arguments.
+    /// A zsh script that types lines into the shell under test. In that shell, `epmesh` is a
+    /// function that records its arguments.
     private static final String TYPIST =
             """
             zmodload zsh/zpty

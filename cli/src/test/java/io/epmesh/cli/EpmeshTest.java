@@ -405,8 +405,8 @@ class EpmeshTest {
     /// The file is compared with the peer's settings. Other results are still reported.
     @Test
     void doctor_fileThatIsNotInUse_isTold() throws Exception {
-        mesh.peers = List.of(); // or their addresses would be dialled
-        mesh.mappings = List.of(); // likewise
+        mesh.peers = List.of(); // otherwise doctor would dial the sample addresses
+        mesh.mappings = List.of(); // doctor would dial these too
         Path file = Files.writeString(directory.resolve("epmesh.conf"), "http = 127.0.0.1:4399\n");
         String port = Integer.toString(server.port());
         assertThat(run("doctor", "--epmd-port", port, "--config", file.toString())).isEqualTo(1);

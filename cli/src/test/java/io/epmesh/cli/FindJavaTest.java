@@ -17,7 +17,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 @Tag("integration")
 final class FindJavaTest {
-    /// Version 99 is newer than any that this machine has.
+    /// Shell functions that create fake JDKs, and a minimal `PATH`. The fakes have version 99, so
+    /// that they win over any real JDK.
     private static final String PREPARE =
             """
             script() { mkdir -p "${1%/*}"; printf '#!/bin/sh\\n%s\\n' "$2" >"$1"; chmod +x "$1"; }
@@ -65,7 +66,7 @@ final class FindJavaTest {
         assertThat(shell(script)).containsPattern("built by .*/99\n").endsWith("/99/bin/java\n");
     }
 
-    /// The stand-in answers as `epmesh shell` does, with a command for the launcher to run.
+    /// The fake `java` answers as `epmesh shell` does, with a command for the launcher to run.
     @Test
     void checkout_leavesTheUsersVariablesAlone() throws IOException {
         String script =

@@ -27,7 +27,8 @@ final class FullDiskTest {
                         """);
     }
 
-    /// The writer opens the pipe while a reader exists, and runs when that has ended.
+    /// The shell opens the pipe while a reader exists, and starts `epmesh` after the reader has
+    /// exited.
     @Test
     void output_toAClosedPipe_isNoError() throws Exception {
         assertThat(shell("mkfifo pipe; true <pipe & exec 3>pipe; wait; epmesh help >&3"))

@@ -29,11 +29,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HelpTest {
     private static final int STARTED = 7;
 
-    /// The words after `epmesh` in an example, without what the shell reads.
+    /// Captures the arguments of `epmesh` in an example, without redirections and other shell
+    /// syntax.
     private static final Pattern EXAMPLE =
             Pattern.compile("(?m)^  (?:\\w+ \\S+\\()?epmesh (.*?)(?:\\)\"?| > \\S+)?$");
 
-    /// Their examples are not run: they wait, use files, examine this host or start programs.
+    /// Commands whose examples are parsed but not run, because they wait, use files, examine this
+    /// host or start programs.
     private static final Set<String> ONLY_READ =
             Set.of(
                     "run",
@@ -173,7 +175,8 @@ class HelpTest {
         }
     }
 
-    /// Commands check most values only when they run. Their peer's port is bound but closed.
+    /// Runs a command against a port that is bound but refuses connections. Parsing alone is not
+    /// enough, since commands validate most values only when they run.
     private int runWithoutPeer(Path data, String... words) throws IOException {
         try (Socket closed = new Socket()) {
             closed.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0));

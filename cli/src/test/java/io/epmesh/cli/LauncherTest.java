@@ -115,7 +115,8 @@ class LauncherTest {
         }
     }
 
-    /// The peer refuses some of these and accepts others; either way it must decide.
+    /// The launcher opens no socket for invalid or unusual settings. The peer decides whether to
+    /// accept them.
     @ParameterizedTest
     @ValueSource(
             strings = {

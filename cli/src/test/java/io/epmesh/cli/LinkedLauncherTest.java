@@ -59,7 +59,7 @@ class LinkedLauncherTest {
         assertThat(shell.waitFor()).isZero();
     }
 
-    /// The stand-in fails as a virtual machine does: with a text on the standard output.
+    /// The fake `java` fails as a real JVM does, with a message on standard output.
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -91,8 +91,8 @@ class LinkedLauncherTest {
         assertThat(evaluate("umask " + umask + "; bin/epmesh start")).isEqualTo("0 0026\n");
     }
 
-    /// As on musl, the loader that `java` names is missing, and so are those that the launcher
-    /// knows.
+    /// Simulates musl: the dynamic loader that `java` needs is missing, and so are the glibc
+    /// loaders that the launcher looks for.
     @Test
     void package_withoutGlibc_namesTheArchive() throws Exception {
         String launch = Files.readString(directory.resolve("package/lib/launch.sh"));

@@ -33,7 +33,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// A peer sends its lists sorted as text, with h10 before h2. People get h2 first.
+/// A peer sends its lists in lexical order, with h10 before h2. Tables must use natural order, with
+/// h2 first.
 class ListOrderTest {
     private final FakeMesh mesh = new FakeMesh();
     private final SessionServer server = new SessionServer(mesh, List.of());

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/// `HelpTest` once ran `epmesh env`, which wrote to the account's home, and failed if that was not
-/// writable. The build now gives all tests, and the programs that they start, a home in `target`.
+/// The build must give all tests and their child processes a home directory in `target`. Commands
+/// such as `epmesh env` write there, and the account's real home may not be writable.
 @EnabledIfSystemProperty(named = "basedir", matches = ".+", disabledReason = "needs Maven")
 class OwnHomeTest {
     @Test

@@ -24,7 +24,7 @@ final class Reference {
     /// An operand or option in the help: its syntax, and its meaning on one or more lines.
     private static final Pattern ROW = Pattern.compile("(?m)^  (\\S.*?)\\s{2,}(\\S.*(?:\n   .*)*)");
 
-    /// What a line must not break.
+    /// A word or a code span, which wrapping must not split.
     private static final Pattern WORD = Pattern.compile("(?:`[^`]*`|\\S)+");
 
     private Reference() {}

@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The key as text, in the right place and in wrong ones.
+/// Checks that the mesh key is accepted in `EPMESH_KEY`, and that a secret given in the wrong place
+/// is never printed.
 class SecretsTest {
     /// Tokens, cookies and passwords, as their files have them.
     private static final List<String> SECRETS =

@@ -37,7 +37,8 @@ public final class Arguments {
         }
     }
 
-    /// Reads the file of `--cookie-file`. The cookie needs TLS if the environment asks for that.
+    /// Reads the file of `--cookie-file`. If the environment's Erlang flags enable TLS, the
+    /// returned cookie may be used only over TLS.
     public static Cookie cookie(Path file, Map<String, String> environment) {
         try {
             Cookie cookie = Cookie.read(file);

@@ -15,7 +15,8 @@ import java.util.regex.Pattern;
 /// @param host name or address literal, if given
 /// @param port 1..65535, if given
 public record EndpointArgument(Optional<String> host, Optional<Integer> port) {
-    /// The name of an interface means nothing on other hosts.
+    /// Matches an IPv6 address whose scope is an interface name, such as `fe80::1%eth0`. Such an
+    /// address is rejected, because the name means nothing on other hosts.
     private static final Pattern NAMED_SCOPE = Pattern.compile(".*:.*%.*\\D.*");
 
     /// Reads `[HOST:]PORT`.

@@ -4,7 +4,8 @@ package io.epmesh.cli.command;
 public final class ExitCode {
     public static final int OK = 0;
 
-    /// Not found, not converged, refused.
+    /// A negative result: for example, a node was not found, the mesh has not converged, or a write
+    /// was refused.
     public static final int NO = 1;
 
     public static final int USAGE = 2;

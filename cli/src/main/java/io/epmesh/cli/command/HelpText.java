@@ -69,7 +69,9 @@ public final class HelpText {
                 : wrapped(left + indent.substring(left.length()), right, indent);
     }
 
-    /// @param start of the first line, as long as the indent of the others
+    /// Wraps `words` at [#WIDTH] columns.
+    ///
+    /// @param start the prefix of the first line, with the same length as `indent`
     private static String wrapped(String start, String words, String indent) {
         StringBuilder text = new StringBuilder();
         StringBuilder line = new StringBuilder(start);

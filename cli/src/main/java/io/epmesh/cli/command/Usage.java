@@ -27,7 +27,7 @@ public final class Usage {
     private final List<String> notes = new ArrayList<>();
     private final List<String> examples = new ArrayList<>();
 
-    /// Keyed by the index of the option below each heading.
+    /// The headings in the help, keyed by the index of the first option below each.
     private final Map<Integer, String> headings = new HashMap<>();
 
     /// Whether the last operand takes all remaining words.
@@ -130,7 +130,8 @@ public final class Usage {
         return operand(label, description, consumer);
     }
 
-    /// The words in which `--help` and `--version` count: not those of another command.
+    /// The words to search for `--help` and `--version`. If the operands are another program's
+    /// command line, as in `epmesh run`, they are excluded.
     public List<String> ownWords(List<String> words) {
         int end = 0;
         while (takesRest

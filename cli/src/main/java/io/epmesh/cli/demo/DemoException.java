@@ -15,8 +15,8 @@ final class DemoException extends Exception {
         this.output = output;
     }
 
-    /// A command that helps, or the output of the failed program; may be empty. The log files are
-    /// removed when the demo ends.
+    /// Details to print below the message: a suggested command, or the output of the failed
+    /// program, whose log file is removed when the demo ends. May be empty.
     String output() {
         return output;
     }

@@ -18,7 +18,7 @@ final class Listener implements Closeable {
         void handle(Socket client) throws IOException;
     }
 
-    /// @param port 0 takes any free one
+    /// @param port the port to listen on, or 0 for any free port
     Listener(InetAddress address, int port) throws IOException {
         try {
             server = new ServerSocket(port, 0, address);

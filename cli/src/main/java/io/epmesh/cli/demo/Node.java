@@ -9,7 +9,7 @@ interface Node {
     /// @param input the line shown as typed into the node's shell
     record Ping(String input, String answer, boolean reached) {}
 
-    /// `name@host`
+    /// The node's full name, `name@host`.
     String name();
 
     Ping ping(Node other) throws IOException, InterruptedException, DemoException;

@@ -35,8 +35,9 @@ final class Sandbox implements AutoCloseable {
             rm -rf -- "$0"
             """;
 
-    /// Wraps each command. It ignores the terminal's signals, which only the demo should handle. It
-    /// also waits for a line of input, so that no command runs before the cleaner has its id.
+    /// The shell wrapper around each command. It ignores the terminal's signals, which only the
+    /// demo should handle. It also waits for a line of input, so that no command runs before the
+    /// cleaner knows its process id.
     private static final List<String> WRAPPER =
             List.of("/bin/sh", "-c", "trap '' HUP INT; read -r go && exec \"$@\"", "sh");
 

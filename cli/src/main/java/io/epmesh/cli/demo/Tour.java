@@ -95,8 +95,9 @@ final class Tour {
         expectPong(a, b);
     }
 
-    /// Gives the hosts' shells the Erlang client, if this machine's Erlang can load it. Its flags
-    /// are the same on all hosts, and the shells have the other variables already.
+    /// Makes the hosts' shells load the Erlang client, if this machine's Erlang supports it. Only
+    /// `ERL_AFLAGS` is copied: its value is the same on all hosts, and the shells have the other
+    /// variables already.
     private void loadClient() throws IOException, InterruptedException, DemoException {
         String env = "epmesh env --client";
         String variables = sandbox.run(env, h1.process(sandbox, env)).output();
@@ -128,13 +129,15 @@ final class Tour {
         for (BackgroundProcess peer : peers.values()) {
             var _ = peer.awaitLine(" is up", "start");
         }
-        for (Host host : hosts.reversed()) { // h1 last: it counts as joined before others come
+        // Check h1 last: it has no --join, so it reports "joined" even before the others connect.
+        for (Host host : hosts.reversed()) {
             awaitJoin(host);
         }
     }
 
-    /// `epmesh wait` would also wait for running nodes to reread their hosts files. But the nodes
-    /// of the demo start only when all peers have written theirs.
+    /// Waits until the host's peer is ready. This is faster than `epmesh wait`, which also gives
+    /// running nodes time to reread their hosts files. The demo's nodes start only after those
+    /// files are written.
     private void awaitJoin(Host host) throws IOException, InterruptedException, DemoException {
         StepDeadline deadline = new StepDeadline();
         Optional<String> obstacle = obstacle(host);
@@ -152,7 +155,7 @@ final class Tour {
         }
     }
 
-    /// Empty if the peer has joined, and has written its hosts file.
+    /// Why the host's peer is not ready; empty once it has joined and written its hosts file.
     private static Optional<String> obstacle(Host host) {
         String address = host.address().getHostAddress();
         try (MeshClient client = MeshClient.connect(address, host.port(), Sandbox.STEP_TIMEOUT)) {

@@ -26,7 +26,8 @@ record Transcript(PrintStream out, boolean styled) {
         return System.console() != null && System.console().isTerminal();
     }
 
-    /// Java ignores the signal that ends other programs when their pipe is closed.
+    /// Fails if nobody reads the output any more. The JVM ignores SIGPIPE, so a closed pipe would
+    /// not end the demo otherwise.
     void checkRead() throws DemoException {
         if (out.checkError()) {
             throw new DemoException("its output was closed");

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// The addresses that a running peer has selected for an interface or a network. They depend on
-/// what the peer knows, so its settings do not show them.
+/// Reports which addresses a running peer has selected where a setting names an interface or a
+/// network. The choice depends on the peer's runtime state, so the settings alone do not show it.
 record AddressChoice(Configuration configuration, PortOccupant occupant) {
     private static final int MAX_SHOWN = 8;
 

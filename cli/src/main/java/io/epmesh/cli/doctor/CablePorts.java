@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 record CablePorts(Configuration configuration, Inspector inspector, CheckResults results) {
     private static final String STEP = "cable-ports";
 
-    /// The peer must be running.
+    /// Runs the check, which requires a running peer.
     void run() {
         PortRange range = configuration.relay().cablePorts();
         if (configuration.relay().mode() != RelayMode.ALL || range.equals(PortRange.ANY)) {

@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /// Sums up a [NodeCheck] in one sentence: which nodes of this host can connect to the node.
 ///
-/// @param byEpmd where a node without the client is sent
+/// @param byEpmd the address from an EPMD lookup, which nodes without epmesh's Erlang client use
 record Callers(NodeWalk walk, Optional<InetSocketAddress> byEpmd, List<CheckResult> results) {
     static final String UNKNOWN =
             "It is not known which nodes can connect: see the lines with a ?.";
@@ -50,7 +50,7 @@ record Callers(NodeWalk walk, Optional<InetSocketAddress> byEpmd, List<CheckResu
 
     private String requirements(Reply answer) {
         List<String> needs = new ArrayList<>();
-        if (!walk.node.host().contains(":")) { // an IPv6 address is valid in both kinds of name
+        if (!walk.node.host().contains(":")) { // An IPv6 address works with both -name and -sname.
             needs.add(PortCheck.nameFlag(walk.node));
         }
         if (NodeWalk.isIpv6(answer.at().getAddress())) {

@@ -31,7 +31,8 @@ record ClosedRelayPort(PeerEntry peer, InetSocketAddress address, String reason)
         return attempts.stream().flatMap(it -> it.join().stream()).toList();
     }
 
-    /// The closed port through which this host's relay would reach a node.
+    /// Tries the relay port of the peer with which `node` is registered. Returns that port if it is
+    /// unreachable and this host's relay needs it to reach the node.
     static Optional<ClosedRelayPort> before(
             NodeEntry node, List<PeerEntry> peers, Inspector inspector) {
         List<PeerEntry> owner =
@@ -46,7 +47,8 @@ record ClosedRelayPort(PeerEntry peer, InetSocketAddress address, String reason)
                         at -> inspector.connect(at).map(why -> new ClosedRelayPort(peer, at, why)));
     }
 
-    /// A relay dials a node directly if it is named by another address of its host.
+    /// Whether this host's relay connects to the node directly. It does so if the node's name
+    /// contains an address of the remote host other than the remote relay's address.
     private boolean isBypassedFor(NodeEntry node) {
         return Addresses.parse(node.node().host())
                 .filter(named -> !named.equals(address.getAddress()))
@@ -57,7 +59,10 @@ record ClosedRelayPort(PeerEntry peer, InetSocketAddress address, String reason)
                 .isPresent();
     }
 
-    /// @param isNeeded whether nodes of this host connect through that port; otherwise it is a note
+    /// Describes the unreachable port.
+    ///
+    /// @param isNeeded whether nodes of this host connect through the port; if not, the result is a
+    ///   note instead of a failure
     CheckResult result(boolean isNeeded) {
         String host = peer.hosts().isEmpty() ? peer.id() : peer.hosts().getFirst();
         return new CheckResult(

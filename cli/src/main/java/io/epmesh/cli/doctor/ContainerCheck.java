@@ -5,16 +5,17 @@ import io.epmesh.cli.doctor.report.CheckResults;
 import io.epmesh.names.NodeEntry;
 import java.net.InetSocketAddress;
 
-/// Checks the way to a node in a container, whose address may be valid on its own host only.
+/// Checks the route to a node in a container, whose address may be valid only on the container's
+/// host.
 record ContainerCheck(NodeEntry entry, PortCheck ports, CheckResults results) {
     private static final String STEP = "container";
     private static final String REMEDIES =
             "set relay = module on the peers of both hosts, so that they carry the connections of nodes with the Erlang client; or name the node by its host's address,"
                     + " and publish its port under the same number";
 
-    /// Reports the way of a node with the client, through this host's relay.
+    /// Reports the route through this host's relay, which nodes with the Erlang client use.
     ///
-    /// @param isOrdinaryToo whether ordinary nodes have reached the node
+    /// @param isOrdinaryToo whether the node is also reachable without the Erlang client
     void throughRelay(CheckResult reached, boolean isOrdinaryToo) {
         results.add(reached);
         if (!reached.isOk()) {
@@ -35,7 +36,8 @@ record ContainerCheck(NodeEntry entry, PortCheck ports, CheckResults results) {
                                 + " there if it has its host's");
     }
 
-    /// Takes the way of a node with the client, if this host has no relay.
+    /// Checks a direct connection, which nodes with the Erlang client use if this host has no
+    /// relay.
     ///
     /// @param isHere whether the container is on this host
     void directly(InetSocketAddress address, boolean isHere) {

@@ -19,7 +19,7 @@ final class DiscoveryCheck {
     private final Inspector inspector;
     private final CheckResults results = new CheckResults();
 
-    /// @param epmdPort of this host's peer
+    /// @param epmdPort the EPMD port of this host's peer
     DiscoveryCheck(String name, int epmdPort, Inspector inspector) {
         this.name = name;
         this.epmdPort = epmdPort;

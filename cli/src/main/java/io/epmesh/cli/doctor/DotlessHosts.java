@@ -6,14 +6,16 @@ import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import java.util.List;
 
-/// Finds this host's nodes that run with `-name` and a host without a dot. Erlang starts them, but
-/// they connect to no such host. Their names look short, so only their command lines show it.
+/// Finds this host's nodes that run with `-name` and a host without a dot. Erlang starts such
+/// nodes, but they cannot connect to any host without a dot. Their names look like `-sname` names,
+/// so only their command lines reveal the problem.
 record DotlessHosts(Inspector inspector, CheckResults results) {
     private static final String ADVICE =
             "start the nodes with -sname, or with -name and a host that has a dot,"
                     + " such as an IP address";
 
-    /// A node that needs no others works all the same, so this is only a note.
+    /// Reports the affected nodes. This is a note, not a failure, because a standalone node still
+    /// works.
     void checkHost() {
         List<String> nodes = inspector.longNames().stream().filter(DotlessHosts::lacksDot).toList();
         if (!nodes.isEmpty()) {
@@ -25,7 +27,8 @@ record DotlessHosts(Inspector inspector, CheckResults results) {
         }
     }
 
-    /// It is a mistake unless another node of this host can connect to the target.
+    /// Reports local nodes whose `-name` prevents them from connecting to `target`. This is a
+    /// failure unless another local node can connect to it.
     void checkCallers(FullName target, List<NodeEntry> localNodes) {
         if (!lacksDot(target.toString())) {
             return;
@@ -50,7 +53,8 @@ record DotlessHosts(Inspector inspector, CheckResults results) {
         }
     }
 
-    /// An IPv6 address needs no dot, and Erlang completes a name without a host itself.
+    /// Whether the name has a host part that needs a dot and has none. An IPv6 address needs no
+    /// dot, and Erlang completes a name without a host itself.
     private static boolean lacksDot(String name) {
         return name.matches("[^@]+@[^.:]+");
     }

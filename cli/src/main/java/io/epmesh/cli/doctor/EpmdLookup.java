@@ -14,7 +14,8 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// Says what the epmd of a node's host answers to an ordinary node.
+/// Reports the result of looking a node up at its host's epmd, as nodes without epmesh's Erlang
+/// client do.
 record EpmdLookup(NodeWalk walk, MeshKnowledge known, Inspector inspector) {
     private static final String STEP = "epmd";
 

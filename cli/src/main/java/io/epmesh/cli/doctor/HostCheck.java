@@ -38,7 +38,8 @@ final class HostCheck {
 
     List<CheckResult> run() {
         PortOccupant occupant = inspector.atPort(configuration.epmd().port());
-        if (occupant instanceof PortOccupant.Peer peer) { // first, as it may cause other mistakes
+        // Report unreachable relay ports first, because they may cause other failures.
+        if (occupant instanceof PortOccupant.Peer peer) {
             ClosedRelayPort.among(peer.peers(), inspector)
                     .forEach(it -> results.add(it.result(configuration.relay().isOn())));
         }
@@ -111,7 +112,8 @@ final class HostCheck {
         }
     }
 
-    /// Finds a mistyped interface before the start. A running peer reports its own.
+    /// Reports a setting for the next start that names an interface or network in which this host
+    /// has no address. A running peer checks its current settings itself.
     private void nextAddress(Setting setting) {
         if (AddressSelector.lacksMatch(setting)) {
             wrong(
@@ -193,7 +195,8 @@ final class HostCheck {
         }
     }
 
-    /// Ordinary nodes on other hosts must resolve this host's name to reach its nodes.
+    /// Checks that this host's name resolves. Remote nodes without the Erlang client need that to
+    /// reach the nodes here.
     private void names(PortOccupant occupant) {
         String host = configuration.host().names().getFirst();
         List<InetAddress> addresses = inspector.resolve(host);
@@ -235,7 +238,7 @@ final class HostCheck {
     /// Finds a second peer on this host, or an epmd-port that is also the gossip-port.
     private void gossipPort() {
         if (!configuration.gossip().dialsPeers()) {
-            return; // only the stack knows its ports
+            return; // the JGroups stack configures its own ports
         }
         int port = configuration.gossip().port();
         int epmd = configuration.epmd().port();
@@ -313,7 +316,8 @@ final class HostCheck {
         }
     }
 
-    /// A node in another network namespace does not find the peer on its loopback.
+    /// Reports unregistered nodes in other network namespaces. Such nodes have their own loopback
+    /// interface, where they do not find the peer.
     private void namespaces() {
         List<Namespaces.Node> elsewhere = inspector.nodesElsewhere();
         List<String> unknown =

@@ -22,8 +22,8 @@ import java.util.Optional;
 
 /// Checks the files that the peer's configuration names. Not thread-safe.
 ///
-/// The command may run as another user than the peer. While the peer runs, a file that this user
-/// cannot read is therefore not a fault.
+/// The command and the peer may run as different users. While the peer runs, a file that this user
+/// cannot read is therefore not reported as a failure.
 final class HostFiles {
     private final Configuration configuration;
     private final Optional<String> running;
@@ -76,7 +76,8 @@ final class HostFiles {
         }
     }
 
-    /// A peer that cannot use the directory runs without it, with a new identity in each run.
+    /// Checks that the running peer uses its data directory, by comparing its id with the stored
+    /// id. A peer that cannot use the directory runs anyway, with a new id at each start.
     private void dataDirectoryOf(String peer) {
         Path directory = configuration.dataDir();
         String advice =
@@ -100,8 +101,9 @@ final class HostFiles {
         }
     }
 
-    /// Without `node-tls` the directory holds no code and no secret, and a container's volume is
-    /// often open to all.
+    /// Reports permissions in the data directory that are too wide. Without `node-tls` this is only
+    /// a note: the directory then holds no code and no secret, and container volumes are often open
+    /// to all users.
     private void modes() {
         try {
             for (DataModes.Excess excess : DataModes.excesses(configuration.dataDir())) {
@@ -173,8 +175,9 @@ final class HostFiles {
         }
     }
 
-    /// The command may run as root, which can read files that the peer cannot. That matters for a
-    /// running peer too: it reads a changed key, and needs both files at its next start.
+    /// Checks that the peer's user can read the key file or token file, since this command may run
+    /// as root. A running peer is affected too: it reloads a changed key, and needs both files at
+    /// its next start.
     private void checkReadableByPeer(String step, Path file, String text) throws IOException {
         Optional<UserPrincipal> user = Optional.empty();
         if (System.getProperty("user.name").equals("root")

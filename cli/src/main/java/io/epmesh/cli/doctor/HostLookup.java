@@ -16,10 +16,10 @@ import java.util.Optional;
 record HostLookup(String host, Inspector inspector) {
     private static final String STEP = "host";
 
-    /// A label that only a wildcard answers.
+    /// A made-up DNS label. If a name with this label resolves, the domain has a wildcard record.
     static final String NO_SUCH_LABEL = "epmesh-no-such-host";
 
-    /// The result, and the address that an ordinary node would connect to.
+    /// The check's result, and the address that a node without the Erlang client would connect to.
     record Resolved(CheckResult result, Optional<InetAddress> address) {}
 
     Resolved run(EpmdResolution way, MeshKnowledge known) {

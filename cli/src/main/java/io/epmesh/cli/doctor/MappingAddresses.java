@@ -16,10 +16,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/// Finds mappings whose host name now leads elsewhere. A name may differ between hosts, and a
-/// resolver may be out of date, so these are notes. Not thread-safe.
+/// Finds mappings whose host name no longer resolves to the stored address. These are notes, not
+/// failures, because a name may resolve differently on each host, and a resolver may be out of
+/// date. Not thread-safe.
 final class MappingAddresses {
-    /// How many names the resolver is asked for, all at once.
+    /// The maximum number of host names to resolve. They are resolved in parallel.
     static final int MAX_NAMES = 32;
 
     private static final String STEP = "mapping";
@@ -97,7 +98,8 @@ final class MappingAddresses {
         if (isName(hostOf(mapping))) {
             return reportOutdated(mapping);
         }
-        // An address may be meant to differ from the host in the node's name, as a gateway's does.
+        // The mapping has an explicit address, which may differ from the node's host on purpose,
+        // for example for a gateway. So only return advice, and report nothing.
         return Optional.of(host)
                 .filter(MappingAddresses::isName)
                 .flatMap(it -> elsewhere(it, mapping))
@@ -106,7 +108,9 @@ final class MappingAddresses {
                                 .formatted(host, now, command(mapping, "")));
     }
 
-    /// The mapping follows the peer, but ordinary nodes follow the system's resolver.
+    /// Adds a note if the system resolves `host` to another host than the mapping's. The mapping
+    /// uses the address of that host's peer, but nodes without the Erlang client use the system's
+    /// resolver.
     private void checkResolver(String host, MappingEntry mapping) {
         if (isName(host)) {
             resolvedElsewhere(host, mapping)
@@ -143,7 +147,8 @@ final class MappingAddresses {
         return Optional.of("the mapping is out of date; add it again: " + command);
     }
 
-    /// Where a new mapping to a host would lead, if that is another host than this mapping's.
+    /// The current address of `host`, from its peer or otherwise from the resolver. Empty if the
+    /// mapping already points to that host.
     private Optional<String> elsewhere(String host, MappingEntry mapping) {
         Optional<PeerHosts.Host> peer = peerOf(host);
         return peer.isEmpty()
@@ -152,7 +157,9 @@ final class MappingAddresses {
                         .map(it -> Addresses.compress(it.advertise().getFirst()));
     }
 
-    /// A name that is unknown here, or loopback, says nothing: the mapping may be another host's.
+    /// The resolver's address for `host`, if it is not on the host that the mapping points to.
+    /// Unknown names and loopback results are ignored, because the mapping may have been added on a
+    /// host that resolves the name differently.
     private Optional<String> resolvedElsewhere(String host, MappingEntry mapping) {
         ask(host);
         List<InetAddress> found =

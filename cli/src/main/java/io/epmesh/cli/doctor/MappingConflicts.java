@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Reports names that were mapped differently on two sides of a partition. The list of names has
-/// only the winner. It may be the right one, so these are notes.
+/// Reports names that were mapped differently on two sides of a partition. `epmesh names` shows
+/// only the winning mapping. The winner may be correct, so conflicts are notes, not failures.
 record MappingConflicts(int epmdPort, Inspector inspector, CheckResults results) {
     private static final String STEP = "conflict";
     private static final int MAX_LISTED = 5;

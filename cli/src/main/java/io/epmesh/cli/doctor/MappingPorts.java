@@ -24,7 +24,10 @@ record MappingPorts(Inspector inspector, CheckResults results) {
     private static final String STEP = "mapping";
     private static final int MAX_LISTED = 5;
 
-    /// @param names those of the mesh, which say what must not be dialled, such as a C node
+    /// Connects to the mapped ports, and reports those that do not answer.
+    ///
+    /// @param names the mesh's entries, which mark the nodes that must not be probed, such as C
+    ///   nodes
     void check(List<MappingEntry> all, List<NodeEntry> names) {
         Set<FullName> leftAlone =
                 names.stream()

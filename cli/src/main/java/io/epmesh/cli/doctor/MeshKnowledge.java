@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /// What this host's peer knows about a node. Immutable.
 ///
-/// @param peer empty if none answers
+/// @param peer this host's peer; empty if it does not answer
 record MeshKnowledge(FullName node, Optional<PortOccupant.Peer> peer, Optional<NodeEntry> entry) {
     static MeshKnowledge ask(FullName node, int port, Inspector inspector) {
         return inspector.atPort(port) instanceof PortOccupant.Peer peer
@@ -43,7 +43,8 @@ record MeshKnowledge(FullName node, Optional<PortOccupant.Peer> peer, Optional<N
         return hasSource(NodeEntry.Source.LIVE) && owner().anyMatch(PeerEntry::self);
     }
 
-    /// Whether the node's host part is a mesh host of this peer, so that it may run on any host.
+    /// Whether the node's host part is listed in the peer's `mesh-host` setting. Such a name is
+    /// virtual, so the node may run on any host.
     boolean usesMeshHost() {
         return peer.filter(it -> List.of(it.value("mesh-host").split(",")).contains(node.host()))
                 .isPresent();
@@ -59,13 +60,14 @@ record MeshKnowledge(FullName node, Optional<PortOccupant.Peer> peer, Optional<N
                                 && !it.hosts().contains(entry.get().node().host()));
     }
 
-    /// See [Owners#hasOtherAddress].
+    /// Whether the node's address is not one of its peer's, and may belong to a container.
     boolean hasContainerAddress() {
         return entry.filter(new Owners(peers())::hasOtherAddress).isPresent() && !isNoContainer();
     }
 
-    /// A node that is named by a public address has a foreign address too. It is in no container if
-    /// none may register, or if its peer is reached at the same address and has no relay.
+    /// Rules out a container for a node whose address differs from its peer's, which also happens
+    /// if the node is named by a public address. True if the node's peer is local and accepts only
+    /// local registrations, or if that peer gossips at the node's address and has no relay.
     private boolean isNoContainer() {
         boolean isLocalOnly =
                 peer.filter(it -> it.value("register-allow").equals("local")).isPresent();

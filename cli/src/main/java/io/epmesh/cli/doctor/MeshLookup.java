@@ -24,7 +24,7 @@ record MeshLookup(FullName node, int epmdPort, Inspector inspector, CheckResults
 
     private static final int MAX_NAMESAKES = 3;
 
-    /// @param answers whether the node has given its name where its host's epmd leads
+    /// @param answers whether the node identified itself at the port that its host's epmd returned
     void report(MeshKnowledge known, boolean answers) {
         if (known.peer().isEmpty()) {
             results.wrong(

@@ -16,8 +16,9 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 
-/// Finds refused nodes, and names that have several entries. Two running nodes are a mistake. A
-/// mapping may be meant to win, and an orphaned node may have moved, so those get a note.
+/// Finds refused nodes, and names that have several entries. Two running nodes with the same name
+/// are a failure. Other conflicts are only notes, because a mapping may be meant to win, and an
+/// orphaned node may have moved.
 record NameConflicts(int epmdPort, Owners owners, Inspector inspector, CheckResults results) {
     private static final String STEP = "conflict";
     private static final int MAX_LISTED = 5;
@@ -46,7 +47,8 @@ record NameConflicts(int epmdPort, Owners owners, Inspector inspector, CheckResu
         new MappingConflicts(epmdPort, inspector, results).ofMesh();
     }
 
-    /// Any stranger can be refused for its address, so that is only a note.
+    /// Reports a refused registration. A duplicate name is a failure. An address outside
+    /// `register-allow` is only a note, because any unrelated client can cause that refusal.
     private void reportRefused(RefusedNode node) {
         String text =
                 "this peer refuses %s at %s"

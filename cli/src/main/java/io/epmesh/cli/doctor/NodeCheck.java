@@ -19,8 +19,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Reports the ways to a node, from its name to the handshake at its port: that of an ordinary node
-/// through its host's epmd, and that of the Erlang client through the mesh. Not thread-safe.
+/// Checks both routes to a node, from its name to the handshake at its port. An ordinary node,
+/// meaning one without epmesh's Erlang client, asks the epmd on the target's host. A node with the
+/// client asks the mesh. Not thread-safe.
 final class NodeCheck {
     private final FullName node;
     private final MeshKnowledge known;
@@ -40,7 +41,7 @@ final class NodeCheck {
         byEpmd = host.address().flatMap(walk.ordinary::byEpmd);
     }
 
-    /// @param epmdPort of this host's peer, and of all hosts
+    /// @param epmdPort the EPMD port, which is the same on all hosts
     static Report run(FullName node, int epmdPort, Optional<Cookie> cookie, Inspector inspector) {
         CheckResults results = new CheckResults();
         try {
@@ -61,7 +62,7 @@ final class NodeCheck {
                         && walk.isBeam()
                         && byEpmd.flatMap(at -> walk.dial(at).identity()).isPresent();
         new MeshLookup(node, walk.epmdPort, inspector, results).report(known, isOutsideMesh);
-        // A node that is named by loopback need not listen at the address that its peer advertises.
+        // A node such as a@localhost need not listen at the address that its peer advertises.
         boolean isLocalOnly = !known.isMapped() && node.hasLoopbackHost() && byEpmd.isPresent();
         Optional<InetSocketAddress> byMesh =
                 onThisHost()
@@ -77,7 +78,8 @@ final class NodeCheck {
                 known.peer().isPresent() ? inspector.nodes(walk.epmdPort, Scope.LOCAL) : List.of());
     }
 
-    /// Where the client reaches a node of this host, if not at the address of its entry.
+    /// The local address at which the Erlang client reaches a node of this host, if it differs from
+    /// the advertised address.
     private Optional<InetSocketAddress> onThisHost() {
         return known.entry()
                 .filter(_ -> known.isRegisteredHere())
@@ -87,7 +89,8 @@ final class NodeCheck {
                                 .map(it -> new InetSocketAddress(it, entry.port())));
     }
 
-    /// Comes first, because it may cause the other mistakes. Returns the port if the way needs it.
+    /// Reports an unreachable relay port on the node's host. This runs first, because it may
+    /// explain later failures. Returns the port's address if the route to the node needs it.
     private Optional<InetSocketAddress> reportClosedRelay() {
         Optional<ClosedRelayPort> closed =
                 known.entry().flatMap(it -> ClosedRelayPort.before(it, known.peers(), inspector));
@@ -96,13 +99,15 @@ final class NodeCheck {
         return closed.filter(_ -> isNeeded).map(ClosedRelayPort::address);
     }
 
-    /// How far an ordinary node gets before it connects.
+    /// The results of an ordinary node's steps before it connects: host resolution and the EPMD
+    /// lookup.
     private List<CheckResult> ordinarySteps() {
         Optional<CheckResult> epmd = host.address().map(new EpmdLookup(walk, known, inspector)::at);
         return Stream.concat(Stream.of(host.result()), epmd.stream()).toList();
     }
 
-    /// A step whose remedy is the client is no fault in a shell that has taken that advice.
+    /// Turns a result that advises loading the Erlang client into a success, if this shell's
+    /// environment already loads the client and the mesh knows the node.
     private CheckResult forThisShell(CheckResult step) {
         return inspector.shellHasClient()
                         && known.entry().isPresent()
@@ -124,8 +129,9 @@ final class NodeCheck {
                 byMesh.map(at -> ports.identify("distribution port", at, advice));
         own.ifPresent(results::add);
         boolean hasFailed = own.filter(it -> !it.isOk()).isPresent();
-        // If a mapped node answers, another port from epmd is a relay's. If it does not, a relay on
-        // this host cannot reach it either.
+        // If a mapped node answers, a different port from epmd belongs to a relay and is not a
+        // mismatch. If the node does not answer, this host's relay cannot reach it either, so that
+        // check is skipped.
         boolean isBrokenAnyway = known.isMapped() && hasFailed && leadsToThisPeer();
         if (byEpmd.isPresent() && !byEpmd.equals(byMesh) && !isBrokenAnyway) {
             int port = byEpmd.get().getPort();
@@ -135,8 +141,8 @@ final class NodeCheck {
         }
     }
 
-    /// A container's address may be valid on its own host only. If the relay reaches it, ordinary
-    /// nodes need not, so what stops them is only a note.
+    /// Checks a node in a container, whose address may be valid only on the container's host. If
+    /// the relay reaches the node, failures on the EPMD route are downgraded to notes.
     private void reportContainer(PortCheck ports, InetSocketAddress own) {
         List<CheckResult> ordinary = new ArrayList<>(ordinarySteps());
         String advice = isRelayed() ? relayAdvice() : refusedAdvice();
@@ -187,7 +193,8 @@ final class NodeCheck {
                 "if the mapping is out of date: 'epmesh remove-node %s'".formatted(node));
     }
 
-    /// Returns the advice for a mapped port that does not answer.
+    /// Checks the address of the node's mapping, and returns the advice to give if its port does
+    /// not answer.
     private String reportMapping() {
         String usual =
                 "start the node on this port, open it to this host, or correct the mapping:"

@@ -6,7 +6,8 @@ import io.epmesh.node.report.Mistake;
 import io.epmesh.node.report.Readiness;
 import java.util.List;
 
-/// Reports why this peer's nodes do not connect. Only they know their patterns and cookies.
+/// Shows the configuration problems that local nodes have reported to their peer. `doctor` cannot
+/// detect these itself, because only the nodes know their auto-connect patterns and cookies.
 record NodeMistakes(int epmdPort, Inspector inspector, CheckResults results) {
     static final String STEP = "auto-connect";
 

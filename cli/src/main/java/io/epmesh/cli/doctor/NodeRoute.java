@@ -17,14 +17,14 @@ public sealed interface NodeRoute {
     /// @param reason a clause that names the node
     record Missing(String reason) implements NodeRoute {}
 
-    /// What a node speaks at its port.
+    /// The encryption at a node's distribution port.
     enum Encryption {
         NONE,
 
-        /// TLS, and it accepts this host's certificate.
+        /// The node uses TLS, and accepts this host's certificate.
         MESH_TLS,
 
-        /// TLS, and this host has no certificate that it accepts.
+        /// The node uses TLS, and this host has no certificate that the node accepts.
         OTHER_TLS
     }
 }

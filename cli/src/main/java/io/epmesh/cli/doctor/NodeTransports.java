@@ -65,7 +65,8 @@ record NodeTransports(boolean relaysAll, Owners owners, Inspector inspector) {
         return nodes.stream().map(it -> it.node().toString()).collect(Collectors.joining(", "));
     }
 
-    /// The result fails no command, because such nodes are expected while a cluster switches.
+    /// Describes nodes that accept clear text although `node-tls` is on. This is only a note,
+    /// because such nodes are expected while a cluster migrates to TLS.
     static CheckResult despiteNodeTls(List<NodeEntry> clear) {
         return new CheckResult(
                 "clear text",
@@ -90,7 +91,8 @@ record NodeTransports(boolean relaysAll, Owners owners, Inspector inspector) {
                 .orElse(Transport.UNKNOWN);
     }
 
-    /// Where a node listens; nowhere known if it runs in another network.
+    /// The local addresses at which a node listens. Empty if they are unknown, as for a node in
+    /// another network namespace.
     List<InetAddress> listening(NodeEntry node) {
         return inspector.resolve(node.address()).stream().anyMatch(inspector::isOwn)
                 ? inspector.bound(node.port())
@@ -104,7 +106,8 @@ record NodeTransports(boolean relaysAll, Owners owners, Inspector inspector) {
                 || !addresses.stream().allMatch(InetAddress::isLoopbackAddress);
     }
 
-    /// With `relay = all` the peer opens a port of the host for each node.
+    /// Whether the node is directly reachable only from its container network. Never true with
+    /// `relay = all`, where the peer opens a host port for each node.
     boolean isOnlyInItsNetwork(NodeEntry node) {
         return owners.isBehindRelay(node)
                 && !relaysAll

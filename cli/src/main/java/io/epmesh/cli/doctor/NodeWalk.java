@@ -19,16 +19,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The facts on the way from this host to a node, which [NodeCheck] and [RouteFinder] put into
-/// words. A port is asked only when needed, and once, since a silent one takes seconds. Not
-/// thread-safe.
+/// Probes the routes from this host to a node, for [NodeCheck] and [RouteFinder] to report. Ports
+/// are dialled on demand and their replies are cached, because an unresponsive port takes seconds.
+/// Not thread-safe.
 final class NodeWalk {
     final FullName node;
 
     /// What the mesh knows of the node.
     final Optional<NodeEntry> entry;
 
-    /// Of this host's peer, and of all hosts.
+    /// The EPMD port, which is the same on all hosts.
     final int epmdPort;
 
     final EpmdResolution ordinary;
@@ -36,11 +36,12 @@ final class NodeWalk {
     private final Inspector inspector;
     private final Map<InetSocketAddress, Reply> replies = new LinkedHashMap<>();
 
-    /// What a port has said.
+    /// The result of a distribution handshake with one port.
     ///
-    /// @param identity present if it gave the node's name
+    /// @param identity present if the handshake returned the expected node name
     record Reply(InetSocketAddress at, HandshakeResult handshake, Optional<Identified> identity) {
-        /// Whether the node is there, or one that does not tell this command its name.
+        /// Whether the expected node answered, or a node whose name is hidden by TLS or an allow
+        /// list.
         boolean mayBeNode() {
             return encryption().isPresent();
         }
@@ -73,12 +74,14 @@ final class NodeWalk {
                                 .map(host -> new InetSocketAddress(host, it.port())));
     }
 
-    /// Where this host's relay leads to the node. Throws `QueryException` without a peer.
+    /// The address of a local relay listener that forwards to the node, if any. Throws
+    /// `QueryException` if this host's peer does not answer.
     Optional<InetSocketAddress> byRelay() {
         return inspector.relayTo(epmdPort, node.toString());
     }
 
-    /// False once the mesh or an epmd says so. Such a node may accept only one connection.
+    /// Whether the node is assumed to be an Erlang VM. False if the mesh or an epmd reports another
+    /// type, such as a C node, which may accept only one connection.
     boolean isBeam() {
         return entry.stream().allMatch(it -> it.type() == NodeEntry.Type.NORMAL)
                 && ordinary.isBeam();
@@ -88,7 +91,8 @@ final class NodeWalk {
         return replies.computeIfAbsent(at, this::probe);
     }
 
-    /// Dials a port that is not on the way, so its reply is not among the [#replies].
+    /// Attempts a handshake without recording the result in [#replies]. Use it for ports that are
+    /// not on a route to the node.
     Reply probe(InetSocketAddress at) {
         HandshakeResult handshake = inspector.identify(at);
         return handshake instanceof Identified found && found.fullName().equals(node.toString())
@@ -107,7 +111,7 @@ final class NodeWalk {
                 .orElse(CookieResult.UNKNOWN);
     }
 
-    /// In the order in which the ports were dialled.
+    /// The recorded replies, in the order in which the ports were dialled.
     List<Reply> replies() {
         return List.copyOf(replies.values());
     }

@@ -31,7 +31,8 @@ public final class Owners {
                                 .noneMatch(Addresses.parseRemote(node.address())::equals));
     }
 
-    /// Whether the node's address may mean something else on other hosts, which use its relay.
+    /// Whether other hosts reach the node through its peer's relay, because the node's address may
+    /// be valid only on its own host.
     boolean isBehindRelay(NodeEntry node) {
         return hasOtherAddress(node) && of(node).filter(it -> it.relayPort() != 0).isPresent();
     }

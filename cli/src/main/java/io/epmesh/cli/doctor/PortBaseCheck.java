@@ -33,7 +33,8 @@ record PortBaseCheck(
         }
     }
 
-    /// A container has its own ports.
+    /// Whether the node uses the host's network. A node in a container's network cannot conflict
+    /// with the peer's ports.
     private boolean sharesNetwork(NodeEntry node) {
         return !owners.hasOtherAddress(node)
                 || Addresses.parse(node.address()).filter(inspector::isOwn).isPresent();

@@ -32,7 +32,8 @@ final class PortCheck {
     private final Inspector inspector;
     private final CheckResults results;
 
-    /// The closed port that keeps this host's relay from the node, if there is one.
+    /// The unreachable remote relay port that prevents this host's relay from reaching the node, if
+    /// any.
     private final Optional<InetSocketAddress> closedRelay;
 
     /// Why the node did not give its name.
@@ -52,7 +53,7 @@ final class PortCheck {
         this.results = results;
     }
 
-    /// Why the node must be left alone, if it must.
+    /// Why `doctor` must not connect to the node; empty if it may.
     private Optional<String> leftAlone() {
         return walk.isBeam()
                 ? walk.entry.filter(it -> !it.mayAsk()).map(_ -> "ask-nodes is false on its host")
@@ -125,7 +126,8 @@ final class PortCheck {
         };
     }
 
-    /// Erlang connects to a node only by its exact name.
+    /// The advice if the node at the port has a different name. Erlang connects to a node only by
+    /// its exact name.
     private String otherNameAdvice(String found, InetSocketAddress at) {
         Optional<FullName> real = FullName.read(found).filter(it -> it.name().equals(node.name()));
         if (real.isEmpty()) {
@@ -178,7 +180,8 @@ final class PortCheck {
                                 + " and give the host an address of that kind");
     }
 
-    /// Adds what another node must have in common with this one. Call it once, after [#identify].
+    /// Reports what a caller must have in common with the node: long or short names, address
+    /// family, TLS and cookie. Call this once, after [#identify].
     ///
     /// @param localNodes the nodes of this host
     void checkRequirements(List<NodeEntry> localNodes) {
@@ -200,7 +203,7 @@ final class PortCheck {
                         .filter(it -> it.peer().isPresent() && it.type() == NodeEntry.Type.NORMAL)
                         .map(NodeEntry::node)
                         .filter(it -> isLong(it) != isLong(node))
-                        // An IPv6 address is valid in both kinds of name.
+                        // An IPv6 address works with both -name and -sname.
                         .filter(it -> !(it.host() + node.host()).contains(":"))
                         .map(FullName::toString)
                         .toList();
@@ -245,7 +248,8 @@ final class PortCheck {
                         "start all nodes of a cluster with 'epmesh env --tls', or none");
             }
         } else if (node.host().endsWith(".")) {
-            // The node refuses such a server name. This check has sent none.
+            // The node rejects a TLS server name (SNI) with a trailing dot. This check's handshake
+            // succeeded only because it sent no server name.
             results.wrong(
                     "tls",
                     "the host '%s' ends in a dot, which Erlang's TLS rejects"

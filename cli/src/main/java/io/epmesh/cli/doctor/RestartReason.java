@@ -3,7 +3,8 @@ package io.epmesh.cli.doctor;
 import io.epmesh.cli.terminal.Words;
 import io.epmesh.relay.listing.NotResumableReason;
 
-/// The words for why a connection would end with a peer that carries it.
+/// Explains to the user why a relayed connection would not survive a restart of a peer, and how to
+/// fix that.
 record RestartReason(String cause, String remedy) {
     static RestartReason of(NotResumableReason obstacle) {
         return switch (obstacle) {

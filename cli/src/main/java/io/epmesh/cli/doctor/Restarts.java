@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 record Restarts(List<CableEntry> cables, CheckResults results) {
     private static final int MAX_NAMED = 5;
 
-    /// Mapped hosts without an epmd are reached through the peer even if its relay is off.
+    /// Reports the connections that this host's peer carries. There can be some even with the relay
+    /// off, because mapped hosts without an epmd are reached through the peer.
     void ofHost(String host, boolean hasRelay) {
         List<CableView> own =
                 cables.stream()
@@ -63,7 +64,7 @@ record Restarts(List<CableEntry> cables, CheckResults results) {
 
     /// One note for each reason, with the connections that it applies to.
     private void explain(String step, Stream<CableView> wanted) {
-        // Of the two halves of a cable, only one may know the reason.
+        // The peers at both ends report a cable, and possibly only one of them knows the reason.
         Map<String, NotResumableReason> known = new HashMap<>();
         cables.stream()
                 .map(CableEntry::cable)
@@ -87,7 +88,8 @@ record Restarts(List<CableEntry> cables, CheckResults results) {
         });
     }
 
-    /// The target's relay sees only that a port is missing. The caller's may know why.
+    /// Picks the more specific of two reasons. The target's relay sees only that the resumption
+    /// port is missing, while the caller's relay may know why.
     private static NotResumableReason moreExact(NotResumableReason one, NotResumableReason other) {
         return one == NotResumableReason.TARGET_WITHOUT_PORT ? other : one;
     }

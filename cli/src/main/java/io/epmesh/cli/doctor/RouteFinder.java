@@ -13,8 +13,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// Picks the first way on which a node answers. It prefers that of an ordinary node, and falls back
-/// to the mesh, so it also reaches mapped nodes, containers, and hosts that do not resolve.
+/// Picks the first route on which a node answers. It tries the system's resolver and EPMD first,
+/// and then the mesh, so it also reaches mapped nodes, containers, and hosts that do not resolve.
 ///
 /// @param cookie is checked if the node allows that
 record RouteFinder(NodeWalk walk, Optional<Cookie> cookie) {
@@ -47,7 +47,7 @@ record RouteFinder(NodeWalk walk, Optional<Cookie> cookie) {
                 .findFirst();
     }
 
-    /// Only the relay reaches a container on another host.
+    /// Tries this host's relay, which is the only route to a container on another host.
     private Optional<Reply> byRelay() {
         try {
             return walk.entry.flatMap(_ -> walk.byRelay()).flatMap(this::attempt);

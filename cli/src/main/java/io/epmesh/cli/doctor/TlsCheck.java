@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 /// those with TLS can be reached.
 record TlsCheck(
         Configuration configuration, Owners owners, Inspector inspector, CheckResults results) {
-    /// The most nodes to probe on this host, and on all others together.
+    /// The maximum number of nodes to probe. It applies separately to local and to remote nodes.
     private static final int MAX_NODES = 128;
 
     private static final int MAX_LISTED = 5;
@@ -41,7 +41,7 @@ record TlsCheck(
             certificate(own);
         }
         exposure(clear, encrypted);
-        // Other hosts are left alone unless TLS is in use here.
+        // Probe the nodes of other hosts only if this host uses TLS.
         if (configuration.nodeTls() || !encrypted.isEmpty()) {
             List<NodeEntry> others = new ArrayList<>(running(Scope.MESH));
             others.removeAll(own);
@@ -133,7 +133,8 @@ record TlsCheck(
     }
 
     private void mixture(List<NodeEntry> clear, List<NodeEntry> encrypted) {
-        // Nodes of one name are usually one cluster, so such a node has lost its flags.
+        // Nodes with the same name before the @ usually form one cluster. If some use TLS, those
+        // with clear text have probably lost their TLS flags.
         Set<String> names =
                 encrypted.stream().map(it -> it.node().name()).collect(Collectors.toSet());
         List<NodeEntry> open =

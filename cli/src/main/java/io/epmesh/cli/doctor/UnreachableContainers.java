@@ -21,7 +21,8 @@ record UnreachableContainers(
                 inspector.nodes(epmdPort, Scope.LOCAL).stream()
                         .filter(owners::isBehindRelay)
                         .filter(it -> it.mayAsk() && it.port() != 0 && !it.node().hasLoopbackHost())
-                        // An address in the name hides the one that the relay dials.
+                        // Skip nodes named by an IP address: their entry shows that address, not
+                        // the one that the relay dials.
                         .filter(it -> Addresses.parse(it.node().host()).isEmpty())
                         .limit(MAX_NODES)
                         .toList();
@@ -41,7 +42,8 @@ record UnreachableContainers(
         }
     }
 
-    /// Asks for the transport first, because that leaves no line in a healthy node's log.
+    /// Why the node cannot be reached, if it cannot. The transport probe comes first, because
+    /// unlike a bare connection it leaves no line in a healthy node's log.
     private Optional<String> failure(NodeEntry node) {
         return Addresses.parse(node.address())
                 .filter(it -> !inspector.isOwn(it))

@@ -120,7 +120,8 @@ public final class DoctorCommand implements Command {
         peer.terminal().out().println(Table.printable(line));
     }
 
-    /// A short name belongs to this host, as in `lookup`.
+    /// Completes a name without `@` to the full name of a node on this host, as `epmesh lookup`
+    /// does.
     private String fullName(String name) throws ConfigurationException {
         if (name.contains("@")) {
             return name;

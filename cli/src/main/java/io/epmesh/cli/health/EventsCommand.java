@@ -50,7 +50,7 @@ public final class EventsCommand implements Command {
 
     /// Prints one event per line, in JSON too: a stream has no end at which to close a list.
     ///
-    /// @return false if the output takes no more
+    /// @return false if writing has failed, for example because the pipe was closed
     private boolean print(List<Event> events) {
         try {
             for (Event event : events) {

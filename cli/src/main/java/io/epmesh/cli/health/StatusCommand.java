@@ -67,8 +67,8 @@ public final class StatusCommand implements Command {
         });
     }
 
-    /// The listings have their own session, so that neither its warning about missing hosts nor its
-    /// failure replaces the last line.
+    /// Prints the summary. Nodes, mappings and cuts are fetched in a separate session, so that the
+    /// convergence line stays last even if that session fails or warns about missing hosts.
     private void print(StatusSummary summary) {
         summary.hosts().forEach(this::printLine);
         try (MeshClient client = peer.connect()) {

@@ -142,7 +142,7 @@ record StatusSummary(
         return line("PROBLEM", text);
     }
 
-    /// Scripts read its first word.
+    /// The last line, which says whether the mesh has converged. Scripts depend on its first word.
     String verdict() {
         if (!own.joined()) {
             return "not joined: no other peer has answered yet";
@@ -165,7 +165,8 @@ record StatusSummary(
         return status.groups().stream().mapToInt(it -> it.peers().size()).sum();
     }
 
-    /// A peer that has died during the survey is both silent and orphaned.
+    /// The peers that do not answer, without duplicates: a peer that died during the status query
+    /// is listed as both silent and orphaned.
     private List<PeerRef> missing() {
         return Stream.concat(status.silent().stream(), Status.orphaned(peers.iterator()).stream())
                 .distinct()

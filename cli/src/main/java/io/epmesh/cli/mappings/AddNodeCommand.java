@@ -27,7 +27,8 @@ import java.util.stream.Collectors;
 
 /// The command `add-node`.
 public final class AddNodeCommand implements Command {
-    /// Longer than a resolver takes if its first name server is dead.
+    /// How long to wait for the hosts file. This exceeds the time that a resolver takes if its
+    /// first name server is down.
     private static final Duration HOSTS_FILE_TIMEOUT = Duration.ofSeconds(30);
 
     private final PeerOptions peer;
@@ -103,7 +104,8 @@ public final class AddNodeCommand implements Command {
         }
     }
 
-    /// A C node may end if a connection says nothing, so such a node is not dialled.
+    /// A note if the mapped port refuses connections. C nodes are not probed, because they may exit
+    /// when a connection sends no data.
     private static String refusalNote(NodeEntry mapping) {
         return mapping.mayAsk() && MappingProbes.refuses(mapping.address(), mapping.port())
                 ? "\nnote: %s refuses connections. Start the node, or check the port"
@@ -128,7 +130,8 @@ public final class AddNodeCommand implements Command {
         return new MappingReach(client.settings(), client.peers(), new MappingProbes(timeout));
     }
 
-    /// Several peers on loopback, as in the demo, share one machine and need no tunnel.
+    /// Whether the mesh has several peers that all gossip on loopback, as in the demo. They share
+    /// one machine, so a loopback mapping needs no tunnel.
     private static boolean isOneMachine(MeshClient client) {
         try {
             List<PeerEntry> peers = client.peers();

@@ -9,7 +9,8 @@ import java.util.regex.Pattern;
 
 /// Splits a row of a list into its cells.
 final class Cells {
-    /// Spreadsheets and Erlang put names into quotation marks, and word processors curl them.
+    /// Straight and curly quotation marks, for a regex character class. Spreadsheets and Erlang
+    /// quote names, and word processors make the quotes curly.
     static final String QUOTES = "\"'\u2018-\u201f";
 
     private static final Pattern WORD = Pattern.compile("[^\\s,;" + QUOTES + "]+");

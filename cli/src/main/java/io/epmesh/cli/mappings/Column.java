@@ -15,7 +15,7 @@ enum Column {
     NOTE,
     UNKNOWN;
 
-    /// Ignores case, spaces, punctuation and remarks in parentheses.
+    /// The column for a header cell. Case, spaces, punctuation and text in parentheses are ignored.
     static Column named(String name) {
         return switch (name.toLowerCase(Locale.ROOT).replaceAll("\\([^()]*\\)|\\s#.*|\\P{L}", "")) {
             case "node", "nodes", "nodename", "erlangnode" -> NODE;

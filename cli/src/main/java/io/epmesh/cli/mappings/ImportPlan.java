@@ -21,7 +21,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// Compares the rows of a file with the mesh, and resolves their hosts, before anything is written.
-/// For one thread.
+/// Not thread-safe.
 final class ImportPlan {
     /// What an import does with a row.
     enum Action {
@@ -118,7 +118,9 @@ final class ImportPlan {
         }
     }
 
-    /// Only a row of a backup says which host it follows. Other rows are compared by address.
+    /// Whether the existing mapping already points to `target`. Only rows of a JSON export have a
+    /// full target, which includes the host whose address the mapping tracks. Other rows are
+    /// compared by address.
     private boolean leadsTo(MappingEntry old, MappingTarget target, MappingRequest request) {
         return (request.target().isPresent() && old.target().isPresent())
                 ? old.target().get().equals(target) || old.target().equals(request.target())

@@ -47,12 +47,12 @@ final class ImportWriter {
         return Optional.ofNullable(failures.peek());
     }
 
-    /// How many the peer has acknowledged.
+    /// The number of mappings that the peer has acknowledged.
     int written() {
         return written.get();
     }
 
-    /// The warning of any write.
+    /// The peer's warning that its data may be stale, if any session received one.
     Optional<Staleness> warning() {
         return warning;
     }

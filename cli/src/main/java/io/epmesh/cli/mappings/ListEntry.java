@@ -17,8 +17,8 @@ final class ListEntry {
     private static final Pattern BARE_IPV6 = Pattern.compile(IPV6);
     private static final Pattern LITERAL = Pattern.compile("[0-9.]+|" + IPV6);
 
-    /// Stricter than the mesh's rule for names, so that a list's punctuation does not become part
-    /// of one.
+    /// The accepted node names. This is stricter than the mesh's rule, so that a list's punctuation
+    /// does not become part of a name.
     private static final Pattern NAME =
             Pattern.compile("(?!--)[\\p{L}\\p{N}_-][^=:]*@([\\p{L}\\p{M}\\p{N}_.-]+|" + IPV6 + ")");
 
@@ -76,7 +76,8 @@ final class ListEntry {
                                         .formatted(text)));
     }
 
-    /// A row may give both the name of a host and its address, as an export does.
+    /// Picks the address literal from a row that gives both a host name and its address, as an
+    /// export does.
     private static String address(List<String> hosts) {
         List<String> literals = hosts.stream().filter(LITERAL.asMatchPredicate()).toList();
         if (hosts.size() != 2 || literals.size() != 1) {

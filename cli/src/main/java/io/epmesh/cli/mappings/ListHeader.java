@@ -19,7 +19,8 @@ import java.util.stream.Stream;
 record ListHeader(int line, char separator, List<String> names, List<Column> columns) {
     private static final Pattern NODE_NAME = Pattern.compile("^[^(@]*+@");
 
-    /// A first column may be called `#`, or have no name in a table with semicolons.
+    /// Matches the start of a comment line. It excludes headers whose first column is called `#`
+    /// (`#,node`) or has no name (`;node`).
     private static final Pattern COMMENT = Pattern.compile("\\s*+\"?(%|#(?!\"?[,;])|;\\s)");
 
     private static final Pattern PORT_CELL = Pattern.compile("[;:][0-9]++\\s*+(;|$)");
@@ -35,7 +36,8 @@ record ListHeader(int line, char separator, List<String> names, List<Column> col
                 Stream.of(',', ';', '\t', '|')
                         .flatMap(it ->
                                 Cells.split(text, it).map(names -> of(line, it, names)).stream());
-        // A title may have the words "node" and "port" too.
+        // With spaces as separators, most columns must be recognized, because a title line may also
+        // contain the words "node" and "port".
         Stream<ListHeader> aligned =
                 Stream.of(List.of(text.strip().split(" {2,}", -1)), Cells.words(text))
                         .map(names -> of(line, ' ', names))

@@ -27,10 +27,12 @@ import java.util.regex.Pattern;
 /// The mappings in a file, its errors, and the rows that are not mappings. The file is the JSON of
 /// `mappings --format json`, or a [MappingList].
 record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> skipped) {
-    /// A list may start with a bracket too, as in `[brokers]`.
+    /// Matches the start of JSON. A bracket followed by a letter is excluded, because a list may
+    /// start with a section such as `[brokers]`.
     private static final Pattern JSON = Pattern.compile("\\s*+(\\{|\\[(?!\\s*+\\p{L}))");
 
-    /// A token may begin with a bracket too, but has no fields.
+    /// Matches a JSON field name. A file without any may be a secret token that happens to start
+    /// with a bracket, so errors must not quote it.
     private static final Pattern JSON_FIELD = Pattern.compile("\"\\w++\"\\s*+:");
 
     private static final Set<String> USED =
@@ -56,7 +58,8 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
     /// How much a row says about its mapping.
     enum Detail {
         FULL,
-        /// The dashboard's CSV has neither the given host nor `override`.
+        /// Only the address and port, as in the dashboard's CSV, which lacks the original host
+        /// argument and `override`.
         ENDPOINT
     }
 
@@ -85,7 +88,8 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
         }
     }
 
-    /// Replaces the errors with one that quotes nothing, for a file of another kind.
+    /// If no row is valid, replaces the errors with one that does not quote the file. The user may
+    /// have passed a secret file by accident.
     void hideContent(String expected) {
         if (rows.isEmpty() && !errors.isEmpty()) {
             String position = errors.getFirst().position();
@@ -98,7 +102,7 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
         }
     }
 
-    /// Also accepts a bare array, as `jq` prints it.
+    /// Reads an object with a `mappings` array, or a bare array as `jq` prints it.
     private void readJson(String text) throws IOException {
         JsonFactory factory =
                 JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
@@ -208,7 +212,8 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
         return Optional.of(new MappingTarget(fields.getOrDefault("target.address", ""), follows));
     }
 
-    /// Drops the target if it does not explain the address, which somebody has then changed.
+    /// Drops the request's exported target if it does not match the address. The user has then
+    /// edited the address, and the edit must win.
     private static MappingRequest unlessEdited(MappingRequest it) {
         Optional<String> loopback =
                 it.target().flatMap(MappingTarget::follows).flatMap(FollowedHost::loopback);

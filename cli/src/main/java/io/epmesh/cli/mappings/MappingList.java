@@ -22,7 +22,8 @@ final class MappingList {
     /// The sources in the dashboard's CSV that are not mappings.
     private static final Set<String> NOT_MAPPINGS = Set.of("live", "adopted", "static");
 
-    /// Empty rows, rules, the sections of an INI file, and Excel's note of the separator.
+    /// Matches lines without data: empty rows, horizontal rules, INI section headings, and Excel's
+    /// `sep=` line.
     private static final Pattern LAYOUT =
             Pattern.compile(
                     "[^\\p{L}\\p{N}@]*+|\\s*+\\[\\s*+\\p{L}[^\\]@]*+\\]\\s*+([#;%].*)?|\"?sep=.\"?");
@@ -31,7 +32,7 @@ final class MappingList {
     private static final Pattern AFTER_EMPTY_CELL =
             Pattern.compile("\\s*+;[\\s;]*+[^\\s;@]++@[^\\s;]++\\s*+;.*[0-9].*");
 
-    /// As in INI and YAML: `NODE = PORT`, `NODE: PORT`.
+    /// Matches a node name used as an INI or YAML key: `NODE = PORT`, `NODE: PORT`.
     private static final Pattern KEY = Pattern.compile("^(\\s*+[^\\s@]++@[^\\s:=]++)\\s*+(=|:\\s)");
 
     /// Shows that a line is meant as a mapping, even if it is not valid.
@@ -76,7 +77,8 @@ final class MappingList {
         }
     }
 
-    /// The lines above a header are titles, unless one of them starts with a node.
+    /// The index of the first line to parse. Lines above the first header are skipped as titles,
+    /// unless one of them starts with a node name.
     private int afterTitles() {
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i);

@@ -17,12 +17,13 @@ import java.util.Optional;
 
 /// Asks the system's resolver and the epmd of a mapped host, and dials a mapped port.
 ///
-/// @param timeout for each of them
+/// @param timeout the timeout for each host resolution and each EPMD lookup
 record MappingProbes(Duration timeout) implements EpmdResolution.Probes {
-    /// The usual timeout.
+    /// The default timeout for one probe.
     static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    /// Whether the host at an address says within [#TIMEOUT] that nothing listens at a port.
+    /// Whether a connection to the port is refused within [#TIMEOUT]. A timeout does not count as a
+    /// refusal.
     static boolean refuses(String address, int port) {
         Optional<InetAddress> host = Addresses.parseRemote(address);
         if (host.isEmpty()) {

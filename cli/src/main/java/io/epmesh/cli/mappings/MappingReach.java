@@ -23,7 +23,7 @@ record MappingReach(List<Setting> settings, List<PeerEntry> peers, EpmdResolutio
     /// One line for each thing to do; none if any node can use the mapping as it is.
     ///
     /// @param mapping the entry that lookups return
-    /// @param overrides whether it stands for a node that is registered
+    /// @param overrides whether the mapping overrides the node's registration
     List<String> advice(NodeEntry mapping, boolean overrides) {
         FullName node = mapping.node();
         int epmdPort = peers.stream().filter(PeerEntry::self).findFirst().orElseThrow().epmdPort();
@@ -35,7 +35,9 @@ record MappingReach(List<Setting> settings, List<PeerEntry> peers, EpmdResolutio
                     .flatMap(way::byEpmd)
                     .filter(it -> it.getPort() == mapping.port())
                     .isPresent()) {
-                return List.of(); // with DNS and an epmd, it finds other nodes as they find it
+                // DNS and a plain epmd already lead to the node. It can presumably find other nodes
+                // the same way, so no advice is needed.
+                return List.of();
             }
             lines.add(USE_CLIENT);
         }

@@ -67,7 +67,9 @@ public final class MappingsImportCommand implements Command {
         }
         return peer.query(client -> {
             client.extendDeadline();
-            List<MappingEntry> mappings = client.mappings(); // first, since it waits for the peers
+            // Fetch the mappings before the peer list, because this request waits for the other
+            // peers.
+            List<MappingEntry> mappings = client.mappings();
             ImportPlan plan = new ImportPlan(parsed.rows(), client.peers(), mappings);
             if (client.warning().isPresent()) {
                 plan.rewriteUnchanged();

@@ -40,7 +40,7 @@ public final class LookupCommand implements Command {
 
     @Override
     public int run() throws IOException {
-        // A short name is checked as if it had a host part.
+        // Validate the name. The parser needs a host part, so a short name gets a dummy one.
         var _ = Arguments.node(node.contains("@") ? node : node + "@host");
         return peer.query(client -> {
             Optional<NodeEntry> found = client.lookup(node);

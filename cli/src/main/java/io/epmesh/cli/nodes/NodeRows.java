@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// Nodes as a table for people.
+/// Formats nodes as a human-readable table.
 public final class NodeRows {
     private NodeRows() {}
 

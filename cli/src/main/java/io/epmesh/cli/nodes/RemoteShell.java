@@ -21,7 +21,8 @@ import java.util.stream.Stream;
 /// and an `-eval` prepares and checks the connection before it starts the terminal, as the kernel
 /// would have. That Erlang code has no spaces, because `iex` splits its `--erl` at them.
 final class RemoteShell {
-    /// Names that can be neither a flag for `erl` nor Erlang code. Any client can register a name.
+    /// Matches names that cannot be read as an `erl` flag or as Erlang code. Names are untrusted,
+    /// because any client can register one.
     private static final Pattern SAFE_NAME =
             Pattern.compile("[\\p{L}\\d_][\\p{L}\\d_-]*@[\\p{L}\\d_.:-]+");
 
@@ -32,13 +33,15 @@ final class RemoteShell {
                     + "[L|_]=binary:split(C,[<<10>>,<<13>>]),"
                     + "erlang:set_cookie(node(),binary_to_atom(L))";
 
-    /// Up to OTP 25, `erl` ignores `-remsh` and opens a local shell if its terminal driver fails.
+    /// An Erlang condition that checks the terminal driver. Up to OTP 25, `erl` ignores `-remsh`
+    /// and opens a local shell if that driver fails.
     private static final String HAS_TERMINAL =
             "erlang:system_info(otp_release)>\"25\""
                     + "orelse(catch(port_close(open_port({spawn_driver,\"tty_sl\"},[]))))==true";
 
-    /// A node drops a connection that is silent for its own `net_ticktime`, which the two sides may
-    /// not share. Traffic in both directions keeps it open.
+    /// Erlang code that pings the remote node every 250 ms. A node drops a connection that is idle
+    /// for its own `net_ticktime`, which may differ between the two sides. The pings cause traffic
+    /// in both directions.
     private static final String KEEP_ALIVE =
             "spawn(fun()->timer:apply_interval(250,erlang,apply,"
                     + "[fun()->[net_adm:ping(N)||N<-nodes(hidden)]end,[]]),"
@@ -46,7 +49,8 @@ final class RemoteShell {
 
     private static final String START_ERL = "user_drv:start()";
 
-    /// The module differs between the releases of Elixir.
+    /// Erlang code that starts the IEx terminal. It takes the module from the `-user` flag, because
+    /// the module's name differs between Elixir releases.
     private static final String START_IEX =
             "{ok,[[U]]}=init:get_argument(user),(list_to_atom(U)):start()";
 
@@ -56,8 +60,8 @@ final class RemoteShell {
             new ArrayList<>(List.of("-hidden", "-dist_listen", "false", "-start_epmd", "false"));
     private final List<String> setUp = new ArrayList<>();
 
-    /// @param node for which [#accepts] holds
-    /// @param epmdPort the EPMD port of all hosts
+    /// @param node the target, whose name must have passed [#accepts]
+    /// @param epmdPort the EPMD port, which is the same on all hosts
     RemoteShell(FullName node, NodeRoute.Found route, int epmdPort) {
         this.node = node;
         if (!route.isOrdinary()) {
@@ -83,12 +87,14 @@ final class RemoteShell {
                 + (route.encryption() == NodeRoute.Encryption.NONE ? "_tcp" : "_tls");
     }
 
-    /// Adds flags before those of the user. These are not copied, since they may have a cookie.
+    /// Prepends flags to `ERL_AFLAGS`. The command refers to the user's variable instead of copying
+    /// its value, which may contain a cookie.
     void addFlags(String text) {
         assignments.add("ERL_AFLAGS=" + quote(text + " ") + "\"${ERL_AFLAGS-}\"");
     }
 
-    /// Makes the shell's node read its cookie from a file. A crash dump would contain it.
+    /// Makes the shell's node read its cookie from a file. Crash dumps are disabled, because they
+    /// would contain the cookie.
     void readCookie(Path file) {
         assignments.add("COOKIE_FILE=" + quote(file.toAbsolutePath().toString()));
         assignments.add("ERL_CRASH_DUMP_BYTES=0");
@@ -120,8 +126,9 @@ final class RemoteShell {
         return host.contains(".") || host.contains(":");
     }
 
-    /// It is random, because a second shell of the same name would replace the connection of the
-    /// first. The node logs an error if the host part is of the other kind.
+    /// A name for the shell's own node. It is random, because a second shell with the same name
+    /// would replace the first one's connection. The host part is long or short to match the
+    /// target, which otherwise logs an error.
     private String ownName(List<String> hostNames) {
         boolean isLong = isLong(node.host());
         String host =
@@ -154,7 +161,8 @@ final class RemoteShell {
                 .formatted(condition, message.replace(" ", "\\s"));
     }
 
-    /// With `env` the line also works after `exec`.
+    /// Joins the words into a quoted command line. Variables are set with `env`, so that the line
+    /// also works after `exec`.
     private String line(List<String> first, List<String> middle, List<String> last) {
         String command =
                 Stream.of(first, middle, last)

@@ -34,10 +34,12 @@ import org.jspecify.annotations.Nullable;
 /// Finds a node, and prints the command of a remote shell. The launcher then replaces itself with
 /// that command, so that no virtual machine stands between the terminal and `erl`.
 public final class ShellCommand implements Command {
-    /// Set by the launcher: the exit code that makes it run our output.
+    /// A system property from the launcher script: the exit code that makes the script execute this
+    /// command's output.
     private static final String EXEC_CODE = "epmesh.exec";
 
-    /// Set by the launcher: whether its input and output are a terminal.
+    /// A system property from the launcher script: whether the script's input and output are a
+    /// terminal.
     private static final String HAS_TERMINAL = "epmesh.terminal";
 
     private static final int MAX_NAMES_SHOWN = 5;
@@ -83,7 +85,7 @@ public final class ShellCommand implements Command {
     @Override
     public int run() throws IOException {
         if (!isPattern()) {
-            // A short name is checked as if it had a host part.
+            // Validate the name. The parser needs a host part, so a short name gets a dummy one.
             var _ = Arguments.node(pattern.contains("@") ? pattern : pattern + "@host");
         }
         if (peer.format == Format.JSON && !print) {
@@ -102,7 +104,8 @@ public final class ShellCommand implements Command {
         });
     }
 
-    /// A pipe can be read only once, so it is left to `erl`.
+    /// Reads the cookie for the connection check. Empty if no file was given or if it is a pipe,
+    /// whose single read is left to `erl`.
     private Optional<Cookie> cookie() {
         boolean isPipe =
                 cookieFile != null
@@ -118,7 +121,8 @@ public final class ShellCommand implements Command {
         return pattern.contains("*") || pattern.contains("?");
     }
 
-    /// A full name need not be in the mesh: its host may have a plain epmd.
+    /// Finds the node's entry in the mesh. An unknown full name gives an empty result instead of an
+    /// error, because its host may run a plain epmd.
     private Optional<NodeEntry> find(MeshClient client)
             throws MeshClientException, NoShellException {
         List<NodeEntry> found =
@@ -180,7 +184,8 @@ public final class ShellCommand implements Command {
         return iex ? shell.iex(hostNames) : shell.erl(hostNames);
     }
 
-    /// The user's own `-proto_dist` is never replaced: that could turn TLS into clear text.
+    /// The flags that select the node's distribution protocol, if any are needed. The user's own
+    /// `-proto_dist` is never replaced, because that could turn TLS into clear text.
     private Optional<String> protocolFlags(
             FullName node, NodeRoute.Found route, Configuration configuration)
             throws NoShellException {
@@ -201,7 +206,8 @@ public final class ShellCommand implements Command {
                     Optional.of("-proto_dist " + needed).filter(_ -> needed.startsWith("inet6"));
             case MESH_TLS -> Optional.of(tlsFlags(node, needed, configuration));
             case OTHER_TLS -> {
-                // If this host's certificate cannot be used at all, that is the better reason.
+                // This call throws a more specific error if this host has no usable certificate at
+                // all.
                 String _ = tlsFlags(node, needed, configuration);
                 throw noCertificate(node, needed, "it does not accept this host's certificate");
             }

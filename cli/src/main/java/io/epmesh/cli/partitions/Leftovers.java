@@ -10,15 +10,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// The processes that a command has left running. Detached nodes are no longer its descendants, so
-/// they are recognized by a variable that only this command got. That needs Linux's `/proc`. A
-/// process that has cleared its environment stays, and all stay if the peer is killed.
+/// Kills the processes that the command of `epmesh run` has left running. Detached nodes are no
+/// longer its descendants, so they are recognized by an environment variable that only this command
+/// got. That needs Linux's `/proc`. A process that has cleared its environment is missed, and
+/// nothing is cleaned up if this JVM is killed.
 final class Leftovers {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private Leftovers() {}
 
-    /// Kills them, and any that they start meanwhile. Returns those that still run.
+    /// Kills all processes that have the variable, including any that start meanwhile. Returns the
+    /// processes that remain at the timeout.
     ///
     /// @param variable `NAME=VALUE`
     static List<ProcessHandle> kill(String variable, Timing timing) {
@@ -43,7 +45,7 @@ final class Leftovers {
             byte[] all = Files.readAllBytes(Path.of("/proc/" + process.pid() + "/environ"));
             return ('\0' + new String(all, UTF_8)).contains('\0' + variable + '\0');
         } catch (IOException e) {
-            return false; // it has ended, or belongs to another user
+            return false; // the process has ended, or belongs to another user
         }
     }
 }

@@ -28,7 +28,9 @@ final class RuleOptions {
     private String duration = RuleRequest.DEFAULT_DURATION;
     private @Nullable Effect treatment;
 
-    /// @param sender whose data a one-way rule affects
+    /// Adds the options `--one-way` and `--for`.
+    ///
+    /// @param sender the help's words for the side whose outgoing data a one-way rule affects
     Usage addTo(Usage usage, String sender) {
         return usage.flag(
                         List.of("--one-way"),
@@ -71,7 +73,8 @@ final class RuleOptions {
         return List.of(text.split(","));
     }
 
-    /// A single operand is both sides.
+    /// The two sides of the rule. With a single operand, the rule applies among the nodes of that
+    /// group.
     Links sides() {
         return Sides.parse(groups.getFirst(), groups.getLast());
     }
@@ -94,7 +97,8 @@ final class RuleOptions {
                 result -> headline(done, request, result), client -> client.cut(request));
     }
 
-    /// Counts only the pairs that have a cable, since the rule does not affect the others yet.
+    /// The first line of the output. It counts only the node pairs that have a cable (a relayed
+    /// connection), since the rule does not affect the others yet.
     private String headline(String done, RuleRequest request, RuleResult result) {
         int pairs = request.links().all().size();
         if (pairs == 0) {

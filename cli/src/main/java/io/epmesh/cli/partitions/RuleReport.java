@@ -10,8 +10,8 @@ import io.epmesh.node.session.client.MeshClientException;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Lists the cuts after a command has failed. A test's own cuts have usually ended with it by then,
-/// so the last changes are listed too.
+/// Lists the active cuts after the command of `epmesh run` has failed. A test has usually removed
+/// its cuts by then, so the latest cut and fix events are listed too.
 final class RuleReport {
     private static final int MAX_EVENTS = 20;
     private static final List<String> KINDS =

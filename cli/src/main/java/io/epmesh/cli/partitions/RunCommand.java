@@ -33,12 +33,13 @@ import java.util.UUID;
 /// Runs a private peer for another command. `launch_run` in `launch.sh` starts that command,
 /// because only a shell can pass on the user's descriptors, locale and arguments unchanged.
 ///
-/// This side prints a script that prepares the shell, and closes its output. It then reads two
-/// lines: the command's process id, and its exit code. They are missing if the shell was killed.
+/// This class prints variable assignments for that shell, and closes its output. It then reads two
+/// lines from the shell: the command's process id, and its exit code. They are missing if the shell
+/// was killed.
 public final class RunCommand implements Command {
-    /// `net_kernel:start/1`, which rebar3 uses, ignores `net_ticktime` and takes 60 s. The other
-    /// nodes would then drop that node for its silence. So a process in each VM corrects the time
-    /// when the VM becomes a node.
+    /// Erlang code that applies `net_ticktime` when a VM becomes a node. `net_kernel:start/1`,
+    /// which rebar3 uses, ignores that setting and uses 60 s. Nodes with a shorter tick time would
+    /// then disconnect the node as unresponsive.
     private static final String APPLY_TICK_TIME =
             """
             spawn(fun() -> net_kernel:monitor_nodes(true), (fun Loop() -> receive \
@@ -128,8 +129,9 @@ public final class RunCommand implements Command {
         Files.writeString(file, UUID.randomUUID() + "\n");
     }
 
-    /// Ignores the user's variables, which are meant for the host's peer. The EPMD port is on all
-    /// addresses, because nodes look each other up at the address of their host name.
+    /// The private peer's configuration. It ignores the user's variables, which are meant for the
+    /// host's regular peer. The EPMD port listens on all addresses, because nodes look each other
+    /// up at the address of their host name.
     private Configuration configuration(Path token) throws ConfigurationException {
         Map<ConfigurationKey, String> flags = new EnumMap<>(ConfigurationKey.class);
         flags.put(ConfigurationKey.DATA_DIR, token.resolveSibling("data").toString());
@@ -162,7 +164,8 @@ public final class RunCommand implements Command {
                                 "dashboard: http://%s/ (token: %s)".formatted(address, token)));
     }
 
-    /// Contains none of the user's text. The shell has the command at the end of its arguments.
+    /// The variable assignments that the launcher evaluates. They contain only the number of words
+    /// in the user's command, since the launcher has the words at the end of its own arguments.
     private String script(EmbeddedPeer peer) {
         String guardFlag = keepsGuard ? "" : " -kernel prevent_overlapping_partitions false";
         return "launch_port=%d launch_words=%d launch_flags='%s'"

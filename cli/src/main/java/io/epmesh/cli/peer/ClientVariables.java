@@ -19,11 +19,13 @@ final class ClientVariables {
     private static final String AFLAGS = "ERL_AFLAGS";
     private static final String SWITCHES = "-epmd_module epmesh_epmd";
 
-    /// Loads two small modules before Mix prunes the code path. Missing modules stop no VM.
+    /// Flags that load two small modules before Mix prunes the code path. The VM still starts if
+    /// the modules are missing.
     private static final String PRELOAD =
             "-s code ensure_modules_loaded epmesh_epmd epmesh_preload";
 
-    /// The flags of an earlier call, perhaps by another installation. Up to 0.5.0 it had one more.
+    /// Matches the flags from an earlier `epmesh env --client`, perhaps of another installation.
+    /// Versions up to 0.5.0 also added `-epmesh_preload`.
     private static final Pattern EARLIER =
             Pattern.compile(
                     "-pa (\\\\.|[^\\s\\\\])++(?<=/epmesh/ebin) "
@@ -54,7 +56,8 @@ final class ClientVariables {
             String flags = environment.getOrDefault(variable, "");
             String rest = withoutClient(variable, flags);
             if (variable.equals(AFLAGS)) {
-                // Ours come first, because the user's may end with -extra.
+                // Our flags come first, because the user's may contain -extra, after which erl
+                // reads no flags.
                 variables.put(
                         variable,
                         "-pa %s %s %s %s"
@@ -64,7 +67,8 @@ final class ClientVariables {
                 variables.put(variable, rest);
             }
         }
-        // Otherwise releases of mix and of rebar3 load only their own modules.
+        // In their default embedded mode, Mix and rebar3 releases would not load the client's
+        // modules.
         variables.put("RELEASE_MODE", "interactive");
         variables.put("CODE_LOADING_MODE", "interactive");
         return variables;

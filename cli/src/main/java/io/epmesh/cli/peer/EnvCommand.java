@@ -84,7 +84,8 @@ public final class EnvCommand implements Command {
             return exit;
         } finally {
             if (tls && exit != ExitCode.OK && peer.format == Format.TABLE) {
-                // eval ignores our exit code: it returns that of the last command that we print.
+                // Print flags that stop nodes from starting without TLS, and then "false": eval
+                // ignores our exit code, and returns that of the last printed command.
                 ErlFlags.refusing(environment()).forEach(this::export);
                 peer.terminal().out().println("false");
             }
@@ -111,7 +112,8 @@ public final class EnvCommand implements Command {
         }
     }
 
-    /// A container may see the running peer's data directory at another path, or not at all.
+    /// Adjusts the running peer's `data-dir` to the path that this process sees. A container may
+    /// have the directory at another path, or not at all.
     private Sources asSeenHere(Sources ofPeer, HostFacts host) throws ConfigurationException {
         Configuration configuration = Configuration.of(ofPeer, host);
         if (!isMissing(configuration.dataDir())) {
@@ -133,7 +135,8 @@ public final class EnvCommand implements Command {
         return ofPeer;
     }
 
-    /// A peer writes its identity before it answers, and its hosts file soon after.
+    /// Whether the directory lacks the files of a running peer. A peer writes its identity before
+    /// it answers requests, and its hosts file soon after.
     private static boolean isMissing(Path dataDir) {
         return Stream.of("identity", Inetrc.HOSTS_FILE_NAME)
                 .allMatch(name -> Files.notExists(dataDir.resolve(name)));
@@ -198,7 +201,8 @@ public final class EnvCommand implements Command {
                 && host.addresses().stream().allMatch(Inet6Address.class::isInstance);
     }
 
-    /// Erlang treats a hosts file that it cannot read as empty, and says nothing.
+    /// Warns if this user cannot read the hosts file, because Erlang silently treats such a file as
+    /// empty.
     private void checkAccess(Path dataDir) {
         Path hosts = dataDir.resolve(Inetrc.HOSTS_FILE_NAME);
         if (!Files.notExists(hosts) && !Files.isReadable(hosts)) {
@@ -211,7 +215,8 @@ public final class EnvCommand implements Command {
         }
     }
 
-    /// Only a warning, because a peer under its own user is ordinary.
+    /// Warns if another user controls the data directory. This is not an error, because peers
+    /// commonly run as a dedicated user.
     private void checkOwner(Path dataDir) throws IOException {
         Optional<String> doubt = DirectoryTrust.doubt(dataDir);
         if (doubt.isPresent()) {
@@ -227,15 +232,17 @@ public final class EnvCommand implements Command {
         peer.terminal().out().println("export " + name + "=" + quoted(value));
     }
 
-    /// Uses one pair of quotes, because systemd does not join quoted parts as a shell does.
+    /// Quotes a value for both sh and systemd. It uses a single pair of quotes, because systemd
+    /// does not concatenate quoted parts as a shell does.
     private static String quoted(String value) {
         return value.contains("'")
                 ? '"' + value.replaceAll("[\"\\\\$`]", "\\\\$0") + '"'
                 : "'" + value + "'";
     }
 
-    /// Whether `ERL_INETRC` names a file from an earlier call that has since been deleted: a copy,
-    /// the peer's inetrc, or that of an earlier peer with its whole data directory.
+    /// Whether `ERL_INETRC` names a file from an earlier `epmesh env` that has since been deleted.
+    /// That may be a per-user copy, this peer's inetrc, or an inetrc whose whole data directory is
+    /// gone.
     private boolean namesLostFile(Path dataDir) {
         Path file = Path.of(environment().getOrDefault(INETRC, ""));
         Path directory = file.resolveSibling("");
@@ -272,7 +279,8 @@ public final class EnvCommand implements Command {
         }
         try {
             String own = Inetrc.ownPart(new ResolverFile(file).read());
-            // Otherwise the file would be damaged, or copied to one that every user may read.
+            // Reject secrets and other kinds of file: --extend would damage them, and a copy could
+            // be read by all users.
             if (Secrets.mayBeSecret(own) || !Inetrc.isInetrc(own)) {
                 throw new ConfigurationException(
                         ("%s: %s is not an inetrc, and was left as it is (expected: settings of"
@@ -350,8 +358,9 @@ public final class EnvCommand implements Command {
         }
     }
 
-    /// An older peer writes no hosts file, so only its own inetrc gives nodes its host names. The
-    /// path stays valid after an upgrade.
+    /// Whether the inetrc comes from a peer version that writes no hosts file. Nodes must then use
+    /// that inetrc, because only it gives them the mesh's host names. Its path stays valid after an
+    /// upgrade.
     private static boolean isWrittenByOlderPeer(Path inetrc, String wanted) {
         return Inetrc.ownPart(wanted).isEmpty()
                 && Files.isReadable(inetrc)

@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.UUID;
 
-/// The files that `env` writes for a user when the peer's inetrc is missing or does not fit.
+/// The inetrc files that `epmesh env` writes for a user when the peer's inetrc is missing or
+/// unsuitable.
 ///
-/// Shells name such a file for as long as they run. So it is kept in the user's state directory,
-/// which nobody empties, and a later call replaces it under the same name.
+/// A shell keeps the path in `ERL_INETRC` for as long as it runs. So the file goes into the user's
+/// state directory, which unlike the cache is not cleaned up, and later calls reuse the same file
+/// name.
 record InetrcCopies(Map<String, String> environment) {
     private static final String PLAIN = "inetrc-plain-";
     private static final String EXTENDED = "inetrc-extended-";
@@ -25,7 +27,7 @@ record InetrcCopies(Map<String, String> environment) {
         String name =
                 (own.isEmpty() ? PLAIN : EXTENDED)
                         + UUID.nameUUIDFromBytes((peer + own).getBytes(StandardCharsets.UTF_8));
-        // "epmesh" is the data directory of this user's peer.
+        // Not called "epmesh", because that is the default data directory of this user's peer.
         Path state = base("XDG_STATE_HOME", ".local/state").resolve("epmesh-env");
         Path cache = base("XDG_CACHE_HOME", ".cache").resolve("epmesh");
         try {
@@ -35,13 +37,15 @@ record InetrcCopies(Map<String, String> environment) {
         }
     }
 
-    /// A cache outside the home directory may have been chosen so that other users can read it.
+    /// Whether to prefer the cache because it is outside the home directory. The user may have
+    /// chosen it so that other users can read the file.
     private boolean isShared(Path cache) {
         return !environment.containsKey("XDG_STATE_HOME") && !cache.startsWith(home());
     }
 
-    /// Root may have a user's `HOME`. If it created the state directory there, that user's peer
-    /// could not create its data directory.
+    /// Whether another user owns the directory, or its nearest existing parent. Root may run with a
+    /// user's `HOME`. If root created the state directory there, that user's peer could not create
+    /// its data directory.
     private static boolean isOfAnotherUser(Path directory) throws IOException {
         Path parent = directory.getParent();
         if (parent != null && !Files.exists(directory)) {

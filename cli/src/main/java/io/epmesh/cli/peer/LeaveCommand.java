@@ -30,8 +30,8 @@ public final class LeaveCommand implements Command {
         return peer.write("left the mesh", LeaveCommand::leave);
     }
 
-    /// Waits until the peer has closed its port. An epmd that starts before then fails to bind, and
-    /// exits.
+    /// Asks the peer to leave, and waits until it has closed its port. An epmd that starts before
+    /// then fails to bind, and exits.
     private static WriteOutcome leave(MeshClient client) {
         WriteOutcome result = client.leave();
         if (result instanceof WriteOutcome.Done) {

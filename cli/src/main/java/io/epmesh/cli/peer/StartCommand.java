@@ -124,7 +124,8 @@ public final class StartCommand implements Command {
         try {
             int exit = starter.run(configuration);
             if (imports && exit == ExitCode.OK) {
-                // Root sees the port ranges of all nodes, which the service will not.
+                // Save a changed port-base now: import usually runs as root and sees the port
+                // ranges of all nodes, which the service's user cannot.
                 PortBase.saveMove(configuration);
             }
             return exit;
@@ -133,8 +134,8 @@ public final class StartCommand implements Command {
         }
     }
 
-    /// A peer listens on the same addresses as the epmd that it replaces, unless the operator sets
-    /// others.
+    /// Reads the settings, and adds the listen addresses of the epmd that this peer replaces.
+    /// Addresses that the operator has set take precedence.
     private Sources sources(HostFacts facts) throws ConfigurationException {
         Sources sources = Sources.read(flags, Optional.ofNullable(config), terminal.environment());
         Configuration given = Configuration.of(sources, facts);

@@ -7,6 +7,6 @@ import io.epmesh.node.config.Configuration;
 public interface Starter {
     /// Runs a peer until it stops, and returns the program's exit code.
     ///
-    /// @throws Exception on a bug; faults of the environment are logged, and give an exit code
+    /// @throws Exception on a bug; problems in the environment are logged, and give an exit code
     int run(Configuration configuration) throws Exception;
 }

@@ -74,8 +74,9 @@ public final class WaitCommand implements Command {
                                         .formatted(timeout, Syntax.TIME.expected())));
     }
 
-    /// Also waits for the hosts file, since the next command usually starts a node. A slow resolver
-    /// only delays the end: it does not make the command fail.
+    /// Polls the peer once. Readiness includes a complete hosts file, since the next command
+    /// usually starts a node. If only a slow resolver holds that file up, the command waits, but
+    /// succeeds at the timeout.
     private boolean isReady(Duration remaining) throws ConfigurationException {
         try (MeshClient client = peer.connect(remaining)) {
             Readiness readiness = readiness(client);

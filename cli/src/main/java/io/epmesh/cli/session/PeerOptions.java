@@ -86,7 +86,7 @@ public final class PeerOptions {
         return terminal.timing();
     }
 
-    /// The checks of `epmesh doctor`, with this command's limits of time.
+    /// The checks of `epmesh doctor`, with this command's timeouts.
     public Doctor doctor() {
         return new Doctor(timing().deadlines());
     }
@@ -110,7 +110,8 @@ public final class PeerOptions {
         }
     }
 
-    /// Prints a warning, unless another session of this command has brought the same.
+    /// Warns that the peer's data may be stale, unless this command has already printed the same
+    /// warning.
     public void warn(Staleness staleness) {
         if (warnings.add(staleness)) {
             terminal.error("warning: " + staleness.sentence());
@@ -208,7 +209,7 @@ public final class PeerOptions {
         return connect(timing().session());
     }
 
-    /// The same, with another timeout for the whole session.
+    /// Opens a read-only session, with the given timeout for the whole session.
     public MeshClient connect(Duration timeout) throws ConfigurationException, MeshClientException {
         return connect(sources(), timeout, "");
     }
@@ -247,11 +248,13 @@ public final class PeerOptions {
         } catch (MeshClientException noPeer) {
             return Optional.empty();
         }
-        values.replace(ConfigurationKey.EPMD_PORT, "0", String.valueOf(port())); // a free port
+        // 0 means "any free port", so substitute the port in use.
+        values.replace(ConfigurationKey.EPMD_PORT, "0", String.valueOf(port()));
         return Optional.of(Sources.read(values, Optional.empty(), Map.of()));
     }
 
-    /// The data directory by flags, variables and file, whatever a running peer says.
+    /// The data directory according to this command's flags, environment and configuration file. A
+    /// running peer is not asked.
     public Path dataDir(HostFacts host) throws ConfigurationException {
         return sources()
                 .value(ConfigurationKey.DATA_DIR, host.stateDir().toString(), Syntax.DIRECTORY);

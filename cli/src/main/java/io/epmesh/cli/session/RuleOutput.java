@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Prints the result of a new rule or a fix for people.
+/// Prints the result of `cut`, `slow`, `partition` or `fix` in human-readable form.
 final class RuleOutput {
     private static final Comparator<Remark> REMARK_ORDER =
             Comparator.comparing(Remark::kind)
@@ -48,8 +48,9 @@ final class RuleOutput {
         };
     }
 
-    /// A pair may only seem to have no cable because its source is unknown. Reconnecting does not
-    /// help then.
+    /// The advice for the result's warnings. A pair may be reported without a cable only because
+    /// the relay could not identify the calling node. Reconnecting would not help such a pair, so
+    /// it is not advised.
     private static Stream<String> advice(List<Remark> remarks, MeshClient peer) {
         List<Remark> unknown =
                 remarks.stream()
@@ -74,7 +75,8 @@ final class RuleOutput {
                         + " If the caller has the Erlang client, its own peer needs that instead.";
     }
 
-    /// Other peers announce only whether they have a relay, and not its mode.
+    /// Whether this peer has `relay = all`, and all other running peers have a relay. Their modes
+    /// cannot be checked, because peers do not announce them.
     private static boolean isRelaySetUp(MeshClient peer) {
         try {
             peer.extendDeadline();
@@ -93,8 +95,9 @@ final class RuleOutput {
                 + " A peer can tell nodes with TLS apart if each has its own user or systemd unit.";
     }
 
-    /// Only advice, because just the nodes can close their connection without harming others, and
-    /// Mnesia treats any disconnect as a partition. The operator must decide.
+    /// Tells the operator how to reconnect two nodes through a relay. epmesh does not force this:
+    /// only the nodes can close their connection without harming others, and Mnesia treats any
+    /// disconnect as a partition.
     private static String reconnectAdvice(Remark remark) {
         String one = Table.printable(remark.one());
         String other = Table.printable(remark.other());

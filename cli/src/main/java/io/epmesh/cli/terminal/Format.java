@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /// How results are written.
 public enum Format {
-    /// For people.
+    /// Human-readable text.
     TABLE,
     /// For programs, in the same JSON as the HTTP interface.
     JSON;

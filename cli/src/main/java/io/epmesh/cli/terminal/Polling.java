@@ -6,7 +6,8 @@ import java.time.Duration;
 public final class Polling {
     private static final Duration PAUSE = Duration.ofMillis(100);
 
-    /// Gives the last attempt time for an answer, so that the error can name a reason.
+    /// The minimum timeout of an attempt. It lets the last attempt get an answer, so that the error
+    /// can name a reason.
     private static final Duration LAST_ATTEMPT = Duration.ofSeconds(1);
 
     private final Timing timing;

@@ -3,7 +3,7 @@ package io.epmesh.cli.terminal;
 import java.io.PrintStream;
 import java.util.Map;
 
-/// The output, the environment and the time of a command.
+/// A command's output streams, environment variables, clock and timeouts.
 ///
 /// @param out results
 /// @param err errors, one sentence each

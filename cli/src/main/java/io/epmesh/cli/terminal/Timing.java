@@ -7,17 +7,18 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
-/// How a command waits. Tests hand in their own, so that no real clock decides them.
+/// A command's timeouts and clock. Tests inject their own, so that their results do not depend on
+/// real time.
 ///
-/// @param deadlines how long an answer may take
-/// @param nanoTime the clock by which a command polls
-/// @param sleep lets some nanoseconds of that clock pass
+/// @param deadlines the timeouts for requests
+/// @param nanoTime the clock for polling
+/// @param sleep waits for the given nanoseconds on that clock
 public record Timing(Deadlines deadlines, LongSupplier nanoTime, LongConsumer sleep) {
-    /// The limits of this process, and the system's clock.
+    /// This process's configured timeouts, and the system clock.
     public static final Timing REAL =
             new Timing(Deadlines.ofThisProcess(), System::nanoTime, LockSupport::parkNanos);
 
-    /// {@return how long to wait for something that normally gets `usual`}
+    /// {@return the effective timeout for an operation whose default timeout is `usual`}
     public Duration limit(Duration usual) {
         return deadlines.of(usual);
     }

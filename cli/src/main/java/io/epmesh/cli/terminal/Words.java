@@ -8,15 +8,17 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// The plain words that commands share with each other, and with the dashboard's `words.js`.
+/// Wording that several commands share. The dashboard's `words.js` uses the same wording.
 public final class Words {
-    /// The line that gives nodes the Erlang client. It ends a message, so that it can be pasted.
+    /// The shell command that makes nodes load the Erlang client. Put it at the end of a message,
+    /// so that it is easy to copy.
     public static final String CLIENT_LINE = "eval \"$(epmesh env --client)\"";
 
-    /// The advice wherever a caller needs the client.
+    /// The advice for a node that can be reached only with the Erlang client.
     public static final String USE_CLIENT = "start the calling nodes after: " + CLIENT_LINE;
 
-    /// Scripts read these terms, so listings keep them.
+    /// Explanations for the jargon in listings. The terms themselves cannot be replaced, because
+    /// scripts parse them.
     private static final Map<String, String> TERMS =
             Map.of(
                     "orphaned", "the peer of that host is not answering; its nodes may still run",
@@ -30,7 +32,8 @@ public final class Words {
 
     private Words() {}
 
-    /// Explains the terms among some words. It uses standard error, which scripts do not parse.
+    /// Prints an explanation for each known term in `words`. The output goes to standard error,
+    /// which scripts do not parse.
     public static void explain(Stream<String> words, Terminal terminal) {
         words.filter(TERMS::containsKey)
                 .distinct()

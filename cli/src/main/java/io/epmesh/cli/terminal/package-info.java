@@ -1,4 +1,4 @@
-/// Where a command prints, and how it waits.
+/// The output formatting, clock and timeouts of commands.
 @NullMarked
 package io.epmesh.cli.terminal;
 

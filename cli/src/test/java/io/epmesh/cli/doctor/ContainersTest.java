@@ -32,7 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The check of a host once overlooked namesakes, and treated containers as part of the host.
+/// The host check must report duplicate node names, and must not treat containers as part of the
+/// host's network.
 final class ContainersTest {
     private static final String BRIDGED = "172.17.0.2";
 

@@ -183,7 +183,8 @@ class HostCheckTest {
                 .satisfies(it -> assertThat(it.text()).endsWith("none does not exist yet"));
     }
 
-    /// The peer runs all the same, with a temporary identity, even if it could write there now.
+    /// A peer that could not use its directory at startup keeps a temporary identity, even if the
+    /// directory is writable now.
     @Test
     void run_peerThatDoesNotUseItsDirectory_isWrong() throws Exception {
         var _ = Identity.renew(directory, new Random(1), 1);

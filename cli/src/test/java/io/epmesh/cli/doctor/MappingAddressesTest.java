@@ -20,8 +20,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
-/// `doctor NODE` once printed a mapping's old address and its host's new one as ok, and blamed the
-/// port.
+/// If a mapped host has a new address, `doctor` must blame the outdated mapping and not the port.
 final class MappingAddressesTest {
     private static final List<PeerEntry> PEERS = List.of(peer(1), peer(2));
 

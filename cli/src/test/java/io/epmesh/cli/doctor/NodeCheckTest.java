@@ -188,7 +188,8 @@ class NodeCheckTest {
                 .containsExactly("distribution port: port 9100 of 192.0.2.2: Connection refused");
     }
 
-    /// It is registered over an open connection, so it runs: in another network or bound elsewhere.
+    /// The node's registration is live, so the node runs. It must be in another network, or bound
+    /// to another address.
     @Test
     void run_closedThoughRegisteredHere_saysThatItsNetworkIsAnother() {
         PeerEntry self = self();
@@ -236,7 +237,8 @@ class NodeCheckTest {
         assertThat(results()).last().asString().contains("net_kernel:allow/1");
     }
 
-    /// It is still registered, because its connection is open, but the node does not run.
+    /// A suspended node keeps its registration and its listening socket, but does not answer the
+    /// handshake.
     @Test
     void run_stoppedNode_isWrong() {
         inspector.handshakes.put(PORT, new HandshakeResult.Accepts());
@@ -445,7 +447,8 @@ class NodeCheckTest {
         assertThat(wrong()).isEmpty();
     }
 
-    /// {@return where the local peer then stands in for the epmd of h2}
+    /// Makes h2 resolve only in the mesh, to a loopback alias. Returns the address at which the
+    /// local peer answers EPMD requests for h2.
     private InetSocketAddress giveAnAlias() {
         InetSocketAddress alias = FakeInspector.at("127.200.0.1", 4369);
         inspector.hosts.remove("h2");

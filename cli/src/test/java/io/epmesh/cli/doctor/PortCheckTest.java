@@ -19,7 +19,8 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `PangTest` of the chaos tests has the same causes with real nodes.
+/// Tests the diagnosis of failed connections with fakes. `PangTest` in the chaos tests covers the
+/// same causes with real nodes.
 final class PortCheckTest {
     private static final InetSocketAddress PORT = FakeInspector.at("192.0.2.2", 9100);
     private static final HandshakeResult NODE =

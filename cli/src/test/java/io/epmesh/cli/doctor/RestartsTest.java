@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RestartsTest {
-    /// Only the relay of the other host knows it.
+    /// The expected explanation. Only the relay on h3 reports this reason.
     private static final String REASON =
             "c@h3 -> a@h1 would end: the caller connected without the Erlang client";
 

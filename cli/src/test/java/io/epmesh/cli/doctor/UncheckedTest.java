@@ -18,7 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/// The check of a host once reported what it could not find out as a fact, or not at all.
+/// The host check must report a step that it could not run as unchecked, instead of guessing or
+/// omitting it.
 final class UncheckedTest {
     private final FakeInspector inspector = new FakeInspector();
 

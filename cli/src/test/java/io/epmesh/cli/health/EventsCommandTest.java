@@ -59,7 +59,7 @@ class EventsCommandTest {
                                 + "\"kind\":\"registered\",\"node\":\"a@h1\",\"port\":\"40001\"}");
     }
 
-    /// Many times: the end of the server races with its last write.
+    /// Repeated because the server's shutdown races with its last write.
     @RepeatedTest(200)
     void events_followed_goOnUntilThePeerEnds() throws Exception {
         mesh.happens(Samples.REGISTERED);

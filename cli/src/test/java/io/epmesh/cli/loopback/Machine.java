@@ -41,7 +41,7 @@ final class Machine implements AutoCloseable {
             return Files.readString(log);
         }
 
-        /// As `kill -9` does.
+        /// Kills the process with SIGKILL, and waits for it to exit.
         void kill() {
             process.destroyForcibly().onExit().join();
         }

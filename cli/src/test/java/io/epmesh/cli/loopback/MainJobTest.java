@@ -54,7 +54,8 @@ final class MainJobTest {
             Peer h2 = Peer.start(machine, "h2", h1.join());
             Peer h3 = Peer.start(machine, "h3", h1.join());
             Node c = new Node(machine, "", "c@h9 -erl_epmd_port 0");
-            // Only Linux has the loopback addresses that an ordinary node needs for this.
+            // A node without the client reaches h9 through a loopback alias, which only Linux has
+            // by default.
             Node ordinary =
                     new Node(machine, h2.env(OS.LINUX.isCurrentOs() ? "" : "--client"), "a@h2");
             Node withClient = new Node(machine, h3.env("--client"), "b@h3");

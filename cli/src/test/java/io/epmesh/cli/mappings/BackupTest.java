@@ -26,8 +26,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// An export once had only the address at which its host saw a mapping. Its import pinned the
-/// former address of a host that had moved, and took h2's `localhost` for that of h1.
+/// Imported mappings must keep following a host whose address changes, and `localhost` in an export
+/// must keep meaning the exporting host.
 ///
 /// Mappings are added and exported on h2, and imported on h1.
 class BackupTest {

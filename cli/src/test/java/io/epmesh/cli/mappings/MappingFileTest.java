@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Lists as people keep them.
+/// Parses the formats in which people keep lists of nodes by hand or in spreadsheets.
 class MappingFileTest {
     private static final FullName NODE = FullName.parse("app@db1");
 

@@ -49,7 +49,8 @@ final class ShellCommandTest {
     private final AtomicInteger digests = new AtomicInteger();
     private final Map<String, String> environment = new HashMap<>();
 
-    /// A new one for each test: after five requests, a peer gives its status only every 2 s.
+    /// Starts a new peer for each test, because after five status requests a peer answers only one
+    /// every 2 s.
     @BeforeEach
     void start() throws Exception {
         peer = RunningPeer.start(directory, Map.of());
@@ -173,7 +174,8 @@ final class ShellCommandTest {
         }
     }
 
-    /// Reads until the client disconnects. Proves that it has the cookie if the client asks.
+    /// Counts the client's cookie digests until it disconnects, and acknowledges each as a node
+    /// with the same cookie would.
     private void countDigests(Socket client) throws IOException {
         StringBuilder received = new StringBuilder();
         for (int next; (next = client.getInputStream().read()) >= 0; ) {

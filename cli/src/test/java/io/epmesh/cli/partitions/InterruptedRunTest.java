@@ -14,7 +14,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/// After SIGTERM to `bin/verify`, the peers and nodes of its tests used to keep running.
+/// SIGTERM to `bin/verify` must also end the peers and nodes that its tests have started.
 @Tag("integration")
 @EnabledOnOs(OS.LINUX)
 final class InterruptedRunTest {
@@ -64,7 +64,8 @@ final class InterruptedRunTest {
                 .start();
     }
 
-    /// A killed process stays a zombie until its new parent asks for it.
+    /// Whether the process exists and is not a zombie. A killed process stays a zombie until its
+    /// new parent reaps it.
     private static boolean isRunning(String pid) {
         try {
             return !Files.readString(Path.of("/proc", pid, "stat")).contains(") Z ");

@@ -17,7 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// `epmesh run` as a package has it, and the examples of its page.
+/// Tests `epmesh run` in the layout of an installed package, and the examples of
+/// `docs/test-suites.md`.
 @Tag("integration")
 @Timeout(600)
 final class RunCommandTest {
@@ -87,7 +88,8 @@ final class RunCommandTest {
                 .doesNotContain("WRONG configuration", "port 0");
     }
 
-    /// Two network namespaces are the hosts. The other one is told the node's port in the relay.
+    /// Two network namespaces act as hosts. The remote host is given the relay's port for the node,
+    /// and must still be refused.
     @Test
     void relay_admitsOnlyThisHost() throws Exception {
         assumeTrue(
@@ -137,7 +139,7 @@ final class RunCommandTest {
     /// `cat` ends only when all processes have closed the pipe: command, detached child and peer.
     @ParameterizedTest
     @ValueSource(strings = {"TERM", "KILL"})
-    @Timeout(120) // before the child ends by itself
+    @Timeout(120) // shorter than the child's own timeout of 200 s
     void signal_reachesTheCommand_andNothingStays(String signal) throws Exception {
         String output =
                 shell(
@@ -151,7 +153,8 @@ final class RunCommandTest {
         assertThat(output.contains("trapped")).isEqualTo(signal.equals("TERM"));
     }
 
-    /// `setsid` takes the terminal away. Perl undoes what a caller in the background has ignored.
+    /// `setsid` detaches from the terminal. Perl restores SIGINT, which is ignored if the tests run
+    /// as a background job.
     @ParameterizedTest
     @CsvSource({"perl, INT", "'', TERM"})
     void interrupt_withoutGnuEnv_reachesTheCommand(String tool, String signal) throws Exception {
@@ -169,7 +172,7 @@ final class RunCommandTest {
         assertThat(shell(script)).endsWith(signal + "\n");
     }
 
-    /// The copy waits for as long as a busy machine needs.
+    /// Runs a copy of the example, with timeouts that are long enough for a busy machine.
     @Test
     void exUnitExample_byTheStepsOfTheCiJob_passes() throws Exception {
         assumeTrue(has("mix") && has("curl"), "needs Elixir and curl");
@@ -192,7 +195,8 @@ final class RunCommandTest {
         assertThat(shell("cd exunit; mix test --warnings-as-errors")).contains("3 excluded");
     }
 
-    /// The case that needs no short tick time.
+    /// Runs only the example's `slow_network` group, which works with a long `net_ticktime` and so
+    /// tolerates a busy machine.
     @Test
     void commonTestExample_slowsALink() throws Exception {
         assumeTrue(has("rebar3"), "needs rebar3");
@@ -208,7 +212,8 @@ final class RunCommandTest {
         assertThat(output).contains("All 1 tests passed");
     }
 
-    /// A node that stalls for the tick time of 4 s loses its connections without any cut.
+    /// Needs an idle machine: a node that stalls for the tick time of 4 s loses its connections
+    /// without any cut.
     @Tag("timing")
     @Test
     void commonTestExample_passes() throws Exception {

@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The steps of an ordinary node before it connects: it resolves the host part, and asks the epmd
-/// at that address. `doctor`, `shell` and `add-node` put them into words. An epmd is asked only
-/// once, since a silent one takes seconds. Not thread-safe.
+/// Repeats what a standard Erlang node does before it connects: resolve the host part, and ask the
+/// epmd at that address. `doctor`, `shell` and `add-node` report the results. Each epmd is asked
+/// only once, because an unresponsive one takes seconds. Not thread-safe.
 public final class EpmdResolution {
-    /// Each call takes a few seconds at most.
+    /// The network operations that the resolution needs. Each call takes a few seconds at most.
     public interface Probes {
         /// Resolves a host name or an address literal; empty if it is not known. Thread-safe.
         List<InetAddress> resolve(String host);
@@ -27,14 +27,14 @@ public final class EpmdResolution {
     private final Probes probes;
     private final Map<InetAddress, EpmdResult.OfLookup> lookups = new HashMap<>();
 
-    /// @param epmdPort the same on all hosts
+    /// @param epmdPort the EPMD port, which is the same on all hosts
     public EpmdResolution(FullName node, int epmdPort, Probes probes) {
         this.node = node;
         this.epmdPort = epmdPort;
         this.probes = probes;
     }
 
-    /// The addresses of the host part, without the mesh.
+    /// The addresses of the node's host part, according to the system's resolver.
     public List<InetAddress> hosts() {
         return probes.resolve(node.host());
     }
@@ -44,20 +44,22 @@ public final class EpmdResolution {
                 host, _ -> probes.port(new InetSocketAddress(host, epmdPort), node.name()));
     }
 
-    /// Where the epmd of a host sends an ordinary node.
+    /// The node's address and port according to the epmd at `host`; empty if the lookup fails.
     public Optional<InetSocketAddress> byEpmd(InetAddress host) {
         return lookup(host) instanceof EpmdResult.Found(_, var info)
                 ? Optional.of(new InetSocketAddress(host, info.port()))
                 : Optional.empty();
     }
 
-    /// False once an epmd has said so.
+    /// Whether the node is assumed to be an Erlang VM. False once a lookup has returned another
+    /// type, such as a C node.
     public boolean isBeam() {
         return lookups.values().stream()
                 .noneMatch(it -> it instanceof EpmdResult.Found(_, var info) && !info.isBeam());
     }
 
-    /// Whether some epmd was asked, and none has answered. For a node that was not found.
+    /// Whether at least one epmd was asked, and none answered. Valid only if no lookup has found
+    /// the node.
     public boolean foundNoEpmd() {
         return !lookups.isEmpty() && !lookups.containsValue(new EpmdResult.NotFound());
     }

@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Optional;
 
 /// The checks' access to the network and the system, which tests replace. Each call takes a few
-/// seconds at most. Failure reasons are the system's messages, without the address. Questions to
-/// the peer throw [QueryException] if they get no answer.
+/// seconds at most. Failure reasons are the system's messages, without the address. Requests to the
+/// peer throw [QueryException] if they get no answer.
 public interface Inspector extends EpmdResolution.Probes {
     /// Identifies the program at a port of this host.
     PortOccupant atPort(int port);
@@ -65,13 +65,14 @@ public interface Inspector extends EpmdResolution.Probes {
     /// Asks the peer at a port of this host for its names.
     List<NodeEntry> nodes(int port, Scope scope);
 
-    /// Finds out what a node speaks, without a certificate and without a line in its log.
+    /// Detects whether a node uses TLS. The probe needs no certificate, and leaves no line in the
+    /// node's log.
     Transport transport(InetSocketAddress node);
 
     /// Whether the node at a port of this host is known to run a release without `ssl`.
     boolean lacksSsl(int port);
 
-    /// Why this host has no native TLS; empty if it has.
+    /// Why the native TLS library cannot be loaded on this host; empty if it can.
     Optional<String> withoutNativeTls();
 
     /// Asks an epmd for its names.

@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /// What answers at an EPMD port of this host.
 public sealed interface PortOccupant {
-    /// A running peer. `peers` includes the peer itself, and is sorted for people.
+    /// A running peer. `peers` includes the peer itself, and is sorted for display.
     record Peer(List<Setting> settings, List<PeerEntry> peers, Status status)
             implements PortOccupant {
         public Peer {
@@ -19,7 +19,7 @@ public sealed interface PortOccupant {
             peers = NaturalOrder.peers(peers);
         }
 
-        /// Its name server; empty if it has none.
+        /// The address of the peer's DNS server; empty if it has none.
         public Optional<InetSocketAddress> dns() {
             return Syntax.LOOPBACK_PORT
                     .reader()
@@ -43,7 +43,8 @@ public sealed interface PortOccupant {
     ///   systemd
     record Epmd(int names, Optional<String> builtInto) implements PortOccupant {}
 
-    /// Answers EPMD requests but no session, so it may be an overloaded peer.
+    /// A program that answers EPMD requests, but with which a mesh-protocol session failed. It may
+    /// be an overloaded peer.
     ///
     /// @param reason why the session failed, a sentence
     record Unidentified(String reason) implements PortOccupant {}

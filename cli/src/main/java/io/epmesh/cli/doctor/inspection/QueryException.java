@@ -1,11 +1,11 @@
 package io.epmesh.cli.doctor.inspection;
 
-/// The peer or its name server did not answer a question of a check. `CheckResults.attempt` reports
-/// it, so that no check mistakes the failure for an answer.
+/// Thrown if the peer or its DNS server does not answer a check's request. `CheckResults.attempt`
+/// reports the step as not checked, so that the failure is not mistaken for an empty answer.
 public final class QueryException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /// @param reason a clause
+    /// @param reason what failed, worded to fit into a longer sentence
     public QueryException(String reason) {
         super(reason);
     }

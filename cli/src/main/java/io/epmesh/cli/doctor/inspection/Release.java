@@ -16,9 +16,9 @@ import java.util.Optional;
 record Release(Path process) {
     private static final int MAX_BOOT_BYTES = 16 << 20;
 
-    /// Whether the node could not load the distribution over TLS; false if we cannot tell. In
-    /// embedded mode only the modules of the boot script exist. Otherwise those of the runtime's
-    /// own libraries do too.
+    /// Whether the node's release lacks the modules for TLS distribution; false if unknown. In
+    /// embedded mode only the boot script's modules are available. In interactive mode the
+    /// runtime's `lib` directory counts too.
     boolean lacksSsl() {
         return CommandLine.read(process).filter(this::lacksSsl).isPresent();
     }

@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 final class ServedPorts {
     private ServedPorts() {}
 
-    /// The ports in a data directory, and in that of the process that has the gossip port.
+    /// The EPMD ports saved in `dataDir`, and in the data directory of the process that listens on
+    /// `gossipPort`.
     static List<Integer> find(Path dataDir, int gossipPort) {
         Stream<Path> ofHolders =
                 SocketHolders.listeningAt(gossipPort).stream()
@@ -24,7 +25,7 @@ final class ServedPorts {
                 .toList();
     }
 
-    /// A peer keeps the file `lock` in its data directory open.
+    /// Finds a peer's data directory among its open files: a peer keeps the file `lock` there open.
     private static List<Path> dataDirs(long process) {
         try (Stream<Path> descriptors = Files.list(Path.of("/proc/%d/fd".formatted(process)))) {
             return descriptors

@@ -49,7 +49,8 @@ public final class SystemInspector implements Inspector, AutoCloseable {
     private static final InetAddress LOOPBACK = OwnAddresses.loopback();
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /// As long as a calling node waits, by the default of `net_setuptime`.
+    /// The default of Erlang's `net_setuptime`, which is how long a real node waits for a
+    /// handshake.
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(7);
 
     /// A peer rejects a key within a round trip, so no alert within this time means it accepted the
@@ -82,7 +83,7 @@ public final class SystemInspector implements Inspector, AutoCloseable {
             return new SystemInspector(
                     Optional.of(new TlsFiles(dataDir).read().forClient()), deadlines);
         } catch (IOException noCertificate) {
-            // Most hosts have none. It only matters for a node with TLS, and is reported then.
+            // Most hosts have no node certificate. Its absence is reported only if a node uses TLS.
             return new SystemInspector(deadlines);
         }
     }
@@ -241,7 +242,8 @@ public final class SystemInspector implements Inspector, AutoCloseable {
 
     @Override
     public KeyResult checkKey(InetSocketAddress gossip, Optional<Path> keyFile) {
-        // The first handshake loads TLS. On a busy machine that takes longer than a peer waits.
+        // Retry once: the first handshake loads the TLS classes, which on a busy machine can exceed
+        // the peer's handshake timeout.
         KeyResult first = connectAndCheckKey(gossip, keyFile);
         return first == KeyResult.SILENT && keyFile.isPresent()
                 ? connectAndCheckKey(gossip, keyFile)

@@ -1,4 +1,4 @@
-/// How the checks learn facts about the host, its network and its peer. Nothing here judges.
+/// Collects facts about the host, its network and its peer. The checks of `doctor` evaluate them.
 @NullMarked
 package io.epmesh.cli.doctor.inspection;
 

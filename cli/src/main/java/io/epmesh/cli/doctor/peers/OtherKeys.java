@@ -9,21 +9,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The hosts that this host's peer has seen with another key. It knows them even if `doctor` cannot
-/// read the key, and even if they never were in the mesh.
+/// Reports the hosts that this host's peer has seen using a different mesh key. The peer knows them
+/// even if `doctor` cannot read the key, and even if they never were in the mesh.
 final class OtherKeys {
     static final String ADVICE =
             "copy one key file to all hosts; a running peer reads it within seconds";
 
     private OtherKeys() {}
 
-    /// Whether the key is why a member is down.
+    /// Whether `peer` is down and its host was seen using a different key.
     static boolean has(PeerEntry peer, Status status) {
         return peer.state() == PeerEntry.State.ORPHANED
                 && host(peer).filter(status.network().otherKeys()::contains).isPresent();
     }
 
-    /// Only a note, since any host can call with any key.
+    /// Reports non-members that use a different key. This is only a note, because any host can
+    /// connect with any key.
     static void ofStrangers(List<PeerEntry> members, Status status, CheckResults results) {
         List<String> strangers = new ArrayList<>(status.network().otherKeys());
         members.forEach(it -> host(it).ifPresent(strangers::remove));

@@ -30,7 +30,8 @@ import java.util.stream.Stream;
 
 /// Checks whether this host's peer can join, reach and agree with the others. Not thread-safe.
 public final class PeerCheck {
-    /// Clocks that follow a time server differ by much less.
+    /// The largest accepted difference between clocks. Clocks that follow a time server differ by
+    /// much less.
     private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(1);
 
     private final Configuration configuration;
@@ -46,7 +47,7 @@ public final class PeerCheck {
     /// Checks whether the peers in `join` would accept this one.
     public void seeds() {
         if (!configuration.gossip().dialsPeers()) {
-            return; // the peer reports what its stack finds
+            return; // the JGroups stack does the discovery, and the peer reports its problems
         }
         Optional<Path> key = configuration.gossip().keyFile().filter(Files::isReadable);
         for (JoinTarget target : configuration.gossip().join()) {
@@ -79,7 +80,8 @@ public final class PeerCheck {
         }
         InetSocketAddress gossip = new InetSocketAddress(remote.get(), port);
         KeyResult answer = inspector.checkKey(gossip, key);
-        // With a key, silence may come from a node that has this port.
+        // Try the alternative port if the first is unreachable or ignores the TLS handshake. In the
+        // latter case an Erlang node may be using the first port.
         if (otherPort.isPresent()
                 && (answer == KeyResult.UNREACHABLE
                         || (answer == KeyResult.SILENT && key.isPresent()))) {
@@ -93,7 +95,8 @@ public final class PeerCheck {
         report(step, gossip, answer, key);
     }
 
-    /// If this peer is bound to loopback, another one may have the same port at another address.
+    /// Whether the address and port belong to this peer. If this peer is bound to loopback, a
+    /// second peer may use the same port at another local address.
     private boolean isSelf(InetAddress address, int port) {
         Configuration.Gossip own = configuration.gossip();
         boolean staysOnLoopback = own.address().isLoopbackAddress() && !awaitsAddress();
@@ -201,7 +204,8 @@ public final class PeerCheck {
         }
     }
 
-    /// All at once, since each peer behind a firewall takes seconds.
+    /// Connects to all other peers in parallel, because each peer behind a firewall takes seconds
+    /// to time out.
     private void checkReachable(
             List<PeerEntry> others, List<InetSocketAddress> own, Status status) {
         List<CompletableFuture<Optional<String>>> failures =
@@ -232,8 +236,9 @@ public final class PeerCheck {
                 .toList();
     }
 
-    /// Returns why another peer cannot be reached. Containers on different hosts often have the
-    /// same address, and a connection to it says nothing about the other one.
+    /// Returns why another peer cannot be reached, if it cannot. Containers on different hosts
+    /// often have the same address. That counts as a failure, because the connection would only
+    /// reach this peer.
     private Optional<String> connect(InetSocketAddress other, List<InetSocketAddress> own) {
         return own.contains(other)
                 ? Optional.of("that address leads to this peer itself")
@@ -259,7 +264,7 @@ public final class PeerCheck {
         }
     }
 
-    /// @param failure why its gossip port cannot be reached
+    /// @param failure why the gossip port of `other` cannot be reached; empty if it can
     private void checkReachable(PeerEntry other, Optional<String> failure, Status status) {
         String host = other.hosts().isEmpty() ? other.id() : other.hosts().getFirst();
         String step = "peer " + host;
@@ -334,7 +339,8 @@ public final class PeerCheck {
                 .ifPresent(it -> checkAdvertised("gossip-advertise", "this host's peer", it));
     }
 
-    /// A peer in a container need not publish its EPMD port, since other relays do not use it.
+    /// Checks the EPMD port at the relay's address. A closed port is only a note: a peer in a
+    /// container need not publish it, since other relays do not use it.
     private void checkEpmdNextToRelay(InetSocketAddress at) {
         if (!inspector.isOwn(at.getAddress()) && inspector.connect(at).isPresent()) {
             results.note(
@@ -345,7 +351,8 @@ public final class PeerCheck {
         }
     }
 
-    /// Behind NAT, a foreign address may be correct, so it is only wrong if it does not answer.
+    /// Reports an advertised address that is not local and does not answer. A non-local address
+    /// alone is not an error, because the host may be behind NAT.
     private void checkAdvertised(String step, String subject, InetSocketAddress at) {
         Optional<String> failure =
                 inspector.isOwn(at.getAddress()) ? Optional.empty() : inspector.connect(at);
@@ -418,7 +425,8 @@ public final class PeerCheck {
         }
     }
 
-    /// If peers that did not know of each other mapped the same node, the later clock wins.
+    /// Reports clock skew between peers. Skew matters because the later timestamp wins if two peers
+    /// map the same node concurrently.
     private void clocks(Status status) {
         List<PeerRef> others =
                 status.groups().stream()

@@ -20,9 +20,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Finds host names that lead ordinary nodes into another network than the one in which nodes with
-/// the client connect: the names of peers, and the host parts of their nodes. This host's nodes are
-/// left out, because the client reaches them where they listen.
+/// Finds host names that the system resolves to a different address than the one that epmesh's
+/// Erlang client dials. Nodes with and without the client may then use different networks. The
+/// check covers the names of other peers, and the host parts of their nodes. Local nodes are left
+/// out, because the client reaches them where they listen.
 record PeerNetworks(int epmdPort, Inspector inspector, CheckResults results) {
     private static final String STEP = "network";
     private static final int THREADS = 16;
@@ -86,7 +87,8 @@ record PeerNetworks(int epmdPort, Inspector inspector, CheckResults results) {
         }
     }
 
-    /// Of a peer's own names, one is enough.
+    /// Describes the mismatches for a peer's nodes, and at most one mismatch for the peer's own
+    /// host names.
     private List<String> mismatches(PeerEntry peer, List<NodeEntry> nodes) {
         Optional<String> ofPeer =
                 peer.hosts().stream()

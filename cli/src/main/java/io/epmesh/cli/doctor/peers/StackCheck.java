@@ -100,7 +100,7 @@ final class StackCheck {
 
     void alone() {
         if (!peer.status().joinProblems().isEmpty()) {
-            return; // they are the reason
+            return; // the join problems already explain why the peer is alone
         }
         results.wrong(
                 "peers",

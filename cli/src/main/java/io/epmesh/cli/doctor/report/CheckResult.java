@@ -1,13 +1,14 @@
 package io.epmesh.cli.doctor.report;
 
-/// The result of one step of a check: well, wrong, or not checked.
+/// The result of one step of a check: passed, failed, or not checked.
 ///
 /// @param step what was checked, in a word or two
-/// @param isOk false makes the command fail: for a mistake, and for a check that should have worked
-/// @param isChecked false if the step says nothing about whether its subject works
-/// @param text what was found, or why nothing was, as a clause
+/// @param isOk false makes the command fail: the step found a problem, or unexpectedly could not
+///   run
+/// @param isChecked false if the step was skipped or could not run
+/// @param text what was found, or why the step did not run, as a clause
 /// @param advice what to fix or improve; empty if there is nothing to do
-/// @param isHardening whether the advice only makes something safer that works
+/// @param isHardening whether the advice only improves the security of a working setup
 public record CheckResult(
         String step,
         boolean isOk,

@@ -26,17 +26,18 @@ public final class CheckResults {
         add(new CheckResult(step, true, true, text, advice, true));
     }
 
-    /// Records a step that cannot be checked from here, which is no mistake.
+    /// Records a step that cannot be checked from here. This does not fail the command.
     public void skipped(String step, String text, String advice) {
         add(new CheckResult(step, true, false, text, advice));
     }
 
-    /// Records a check that should have been possible.
+    /// Records a step that unexpectedly could not be checked. This fails the command.
     public void failed(String step, String text, String advice) {
         add(CheckResult.failed(step, text, advice));
     }
 
-    /// Runs a check up to its first question that gets no answer.
+    /// Runs a check. If one of its requests gets no answer, the check ends and is recorded as
+    /// failed.
     public void attempt(String step, Runnable check) {
         try {
             check.run();

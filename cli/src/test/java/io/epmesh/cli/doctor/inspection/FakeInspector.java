@@ -26,7 +26,8 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/// Inspector that a test sets up. All else is unknown and cannot be reached.
+/// An inspector whose answers a test sets up. Hosts and ports that are not set up are unknown or
+/// unreachable.
 public final class FakeInspector implements Inspector {
     public PortOccupant atPort = new PortOccupant.Nothing("Connection refused");
     public final Map<String, NodeEntry> nodes = new HashMap<>();

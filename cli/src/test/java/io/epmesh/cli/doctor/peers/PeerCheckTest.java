@@ -28,7 +28,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class PeerCheckTest {
-    /// Docker gives the first container of each host this address, and none has its host's address.
+    /// The address that Docker gives the first container on every host. The host's own address is
+    /// not local in a container.
     private static final String INNER = "172.17.0.2";
 
     private static final String OUTER = "192.0.2.1";
