@@ -20,7 +20,7 @@ class BugExitCodeTest {
     private final PrintStream stream = new PrintStream(said, true, UTF_8);
 
     @Test
-    void exceptionInTheCommand_is70() {
+    void exceptionInTheCommand_exitsWith70() {
         Starter starter =
                 _ -> {
                     throw new IllegalStateException("broken");
@@ -30,7 +30,7 @@ class BugExitCodeTest {
     }
 
     @Test
-    void errorInTheCommand_is70() {
+    void errorInTheCommand_exitsWith70() {
         Starter starter =
                 _ -> {
                     throw new NoClassDefFoundError("Missing");
@@ -40,7 +40,7 @@ class BugExitCodeTest {
     }
 
     @Test
-    void bugInThePeerThatIsAsked_is70() {
+    void bugInThePeer_exitsWith70() {
         FakeMesh mesh = new FakeMesh();
         mesh.status = CompletableFuture.failedFuture(new IllegalStateException("broken"));
         try (SessionServer server = new SessionServer(mesh, List.of())) {

@@ -73,7 +73,7 @@ class EpmeshTest {
     }
 
     @Test
-    void names_matchAndScope_choose() {
+    void names_matchAndScope_filterTheList() {
         assertThat(run("names", "--match", "b*", "--format", "json")).isZero();
         assertThat(out()).startsWith("{\"names\":[{\"node\":\"b@h2\"").endsWith("}]}\n");
         assertThat(run("names", "--scope=local")).isZero();
@@ -83,7 +83,7 @@ class EpmeshTest {
     }
 
     @Test
-    void lookup_foundAndNot() {
+    void lookup_knownOrUnknownNode_exitsWith0Or1() {
         assertThat(run("lookup", "a@h1", "--format=json")).isZero();
         assertThat(out()).startsWith("{\"node\":\"a@h1\"").endsWith("}\n");
         assertThat(run("lookup", "a")).isZero();
@@ -109,7 +109,7 @@ class EpmeshTest {
     }
 
     @Test
-    void writes_wherePeerHasAnOperator_needItsFile_readsDoNot() throws Exception {
+    void operatorToken_isRequiredForWritesButNotForReads() throws Exception {
         Path file = directory.resolve("operator");
         Files.writeString(file, "0123456789abcdef");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
@@ -180,7 +180,7 @@ class EpmeshTest {
     }
 
     @Test
-    void cut_tellsWhatItDoesNotDo_andExitsWithNo() {
+    void cut_partlyEffective_warnsAndExitsWith1() {
         assertThat(run("cut", "a@h1,h3", "*@h2")).isEqualTo(1);
         assertThat(out())
                 .isEqualTo(
@@ -243,7 +243,7 @@ class EpmeshTest {
                 "partition a@h1 ,",
                 "fix --all a@h1 b@h2",
             })
-    void rules_badUsage_isSaidBeforeAnyPeerIsAsked(String line) {
+    void rules_badUsage_failsWithoutWriting(String line) {
         assertThat(run(line.split(" "))).isEqualTo(2);
         assertThat(err()).startsWith("epmesh: ").hasLineCount(1);
         assertThat(mesh.writes).isEmpty();
@@ -261,7 +261,7 @@ class EpmeshTest {
     }
 
     @Test
-    void partition_bridge_cutsOnlyItsEnds() {
+    void partition_overlappingGroups_cutsOnlyUnsharedNodes() {
         mesh.ruleResult = CompletableFuture.completedFuture(RuleResult.done(List.of()));
         run("partition", "a@h1,h2", "h2,c@h3", "--reset", "--for=100ms");
         assertThat(out()).startsWith("cut 1 pair for 100ms\n");
@@ -323,7 +323,7 @@ class EpmeshTest {
     }
 
     @Test
-    void peerNotThere_is3AndSaysWhere() {
+    void noPeer_exitsWith3AndNamesTheAddress() {
         int port = freePort();
         environment.remove("EPMESH_PEER");
         environment.put("ERL_EPMD_PORT", "" + port);
@@ -334,7 +334,7 @@ class EpmeshTest {
     }
 
     @Test
-    void somethingElseThere_is3AndSaysSo() throws Exception {
+    void otherProgramOnThePort_exitsWith3() throws Exception {
         try (ServerSocket other = new ServerSocket(0, 5, InetAddress.ofLiteral("127.0.0.1"))) {
             Thread thread =
                     Thread.ofPlatform()
@@ -382,7 +382,7 @@ class EpmeshTest {
                 "start --http | --http: no value (expected: ADDRESS:PORT); ",
                 "start --epmd-port 1 --epmd-port 2 | --epmd-port: given twice (expected: once); ",
             })
-    void badUsage_is2InOneSentenceAndAsksNobody(String line, String sentence) {
+    void badUsage_printsOneLineAndExitsWith2(String line, String sentence) {
         environment.put("EPMESH_PEER", "127.0.0.1:" + freePort());
 
         assertThat(run(line.split(" "))).isEqualTo(2);
@@ -393,7 +393,7 @@ class EpmeshTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"h:0", ":1", "h:70000", "[fe80::1%lo]", "a b", ""})
-    void badPeerVariable_is2(String peer) {
+    void badPeerVariable_exitsWith2(String peer) {
         environment.put("EPMESH_PEER", peer);
         assertThat(run("names")).isEqualTo(2);
         assertThat(err())
@@ -404,7 +404,7 @@ class EpmeshTest {
 
     /// The file is compared with the peer's settings. Other results are still reported.
     @Test
-    void doctor_fileThatIsNotInUse_isTold() throws Exception {
+    void doctor_configFileDiffersFromPeer_isReported() throws Exception {
         mesh.peers = List.of(); // otherwise doctor would dial the sample addresses
         mesh.mappings = List.of(); // doctor would dial these too
         Path file = Files.writeString(directory.resolve("epmesh.conf"), "http = 127.0.0.1:4399\n");
@@ -420,7 +420,7 @@ class EpmeshTest {
     }
 
     @Test
-    void operands_behindTheEndOfOptions_mayLookLikeOptions() {
+    void operands_afterDoubleDash_mayLookLikeOptions() {
         assertThat(run("lookup", "--format=json", "--", "-x@h1")).isEqualTo(1);
         assertThat(err()).isEqualTo("epmesh: node -x@h1 not found\n");
     }
@@ -454,7 +454,7 @@ class EpmeshTest {
     }
 
     @Test
-    void start_badConfiguration_is2AndStartsNothing() {
+    void start_badConfiguration_exitsWith2WithoutStarting() {
         assertThat(run("start", "--epmd-port", "x")).isEqualTo(2);
         assertThat(err())
                 .isEqualTo(

@@ -52,7 +52,7 @@ class HelpTest {
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
     @Test
-    void noCommand_listsTheCommands_andIs2() {
+    void noCommand_listsCommandsAndExitsWith2() {
         assertThat(run()).isEqualTo(2);
         assertThat(text(err)).contains("add-node", "status");
     }
@@ -85,7 +85,7 @@ class HelpTest {
     }
 
     @Test
-    void help_tellsWhatACommandTakes_inTwoColumns() {
+    void help_listsOptionsAndOperandsInTwoColumns() {
         assertThat(run("events", "--help")).isZero();
         assertThat(text(out))
                 .isEqualTo(
@@ -143,7 +143,7 @@ class HelpTest {
     }
 
     @Test
-    void help_thatSpeaksOfCables_saysWhatTheyAre() {
+    void help_mentionsCables_definesTheTerm() {
         for (String command : Stream.concat(Stream.of(""), commands()).toList()) {
             assertThat(run((command + " --help").strip().split(" ", -1))).isZero();
             if (text(out).contains("cable")) {

@@ -109,7 +109,7 @@ class LauncherTest {
                 "FILE:#_é;_epmd-port_=_PORT_#_a_port;;data-dir=/d#d;epmd-address=127.0.0.2",
                 "FILE:epmd-port=1;takeover=false --epmd-port=PORT",
             })
-    void start_plainConfiguration_hasThePeersSockets(String given) throws Exception {
+    void start_plainConfiguration_prebindsSockets(String given) throws Exception {
         try (Machine machine = start(given)) {
             assertThat(machine.sockets()).isEqualTo(wanted(given)).isNotEmpty();
         }
@@ -145,14 +145,14 @@ class LauncherTest {
                 "FILE:epmd-port=PORT;takeover=true",
                 "--config=/nonexistent --epmd-port=PORT",
             })
-    void start_anythingElse_isLeftToThePeer(String given) throws Exception {
+    void start_unusualConfiguration_prebindsNothing(String given) throws Exception {
         try (Machine machine = start(given)) {
             assertThat(machine.sockets()).isEmpty();
         }
     }
 
     @Test
-    void start_port_takesConnectionsUntilTheMachineEnds() throws Exception {
+    void start_preboundPort_staysOpenUntilTheJvmExits() throws Exception {
         InetAddress loopback = InetAddress.ofLiteral("127.0.0.1");
         int number = Integer.parseInt(port);
         try (Machine machine = start("--epmd-port=PORT")) {

@@ -49,7 +49,7 @@ class LinkedLauncherTest {
                 "LISTEN_PID=$$ LISTEN_FDS=1 exec bin/epmd -systemd",
                 "JAVA_HOME=$PWD/package/lib/runtime EPMESH_APP=. source/epmesh version"
             })
-    void launcher_throughALink_startsTheMachine(String command) throws Exception {
+    void launcher_throughASymlink_startsTheJvm(String command) throws Exception {
         Process shell =
                 new ProcessBuilder("sh", "-c", command)
                         .directory(directory.toFile())

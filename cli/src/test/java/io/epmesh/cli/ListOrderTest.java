@@ -53,7 +53,7 @@ class ListOrderTest {
     }
 
     @Test
-    void peersAndMappings() {
+    void peersAndMappings_useNaturalOrder() {
         mesh.peers = ofHosts(ListOrderTest::orphanedPeer);
         mesh.mappings = ofHosts(ListOrderTest::mapping);
         assertThat(output("peers")).containsSubsequence("h2", "h10");
@@ -68,7 +68,7 @@ class ListOrderTest {
     }
 
     @Test
-    void status_inEachPart() {
+    void status_allSections_useNaturalOrder() {
         Status.PeerRef measured = Samples.DIVERGED.groups().getLast().peers().getFirst();
         List<Status.PeerRef> peers =
                 ofHosts(host ->
@@ -89,7 +89,7 @@ class ListOrderTest {
     }
 
     @Test
-    void cables_inEachPart_andEachSideKeepsItsEffect() {
+    void cables_useNaturalOrder_andEachSideKeepsItsEffect() {
         mesh.cables =
                 new CableList(
                         List.of(stall("h10", "h3"), stall("h2", "h4")),
@@ -106,7 +106,7 @@ class ListOrderTest {
     }
 
     @Test
-    void remarksOfACut() {
+    void cut_warnings_useNaturalOrder() {
         mesh.ruleResult =
                 completedFuture(
                         RuleResult.done(ofHosts(it -> new Remark(Remark.Kind.SILENT, it, ""))));

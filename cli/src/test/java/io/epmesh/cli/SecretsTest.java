@@ -57,7 +57,7 @@ class SecretsTest {
     }
 
     @Test
-    void variable_inEachForm_isTheKey_andNoSettingShowsIt() throws IOException {
+    void keyVariable_anyEncoding_isReadAndNeverShown() throws IOException {
         for (String form :
                 List.of(
                         text,
@@ -90,7 +90,7 @@ class SecretsTest {
     }
 
     @Test
-    void key_inAnyOtherPlace_isRefusedAndNotRepeated() {
+    void key_inAnyOtherPlace_isRefusedAndNotEchoed() {
         for (String form : List.of(text, base64, text.lines().toList().get(1))) {
             for (ConfigurationKey key : ConfigurationKey.values()) {
                 start(Map.of(key.variable(), form));
@@ -105,13 +105,13 @@ class SecretsTest {
     }
 
     @Test
-    void keyFile_importedAsMappings_isNotRepeated() {
+    void keyFile_importedAsMappings_isNotEchoed() {
         assertThat(run("mappings", Map.of(), "import", file.toString())).isEqualTo(ExitCode.USAGE);
         assertHasNoKey(output.toString(UTF_8));
     }
 
     @Test
-    void secretFile_asConfiguration_isNotRepeated() throws IOException {
+    void secretFile_asConfiguration_isNotEchoed() throws IOException {
         for (String secret : SECRETS) {
             Files.writeString(file, secret + "\n");
             for (String command : List.of("start", "doctor", "env", "names")) {
@@ -123,7 +123,7 @@ class SecretsTest {
     }
 
     @Test
-    void secretFile_importedAsMappings_isNotRepeated() throws IOException {
+    void secretFile_importedAsMappings_isNotEchoed() throws IOException {
         for (String secret : SECRETS) {
             Files.writeString(file, secret + "\n");
             output.reset();
@@ -148,7 +148,7 @@ class SecretsTest {
     }
 
     @Test
-    void tokenOrPassword_inPlaceOfItsFile_isNotRepeated() {
+    void tokenOrPassword_inPlaceOfItsFile_isNotEchoed() {
         start(Map.of("EPMESH_OPERATOR_FILE", "/Zq81/xGk2+Lw09aTTb3Zq81="));
         start(Map.of("EPMESH_JOIN_PASSWORD_FILE", "Zq81"));
         assertThat(started).isEmpty();

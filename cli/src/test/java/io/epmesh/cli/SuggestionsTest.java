@@ -48,7 +48,7 @@ class SuggestionsTest {
                     start --data-directory d | '--data-dir'
                     start --log debug | '--log-level', '--log-file' or '--log-format'
                     """)
-    void typo_getsWhatWasMeant(String line, String meant) {
+    void typo_suggestsTheNearestMatch(String line, String meant) {
         assertThat(complaint(line)).contains(". Did you mean " + meant + "? See 'epmesh ");
     }
 
@@ -77,7 +77,7 @@ class SuggestionsTest {
                     -stop a | 'epmd -stop'
                     --format json names | Put the command first
                     """)
-    void habit_getsWhatToTypeInstead(String line, String advice) {
+    void commandOfAnotherTool_suggestsTheEquivalent(String line, String advice) {
         assertThat(complaint(line)).contains(advice).doesNotContain("Did you mean");
     }
 
@@ -89,7 +89,7 @@ class SuggestionsTest {
     }
 
     @Test
-    void valueOfAMisplacedOrMisspeltOption_isNotRepeated() {
+    void valueOfAMisplacedOrMisspeltOption_isNotEchoed() {
         assertThat(complaint("--operator-file=Zq81 leave")).doesNotContain("Zq81");
         assertThat(complaint("keys --token=Zq81")).doesNotContain("Zq81");
         assertThat(complaint("leave --operator-fiel=Zq81")).doesNotContain("Zq81");

@@ -30,7 +30,7 @@ record Callers(NodeWalk walk, Optional<InetSocketAddress> byEpmd, List<CheckResu
             return isUnchecked
                     ? UNKNOWN
                     : ("No node of this host can connect to %s until the lines"
-                                    + " with WRONG are mended.")
+                                    + " with WRONG are fixed.")
                             .formatted(walk.node);
         }
         String callers =

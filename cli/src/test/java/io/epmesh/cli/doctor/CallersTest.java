@@ -77,7 +77,7 @@ class CallersTest {
     }
 
     @Test
-    void slowPeer_isNoVerdict() {
+    void slowPeer_reportsCallersAsUnknown() {
         inspector.isSlow = true;
         assertThat(report().callers()).hasValue(Callers.UNKNOWN);
     }
@@ -89,7 +89,7 @@ class CallersTest {
         "10.0.0.2, 192.0.2.2, false, behind NAT",
         "192.0.2.2, 198.51.100.2, false, set advertise = 198.51.100.2"
     })
-    void hostBehindNat_isNoContainer(
+    void hostBehindNat_isNotReportedAsContainer(
             String advertise, String gossip, boolean isHere, String advice) {
         owner(advertise, gossip, isHere);
         inspector.handshakes.clear();

@@ -102,7 +102,7 @@ final class ContainersTest {
 
     @ParameterizedTest
     @CsvSource({"MAPPING,UP", "LIVE,ORPHANED"})
-    void rivalThatIsNotKnownToRun_isANote(Source source, State state) throws Exception {
+    void conflict_withMappingOrOrphan_isANote(Source source, State state) throws Exception {
         inspector.listed.put(
                 Scope.MESH,
                 List.of(

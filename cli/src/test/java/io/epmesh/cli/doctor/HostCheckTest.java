@@ -125,7 +125,7 @@ class HostCheckTest {
     }
 
     @Test
-    void run_portOfAnother_orOfNobody_isWrong() throws Exception {
+    void run_epmdPortTakenOrClosed_isWrong() throws Exception {
         inspector.atPort = new PortOccupant.OtherProgram();
         assertThat(wrong())
                 .extracting(CheckResult::text)
@@ -160,7 +160,7 @@ class HostCheckTest {
     }
 
     @Test
-    void run_gossipPortOfAnother_isWrong() throws Exception {
+    void run_gossipPortTaken_isWrong() throws Exception {
         inspector.holders.put(4370, "java (pid 17)");
         assertThat(wrong())
                 .extracting(CheckResult::text)
@@ -174,7 +174,7 @@ class HostCheckTest {
     }
 
     @Test
-    void run_dataDirectoryMissing_isNoFaultBeforeTheFirstStart() throws Exception {
+    void run_dataDirectoryMissingBeforeFirstStart_isANote() throws Exception {
         inspector.atPort = new PortOccupant.Nothing("Connection refused");
         flags.put(ConfigurationKey.DATA_DIR, directory.resolve("none").toString());
         assertThat(wrong()).extracting(CheckResult::step).containsExactly("epmd port");
@@ -236,7 +236,7 @@ class HostCheckTest {
     }
 
     @Test
-    void run_noKey_seedsAreReachedAndThatIsSaid() throws Exception {
+    void run_noKey_checksSeedsAndWarnsOfInsecureGossip() throws Exception {
         flags.put(ConfigurationKey.INSECURE_GOSSIP, "true");
         flags.put(ConfigurationKey.GOSSIP_ADDRESS, "192.0.2.1");
         flags.put(ConfigurationKey.JOIN, "h1,h2,h3,h4");
@@ -257,7 +257,7 @@ class HostCheckTest {
 
     /// The first host of a mesh in which all hosts have the same configuration.
     @Test
-    void run_joinOfItselfAlone_isOk() throws Exception {
+    void run_joinNamesOnlyThisHost_isOk() throws Exception {
         flags.put(ConfigurationKey.JOIN, "h1");
         flags.put(ConfigurationKey.GOSSIP_ADDRESS, "127.0.0.1");
         inspector.open.add(FakeInspector.at("192.0.2.1", 4370));
@@ -267,7 +267,7 @@ class HostCheckTest {
     }
 
     @Test
-    void run_noNativeTls_isSaidWhereThereIsAKey() throws Exception {
+    void run_noNativeTls_isReportedOnlyWithAKey() throws Exception {
         inspector.withoutNativeTls = Optional.of("musl");
         assertThat(results()).extracting(CheckResult::step).doesNotContain("encryption");
         Path file = directory.resolve("mesh.pem");
@@ -287,7 +287,7 @@ class HostCheckTest {
     }
 
     @Test
-    void run_openToTheWorld_advisesPeers() throws Exception {
+    void run_epmdAllowAny_advisesRestrictingToPeers() throws Exception {
         inspector.atPort = peer(self("192.0.2.1"), "any", true);
         assertThat(wrong()).as("a fresh installation").isEmpty();
         assertThat(advice())
@@ -296,7 +296,7 @@ class HostCheckTest {
     }
 
     @Test
-    void run_otherPeers_areReached() throws Exception {
+    void run_orphanedPeers_areWrong() throws Exception {
         inspector.open.add(FakeInspector.at("192.0.2.2", 4370));
         inspector.open.add(FakeInspector.at("192.0.2.4", 4370));
         inspector.atPort =
@@ -317,7 +317,7 @@ class HostCheckTest {
     }
 
     @Test
-    void run_othersAreToldLoopback_isWrong() throws Exception {
+    void run_advertisesLoopback_isWrong() throws Exception {
         inspector.own.add(InetAddress.ofLiteral("127.0.0.1"));
         inspector.open.add(FakeInspector.at("192.0.2.2", 4370));
         inspector.atPort =
@@ -332,7 +332,7 @@ class HostCheckTest {
 
     /// Behind NAT the address may be right. Then it can usually be reached from inside, too.
     @Test
-    void run_othersAreToldAnAddressOfNobody_isWrong() throws Exception {
+    void run_advertisesUnreachableAddress_isWrong() throws Exception {
         inspector.atPort = peer(self("192.0.2.8"), "peers", true);
         assertThat(wrong())
                 .extracting(CheckResult::step)
@@ -356,7 +356,7 @@ class HostCheckTest {
     }
 
     @Test
-    void run_clockThatIsSurelyOff_isWrong() throws Exception {
+    void run_clockSkewAboveLimit_isWrong() throws Exception {
         inspector.atPort = clocks(Duration.ofMillis(-2_500), Duration.ofMillis(30));
         assertThat(wrong())
                 .extracting(it -> it.step() + ": " + it.text())
@@ -367,14 +367,14 @@ class HostCheckTest {
     }
 
     @Test
-    void run_clockWithinWhatTheRoundTripCanTell_isOk() throws Exception {
+    void run_clockSkewWithinMeasurementError_isOk() throws Exception {
         inspector.atPort = clocks(Duration.ofMillis(1_100), Duration.ofMillis(300));
         assertThat(wrong()).isEmpty();
         assertThat(results()).extracting(CheckResult::step).contains("clocks");
     }
 
     @Test
-    void run_nodesOfOtherNetworksThatNobodyKnows_areNamed() throws Exception {
+    void run_unregisteredNodesInOtherNamespaces_areListed() throws Exception {
         inspector.elsewhere.add(new Namespaces.Node(17, "known"));
         inspector.nodes.put("known@c1", Samples.LIVE);
         assertThat(wrong()).isEmpty();
@@ -441,7 +441,7 @@ class HostCheckTest {
     }
 
     @Test
-    void run_peerThatTellsNoAddress_isLookedAtAllTheSame() throws Exception {
+    void run_peerWithInvalidAddress_doesNotStopOtherChecks() throws Exception {
         inspector.atPort =
                 peer(
                         List.of(

@@ -51,7 +51,7 @@ class HostFilesTest {
     @Tag("integration")
     @ParameterizedTest(name = "peer runs: {0}")
     @ValueSource(booleans = {false, true})
-    void run_keyOfRootAlone_isWrong(boolean runs) throws Exception {
+    void run_keyReadableOnlyByRoot_isWrong(boolean runs) throws Exception {
         assumeTrue("root".equals(System.getProperty("user.name")), "needs root, to chown");
         Optional<String> peer = Optional.of("0".repeat(32)).filter(_ -> runs);
         MeshKey.create(data.resolve("mesh.pem"));

@@ -49,7 +49,7 @@ final class MappingAddressesTest {
     }
 
     @Test
-    void ofMesh_nothingShowsAMove_isSilent() {
+    void ofMesh_noAddressChanged_reportsNothing() {
         resolves("db", "192.0.2.9");
         resolves("tunnel", "127.0.0.7");
         resolves("h2", "192.0.2.99");
@@ -96,7 +96,7 @@ final class MappingAddressesTest {
     }
 
     @Test
-    void ofNode_addressIsNotThatOfItsHost_andSilent_namesBoth() {
+    void ofNode_unreachableAddressOfOtherHost_suggestsRemapping() {
         map("a@h2", "192.0.2.9", "192.0.2.9", false);
 
         assertThat(ofNode("a@h2"))

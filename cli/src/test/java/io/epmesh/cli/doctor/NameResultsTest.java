@@ -44,7 +44,7 @@ class NameResultsTest {
     }
 
     @Test
-    void host_thatNobodyKnows_isNotBlamedOnTheVariable() {
+    void host_unknown_advisesCheckingTheSpelling() {
         assertThat(host("b@h2").advice()).contains("check its spelling");
     }
 

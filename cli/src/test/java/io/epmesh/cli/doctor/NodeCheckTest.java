@@ -135,7 +135,7 @@ class NodeCheckTest {
     }
 
     @Test
-    void run_noPeerHere_goesOnByEpmd() {
+    void run_noLocalPeer_fallsBackToEpmd() {
         inspector.atPort = new PortOccupant.Nothing("Connection refused");
         assertThat(wrong()).containsExactly("mesh: no peer answers on port 4369 of this host");
         assertThat(results()).last().extracting(CheckResult::step).isEqualTo("port by epmd");
@@ -161,20 +161,20 @@ class NodeCheckTest {
     }
 
     @Test
-    void run_orphaned_isSaid() {
+    void run_orphaned_isReported() {
         inspector.nodes.put("b@h2", entry(9100, NodeEntry.State.ORPHANED));
         assertThat(wrong())
                 .containsExactly("mesh: b@h2 is known, but the peer of its host is not answering");
     }
 
     @Test
-    void run_hostUnknown_isSaid() {
+    void run_hostUnknown_isReported() {
         inspector.hosts.remove("h2");
         assertThat(wrong()).containsExactly("host: 'h2' does not resolve on this host");
     }
 
     @Test
-    void run_epmdClosedOrHidden_isSaid() {
+    void run_epmdClosedOrIgnoringUs_isReported() {
         inspector.ports.clear();
         assertThat(wrong()).containsExactly("epmd: port 4369 of h2: Connection refused");
         inspector.ports.put(EPMD, new EpmdResult.Ignored());
@@ -182,7 +182,7 @@ class NodeCheckTest {
     }
 
     @Test
-    void run_distributionPortClosed_isSaid() {
+    void run_distributionPortClosed_isReported() {
         inspector.handshakes.clear();
         assertThat(wrong())
                 .containsExactly("distribution port: port 9100 of 192.0.2.2: Connection refused");
@@ -191,7 +191,7 @@ class NodeCheckTest {
     /// The node's registration is live, so the node runs. It must be in another network, or bound
     /// to another address.
     @Test
-    void run_closedThoughRegisteredHere_saysThatItsNetworkIsAnother() {
+    void run_localNodeWithClosedPort_suspectsAnotherNetwork() {
         PeerEntry self = self();
         inspector.atPort =
                 new PortOccupant.Peer(
@@ -214,7 +214,7 @@ class NodeCheckTest {
     }
 
     @Test
-    void run_anotherNodeThere_isSaid() {
+    void run_differentNodeOnThePort_isReported() {
         inspector.handshakes.put(
                 PORT, new HandshakeResult.Identified("c@h2", OptionalLong.empty()));
         assertThat(wrong()).containsExactly("distribution port: the node on port 9100 is c@h2");
@@ -269,7 +269,7 @@ class NodeCheckTest {
     }
 
     @Test
-    void run_hiddenOrOld_isTold() {
+    void run_hiddenOrOldNode_isReported() {
         inspector.nodes.put(
                 "b@h2",
                 entry(
@@ -285,7 +285,7 @@ class NodeCheckTest {
 
     /// Only the other peers have this name configured as a mesh host.
     @Test
-    void run_hostOfAnotherNodeLeadsHere_asksForMeshHost() {
+    void run_remoteHostResolvesToThisHost_isWrong() {
         inspector.own.add(EPMD.getAddress());
         inspector.ports.put(EPMD, new EpmdResult.NotFound());
         assertThat(wrong())
@@ -313,7 +313,7 @@ class NodeCheckTest {
     }
 
     @Test
-    void run_meshAndEpmdDiffer_isSaid() {
+    void run_meshAndEpmdDiffer_isReported() {
         inspector.nodes.put("b@h2", entry(9200, NodeEntry.State.ORPHANED));
         assertThat(wrong())
                 .containsExactly(
@@ -333,7 +333,7 @@ class NodeCheckTest {
     }
 
     @Test
-    void run_silenceBehindARelay_advisesToLookPastThePeer() {
+    void run_noAnswerThroughRelay_advisesCheckingCutsAndNodePort() {
         inspector.nodes.put("b@h2", entry(9200, NodeEntry.State.UP));
         inspector.handshakes.put(PORT, new HandshakeResult.Accepts());
         assertThat(results()).last().asString().contains("the node's own port", "cut");
@@ -400,7 +400,7 @@ class NodeCheckTest {
     }
 
     @Test
-    void run_aliasWhereThePeerDoesNotListen_namesTheKey() {
+    void run_peerNotListeningOnAlias_advisesEpmdAddress() {
         map();
         giveAnAlias();
         assertThat(results().toString()).contains("epmesh env", "peer stops", "epmd-address");

@@ -99,7 +99,7 @@ class RouteFinderTest {
 
     /// A C node may accept only one connection, so it is not even dialled.
     @Test
-    void find_nodeThatIsNoBeam_hasNoRouteEvenIfItWouldAnswer() {
+    void find_nonBeamNode_hasNoRoute() {
         system.hosts.put("2001:db8::2", at("2001:db8::2", 8002).getAddress());
         system.handshakes.put(at("2001:db8::2", 8002), identified("b", "h2"));
 

@@ -35,7 +35,7 @@ class EventsCommandTest {
     }
 
     @Test
-    void events_areALineEach_harmlessForATerminal() {
+    void events_printOnePerLineWithoutControlCharacters() {
         mesh.happens(
                 Samples.REGISTERED,
                 Event.Draft.of(Event.Kind.MAPPED).with("node", "b@h2").with("by", "x\u001b[1m y"));
@@ -49,7 +49,7 @@ class EventsCommandTest {
     }
 
     @Test
-    void events_asJson_areAnObjectALine() {
+    void events_asJson_printOneObjectPerLine() {
         mesh.happens(Samples.REGISTERED, Samples.REGISTERED);
         assertThat(run("events", "--format=json")).isZero();
         assertThat(out.toString(UTF_8).lines())
@@ -76,7 +76,7 @@ class EventsCommandTest {
     }
 
     @Test
-    void events_followed_endWhenTheOutputTakesNoMore() throws Exception {
+    void events_followed_endWhenOutputIsClosed() throws Exception {
         mesh.happens(Samples.REGISTERED);
         PrintStream closed = new PrintStream(out, true, UTF_8);
         closed.close();

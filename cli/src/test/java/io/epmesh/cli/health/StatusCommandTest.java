@@ -123,7 +123,7 @@ class StatusCommandTest {
     }
 
     @Test
-    void status_peerComesUpAfterTheSurvey_isSilent() {
+    void status_peerJoinsAfterTheQuery_isListedAsNotAnswering() {
         var alone = new Status.Group("cafe", List.of(new Status.PeerRef(Samples.ID_1, "h1")));
         mesh.status =
                 CompletableFuture.completedFuture(

@@ -99,7 +99,7 @@ class BackupTest {
     }
 
     @Test
-    void mappingThatKeepsItsAddress_stillDoes() throws IOException {
+    void fixedAddress_survivesExportAndImport() throws IOException {
         NodeMapping fixed = new NodeMapping(APP, 1, "10.0.0.77", Optional.of("h2"), "h2");
         mesh.put(fixed.key(), fixed.encode());
         String backup = export();
@@ -111,7 +111,7 @@ class BackupTest {
     }
 
     @Test
-    void addressWasEditedInTheFile_counts() throws IOException {
+    void addressEditedInTheFile_overridesTheTarget() throws IOException {
         imported(addAndExport("1").replaceFirst("10.0.0.2", "10.0.0.9"));
         assertThat(addressOn(1)).isEqualTo("10.0.0.9");
     }

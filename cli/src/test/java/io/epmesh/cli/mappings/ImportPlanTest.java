@@ -36,7 +36,7 @@ class ImportPlanTest {
     }
 
     @Test
-    void backupFromBeforeTheMove_leavesAMappingThatHasFollowed() throws IOException {
+    void backupWithOldAddress_leavesUpdatedMappingUnchanged() throws IOException {
         MappingEntry followed =
                 new MappingEntry(
                         FullName.parse("a@web"),

@@ -46,7 +46,7 @@ class MappingReachTest implements EpmdResolution.Probes {
 
     @ParameterizedTest
     @CsvSource({"x@mesh, 10.0.0.9", "x@h1, 10.0.0.1"})
-    void notes_allNodesReachIt_nameOnlyTheFlag(String node, String address) {
+    void notes_reachableByAllNodes_adviseOnlyHidden(String node, String address) {
         assertThat(add(node, address, false)).singleElement().asString().contains(FLAG);
     }
 
@@ -58,7 +58,7 @@ class MappingReachTest implements EpmdResolution.Probes {
         "x@h3, 10.0.0.3",
         "listed@h3, 10.0.0.3"
     })
-    void notes_notAllNodesReachIt_leadWithTheLineToPaste(String node, String address) {
+    void notes_clientNeeded_startWithEnvCommand(String node, String address) {
         assertThat(add(node, address, false))
                 .satisfiesExactly(
                         it -> assertThat(it).endsWith(Words.CLIENT_LINE),

@@ -77,7 +77,7 @@ class MappingsImportCommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE"})
-    void fileAsPeopleSaveIt_isRead(Charset charset) throws Exception {
+    void fileWithBomCrlfAndQuotes_isRead(Charset charset) throws Exception {
         String text = "\ufeff# ours\r\n\r\n ä@here\t1 # one\r\n\"b@here\";2\r\n'c@here',\u00a03";
         Path file = Files.write(directory.resolve("saved"), text.getBytes(charset));
         run(peer, 0, "mappings", "import", file.toString());
@@ -102,7 +102,7 @@ class MappingsImportCommandTest {
     }
 
     @Test
-    void mistakes_areNamedByLine_andNothingIsWritten() throws Exception {
+    void errors_areReportedByLine_andNothingIsWritten() throws Exception {
         assertThat(imported(peer, "a@here 1\nb 2\n\nc@here 70000\nd@here", 2))
                 .contains("list:2: node name: 'b'", "list:4: '70000'", "list:5: 'd@here'");
         assertThat(imported(peer, "a@here 1\na@here 2\nb@here [:::]:3", 2))
@@ -142,7 +142,7 @@ class MappingsImportCommandTest {
     }
 
     @Test
-    void incompleteAddress_isNotTakenForAnother_byImportOrAddNode() throws Exception {
+    void incompleteAddress_isRejectedByImportAndAddNode() throws Exception {
         assertThat(imported(peer, "a@127.1 1", 2)).contains("'127.1' does not resolve");
         assertThat(run(peer, 2, "add-node", "a@here", "127.1:1")).contains("incomplete address");
         // 127.0.0.1 as one number
@@ -170,7 +170,7 @@ class MappingsImportCommandTest {
     }
 
     @Test
-    void override_ofANodeThatIsNotRegistered_namesTheFlag() {
+    void override_unregisteredNode_advisesHidden() {
         assertThat(run(peer, 0, "add-node", "--override", "a@here", "1")).contains("'-hidden'");
     }
 

@@ -75,7 +75,7 @@ class WaitCommandTest {
     }
 
     @Test
-    void wait_noPeerStarts_endsWithOne() {
+    void wait_noPeerStarts_exitsWith1() {
         server.close();
         assertThat(run("wait", "--timeout", "1s")).isEqualTo(1);
         assertThat(out.toString(UTF_8)).contains("no peer answers at");

@@ -27,7 +27,7 @@ class NamespacesTest {
     }
 
     @Test
-    void nodesElsewhere_areErlangsOfAnotherNetwork() throws IOException {
+    void nodesElsewhere_listsVmsInOtherNetworkNamespaces() throws IOException {
         process("7", "beam.smp", "net:[2]", "beam.smp", "--", "-sname", "b", "-noshell");
         process("12", "beam.smp", "net:[2]", "beam.smp", "-name", "c@10.0.0.2");
         process("13", "beam.smp", "net:[3]", "beam.smp", "-sname");
@@ -41,7 +41,7 @@ class NamespacesTest {
     }
 
     @Test
-    void nodesElsewhere_whereTheSystemDoesNotTell_areNone() throws IOException {
+    void nodesElsewhere_procUnreadable_isEmpty() throws IOException {
         process("7", "beam.smp", "net:[2]");
         Files.delete(proc.resolve("7/ns/net"));
         assertThat(new Namespaces(proc).nodesElsewhere()).isEmpty();

@@ -76,7 +76,7 @@ class SystemInspectorTest {
     }
 
     @Test
-    void portOfNobody_isNothing() throws Exception {
+    void closedPort_hasNoOccupant() throws Exception {
         int port = freePort();
         InetSocketAddress address = new InetSocketAddress(LOOPBACK, port);
         assertThat(inspector.atPort(port)).isInstanceOf(PortOccupant.Nothing.class);
@@ -100,7 +100,7 @@ class SystemInspectorTest {
     }
 
     @Test
-    void greet_tellsKeysApart() throws Exception {
+    void checkKey_distinguishesSameOtherAndMissingKeys() throws Exception {
         Path key = directory.resolve("mesh.pem");
         Path other = directory.resolve("other.pem");
         MeshKey.create(key);
@@ -135,7 +135,7 @@ class SystemInspectorTest {
     }
 
     @Test
-    void addresses_areToldApart() {
+    void addresses_areResolvedAndClassifiedAsLocalOrRemote() {
         assertThat(inspector.resolve("192.0.2.1"))
                 .containsExactly(InetAddress.ofLiteral("192.0.2.1"));
         assertThat(inspector.resolve("localhost")).anyMatch(InetAddress::isLoopbackAddress);

@@ -43,7 +43,7 @@ final class PeerCheckTest {
     }
 
     @Test
-    void join_namesTheOuterAddressOfThisPeer_missesNoOtherPeer() throws Exception {
+    void join_namesOwnPublicAddress_expectsNoOtherPeer() throws Exception {
         assertThat(result("peers", entry("h1", OUTER)).isOk()).isTrue();
         assertThat(result("peers", entry("h1", INNER)).isOk()).isFalse();
     }
