@@ -25,7 +25,7 @@ record Attack(
     /// The ports of a server.
     enum Port {
         EPMD,
-        /// Peers only.
+        /// The HTTP port, which a peer has and epmd does not.
         HTTP
     }
 

@@ -4,12 +4,13 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Strangers that keep attacking one port until this is closed. They run at the lowest priority,
-/// because on their own hosts they would take no processor time from the peers.
+/// Unauthenticated clients that keep attacking one port until this is closed. They run at the
+/// lowest priority, because real attackers on other hosts would take no processor time from the
+/// peers.
 final class BackgroundAttack implements AutoCloseable {
     private final List<Thread> threads = new ArrayList<>();
 
-    @SuppressWarnings("ThreadPriorityCheck") // the priority is the point
+    @SuppressWarnings("ThreadPriorityCheck") // the low priority is deliberate, see above
     BackgroundAttack(List<Stranger> kinds, InetSocketAddress target, Stranger.Loot loot) {
         for (Stranger kind : kinds) {
             for (int i = 0; i < kind.count(); i++) {

@@ -20,8 +20,8 @@ final class CableTable {
     private final HttpClient http = HttpClient.newHttpClient();
     private final String api;
 
-    /// @param source full name
-    /// @param effect on what it sends
+    /// @param source the full name of the node that opened the cable
+    /// @param effect what the relay does to that node's traffic, such as `open` or `stall`
     record Row(String source, String effect) {}
 
     CableTable(int port) {
@@ -45,11 +45,11 @@ final class CableTable {
         return rows;
     }
 
-    /// Waits until both relays apply an order to all cables of some sources.
+    /// Waits until both relays show an effect on all cables of some source nodes.
     ///
-    /// @param prefix of the sources' names; all other cables must be open
-    /// @return how many cables there were
-    /// @throws IOException if another cable is not open, or the order is not followed
+    /// @param prefix the start of the sources' names; all other cables must be open
+    /// @return the total number of rows
+    /// @throws IOException if another cable is not open, or the effect does not appear in time
     int check(String prefix, String effect) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + ORDERED_NANOS;
         while (true) {
@@ -71,7 +71,7 @@ final class CableTable {
         }
     }
 
-    /// Cuts or fixes.
+    /// Cuts or fixes the cables between two sets of nodes.
     ///
     /// @param what `cut` or `fix`
     void order(String what, String left, String right) throws IOException, InterruptedException {

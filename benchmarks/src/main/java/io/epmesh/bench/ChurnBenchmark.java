@@ -13,9 +13,9 @@ import java.util.Locale;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
-/// Measures what a thousand cables through a tunnel leave behind in two peers. The oldest cable
-/// keeps being replaced by a new one, while those of a hundred sources are cut and fixed.
-/// `bin/bench churn` runs it in its own network namespace.
+/// Looks for leaks in two peers that relay a thousand cables through a tunnel. The oldest cable is
+/// continually replaced, while the cables of a hundred source nodes are cut and fixed. `bin/bench
+/// churn` runs this in its own network namespace.
 public final class ChurnBenchmark {
     private static final int CABLES = 1_000;
     private static final long STEP_NANOS = 500_000_000L;
@@ -29,7 +29,8 @@ public final class ChurnBenchmark {
     private final Queue<PassThroughBenchmark.Ends> open = new ArrayDeque<>();
     private int opened;
 
-    /// Invariant: modulo ten, this is the number of the oldest cable and of the next one.
+    /// The number of the next cable. Invariant: once all cables are open, it equals the oldest
+    /// cable's number modulo ten, so a replacement is in the same group (cut or not).
     private int turn;
 
     private ChurnBenchmark(PassThroughBenchmark passage, RelayedPeers peers) {
@@ -71,7 +72,7 @@ public final class ChurnBenchmark {
         System.out.println(
                 "| when | cables opened | descriptors h1, h2 | resident MiB | heap after GC MiB |");
         System.out.println("|---|--:|--:|--:|--:|");
-        // What only the first cable needs (classes, buffers) is not a leak.
+        // Open one cable before the baseline, so that one-time allocations do not look like a leak.
         open();
         close(0);
         turn = 0;
@@ -107,8 +108,8 @@ public final class ChurnBenchmark {
                 checked);
     }
 
-    /// Cuts the cables of a hundred sources, and fixes them. Each time it checks that exactly these
-    /// follow the order, and then exchanges cables.
+    /// Cuts the cables of a hundred sources, and fixes them. After each change, checks that exactly
+    /// these cables are affected, and then replaces cables for a while.
     ///
     /// @return how many cables were checked
     private int cutAndFix() throws IOException, InterruptedException {
@@ -126,7 +127,8 @@ public final class ChurnBenchmark {
         long until = System.nanoTime() + STEP_NANOS;
         while (System.nanoTime() < until) {
             PassThroughBenchmark.Ends oldest = open.remove();
-            if (isCut && isOfAHundred(turn)) { // a new one would not get through
+            // Keep a cable that is cut, since its replacement could not connect.
+            if (isCut && isOfAHundred(turn)) {
                 open.add(oldest);
                 turn++;
             } else {

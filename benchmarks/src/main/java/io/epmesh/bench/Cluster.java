@@ -6,9 +6,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeoutException;
 
-/// Programs, one on each host of a lab, that tell each other what happens. Used by one thread.
+/// A gossip cluster under test, such as epmesh or Serf, with one process on each host of a [Lab].
+/// Used by one thread.
 interface Cluster extends AutoCloseable {
-    /// How long the programs may take to meet after the last start.
+    /// How long the processes may take to discover each other after the last one has started.
     Duration MEETING = Duration.ofMinutes(3);
 
     /// The pause before each start.
@@ -18,7 +19,8 @@ interface Cluster extends AutoCloseable {
 
     /// When the first and the last program were started, and when each knew all others.
     record Meeting(long firstStartNanos, long lastStartNanos, long metNanos) {
-        /// Seconds after the last start, and after the first.
+        /// A table cell with the seconds to full membership, from the last start and from the
+        /// first.
         String cell() {
             return String.format(
                     Locale.ROOT,
@@ -30,15 +32,16 @@ interface Cluster extends AutoCloseable {
 
     List<LabHost> hosts();
 
-    /// Starts the programs. Nothing but the pace delays a start.
+    /// Starts the processes, waiting only for `pace` in between, and waits until all know each
+    /// other.
     ///
-    /// @throws TimeoutException if they do not meet; the message says how far they got
+    /// @throws TimeoutException if that takes too long; the message says how far they got
     Meeting start(Pace pace) throws IOException, InterruptedException, TimeoutException;
 
-    /// Announces something on a host, and then ends it.
+    /// Announces a new name on a host, and then withdraws it.
     ///
-    /// @param known gets the time until all hosts knew it
-    /// @param ended gets the time until all knew that it had ended, if such things end
+    /// @param known records the time until all hosts knew the name
+    /// @param ended records the time until all knew of the withdrawal, if the cluster supports that
     void name(LabHost host, Figure known, Figure ended) throws IOException, InterruptedException;
 
     /// Kills a program with -9, and starts it again.
@@ -47,10 +50,10 @@ interface Cluster extends AutoCloseable {
     void kill(LabHost host, Figure known)
             throws IOException, InterruptedException, TimeoutException;
 
-    /// Disconnects a host's cable, and connects it again.
+    /// Takes a host's network link down, and up again.
     ///
-    /// @param known gets the time until all others knew that it was gone
-    /// @param healed gets the time until they knew that it was back
+    /// @param known records the time until all others knew that the host was gone
+    /// @param healed records the time until they knew that it was back
     void unplug(LabHost host, Figure known, Figure healed)
             throws IOException, InterruptedException, TimeoutException;
 

@@ -13,7 +13,8 @@ import java.util.List;
 /// @param directory for the peers' data; it has the nodes' modules
 /// @param seed the host that all peers join
 record ContainerLab(Path epmesh, String client, Path directory, Path key, LabHost seed) {
-    /// Schedulers that spin while they wait would take the cores from the programs in between.
+    /// The command for a node. Busy waiting is off, since it would take processor time from the
+    /// proxies under test.
     static final String ERL =
             "erl +S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none -noshell -start_epmd false"
                     + " -setcookie bench -kernel logger_level error";
@@ -39,7 +40,8 @@ record ContainerLab(Path epmesh, String client, Path directory, Path key, LabHos
                         "--data-dir=" + directory.resolve(host.name())));
     }
 
-    /// `epmesh wait` would also wait for ordinary nodes to reread their hosts files.
+    /// Polls until the host's peer has joined. `epmesh wait` is not used, because it would also
+    /// wait for ordinary nodes to reread their hosts files.
     void awaitJoin(LabHost host) throws IOException, InterruptedException {
         String loop =
                 "until \"$0\" status --format json | grep -q '\"joined\":true'; do sleep 0.1; done";

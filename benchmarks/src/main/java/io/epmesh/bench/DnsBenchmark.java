@@ -150,7 +150,7 @@ public final class DnsBenchmark {
         return NameServer.start(command, port, directory.resolve(port + ".log"));
     }
 
-    @SuppressWarnings("AnnotateFormatMethod") // the annotation is not a dependency
+    @SuppressWarnings("AnnotateFormatMethod") // the annotation would add a dependency
     private static void print(String format, Object... values) {
         System.out.println(String.format(Locale.ROOT, format, values));
     }

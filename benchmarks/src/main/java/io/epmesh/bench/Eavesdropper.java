@@ -55,7 +55,7 @@ final class Eavesdropper implements AutoCloseable {
                 Thread.ofVirtual().start(() -> pass(from, to, tape));
                 Thread.ofVirtual().start(() -> pass(to, from, new ByteArrayOutputStream()));
             } catch (IOException refusedOrClosed) {
-                // wait for the next one
+                // Accept the next connection, unless the server socket has closed.
             }
         }
     }
@@ -73,7 +73,7 @@ final class Eavesdropper implements AutoCloseable {
                 }
             }
         } catch (IOException ended) {
-            // as any connection may
+            // A broken connection just ends the forwarding.
         }
     }
 

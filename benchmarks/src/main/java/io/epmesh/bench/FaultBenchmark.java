@@ -11,7 +11,8 @@ import java.util.concurrent.TimeoutException;
 /// Measures how fast ten peers notice that one of them is frozen or cut off, and agree when it is
 /// back. `bin/bench faults` runs it in its own namespaces.
 public final class FaultBenchmark {
-    /// In ms. The other goals are relative to Serf, which `bin/bench mesh` runs.
+    /// The target for convergence after a fault, in ms. The other rows have no fixed target: they
+    /// are compared with Serf in `bin/bench mesh`.
     private static final String HEAL_GOAL = "≤ 10,000";
 
     private static final int HOSTS = 10;

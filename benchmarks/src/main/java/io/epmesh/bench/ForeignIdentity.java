@@ -13,13 +13,13 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
-/// A key and certificate like those of a mesh, but foreign to it.
+/// A key and certificate of the kind that peers use, but not trusted by the mesh under test.
 final class ForeignIdentity {
     private static final String PASSWORD = "foreign";
 
     private ForeignIdentity() {}
 
-    /// Makes a new one, which trusts everybody.
+    /// Creates a TLS context with a new key, which accepts any remote certificate.
     static SSLContext make() throws IOException, InterruptedException, GeneralSecurityException {
         Path directory = Files.createTempDirectory("epmesh-foreign");
         Path store = directory.resolve("store");

@@ -1,6 +1,6 @@
 package io.epmesh.bench;
 
-/// The smallest Java program: no other one can start faster.
+/// A minimal Java program, the baseline for startup times.
 final class Hello {
     private Hello() {}
 

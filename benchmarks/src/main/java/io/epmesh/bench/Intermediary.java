@@ -8,7 +8,7 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 
-/// Something that connections pass through, with its measurements by round. Used by one thread.
+/// A proxy under test, or a direct connection, with its results for each round. Used by one thread.
 final class Intermediary {
     static final int MANY = 16;
     static final int QUESTION_BYTES = 100;
@@ -41,7 +41,7 @@ final class Intermediary {
         p99.add(times.getValueAtPercentile(99) / 1e3);
     }
 
-    /// Prints its row.
+    /// Prints a table row with the medians of all rounds.
     void print() {
         System.out.printf(
                 Locale.ROOT,
@@ -53,7 +53,7 @@ final class Intermediary {
                 median(p99));
     }
 
-    /// Prints a row of ratios to another one, each taken within a round.
+    /// Prints a row of ratios to `base`, each taken within a round.
     ///
     /// @param nothing the direct connection, whose latency is subtracted
     void printAgainst(Intermediary base, Intermediary nothing) {

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 /// Hosts that are network namespaces on one bridge, and the faults between them. They are within
 /// the namespace that `bin/bench` made, so no packet leaves the machine. Used by one thread.
 final class Lab {
-    /// As many as the network has addresses for.
+    /// Limited by the addresses of the lab's /24 network.
     static final int MAX_HOSTS = 250;
 
     /// What hosts have sent so far.
@@ -30,9 +30,9 @@ final class Lab {
         }
     }
 
-    /// The first hosts, to run one program on each, which ends when its host is closed.
+    /// Hosts 1 to `count`. Each can run one program, which is killed when the host is closed.
     ///
-    /// @param directory for what the programs print
+    /// @param directory for the programs' logs
     List<LabHost> hosts(int count, Path directory) throws IOException, InterruptedException {
         List<LabHost> hosts = new ArrayList<>();
         for (int i = 1; i <= count; i++) {
@@ -41,12 +41,12 @@ final class Lab {
         return hosts;
     }
 
-    /// Disconnects the cable of a host.
+    /// Takes a host's network link down.
     void unplug(LabHost host) throws IOException, InterruptedException {
         run("ip link set v%d down".formatted(host.number()));
     }
 
-    /// Makes some hosts deaf to others.
+    /// Makes the hosts in `deaf` drop all packets from the hosts in `silent`.
     void deafen(List<LabHost> deaf, List<LabHost> silent) throws IOException, InterruptedException {
         for (LabHost each : deaf) {
             String sources = silent.stream().map(LabHost::address).collect(Collectors.joining(","));
@@ -63,14 +63,15 @@ final class Lab {
         }
     }
 
-    /// What the first hosts have sent over their cables so far.
+    /// The total traffic that hosts 1 to `hosts` have sent so far.
     Sent sent(int hosts) throws IOException {
         long packets = 0;
         long bytes = 0;
         for (String line : Files.readAllLines(Path.of("/proc/thread-self/net/dev"))) {
             String[] fields = line.strip().split("[: ]+", -1);
             if (fields[0].matches("v\\d+") && Integer.parseInt(fields[0].substring(1)) <= hosts) {
-                // What a host sends is received at the other end of its cable.
+                // Read the receive counters, because this is the bridge's end of the host's veth
+                // pair.
                 bytes += Long.parseLong(fields[1]);
                 packets += Long.parseLong(fields[2]);
             }

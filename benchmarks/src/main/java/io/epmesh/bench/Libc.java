@@ -47,7 +47,7 @@ final class Libc {
 
     private final MemorySegment state = Arena.global().allocate(STATE);
 
-    /// The restricted method is the point of this class.
+    /// Links a libc function that returns an int, which is only possible with a restricted method.
     @SuppressWarnings("restricted")
     private static MethodHandle function(String name, MemoryLayout... arguments) {
         Linker linker = Linker.nativeLinker();
@@ -82,7 +82,7 @@ final class Libc {
         long size = bytes.byteSize();
         int sent;
         try {
-            // Declared as int: all sizes here are small.
+            // The result is an ssize_t, but all sizes here fit in an int.
             sent = (int) send.invokeExact(state, fd, bytes, size, MSG_NOSIGNAL);
         } catch (Throwable e) {
             throw rethrown(e);

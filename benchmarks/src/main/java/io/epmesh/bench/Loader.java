@@ -39,7 +39,7 @@ final class Loader {
     private static final int WAIT_MILLIS = 1000;
     private static final int REPLY_BYTES = 4096;
 
-    /// `struct epoll_event` is packed on this architecture only.
+    /// `struct epoll_event` is packed only on x86-64.
     private static final boolean PACKED = System.getProperty("os.arch").equals("amd64");
 
     private static final int EVENT_BYTES = PACKED ? 12 : 16;
@@ -87,7 +87,7 @@ final class Loader {
         return run(duration, WAIT_MILLIS);
     }
 
-    /// @param waitMillis how long no answer may come
+    /// @param waitMillis the run fails if no answer arrives for this long
     Load run(Duration duration, int waitMillis) throws IOException {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         long cpuBefore = threads.getCurrentThreadCpuTime();

@@ -83,7 +83,8 @@ public final class LookupBenchmark {
             Run _ = Run.of(libc, each, few, 16, WARM_UP);
         }
         List<Comparison> comparisons = new ArrayList<>();
-        // These come first, because a peer closes connections without a request after four minutes.
+        // The runs with idle connections come first, because a peer closes those after four
+        // minutes.
         for (int n : new int[] {1, 16, 64}) {
             comparisons.add(
                     new Comparison("10 names, 10,000 idle", n, few, peerFew, "no idle", peerIdle));

@@ -10,7 +10,7 @@ import java.util.List;
 final class Machine {
     private Machine() {}
 
-    /// How many threads wanted a processor in the last minute. Above 0, other work disturbs a run.
+    /// The one-minute load average. A value well above 0 means that other work disturbs a run.
     static String loadAverage() throws IOException {
         return Files.readString(Path.of("/proc/loadavg")).split(" ", 2)[0];
     }

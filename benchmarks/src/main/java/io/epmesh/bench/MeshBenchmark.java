@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /// sizes, next to as many Serf agents or peers on a JGroups stack. `bin/bench mesh` runs it in its
 /// own namespaces.
 public final class MeshBenchmark {
-    /// Between two starts, if the benchmark does not wait for an idle processor.
+    /// The interval between two starts, if the benchmark does not wait for an idle processor.
     private static final Duration APART = Duration.ofMillis(300);
 
     /// The pause before a fault. A peer that was just restarted is still busy, and here it slows
@@ -186,7 +186,7 @@ public final class MeshBenchmark {
         Figure killed = new Figure();
         Figure unplugged = new Figure();
         if (parts.contains("names")) {
-            // The first names have their own column: all peers compile the same code then.
+            // The first names get their own column, because all peers are still JIT-compiling then.
             repeat(cluster, window, first, host -> cluster.name(host, first, new Figure()));
             repeat(cluster, window, known, host -> cluster.name(host, known, ended));
         }

@@ -124,7 +124,8 @@ final class NameServer implements AutoCloseable {
                     .name("mappings")
                     .start(new FutureTask<>(() -> session.write(SessionFrames.addMappings(count))));
             DataInputStream in = new DataInputStream(Channels.newInputStream(session));
-            for (int answers = 0; answers <= count; answers++) { // one more for the welcome
+            // The extra frame is the session's welcome message.
+            for (int answers = 0; answers <= count; answers++) {
                 in.skipNBytes(in.readInt());
             }
         }

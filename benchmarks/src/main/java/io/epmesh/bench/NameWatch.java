@@ -34,7 +34,7 @@ final class NameWatch implements AutoCloseable {
         SocketChannel connect() throws IOException, InterruptedException;
     }
 
-    /// @param number of the host, for the sightings
+    /// @param number the host's number, which each [Observation] carries
     /// @param listener called on the watch's thread
     NameWatch(Connector peer, int number, Consumer<Observation> listener) {
         this.peer = peer;

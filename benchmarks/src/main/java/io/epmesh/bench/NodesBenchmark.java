@@ -151,7 +151,7 @@ public final class NodesBenchmark {
         for (LabHost host : List.of(near, far)) {
             programs.awaitJoin(host);
         }
-        // Only the peers know the way to this name.
+        // The host name does not resolve, so the sender can only connect through the peers.
         return path(
                 "two peers",
                 "b@container.invalid",

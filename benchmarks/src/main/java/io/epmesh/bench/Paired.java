@@ -2,14 +2,14 @@ package io.epmesh.bench;
 
 import java.util.Arrays;
 
-/// The median of some values, one per pair, and its interval by the sign test, which assumes
+/// The median of paired measurements, with its confidence interval by the sign test, which assumes
 /// nothing about their distribution.
 ///
-/// @param median of the values
+/// @param median the median of the values, one for each pair
 /// @param low lower end of the interval
 /// @param high upper end of the interval
-/// @param confidence that the true median lies within, 0..1: the lowest value from 0.95 up that
-///   this number of pairs allows; less with fewer than six pairs
+/// @param confidence the confidence level, 0..1: the lowest level of at least 0.95 that this number
+///   of pairs allows; below 0.95 with fewer than six pairs
 record Paired(double median, double low, double high, double confidence) {
     private static final double WANTED = 0.95;
 

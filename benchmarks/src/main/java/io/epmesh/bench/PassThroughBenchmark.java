@@ -13,8 +13,8 @@ import java.util.Arrays;
 import java.util.List;
 import org.HdrHistogram.Histogram;
 
-/// Measures connections between two nodes that pass through something: their throughput, and how
-/// long a question and its answer take. This process is both nodes.
+/// Measures the throughput and round-trip time of connections through a proxy or relay. This
+/// process plays the Erlang nodes at both ends.
 final class PassThroughBenchmark {
     private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
     private static final int BLOCK_BYTES = 128 << 10;
@@ -59,7 +59,8 @@ final class PassThroughBenchmark {
         source.setOption(StandardSocketOptions.TCP_NODELAY, true);
         source.write(ByteBuffer.wrap(greeting));
         SocketChannel reached = target.accept();
-        while (!isGreeted(reached, greeting)) { // a peer's question, or a check of HAProxy
+        // Skip other connections: a peer's probe for the node's name, or a check by HAProxy.
+        while (!isGreeted(reached, greeting)) {
             reached.close();
             reached = target.accept();
         }
@@ -161,10 +162,10 @@ final class PassThroughBenchmark {
         return sum;
     }
 
-    /// Sends one question after another, each after the answer to the last.
+    /// Sends one request after another, each after the reply to the last.
     ///
-    /// @param bytes of a question and of an answer
-    /// @return how long each took, in nanoseconds
+    /// @param bytes the size of a request, and of a reply
+    /// @return the round-trip times, in nanoseconds
     Histogram roundTrips(int bytes, long nanos) throws IOException, InterruptedException {
         Histogram times = new Histogram(60_000_000_000L, 3);
         try (Ends ends = connect()) {

@@ -25,10 +25,11 @@ import java.util.stream.Stream;
 final class Peers implements Cluster {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    /// How long a start takes on a busy machine, with what it costs the other peers.
+    /// The time allowed for each peer's start on a busy machine, including the work that its join
+    /// causes the other peers.
     private static final Duration START = Duration.ofSeconds(6);
 
-    /// Most hosts that each peer is told to join.
+    /// The maximum number of hosts in each peer's `--join`.
     private static final int SEEDS = 10;
 
     private static final Set<State> UP = EnumSet.of(State.UP);
@@ -66,7 +67,8 @@ final class Peers implements Cluster {
         return hosts;
     }
 
-    /// They have met when each client has seen the permanent names of all hosts.
+    /// Starts the peers, and waits until each host's client has seen the permanent names of all
+    /// hosts.
     @Override
     public Meeting start(Pace pace) throws IOException, InterruptedException, TimeoutException {
         Path key = Machine.newKey(epmesh, directory.resolve("mesh.key"));

@@ -106,7 +106,7 @@ final class RelayedPeers implements AutoCloseable {
         }
     }
 
-    /// What Linux reports about both.
+    /// The process statistics of both peers.
     List<ProcessFigures> figures() {
         return peers.stream().map(NameServer::figures).toList();
     }

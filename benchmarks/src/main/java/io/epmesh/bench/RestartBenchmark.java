@@ -16,19 +16,22 @@ import java.util.stream.Stream;
 /// Measures what the restart of a peer costs a full mesh of Erlang nodes, half of which are in the
 /// containers of that peer, and half in those of another.
 public final class RestartBenchmark {
-    /// Before each restart, so that the peers have compiled what the last one has run.
+    /// The pause before each restart, in which the peers finish JIT-compiling after the last
+    /// restart.
     private static final Duration REST = Duration.ofSeconds(5);
 
-    /// Each pair of nodes makes a call this often. In a larger mesh the calls would fill two cores.
+    /// The interval between the calls of each pair of nodes. Meshes above `LARGE_MESH` use a longer
+    /// interval, or the calls would fill two cores.
     private static final int PAUSE_MILLIS = 200;
 
     private static final int LARGE_MESH = 20;
     private static final int LARGE_PAUSE_MILLIS = 1_000;
 
-    /// @param ended connections, since the nodes have started
+    /// @param ended the number of connections lost since the nodes started
     private record Calls(long longestMillis, long ended) {}
 
-    /// The processor times run from the stop until all calls are answered again.
+    /// The result of one restart. Processor times count from the stop until all calls succeed
+    /// again.
     private record Round(Calls calls, double nodesMillis, double peersMillis) {}
 
     private final ContainerLab lab;
@@ -36,7 +39,8 @@ public final class RestartBenchmark {
     private final ProcessorTime clock = new ProcessorTime();
     private final List<Process> nodes = new ArrayList<>();
 
-    /// @param hosts of the peer that stays and of the one that restarts, then of their containers
+    /// @param hosts four hosts: that of the peer that keeps running, that of the peer that
+    ///   restarts, and then the hosts of their nodes, in the same order
     private RestartBenchmark(ContainerLab lab, List<LabHost> hosts) {
         this.lab = lab;
         this.hosts = hosts;
@@ -123,8 +127,9 @@ public final class RestartBenchmark {
         return lab.peer(hosts.get(index), hosts.get(index + 2));
     }
 
-    /// Only the peers know the way to these names. One node at a time, since `global` takes a
-    /// connection that is too slow for a partition.
+    /// Starts the nodes, with a host name that does not resolve, so that they must connect through
+    /// the peers. They start one at a time, because `global` mistakes a slow connection for a
+    /// partition.
     private void startNodes(int count) throws IOException {
         List<String> names =
                 IntStream.range(0, count).mapToObj("n%03d@container.invalid"::formatted).toList();
@@ -164,7 +169,7 @@ public final class RestartBenchmark {
         node.outputWriter(StandardCharsets.UTF_8).append('\n').flush();
     }
 
-    /// Other lines are the node's log.
+    /// Reads a node's next result, a line with two numbers, and skips its log output.
     private static Calls answer(Process node) throws IOException {
         String[] words =
                 node.inputReader(StandardCharsets.UTF_8)

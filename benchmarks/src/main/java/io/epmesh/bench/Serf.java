@@ -106,7 +106,8 @@ final class Serf implements Cluster {
         return new Observation(host, event.group(3), state, now);
     }
 
-    /// Sends a user event, timed from the first agent's log line to the last. It has no end.
+    /// Sends a user event, timed from the first agent's log line to the last. An event cannot be
+    /// withdrawn, so `ended` stays empty.
     @Override
     public void name(LabHost host, Figure known, Figure ended)
             throws IOException, InterruptedException {

@@ -46,7 +46,7 @@ final class SessionFrames {
         return ByteBuffer.allocate(HELLO.length + more).put(HELLO);
     }
 
-    /// All frames have the same number, because nobody needs to tell the answers apart.
+    /// Builds a frame. The request id is always 1, because the answers need not be told apart.
     private static ByteBuffer frame(byte type, byte... body) {
         ByteBuffer frame = ByteBuffer.allocate(9 + body.length);
         return frame.putInt(5 + body.length).put(type).putInt(1).put(body).flip();

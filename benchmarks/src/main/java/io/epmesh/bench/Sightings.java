@@ -88,7 +88,7 @@ final class Sightings {
         return last;
     }
 
-    /// When the first of them did, in the latest call of [#last].
+    /// When the first host saw the name, in the latest call of [#last].
     long firstNanos() {
         return firstNanos;
     }
@@ -110,7 +110,7 @@ final class Sightings {
         return OptionalLong.of(last);
     }
 
-    /// How often a state is among the sightings that are left. Removes all of them.
+    /// Drains the queue, and returns how many of its observations had this state.
     long count(State state) {
         long count = 0;
         for (Observation next = queue.poll(); next != null; next = queue.poll()) {

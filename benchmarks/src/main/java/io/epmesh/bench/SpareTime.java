@@ -19,8 +19,8 @@ final class SpareTime {
 
     private SpareTime() {}
 
-    /// Waits until there is some, a minute at most. Real hosts have processors of their own, so
-    /// what starts on one does not delay the others.
+    /// Waits until the processors are partly idle, for a minute at most. This imitates real hosts,
+    /// where a process that starts on one host does not slow down the others.
     static void await() throws IOException, InterruptedException {
         Ticks before = read();
         for (int look = 0; look < MOST_LOOKS; look++) {

@@ -98,7 +98,8 @@ public final class StartBenchmark {
         }
     }
 
-    /// Peers with a key join one that runs. Most of their work comes after the first answer.
+    /// Measures the processor time of a peer that joins a running peer over TLS. It covers a fixed
+    /// period, because most of that work comes after the first EPMD answer.
     private void joins() throws IOException, InterruptedException {
         Path key = Machine.newKey(Path.of(epmesh), directory.resolve("mesh.key"));
         try (NameServer seed = withKey(key, EPMD_PORT)) {

@@ -12,7 +12,8 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 
-/// What an outsider does to a gossip port. Each comes from its own address, again and again.
+/// The kinds of unauthenticated client that attack a gossip port. Each client has its own source
+/// address, and keeps reconnecting.
 enum Stranger {
     /// Connects and says nothing.
     SILENT(100, 1) {
@@ -69,7 +70,7 @@ enum Stranger {
             awaitEnd(socket);
         }
     },
-    /// Speaks TLS with a certificate of another mesh, and then sends such a frame.
+    /// Speaks TLS with a certificate of another mesh, and then sends the same frame as `CRAFTED`.
     FOREIGN(20, 6) {
         @Override
         void visit(Socket socket, Loot loot) throws IOException {
@@ -133,32 +134,32 @@ enum Stranger {
     private static final int PATIENCE_MILLIS = 10_000;
     private static final long PAUSE_MILLIS = 20;
 
-    /// What strangers have obtained.
+    /// The material available to attackers.
     ///
-    /// @param recorded bytes of connections between peers
-    /// @param foreign an identity that is not the mesh's
+    /// @param recorded captured bytes of connections between peers
+    /// @param foreign a TLS identity that the mesh does not trust
     record Loot(List<byte[]> recorded, SSLContext foreign) {}
 
     private final int count;
     private final int network;
 
-    /// @param network second byte of their addresses
+    /// @param network the second byte of the source addresses of this kind of client
     Stranger(int count, int network) {
         this.count = count;
         this.network = network;
     }
 
-    /// How many there are at a time.
+    /// The number of concurrent clients of this kind.
     int count() {
         return count;
     }
 
-    /// What this stranger does on one connection.
+    /// Performs the attack on one connection.
     abstract void visit(Socket socket, Loot loot) throws IOException, InterruptedException;
 
     /// Connects again and again until interrupted.
     ///
-    /// @param number of this one among its kind
+    /// @param number the client's index within its kind, which determines its source address
     void haunt(int number, InetSocketAddress target, Loot loot) {
         try {
             InetAddress from =
@@ -171,7 +172,7 @@ enum Stranger {
                     socket.connect(target, PATIENCE_MILLIS);
                     visit(socket, loot);
                 } catch (IOException thrownOut) {
-                    // and comes again
+                    // Being disconnected is expected. Reconnect after the pause.
                 }
                 TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
             }

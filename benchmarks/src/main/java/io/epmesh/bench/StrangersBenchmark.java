@@ -13,13 +13,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /// Measures how long a peer takes to join a mesh of three with a key, and what its members notice,
-/// with and without strangers at the seed's gossip port. `bin/bench strangers` runs it in its own
-/// network namespace.
+/// with and without unauthenticated clients attacking the seed's gossip port. `bin/bench strangers`
+/// runs it in its own network namespace.
 public final class StrangersBenchmark {
     private static final long WATCH_MILLIS = 50;
     private static final long REST_SECONDS = 3;
 
-    /// Multiplies the silent strangers, so that a peer cannot keep all their connections.
+    /// Multiplies the number of silent clients, so that a peer cannot keep all their connections.
     private static final int CROWD = 10;
 
     private final MeshOfThree mesh;

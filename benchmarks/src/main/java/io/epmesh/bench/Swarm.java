@@ -21,7 +21,7 @@ final class Swarm {
     /// @param ended how many the server refused, closed or reset
     record Tally(long tried, long held, long ended) {}
 
-    /// Then events are handled before more are opened.
+    /// How many connections are opened before pending events are handled again.
     private static final int OPENED_AT_ONCE = 64;
 
     private static final long SECOND = 1_000_000_000;
@@ -145,7 +145,7 @@ final class Swarm {
         try {
             key.channel().close();
         } catch (IOException alreadyGone) {
-            // It no longer counts, and its descriptor is free.
+            // The channel counts as closed anyway, and its descriptor is free.
         }
     }
 }

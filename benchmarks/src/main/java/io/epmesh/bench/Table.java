@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 
 /// Collects comparisons, and prints them as tables in Markdown.
 final class Table {
-    /// From this share of its core on, the loader counts as what limits the rate.
+    /// If the load generator uses this share of its core or more, it is marked as the bottleneck.
     private static final double BOUND = 0.95;
 
     private final int pairs;

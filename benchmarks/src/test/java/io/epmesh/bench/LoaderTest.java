@@ -23,7 +23,7 @@ import org.junit.jupiter.api.condition.OS;
 class LoaderTest {
     private static final Duration SHORT = Duration.ofMillis(50);
 
-    /// Only bounds a hang.
+    /// A timeout long enough that only a hung test reaches it.
     private static final int HANG_MILLIS = 120_000;
 
     private final AtomicLong answered = new AtomicLong();

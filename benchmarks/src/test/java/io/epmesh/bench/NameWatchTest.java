@@ -19,12 +19,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/// The bytes are those that both sides of the session are tested with.
+/// Feeds [NameWatch] the golden files with which the session's server and client are also tested.
 class NameWatchTest {
     private static final Path GOLDEN =
             Path.of("..", "registry-node", "src", "test", "resources", "golden", "session");
 
-    /// Only bounds a hang.
+    /// A timeout long enough that only a hung test reaches it.
     private static final Duration HANG = Duration.ofMinutes(2);
 
     private final BlockingQueue<Observation> seen = new LinkedBlockingQueue<>();

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 class SightingsTest {
-    /// Only bounds a hang.
+    /// A timeout long enough that only a hung test reaches it.
     private static final Duration HANG = Duration.ofMinutes(2);
 
     private static final Set<State> UP = EnumSet.of(State.UP);

@@ -50,10 +50,11 @@ import java.util.function.LongSupplier;
 /// Serves EPMD. One thread, the event loop `epmd`, owns the connections and the table of
 /// registrations. Any thread may call the methods here.
 public final class EpmdServer implements AutoCloseable {
-    /// Access is checked only after the accept, so a refused host can still fill this queue.
+    /// The length of the kernel's accept queue. Access is checked only after the accept, so even a
+    /// host without access can fill this queue.
     private static final int BACKLOG = 4096;
 
-    /// How late a silent connection may be closed.
+    /// The longest interval between two checks for connections that have timed out.
     private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final IoThread group;
@@ -113,16 +114,16 @@ public final class EpmdServer implements AutoCloseable {
         return result;
     }
 
-    /// Starts a server for a table of nodes that exists already.
+    /// Starts a server on an existing event loop, whose table may already hold recovered nodes.
     ///
     /// @param settings how to listen and what to allow
     /// @param directory answers lookups of names that are not registered
     /// @param extensions take over connections by their first opcode, 0..255, which is not EPMD's
-    /// @param thread ends with the server; if none starts, it is free for another attempt
+    /// @param thread stops when the server closes; if the start fails, it can be used again
     /// @param sockets descriptors of listening sockets in this process, to use instead of the
-    ///   settings' port and addresses; none if the server is to open its own. It may close them
-    ///   even if it does not start
-    /// @return the server, or why there is none
+    ///   settings' port and addresses; empty if the server should open its own. The server may
+    ///   close them even if it fails to start
+    /// @return the server, or the reason for the failure
     /// @throws IllegalArgumentException if an opcode is EPMD's own or out of range
     public static StartResult start(
             EpmdSettings settings,
@@ -173,8 +174,8 @@ public final class EpmdServer implements AutoCloseable {
                         .group(group)
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
                         .option(ChannelOption.SO_REUSEADDR, true)
-                        // Serve no client before all sockets are open: one that gets an answer may
-                        // rely on the others.
+                        // Accept nothing until all sockets are bound. A client that gets an answer
+                        // at one address may assume that the other addresses work too.
                         .option(ChannelOption.AUTO_READ, false)
                         .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                         .childOption(ChannelOption.RECVBUF_ALLOCATOR, new RequestReads())
@@ -233,14 +234,14 @@ public final class EpmdServer implements AutoCloseable {
         manager.ready(group, port());
     }
 
-    /// The port on which it listens.
+    /// The port on which the server listens.
     ///
     /// @return 1..65535
     public int port() {
         return addresses.getFirst().getPort();
     }
 
-    /// The addresses on which it listens.
+    /// The addresses on which the server listens.
     ///
     /// @return one or more, in the order of binding
     public List<InetSocketAddress> addresses() {
@@ -265,7 +266,8 @@ public final class EpmdServer implements AutoCloseable {
     /// The connection that holds a registration.
     ///
     /// @param name as registered
-    /// @return completes on the event loop; empty if the name is not registered, or was adopted
+    /// @return completes on the event loop; empty if the name is not registered, or if its node
+    ///   registered before this server started and has not reconnected
     /// @throws RejectedExecutionException if the server is closed
     public CompletableFuture<Optional<RegistrationHolder.Connection>> connectionOf(NodeName name) {
         return CompletableFuture.supplyAsync(
@@ -273,9 +275,9 @@ public final class EpmdServer implements AutoCloseable {
                 executor());
     }
 
-    /// The counts so far.
+    /// The counts of connections, replies and failures since the server started.
     ///
-    /// @return the counts, each exact, but not all from one instant
+    /// @return exact counts, which are not an atomic snapshot
     public EpmdStatistics statistics() {
         return counters.statistics();
     }

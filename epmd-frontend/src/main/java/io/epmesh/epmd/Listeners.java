@@ -14,8 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Binds the sockets of a plan, or adopts inherited ones. Used by the thread that starts the
-/// server.
+/// Binds the sockets that [ListenPlan] selects, or takes over inherited sockets. Used by the thread
+/// that starts the server.
 final class Listeners {
     private static final System.Logger LOG = System.getLogger(Listeners.class.getName());
 
@@ -23,14 +23,14 @@ final class Listeners {
             "Netty's native library, which did not load. If /tmp is mounted noexec, set"
                     + " EPMESH_JAVA_OPTIONS=-Dio.netty.native.workdir=DIRECTORY";
 
-    /// The outcome of binding a plan.
+    /// The outcome of opening the listening sockets.
     sealed interface Bound {
         /// All required sockets are open.
         ///
         /// @param channels one or more, all on one port unless they were inherited
         record All(List<Channel> channels) implements Bound {}
 
-        /// Nothing is left bound.
+        /// A required socket could not be opened. The sockets opened before it are closed again.
         record Failed(StartResult result) implements Bound {}
     }
 
@@ -50,7 +50,8 @@ final class Listeners {
         };
     }
 
-    /// Port 0 takes a free port for the first binding, and the same one for the others.
+    /// Binds new sockets. With port 0, the first socket gets a free port, and the others use that
+    /// same port.
     private static Bound bind(
             ServerBootstrap bootstrap, Transport transport, EpmdSettings settings) {
         List<Channel> channels = new ArrayList<>();

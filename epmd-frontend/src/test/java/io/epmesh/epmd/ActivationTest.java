@@ -160,7 +160,8 @@ class ActivationTest {
         return new Wire(InetAddress.ofLiteral(address), manager.port());
     }
 
-    /// Half-closes the connection, so that a registration ends with it.
+    /// Sends a request and reads the reply. Half-closes first, so that the server closes the
+    /// connection even after a registration.
     private static String ask(StandInManager manager, String address, String hex)
             throws IOException {
         try (Wire wire = connect(manager, address)) {

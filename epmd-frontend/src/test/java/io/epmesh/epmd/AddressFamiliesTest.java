@@ -104,7 +104,8 @@ class AddressFamiliesTest {
         }
     }
 
-    /// Newer C epmds do the same where the system supports IPv6-only sockets.
+    /// With epoll, listening on `::` serves IPv4 only on loopback. Recent versions of OTP's epmd do
+    /// the same where the system supports IPv6-only sockets.
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -162,7 +163,8 @@ class AddressFamiliesTest {
         }
     }
 
-    /// Otherwise half of the host's nodes would register here, and half with the other server.
+    /// If the server started anyway, some of the host's nodes would register with it, and the rest
+    /// with the other server.
     @ParameterizedTest
     @CsvSource({"127.0.0.1", "::1", "192.0.2.1", "2001:db8::2"})
     void server_whereAnotherHasThePortAtOneAddress_findsItInUse(String address) throws Exception {

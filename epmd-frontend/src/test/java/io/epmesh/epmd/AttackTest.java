@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Tests attacks by strangers and by programs on this host, which must not harm the host's nodes.
-/// `bin/bench attack` measures the same.
+/// Tests that abusive clients, remote or local, cannot harm the host's registered nodes. `bin/bench
+/// attack` measures the same attacks.
 @Timeout(240)
 class AttackTest {
     private static final InetAddress HERE = InetAddress.ofLiteral("127.0.0.1");
@@ -82,7 +82,8 @@ class AttackTest {
         }
     }
 
-    /// Each such connection would otherwise hold a copy of the list.
+    /// Without a limit, the server would buffer a copy of the NAMES reply for each client that does
+    /// not read.
     @Test
     void listings_thatNobodyReads_doNotFillTheMemory() throws Exception {
         RecordingDirectory directory = new RecordingDirectory();
@@ -113,7 +114,7 @@ class AttackTest {
         }
     }
 
-    /// The C program exits when it runs out of descriptors, and loses all registrations.
+    /// OTP's epmd exits when it runs out of descriptors, and loses all registrations.
     @Tag("integration")
     @Test
     void server_withFewOpenFiles_keepsItsNodesAndAnswers() throws Exception {

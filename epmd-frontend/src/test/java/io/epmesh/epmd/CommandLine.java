@@ -29,9 +29,10 @@ record CommandLine(String program, Map<String, String> environment) {
         return Path.of("..", "bin").toAbsolutePath().normalize();
     }
 
-    /// A copy of `bin/epmd` with other limits of time. It uses the files of the source tree.
+    /// A copy of the script `bin/epmd` with different timeouts. It uses the files of the source
+    /// tree.
     ///
-    /// @param limit for an answer, and for the start of a peer
+    /// @param limit the timeout for an answer, and for the start of a peer
     static CommandLine ours(Path directory, Duration limit) throws IOException {
         Path copy = Files.createTempDirectory(directory, "bin").resolve("epmd");
         String script = Files.readString(bin().resolve("epmd"));

@@ -45,14 +45,15 @@ record Contender(String title, int port) {
         return outcome.hex().startsWith("%08x".formatted(port));
     }
 
-    /// The text of such a reply, bytes as Latin-1.
+    /// The text of a reply to NAMES or DUMP, decoded as Latin-1.
     String listed(Outcome listing) {
         byte[] bytes = listing.bytes();
         return new String(bytes, Integer.BYTES, bytes.length - Integer.BYTES, ISO_8859_1);
     }
 
-    /// Returns once the server has read everything sent before. Servers use one thread and no fixed
-    /// order within a round of polling, so the second answer comes from a later round.
+    /// Returns once the server has read everything sent before. Both servers are single-threaded,
+    /// but handle the sockets of one poll in any order. Two requests are needed, because only the
+    /// second is certain to be answered in a later poll.
     void settle() throws IOException {
         names();
         names();

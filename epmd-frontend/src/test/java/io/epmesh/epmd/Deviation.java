@@ -6,9 +6,9 @@ import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.RequestCodec;
 import java.util.HexFormat;
 
-/// Deliberate differences between the answers of epmesh and of the C program: the rows of the table
-/// in `docs/internals/epmd-protocol.md` that a client can observe. [DeviationTest] asserts each on
-/// both.
+/// Deliberate differences between the answers of epmesh and of OTP's epmd (the C program): the rows
+/// of the table in `docs/internals/epmd-protocol.md` that a client can observe. [DeviationTest]
+/// checks each difference against both servers.
 enum Deviation {
     /// The C program drops a lookup of a 255-character name; epmesh answers it.
     LONGEST_NAME_IS_FOUND {

@@ -116,7 +116,8 @@ class DeviationTest {
         }
     }
 
-    /// The C program drops the owner's entry if the reset arrives before its reply.
+    /// OTP's epmd drops the existing registration if a second client asks for the name and resets
+    /// its connection before the refusal is sent.
     @Test
     void refusedConnection_reset_leavesTheOwner() throws Exception {
         try (Wire owner = open(us)) {

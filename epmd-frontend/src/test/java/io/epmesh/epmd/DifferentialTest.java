@@ -23,7 +23,8 @@ class DifferentialTest {
     private static final int REQUESTS = Integer.getInteger("epmd.differential.requests", 4_000);
     private static final long SEED = Long.getLong("epmd.differential.seed", 1);
 
-    /// Fewer than the names that the C program remembers: beyond that it forgets creations.
+    /// Both servers are restarted after this many requests. OTP's epmd remembers only about 1,000
+    /// freed names, and beyond that their creations could not be compared.
     private static final int REQUESTS_A_SERVER = 500;
 
     private static final int MOST_KEPT = 20;

@@ -180,7 +180,8 @@ final class Duel implements AutoCloseable {
                 : theirs.withoutCreation().equals(ours.withoutCreation());
     }
 
-    /// Two servers assign different creations, but for one name both rise by the same steps.
+    /// Checks the creations of a registration that both servers granted. The values differ, but for
+    /// a given name their difference must stay constant.
     private void registered(Exchange exchange, Outcome theirs, Outcome ours) {
         String name = new String(exchange.aliveName(), ISO_8859_1);
         NodeName decoded = new NodeName(new String(exchange.aliveName(), UTF_8));
@@ -194,7 +195,8 @@ final class Duel implements AutoCloseable {
         if (before != null) {
             assertThat(difference).as("creation of %s: ours less theirs", name).isEqualTo(before);
         } else if (theirs.isExtended()) {
-            // Each server has read its clock at some time since the start.
+            // A first creation comes from the clock, which each server may have read at any time
+            // since this comparison began.
             long age = Duration.ofNanos(System.nanoTime() - startedAt).toSeconds();
             assertThat(Math.abs(ours.creation() - theirs.creation()))
                     .as("first creation of %s, %s and %s", name, theirs, ours)
@@ -209,7 +211,8 @@ final class Duel implements AutoCloseable {
         assertThat(us.names()).as("NAMES").isEqualTo(asOursShows(them.names()));
     }
 
-    /// The C program registers full and empty names until the reply is read; epmesh never does.
+    /// Converts a NAMES reply of OTP's epmd to what epmesh should list. Drops full and empty names,
+    /// which epmesh refuses, and masks unprintable characters.
     private String asOursShows(String names) {
         String shown = ONLY_THEIRS.matcher(names).replaceAll("");
         for (Map.Entry<String, String> each : shownAs.entrySet()) {
@@ -224,7 +227,8 @@ final class Duel implements AutoCloseable {
         assertThat(normalised(us.dump())).as("DUMP").isEqualTo(normalised(them.dump()));
     }
 
-    /// The lines without `fd`s, with names as epmesh shows them, without those it never accepted.
+    /// The lines of a DUMP reply in comparable form: `fd` numbers are masked, names appear as
+    /// epmesh prints them, and names that only OTP's epmd accepted are dropped.
     private List<String> normalised(String dump) {
         List<String> lines = new ArrayList<>();
         for (String line : dump.split("\0", -1)) {

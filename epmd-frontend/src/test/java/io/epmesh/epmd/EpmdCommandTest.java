@@ -122,9 +122,10 @@ class EpmdCommandTest {
         String[] list = arguments.isEmpty() ? new String[0] : arguments.split(" ", -1);
         Result ours = epmd.with("ERL_EPMD_PORT", port).run(list);
         assertThat(ours).isEqualTo(new Result(0, "", ""));
-        // Not with -daemon: its child binds later, and may find the port free again.
+        // Do not run OTP's epmd with -daemon. Its child process binds later, perhaps after this
+        // test has freed the port.
         if (!arguments.contains("-daemon")) {
-            // Only the exit code: with -d it also says why.
+            // Compare only the exit code, because with -d OTP's epmd also prints why it exits.
             Result theirs = CommandLine.theirs().with("ERL_EPMD_PORT", port).run(list);
             assertThat(theirs.code()).isZero();
         }
@@ -153,7 +154,7 @@ class EpmdCommandTest {
         }
     }
 
-    /// Some programs read only once, and take the first piece for the whole output.
+    /// The output must be written at once, because some callers read from the pipe only once.
     @Test
     void names_comeInOnePiece() throws Exception {
         String port = Integer.toString(server.port());

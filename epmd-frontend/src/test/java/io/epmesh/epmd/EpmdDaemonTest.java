@@ -72,7 +72,7 @@ class EpmdDaemonTest {
     @AfterEach
     void kill() throws Exception {
         if (port != null) {
-            // The data directory can be deleted once they have ended.
+            // Wait for the peers to exit, so that the data directory can be deleted.
             for (ProcessHandle peer : peers()) {
                 peer.destroyForcibly();
                 peer.onExit().get();
@@ -157,7 +157,8 @@ class EpmdDaemonTest {
         assertThat(epmd.run("-stop", "nobody")).isEqualTo(new Result(0, "NOEXIST\n", ""));
     }
 
-    /// The peer's own first request must beat the timeout too.
+    /// Sensitive to timing: the first request to the starting peer is subject to the one-second
+    /// timeout too.
     @Tag("timing")
     @Test
     void daemon_packetTimeout_endsSilentConnections() throws Exception {

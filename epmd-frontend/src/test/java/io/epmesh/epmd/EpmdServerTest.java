@@ -196,7 +196,8 @@ class EpmdServerTest {
                 Wire newcomer = wire()) {
             owner.send(ALIVE_X).read(6);
             newcomer.send(ALIVE_X);
-            // Answered on the same event loop, in a later round, so the request has been read.
+            // Two round trips through the same event loop ensure that the request above has been
+            // read.
             ask(NAMES);
             ask(NAMES);
             if (what.equals("byte")) {
@@ -272,7 +273,8 @@ class EpmdServerTest {
     void lookup_surplusInALaterRead_getsItsReply() throws Exception {
         try (Wire wire = wire()) {
             wire.send("0002");
-            // Answered on the same event loop, so the bytes above have been read by then.
+            // Two round trips through the same event loop ensure that the bytes above have been
+            // read.
             ask(NAMES);
             ask(NAMES);
             wire.send("7a 78" + "ff".repeat(20_000));
@@ -299,8 +301,8 @@ class EpmdServerTest {
         }
     }
 
-    /// RabbitMQ lists the names before it starts. When the list had a mapping for this host, it
-    /// believed that its own name was in use.
+    /// RabbitMQ lists the names before it starts. If the list included a mapping for this host,
+    /// RabbitMQ would conclude that its own name is in use.
     @Test
     void names_areRegisteredNodes_notWhatTheDirectoryKnows() throws Exception {
         directory.known.put(new NodeName("mapped"), PortInfo.ofErlangNode(7));
@@ -414,7 +416,8 @@ class EpmdServerTest {
         }
         assertThat(directory.events).hasSize(1);
         EpmdServer formerly = server;
-        // The port must always be free again: the event loop must not end before its sockets.
+        // `close` must free the port every time, which fails if the event loop stops before its
+        // sockets are closed.
         for (int i = 0; i < 20; i++) {
             restart(Servers.ANY_PORT.withPort(formerly.port()));
         }

@@ -78,7 +78,7 @@ class FaultsTest {
         assertThat(counters.statistics().acceptFailures()).isEqualTo(1);
     }
 
-    /// Otherwise the loop would spin until a connection closes.
+    /// Without the pause, the event loop would spin on failing accepts until a connection closes.
     @Test
     void accept_thatFailsWithNobodyToShed_pauses() {
         RequestCounters counters = new RequestCounters();

@@ -12,11 +12,12 @@ import io.epmesh.epmd.requests.EmbeddedFrontend;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
-/// Coverage-guided fuzzing of the bytes that strangers may send. An ordinary run replays the inputs
-/// kept in `ProtocolFuzzTestInputs`, in the resources of this package. With `JAZZER_FUZZ=1` in the
-/// environment and one method selected, it searches for new ones.
+/// Coverage-guided fuzzing of the bytes that untrusted clients may send. An ordinary run replays
+/// the inputs kept in `ProtocolFuzzTestInputs`, in the resources of this package. With
+/// `JAZZER_FUZZ=1` in the environment and one method selected, Jazzer searches for new inputs.
 class ProtocolFuzzTest {
-    /// Bytes are either a request or a violation. A decoded request survives re-encoding.
+    /// Any input either decodes or throws [ProtocolViolation]. A decoded request survives
+    /// re-encoding.
     @FuzzTest(maxDuration = "5m")
     void requestCodec(byte[] bytes) {
         if (bytes.length == 0 || bytes.length > FrameDecoder.MAX_LENGTH) {
@@ -46,7 +47,7 @@ class ProtocolFuzzTest {
         }
     }
 
-    /// Bytes are either a reply or a violation.
+    /// Any input either decodes or throws [ProtocolViolation].
     @FuzzTest(maxDuration = "5m")
     void responseCodec(byte[] bytes) {
         for (Reply reply : Reply.values()) {

@@ -88,7 +88,7 @@ final class RandomExchanges {
         if (relaxed && frame.length > 2 && frame[2] == RequestCodec.KILL) {
             frame[2] = RequestCodec.NAMES;
         }
-        // DUMP contains file descriptors; the duel compares it separately.
+        // A DUMP reply contains descriptor numbers, which differ, so it is compared separately.
         if (frame.length > 2 && frame[2] == RequestCodec.DUMP) {
             frame[2] = RequestCodec.PORT_PLEASE2;
         }
@@ -159,7 +159,8 @@ final class RandomExchanges {
                             garbage(1),
                             Arrays.copyOfRange(frame, at, frame.length));
             case 3 -> Arrays.copyOf(frame, at + 1);
-            // Corrects the length, so that the fault is inside.
+            // Truncate the body but keep the length prefix correct, so that only the body is
+            // malformed.
             default ->
                     frame.length > 2
                             ? framed(Arrays.copyOfRange(frame, 2, Math.max(3, at)))
@@ -167,7 +168,9 @@ final class RandomExchanges {
         };
     }
 
-    /// Bytes after the frame have one outcome only if they arrive with its length, or settled.
+    /// Chooses how to split and send the bytes. Surplus bytes after the frame are either sent in
+    /// the same write as the frame, or after the server has read the first chunk. Otherwise the
+    /// outcome would depend on timing.
     private Exchange delivered(byte[] once) {
         int want = once.length < 2 ? Integer.MAX_VALUE : 2 + Exchange.u16(once, 0);
         boolean complete = once.length >= want;
@@ -177,7 +180,7 @@ final class RandomExchanges {
         boolean wrongLength = want == 2 || (want > 3059 && want < Integer.MAX_VALUE);
         boolean alive = bytes.length > 2 && bytes[2] == RequestCodec.ALIVE2;
         End end = random.nextInt(3) == 0 || !(complete || wrongLength) ? End.HALF_CLOSE : End.HOLD;
-        // Never a registration: the C program may then drop another node's name.
+        // Never reset after ALIVE2_REQ: OTP's epmd may then drop another node's registration.
         if (!alive && random.nextInt(12) == 0) {
             end = End.RESET;
         }
@@ -186,7 +189,8 @@ final class RandomExchanges {
             return whole;
         }
         if (bytes.length > want && !wrongLength) {
-            // Not a registration: whether its name is ever listed would depend on timing.
+            // Do not split an ALIVE2_REQ with surplus bytes: whether its name is ever listed would
+            // depend on timing.
             return alive
                     ? whole
                     : new Exchange(source, cut(bytes, random.nextInt(1, want)), true, end);

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
-/// The C program, running in the foreground on a free port until this is closed.
+/// OTP's epmd, running in the foreground on a free port until this object is closed.
 final class RealEpmd implements AutoCloseable {
     private static final int ATTEMPTS = 10;
 
@@ -44,7 +44,7 @@ final class RealEpmd implements AutoCloseable {
         assumeTrue(installed().isPresent(), "skipped: epmd is not on the PATH (install Erlang)");
     }
 
-    /// Starts one, and returns when it answers.
+    /// Starts epmd, and returns when it answers.
     static RealEpmd start(String... flags) throws IOException, InterruptedException {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             int port = freePort();
@@ -90,7 +90,7 @@ final class RealEpmd implements AutoCloseable {
         return process.isAlive();
     }
 
-    /// Waits for its end.
+    /// Waits for epmd to exit, and returns its exit code.
     int exitCode() throws InterruptedException {
         assertThat(process.waitFor(HANG)).isTrue();
         return process.exitValue();

@@ -29,7 +29,7 @@ public final class RecordingDirectory implements Directory, NodeHost {
     final Map<InetAddress, String> hostAt = new ConcurrentHashMap<>();
     volatile boolean full;
 
-    /// The answer that all lookups wait for, if there is one.
+    /// If present, all lookups are redirected, and wait for this future.
     volatile Optional<CompletableFuture<Optional<PortInfo>>> redirect = Optional.empty();
 
     public RecordingDirectory() {}
@@ -70,7 +70,8 @@ public final class RecordingDirectory implements Directory, NodeHost {
             Optional<Registration> registered,
             InetAddress remote,
             InetAddress local) {
-        // Read first: a test may change it as soon as it has seen the event.
+        // Read `redirect` before adding the event, since a test may change the field once it sees
+        // that.
         CompletionStage<Optional<PortInfo>> answer = redirect.orElseThrow();
         events.add("redirect " + name + " " + registered.map(it -> it.info().port()) + " " + local);
         return answer;

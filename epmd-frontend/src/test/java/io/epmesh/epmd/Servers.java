@@ -15,7 +15,7 @@ import java.util.Map;
 public final class Servers {
     public static final Settings ANY_PORT = new Settings(EpmdSettings.DEFAULTS.withPort(0));
 
-    /// A test that ends with connections open does not wait for their answers.
+    /// A frozen clock. `close` does not wait for the connections that a test has left open.
     static final ServerTiming STILL = new ServerTiming(() -> 0, Duration.ZERO, HANG);
 
     private Servers() {}

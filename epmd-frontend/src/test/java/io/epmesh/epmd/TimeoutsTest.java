@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class TimeoutsTest {
     private static final String TRANSPORTS = "io.epmesh.epmd.EpmdServerTest#transports";
 
-    /// Short, because the server looks at its clock four times in that span of real time.
+    /// Short, because the server checks for timeouts every quarter of this duration, in real time.
     private static final Duration PACKET_TIMEOUT = Duration.ofMillis(40);
 
     private static final EpmdLimits LIMITS = EpmdLimits.DEFAULTS.withPacketTimeout(PACKET_TIMEOUT);
@@ -69,7 +69,8 @@ class TimeoutsTest {
                 Wire wire = Wire.to(server)) {
             assertThat(wire.send("0002 e001 aabbcc").read(5)).isEqualTo("e001aabbcc");
 
-            // It is no longer pending: another connection finds room, and no timeout ends it.
+            // The handed-over connection no longer counts as pending. It leaves room for another
+            // connection, and does not time out.
             try (Wire other = Wire.to(server)) {
                 Wire.awaitAccepted(server, 2);
                 letTimeOut(other);

@@ -15,7 +15,7 @@ import java.util.HexFormat;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// A raw connection to a server, whose reads give up when they hang.
+/// A raw client connection to a server. Reads have a timeout, so that a test cannot hang.
 public final class Wire implements AutoCloseable {
     private static final int QUIET_MILLIS = 100;
 

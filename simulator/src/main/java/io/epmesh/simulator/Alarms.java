@@ -7,7 +7,7 @@ import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.gossip.entries.Publication;
 import java.util.function.Predicate;
 
-/// Notes which running peers another one has taken for gone.
+/// Counts false alarms: the times that a peer stops showing a running peer as living.
 final class Alarms {
     private final Predicate<PeerId> isRunning;
     private int count;
@@ -16,7 +16,7 @@ final class Alarms {
         this.isRunning = isRunning;
     }
 
-    /// A peer shows something else than `before`.
+    /// Called when a peer publishes a new snapshot, which replaces `before`.
     void published(Snapshot before, Publication publication) {
         for (PeerId id : publication.changes().owners()) {
             if (isLiving(before, id)

@@ -19,12 +19,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /// Runs a range of seeds on several threads. Prints each failure and, at the end, how often each
-/// fault, operation and message occurred. Its threads share it; it guards its fields with itself.
+/// fault, operation and message occurred. The mutable fields are guarded by `this`.
 final class Campaign {
     /// One seed in this many is run twice, and must deliver the same messages at the same times.
     private static final int TWICE = 100;
 
-    /// Failures that are reported; after these no new seed is started.
+    /// After this many failures, no new seed is started.
     private static final int REPORTED = 5;
 
     private final int peers;
@@ -37,10 +37,10 @@ final class Campaign {
     private long failed;
     private long slowestNanos;
 
-    /// @param peers how many, or 0 to let each seed decide
-    /// @param mode of all runs; empty: both in turn
-    /// @param seconds after which no new seed is started
-    /// @param seedRun runs one
+    /// @param peers the number of peers, or 0 to let each seed decide
+    /// @param mode the mode of all runs; if empty, it depends on the seed
+    /// @param seconds the time after which no new seed is started
+    /// @param seedRun runs a single seed
     Campaign(
             int peers,
             Optional<Mode> mode,
@@ -54,9 +54,9 @@ final class Campaign {
         this.seedRun = seedRun;
     }
 
-    /// Returns whether all seeds held.
+    /// Runs the seeds, and returns whether all of them passed.
     ///
-    /// @throws ExecutionException if a thread failed for another reason than a seed
+    /// @throws ExecutionException if a worker thread threw, as opposed to finding a violation
     boolean run(long first, long last, int threads)
             throws InterruptedException, ExecutionException {
         long began = System.nanoTime();

@@ -10,7 +10,8 @@ sealed interface Event {
     /// Nanoseconds since the schedule began.
     long at();
 
-    /// `f` or `o`, followed by its index in the schedule of its seed.
+    /// The event's id: `f` for a fault or `o` for an operation, followed by its index in the
+    /// schedule.
     String label();
 
     /// A fault that lasts for some time.
@@ -45,7 +46,8 @@ sealed interface Event {
         UNREGISTER,
         PUT,
         REMOVE,
-        /// Between the node and the nodes of host h1, permanently or for seconds.
+        /// Cuts the cables between the node and the nodes of host h1, permanently or for a few
+        /// seconds.
         CUT,
         SLOW,
         FIX,

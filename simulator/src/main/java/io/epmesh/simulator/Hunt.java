@@ -4,8 +4,8 @@ import io.epmesh.simulator.SeedRun.Mode;
 import io.epmesh.simulator.SeedRun.Recipe;
 import java.util.Optional;
 
-/// Runs seeds until one fails, and prints which one. `bin/mutants` uses it on cores with a
-/// deliberate fault. Exit code 0: one failed; 1: all held.
+/// Runs seeds until one fails, and prints that seed. `bin/mutants` uses this to check that
+/// deliberate bugs in the gossip core are found. Exit code 0: a seed failed; 1: all passed.
 final class Hunt {
     private Hunt() {}
 

@@ -7,9 +7,11 @@ enum Invariant {
     /// A peer shows exactly the puts that it knows, without those superseded by writes that it
     /// knows. Of several puts under a key, the same one wins on all peers.
     MAPPINGS_EXACT,
-    /// Within a run, what a peer knows and shows never goes back: writes, stamps, beats.
+    /// Until a peer restarts, the writes, state versions and heartbeats that it knows never go
+    /// back.
     MONOTONIC,
-    /// An acknowledged write survives every fault that the promise covers.
+    /// An acknowledged write is never lost, unless its writer's disk is lost or rolled back and no
+    /// other copy remains.
     ACKNOWLEDGED,
     /// Before a removal, a peer has all writes that a member had half a second before the request,
     /// or it warns about that member. So without a warning, the removal supersedes them.
@@ -18,11 +20,12 @@ enum Invariant {
     KEPT_EVERYWHERE,
     /// Nothing is sent, shown or acknowledged before it is on its writer's disk.
     DURABLE_FIRST,
-    /// No two writes have the same number, and no two states the same stamp.
+    /// No two writes have the same id, and no two states of an owner have the same state version.
     UNIQUE,
-    /// For each stamp a peer shows exactly what the owner published under it.
+    /// For each state version, a peer shows exactly the entries that the owner published with it.
     ENTRIES_EXACT,
-    /// An owner is shown as living only with entries at least as new as at its last known beat.
+    /// A peer shows an owner as living only with entries at least as new as those that the owner
+    /// had at its last known heartbeat.
     NO_STALE_REVIVAL,
     /// An owner that nobody has heard from recently is no longer shown as living.
     HIDDEN_IN_TIME,
@@ -32,8 +35,8 @@ enum Invariant {
     LOOKUPS_PURE,
     /// All peers give the same answer for a full name once they have converged.
     WINNERS_ALIKE,
-    /// A pair is open if a fix is known that is later than its cut, or concurrent with it. Without
-    /// a fix its rules add up. A sweep never removes a rule that still holds.
+    /// A fix of a pair of nodes cancels earlier and concurrent cuts of that pair. Without a fix,
+    /// all rules for the pair apply. A sweep never removes a rule that is still in force.
     FIX_WINS,
     /// A cut with a time limit ends on time on every peer.
     CUTS_END,
@@ -41,7 +44,7 @@ enum Invariant {
     QUIET,
     /// Messages do not multiply, as they would in a loop whose links duplicate them.
     NO_STORM,
-    /// Once all answers are prompt again, no peer keeps stretched timeouts.
+    /// Once answers are prompt again, every peer's timeout multiplier returns to 1.
     HEALTHY,
     /// The core throws no exception, and runs of one seed are equal.
     NO_BUG

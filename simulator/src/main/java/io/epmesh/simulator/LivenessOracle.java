@@ -24,18 +24,20 @@ final class LivenessOracle {
     private static final long TIMEOUT = 500 * MILLI;
     private static final long LONGEST_DIAL_PAUSE = 6 * SECOND;
 
-    /// Until a silent member is probed. Both ends of a link probe it, so six links take three
-    /// periods, after the period that has begun. Behind a firewall the first member is probed
-    /// within three periods, and the sweep of those behind it starts in the fourth.
+    /// The longest time until a silent member is probed. Both ends of a link probe it, so six links
+    /// take three periods, plus the period that has already begun. If a firewall hides several
+    /// members, the first is probed within three periods, and probing of the rest starts in the
+    /// fourth.
     private static final long PROBED_WITHIN = 4 * PERIOD;
 
-    /// A probe takes four timeouts and one more if it must dial. Its broadcast takes one.
+    /// The longest duration of a probe: four timeouts, one more to dial, and one to broadcast the
+    /// result.
     private static final long PROBE = 6 * TIMEOUT;
 
-    /// In a mesh of up to ten. It grows with the logarithm of the size.
+    /// The suspicion timeout in a mesh of up to ten peers. It grows with the logarithm of the size.
     private static final long SUSPICION = 4 * TIMEOUT;
 
-    /// A frozen peer gets this much longer, since its kernel acknowledges.
+    /// The extra time that a probe allows a frozen peer, whose kernel still acknowledges packets.
     private static final long SLOW_PROBE = 16 * TIMEOUT;
 
     /// A handshake with a frozen peer may take this long before a probe's clock starts.
@@ -44,10 +46,12 @@ final class LivenessOracle {
     /// Up to this size all peers are neighbours.
     private static final int SMALL_MESH = 12;
 
-    /// For each further host, if most are lost: a peer replaces six neighbours in two timeouts.
+    /// The extra time for each host beyond `SMALL_MESH`. If most hosts are lost, a peer works
+    /// through them at a rate of six neighbours in two timeouts.
     private static final long PER_FURTHER_HOST = 2 * TIMEOUT / 6;
 
-    /// A vacant address is dialled in the first period after its pause. One attempt may be lost.
+    /// The longest time until a reachable owner is shown again. An address without a living peer is
+    /// dialled in the first period after its backoff, and one attempt may be lost.
     private static final long SHOWN_WITHIN = 2 * (LONGEST_DIAL_PAUSE + PERIOD);
 
     /// A link that loses more than this does not count as working.
@@ -55,15 +59,15 @@ final class LivenessOracle {
 
     private final SimulatedMesh mesh;
 
-    /// Since when each observer has heard the others. A restart ends that, and so does a freeze or
-    /// a skipped day: no timer runs while a peer stands still.
+    /// Since when each peer has been able to receive messages without interruption. Heavy loss or a
+    /// restart resets the time. So does a freeze or a skipped day, during which no timer runs.
     private final Map<SimulatedPeer, Since> hearing = new HashMap<>();
 
     /// Since when an owner with a working link has been hidden.
     private final Map<Pair, Long> away = new HashMap<>();
 
-    /// The highest multiplier that a hearing peer reports, at each check. [Settlement] checks that
-    /// it is not high without a reason.
+    /// By time of check, the highest timeout multiplier among the peers in `hearing`. [Settlement]
+    /// checks that multipliers return to 1.
     private final NavigableMap<Long, Integer> multipliers = new TreeMap<>();
 
     /// When a peer was last seen frozen on a host that runs.
@@ -125,8 +129,9 @@ final class LivenessOracle {
         }
     }
 
-    /// Any peer may be the prober, so the highest multiplier since `start` counts. Above 1, that
-    /// peer may probe only one member in each period.
+    /// The time within which an owner that has been silent since `start` must be hidden. Any peer
+    /// may be the prober, so the highest timeout multiplier since then counts. With a multiplier
+    /// above 1, a peer may probe only one member in each period.
     private long hiddenWithin(long start) {
         int hosts = mesh.peers.size();
         int multiplier = Collections.max(multipliers.tailMap(start).values());

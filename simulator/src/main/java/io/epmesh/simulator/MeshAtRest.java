@@ -26,11 +26,11 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.PMap;
 import org.pcollections.TreePMap;
 
-/// Makes peers that know each other from the start. They share what they know until it changes.
-/// Otherwise the memory of a simulation would grow with the square of its peers, and the time until
-/// they have met with the cube.
+/// Creates peers that already know each other, and share that state copy-on-write. Otherwise a
+/// simulation's memory would grow with the square of the number of peers, and its startup time with
+/// the cube.
 public final class MeshAtRest {
-    /// Looks at the mesh from outside.
+    /// The id of a dummy peer outside the mesh, from whose point of view the shared state is built.
     private static final PeerId NOBODY = new PeerId(0, 0);
 
     private final Owners all = new Owners(NOBODY, 1);
@@ -39,10 +39,10 @@ public final class MeshAtRest {
     private final long sum;
     private final long now;
 
-    /// Lets all peers meet.
+    /// Builds the state in which all peers know each other.
     ///
-    /// @param peers all that are in the mesh, with their runs
-    /// @param now by the clock that all of them have
+    /// @param peers the ids and incarnations of all peers
+    /// @param now the time on the peers' common clock
     public MeshAtRest(Collection<Identity> peers, long now) {
         this.now = now;
         Map<PeerId, Owner> sorted = new TreeMap<>();
@@ -66,11 +66,11 @@ public final class MeshAtRest {
         return owner;
     }
 
-    /// {@return one of the peers}
+    /// {@return the replica of one peer}
     ///
-    /// @param identity of the peer
-    /// @param random as in [Replica]
-    /// @param delay until its first probe, so that the peers do not probe in step
+    /// @param identity the peer's id and incarnation
+    /// @param random the replica's source of randomness
+    /// @param delay the time until its first probe, so that the peers do not all probe at once
     public Replica replica(Identity identity, RandomGenerator random, long delay) {
         PeerId self = identity.peer();
         return new Replica(
@@ -86,8 +86,8 @@ public final class MeshAtRest {
                 () -> new Vitals(0, 0, 0));
     }
 
-    /// What one peer knows of the others. It gets its own copy of those that it looks up, since it
-    /// may change them; it only reads the others.
+    /// One peer's map of the other owners. `get` replaces a shared entry with a private copy, since
+    /// the caller may change it. Iteration returns the shared entries, which must only be read.
     private final class Others extends AbstractMap<PeerId, Owner> {
         private TreePMap<PeerId, Owner> known;
 

@@ -23,7 +23,8 @@ final class Nemesis {
     private static final long SLOW_SYNC = 3 * SECOND;
     private static final long CLOCK_STEP_MILLIS = 86_400_000;
 
-    /// Most faults end before any peer is orphaned. Those that need orphans last this much longer.
+    /// The extra duration of faults that need a peer to be declared dead (orphaned). Most faults
+    /// are too short for that.
     private static final long UNTIL_ORPHANED = 8 * SECOND;
 
     /// How groups are cut off from each other.
@@ -38,7 +39,7 @@ final class Nemesis {
     private final List<Double> duplications = new ArrayList<>();
     private final List<Long> delays = new ArrayList<>();
 
-    /// Whether the time of faults is over. Whatever was due to end later has already been ended.
+    /// Set by [#endAll], so that the scheduled ends of faults do not undo them a second time.
     private boolean over;
 
     Nemesis(SimulatedMesh mesh) {
@@ -122,7 +123,7 @@ final class Nemesis {
         };
     }
 
-    /// One host to all of them, depending on the rate.
+    /// The hosts that a fault hits: from one host to all, depending on its rate.
     private List<SimulatedPeer> some(Fault fault) {
         int count = 1 + (int) (fault.rate() * (fault.hosts().size() - 1) + 0.5);
         return fault.hosts().stream().limit(count).map(mesh::peer).toList();

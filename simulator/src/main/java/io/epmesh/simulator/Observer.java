@@ -30,8 +30,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
 
-/// Checks at each step what one run of a peer shows against what it knows. The expected result is
-/// derived from the list of all writes, not from states.
+/// Checks after each step that the snapshots of one incarnation of a peer match the writes that it
+/// has received. The expected result is derived from the log of all writes, not from replica state.
 final class Observer {
     private static final Comparator<Put> WINNER_FIRST =
             Comparator.comparingLong(Put::wallMillis).thenComparing(Put::dot).reversed();
@@ -107,7 +107,7 @@ final class Observer {
         changed.addAll(changes.entries().keySet());
         for (PeerId owner : changed) {
             OwnerView view = shown.owners().get(owner);
-            if (view != null) { // otherwise it was reaped
+            if (view != null) { // null if the peer has dropped this owner
                 compare(before.owners().get(owner), view);
             }
         }

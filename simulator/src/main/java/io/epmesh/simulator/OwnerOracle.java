@@ -11,7 +11,8 @@ import java.util.Map;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
-/// Records what each owner has published under each stamp, and its stamp at each beat.
+/// Records the entries that each owner has published with each state version, and its state version
+/// at each heartbeat.
 final class OwnerOracle {
     private record State(PeerId owner, Stamp stamp) {}
 
@@ -19,7 +20,7 @@ final class OwnerOracle {
 
     private final Map<State, PMap<Key, Bytes>> entries = new HashMap<>();
 
-    /// The stamp in the first message with that beat.
+    /// For each heartbeat of an owner, the state version in the first message that carried it.
     private final Map<Sign, Stamp> stampAt = new HashMap<>();
 
     private final Map<PeerId, Beat> newestHeard = new HashMap<>();

@@ -21,7 +21,8 @@ final class Plot {
 
     private record Line(String name, List<double[]> points) {}
 
-    /// @param across and `up` are the names of the axes
+    /// @param across the name of the x axis
+    /// @param up the name of the y axis
     Plot(String title, String across, String up) {
         this.title = title;
         this.across = across;
@@ -121,7 +122,8 @@ final class Plot {
 
     /// Maps values to pixels, between whole powers of ten.
     ///
-    /// @param low and `high` are exponents
+    /// @param low the exponent at the start of the axis
+    /// @param high the exponent at its end
     private record Scale(int low, int high, double from, double to) {
         static Scale over(List<Line> lines, int coordinate, double from, double to) {
             double least = Double.MAX_VALUE;

@@ -31,7 +31,7 @@ final class RuleOracle {
 
     private final Map<Key, List<Given>> byKey = new HashMap<>();
 
-    /// One write, with the number of writes that its writer knew of each writer.
+    /// One write, with the version vector that its writer had at the time.
     private record Given(MappingWrite write, Map<WriterId, Long> known, long at) {
         boolean knew(Dot dot) {
             return known.getOrDefault(dot.writer(), 0L) >= dot.counter()
@@ -39,8 +39,8 @@ final class RuleOracle {
                             && dot.counter() < write.dot().counter());
         }
 
-        /// Whether it ends a put. A fix ends all puts that it knew, other writes those that they
-        /// name.
+        /// Whether this write cancels a put. A fix cancels all puts that its writer knew, and any
+        /// other write cancels the puts that it lists as superseded.
         boolean ends(Put put) {
             return (write instanceof Put own && value(own).isFix())
                     ? knew(put.dot())
@@ -60,7 +60,8 @@ final class RuleOracle {
         }
     }
 
-    /// A sweep removes only expired rules. No fix is old enough here.
+    /// Checks that a sweep removes only expired rules. A simulation is too short for a fix to
+    /// expire.
     void checkSweep(List<MappingChange> sweep, long now) {
         for (MappingChange change : sweep) {
             for (Given given : byKey.getOrDefault(change.key(), List.of())) {
@@ -73,8 +74,8 @@ final class RuleOracle {
         }
     }
 
-    /// A new rule ends the fixes that its peer knows, what they void, and rules with the same
-    /// links. It leaves other permanent rules.
+    /// Checks which puts a new rule supersedes: the fixes that its peer knows, the rules that those
+    /// fixes cancel, and rules for the same links. Other permanent rules must stay.
     void checkRule(List<MappingChange> rule, Mappings known) {
         Set<Link> links = new HashSet<>();
         rule.forEach(it ->
@@ -112,8 +113,8 @@ final class RuleOracle {
         }
     }
 
-    /// Checks the permanent rules that a peer shows: all that stand, unless it knows a fix that is
-    /// later or concurrent.
+    /// Checks that a peer shows every permanent rule that is not superseded, unless the peer knows
+    /// a later or concurrent fix.
     ///
     /// @param known the mappings that the peer knows
     void check(Object observer, Mappings known, RuleTable table) {

@@ -23,7 +23,7 @@ final class Scale {
 
     private Scale() {}
 
-    /// Measures.
+    /// Measures convergence for each mesh size and event.
     ///
     /// @param args see `bin/simulate`
     public static void main(String[] args) throws IOException {

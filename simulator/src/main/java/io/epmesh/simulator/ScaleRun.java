@@ -34,11 +34,11 @@ final class ScaleRun {
     enum Event {
         /// 100 mappings and 100 registrations at once.
         BURST,
-        /// The same, while each message is lost with a probability of 1 %.
+        /// Like `BURST`, but each message is lost with a probability of 1 %.
         BURST_LOSS,
         /// Halves cut off for 6 s, each with 50 mappings and registrations; measured from the heal.
         PARTITION,
-        /// Every other host loses power, so that none of its neighbours hears of an end.
+        /// Every second host loses power, without closing its connections.
         HALF_LOST,
         /// One of 100 hosts is replaced within a minute; messages include those of that minute.
         CHURN;
@@ -176,7 +176,7 @@ final class ScaleRun {
                 });
     }
 
-    /// No connection ends: only silence shows that the others are away.
+    /// Splits the mesh in half without closing connections, so that only timeouts reveal the split.
     private void partition() {
         mesh.network.split = peers / 2;
         mesh.run(SECOND);
@@ -196,8 +196,8 @@ final class ScaleRun {
         }
     }
 
-    /// Whether all running peers hold the same state, and know each other. The digest says who is
-    /// living, so it is enough to look at one of them.
+    /// Whether all running peers hold the same state, and know each other. The digest covers the
+    /// set of living peers, so if all digests match, checking one peer's view is enough.
     private boolean isEqual() {
         List<SimulatedPeer> running = mesh.peers.stream().filter(SimulatedPeer::isRunning).toList();
         Set<Digest> digests = new HashSet<>();

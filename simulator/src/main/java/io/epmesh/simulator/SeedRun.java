@@ -11,13 +11,16 @@ import java.util.SplittableRandom;
 
 /// Runs one seed: carries out its schedule on a mesh while all oracles check it.
 final class SeedRun {
-    /// On average. More is a storm, which would fill the heap before another check fails.
+    /// The limit on messages in flight, averaged over all links. More counts as a message storm,
+    /// which would fill the heap before another check fails.
     private static final long IN_FLIGHT_PER_LINK = 500;
 
-    /// A silent owner is orphaned after 5 s; some rounds of summaries follow.
+    /// The time allowed for convergence: 5 s to declare a silent peer dead, and then several rounds
+    /// of anti-entropy.
     private static final long CONVERGED_WITHIN = 20 * SECOND;
 
-    /// In a star most summaries go to peers that cannot be reached.
+    /// The time allowed in liveness mode. It is longer, because in a star topology most
+    /// anti-entropy messages go to unreachable peers.
     private static final long CORE_CONVERGED_WITHIN = 60 * SECOND;
 
     /// Size of large values in bytes. With these, the entries of one owner, or the puts of several
@@ -115,7 +118,8 @@ final class SeedRun {
         };
     }
 
-    /// In one run of three a host is lost for good.
+    /// Safety mode: ends all faults and checks every invariant. In one run of three, a host is
+    /// first lost permanently.
     private long settleAll() {
         nemesis.endAll();
         List<SimulatedPeer> up = new ArrayList<>(mesh.peers);
@@ -135,13 +139,15 @@ final class SeedRun {
         settlement.checkRulesEnded();
         settlement.checkDisks();
         settlement.checkHealthy();
-        // Under faults the bounds of the LivenessOracle are wide. Here they are at their tightest.
+        // Unplug one more host to test failure detection. LivenessOracle allows long delays during
+        // faults, and its bounds are tightest now that the mesh is healthy.
         up.get(random.nextInt(up.size())).unplug();
         mesh.run(CONVERGED_WITHIN);
         return settled;
     }
 
-    /// The part is a star: each peer in it reaches the hub, and some reach others too.
+    /// Liveness mode: checks that a random subset of the peers converges. The subset forms a star:
+    /// each peer reaches the hub, and some reach others too.
     private long settleCore() {
         nemesis.endAll();
         List<SimulatedPeer> core = new ArrayList<>(mesh.peers);
@@ -155,8 +161,9 @@ final class SeedRun {
                 peer.unplug();
                 mesh.connectionsEnd();
             } else {
-                // Otherwise it comes back if it was about to take a new id, and an unplugged clone
-                // takes half of the messages to its twin.
+                // End the peer instead of unplugging it. That cancels a pending restart with a new
+                // id, and keeps an unplugged clone from attracting half of the messages for its
+                // original.
                 peer.end();
             }
         }

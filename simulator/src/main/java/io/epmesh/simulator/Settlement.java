@@ -20,13 +20,15 @@ final class Settlement {
     private static final long POLL = 50 * MILLI;
     private static final long QUIET = 3 * SECOND;
 
-    /// By then the last messages of a lost host have arrived and aged.
+    /// The time after which the last messages of a lost host have arrived and the host has timed
+    /// out.
     private static final long UNDER_WAY = 5 * SECOND + QUIET;
 
     /// An answer that a fault has delayed arrives this long after the fault at the latest.
     private static final long LATE_ANSWERS = 2_500 * MILLI;
 
-    /// Late answers may raise a multiplier to 8. From there each probe lowers it by one.
+    /// The time for timeout multipliers to return to 1. Late answers may raise a multiplier to 8,
+    /// and each successful probe lowers it by one.
     private static final long HEALTHY_WITHIN = LATE_ANSWERS + 7 * LivenessOracle.PERIOD;
 
     private final SimulatedMesh mesh;
@@ -40,7 +42,7 @@ final class Settlement {
         this.began = mesh.now();
     }
 
-    /// Lets time pass until all of them are equal, and returns how many nanoseconds that took.
+    /// Advances time until the peers have converged, and returns how many nanoseconds that took.
     long await(long bound) {
         while (!isSettled()) {
             if (mesh.now() - began > bound) {
@@ -76,7 +78,8 @@ final class Settlement {
                 .allMatch(view -> view.phase() != Phase.LIVING || living.contains(view.id()));
     }
 
-    /// How the others differ from the first one, and which of them are not settled.
+    /// Describes how each peer's state differs from the first peer's, and which peers have not
+    /// settled.
     private String difference() {
         StringBuilder text = new StringBuilder();
         List<String> first = peers.getFirst().dump().lines().toList();
@@ -123,7 +126,7 @@ final class Settlement {
         }
     }
 
-    /// Called when the time of all temporary cuts is over.
+    /// Checks that no temporary rule is still shown. Call this after all of them have expired.
     void checkRulesEnded() {
         for (SimulatedPeer peer : peers) {
             peer.observer().rules().entries().stream()
@@ -135,7 +138,7 @@ final class Settlement {
         }
     }
 
-    /// Entries that mean the same on every host.
+    /// A peer's entries, without names such as `a@localhost`, whose meaning depends on the host.
     private static List<NodeEntry> names(SimulatedPeer peer) {
         return peer.observer().table().entries().stream()
                 .filter(entry -> !entry.node().hasLoopbackHost())
@@ -174,7 +177,7 @@ final class Settlement {
         }
     }
 
-    /// Checks that nothing is left to repair: peers send only beats, probes and summaries.
+    /// Checks that nothing is left to repair: peers send only heartbeats, probes and summaries.
     void checkQuiet() {
         mesh.run(UNDER_WAY);
         long before = mesh.network.traffic.stateMessages();

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 /// Shortens a schedule that breaks an invariant to one that still breaks it. It leaves out faults,
 /// then operations, in ever smaller pieces (delta debugging; Zeller, Hildebrandt, 2002).
 final class Shrinker {
-    /// Most runs it may take, so that a failure is reported soon.
+    /// The maximum number of runs for shrinking, so that a failure is reported soon.
     private static final int RUNS = 300;
 
     private final Recipe recipe;

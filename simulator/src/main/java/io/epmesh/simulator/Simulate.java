@@ -11,7 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 
-/// The command behind `bin/simulate`. Exit code 0: all seeds held; 1: one failed; 2: bad usage.
+/// The command behind `bin/simulate`. Exit code 0: all seeds passed; 1: a seed failed; 2: bad
+/// usage.
 final class Simulate {
     private static final int LEAST_PEERS = 5;
     private static final int MOST_PEERS = 1_000;

@@ -41,7 +41,7 @@ final class SimulatedConnections {
     private final Map<SimulatedPeer, Port> ports = new HashMap<>();
     private long dials;
 
-    /// The port of one run of a peer.
+    /// The gossip port of one incarnation of a peer.
     private final class Port {
         final SimulatedPeer peer;
         final DialBudget budget = new DialBudget(random.split(), mesh.now());
@@ -64,7 +64,7 @@ final class SimulatedConnections {
         }
     }
 
-    /// What one port knows of one host.
+    /// The connections and the dial state from one port to one host.
     private final class Link {
         final Port from;
         final SimulatedPeer to;
@@ -134,7 +134,8 @@ final class SimulatedConnections {
             this.called = called;
         }
 
-        /// A peer that has ended closes nothing if its host has lost power. Its next run does.
+        /// Whether the sender still considers the connection open. A host that loses power closes
+        /// nothing, so the connection is reset only once its peer has restarted.
         boolean isUsable(SimulatedPeer to) {
             boolean isReset = to.isRunning() && !(caller.isRunning() && called.isRunning());
             return !isClosed && !isReset && mesh.now() - usedAt < IDLE;
@@ -152,7 +153,7 @@ final class SimulatedConnections {
         this.random = random;
     }
 
-    /// By all peers since the start.
+    /// The number of connection attempts by all peers since the start.
     long dials() {
         return dials;
     }
@@ -186,7 +187,8 @@ final class SimulatedConnections {
         }
     }
 
-    /// The same for any peer at a host's address, which only a dial can find out.
+    /// Like [#send], but to whichever peer is at a host's address. Only an outgoing connection
+    /// shows who listens there, so incoming connections are not used.
     void explore(SimulatedPeer from, SimulatedPeer to, Runnable transmit) {
         Link link = port(from).link(to);
         Connection open = link.dialled;
@@ -233,8 +235,8 @@ final class SimulatedConnections {
         }
     }
 
-    /// Linux probes a closed window at intervals that double. The second probe follows the first
-    /// too soon to be answered.
+    /// Models how a frozen peer's receive window fills up. Linux probes a closed window at
+    /// intervals that double. The second probe follows the first too soon to be answered.
     private void fillWindow(Link link, Connection connection, int bytes) {
         if (link.unread < WINDOW_BYTES) {
             link.windowClosedAt = mesh.now();
@@ -265,7 +267,7 @@ final class SimulatedConnections {
         }
     }
 
-    /// TCP sends its first packet again after a second.
+    /// Starts a connection attempt. As in TCP, the SYN is sent again after a second.
     private void dial(Link link) {
         dials++;
         Dial dial = new Dial();

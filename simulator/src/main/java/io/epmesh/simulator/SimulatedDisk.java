@@ -21,18 +21,18 @@ final class SimulatedDisk {
     /// The addresses where peers were met.
     Set<InetSocketAddress> met = Set.of();
 
-    /// Creates the identity of the next run and stores it, as [Identity#load] does with files.
+    /// Creates and stores the identity of the next incarnation, as [Identity#load] does with files.
     Identity nextRun(RandomGenerator random, long micros) {
         identity = Optional.of(Identity.next(identity, random, micros));
         return identity.get();
     }
 
-    /// Makes the next run take a new id.
+    /// Makes the peer take a new id at its next start.
     void forgetIdentity() {
         identity = Optional.empty();
     }
 
-    /// Returns the length of the journal, including this record.
+    /// Appends a record, and returns the new number of records.
     int append(Bytes record) {
         records.add(record);
         return records.size();
@@ -70,7 +70,7 @@ final class SimulatedDisk {
         return copy;
     }
 
-    /// The mappings that a peer knows if it starts here.
+    /// The mappings that a peer would restore from this disk.
     Mappings restored() {
         Mappings restored = Mappings.EMPTY;
         try {

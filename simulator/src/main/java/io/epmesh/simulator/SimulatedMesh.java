@@ -40,7 +40,7 @@ final class SimulatedMesh {
     /// Writes from other peers are synced within this time.
     private static final long REMOTE_SYNC = 500 * MILLI;
 
-    /// Within this time each peer at rest does something.
+    /// The probe period. The first probes of a prebuilt mesh are spread over this time.
     private static final long AT_REST = 1_500 * MILLI;
 
     /// Start of the simulation, in microseconds since 1970.
@@ -57,7 +57,7 @@ final class SimulatedMesh {
     final SimulatedConnections connections;
     final Alarms alarms;
 
-    /// What all peers share; without one, work takes no time.
+    /// The processor that all peers share. If empty, work takes no virtual time.
     Optional<SharedProcessor> processor = Optional.empty();
 
     private final SplittableRandom cores;
@@ -67,7 +67,8 @@ final class SimulatedMesh {
     /// Whether the oracles check what happens.
     private final boolean isWatched;
 
-    /// What futures have left to do. They would swallow a [Violation].
+    /// Callbacks to run after the current step. If they ran inside a future, the future would
+    /// swallow a [Violation].
     private final Queue<Runnable> afterStep = new ArrayDeque<>();
 
     private long tickets;
@@ -99,7 +100,7 @@ final class SimulatedMesh {
         return new SimulatedMesh(seed, count, false, true);
     }
 
-    /// A mesh at rest for measurements, without oracles.
+    /// A mesh for measurements, without oracles, whose peers already know each other.
     static SimulatedMesh toMeasure(long seed, int count) {
         SimulatedMesh mesh = new SimulatedMesh(seed, count, false, false);
         Map<SimulatedPeer, Identity> identities = new LinkedHashMap<>();
@@ -263,7 +264,8 @@ final class SimulatedMesh {
         step(peer, replica -> replica.write(request));
     }
 
-    /// Passes the result of the peer's barrier to `then`, unless the peer ends first.
+    /// Lets a peer catch up with the other members' writes, and passes `then` the members with
+    /// which it could not. `then` is not called if the peer stops first.
     void catchUp(SimulatedPeer peer, Consumer<Set<PeerId>> then) {
         CompletableFuture<Set<PeerId>> result = new CompletableFuture<>();
         var _ = result.thenAccept(warned -> afterStep.add(() -> then.accept(warned)));
@@ -391,7 +393,7 @@ final class SimulatedMesh {
         }
     }
 
-    /// Stops in order and starts with a new id, as the daemon does when its id is in use elsewhere.
+    /// Restarts a peer cleanly with a new id, as the daemon does when its id is in use elsewhere.
     private void renew(SimulatedPeer peer) {
         peer.identityTaken = true;
         network.traffic.hit("identity taken");

@@ -65,7 +65,7 @@ final class SimulatedNetwork {
         worstDelay = Math.max(worstDelay, most);
     }
 
-    /// Notes that some host is this far away.
+    /// Includes the one-way latency of a distant host in `worstDelay`.
     void distance(long nanos) {
         worstDelay = Math.max(worstDelay, nanos);
     }

@@ -28,7 +28,7 @@ final class SimulatedPeer {
     PMap<Key, Bytes> own = HashTreePMap.empty();
     long wallSkewMillis;
 
-    /// Time that gossip has skipped, so that days can pass within a seed.
+    /// Nanoseconds added to the gossip clock, so that days can pass without being simulated.
     long skipped;
 
     /// When the next tick is due, and when the timer for it fires, which may be earlier.
@@ -36,13 +36,14 @@ final class SimulatedPeer {
 
     long timerAt;
 
-    /// The time that a message to or from this host is under way.
+    /// The extra one-way latency of messages to and from this host, in nanoseconds.
     long distance;
 
     /// Whether the host is off the network, so that its kernel acknowledges nothing.
     boolean isUnplugged;
 
-    /// Whether this run has read a message, and so has loaded the code for it.
+    /// Whether the peer has received a message since it started. The first message costs more
+    /// processor time, for class loading.
     boolean hasReceived;
 
     /// Whether the host accepts no connections, as behind a NAT.
@@ -54,7 +55,8 @@ final class SimulatedPeer {
     long syncNanos = USUAL_SYNC;
     static final long USUAL_SYNC = 30 * VirtualTime.MILLI;
 
-    /// How this peer's messages go out.
+    /// Transforms outgoing messages, to imitate another protocol version. The default changes
+    /// nothing.
     Dialect dialect = List::of;
 
     /// Turns a message of this version into what another version would send.
@@ -73,7 +75,7 @@ final class SimulatedPeer {
     private boolean lost;
     private long run;
 
-    /// What has arrived since it froze.
+    /// The actions that are deferred while the peer is frozen.
     private final List<Runnable> inbox = new ArrayList<>();
 
     SimulatedPeer(int number, long clockOffset) {
@@ -85,7 +87,7 @@ final class SimulatedPeer {
         return replica != null;
     }
 
-    /// Whether it was ever started.
+    /// Whether the peer was ever started.
     boolean hasRun() {
         return identity != null;
     }
@@ -104,7 +106,7 @@ final class SimulatedPeer {
         return Optional.ofNullable(replica);
     }
 
-    /// Marks its directory as lost for good.
+    /// Marks the host and its data directory as permanently lost.
     void lose() {
         lost = true;
     }
@@ -113,7 +115,8 @@ final class SimulatedPeer {
         return lost;
     }
 
-    /// Rises at each start and each end, so that actions meant for another run can be dropped.
+    /// A counter that rises at each start and stop, so that actions scheduled for an earlier
+    /// incarnation can be dropped.
     long run() {
         return run;
     }
@@ -126,7 +129,7 @@ final class SimulatedPeer {
         return clock(now) + skipped;
     }
 
-    /// The id of this run, or of the last one.
+    /// The peer's current id, or its last id if it is stopped.
     PeerId id() {
         return requireNonNull(identity, "never started").peer();
     }
@@ -135,7 +138,7 @@ final class SimulatedPeer {
         return requireNonNull(identity, "never started").incarnation();
     }
 
-    /// The identity of the run before this one.
+    /// The identity of the previous incarnation.
     Optional<Identity> ghost() {
         return Optional.ofNullable(before);
     }
@@ -178,7 +181,7 @@ final class SimulatedPeer {
         isUnplugged = true;
     }
 
-    /// Returns the actions that have waited.
+    /// Resumes the peer, and returns the deferred actions for the caller to run.
     List<Runnable> thaw() {
         frozen = false;
         isUnplugged = false;

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 
 /// Decides which host gets a packet. Each peer has the production [AddressBook].
 ///
-/// A mesh that starts at rest has no address books, whose memory would grow with the square of its
-/// size. There a peer knows every address, and looks for strangers at random.
+/// A mesh built for measurements has no address books, whose memory would grow with the square of
+/// its size. There a peer knows every address, and looks for unknown peers at random hosts.
 final class SimulatedTransport {
     private final SimulatedMesh mesh;
     private final SplittableRandom random;
@@ -71,7 +71,7 @@ final class SimulatedTransport {
         }
     }
 
-    /// Whether the last run of an id is still going on.
+    /// Whether the latest incarnation with this id is still running.
     boolean isRunning(PeerId id) {
         SimulatedPeer host = newest.get(id);
         return host != null && host.isRunning() && host.id().equals(id);
@@ -145,7 +145,8 @@ final class SimulatedTransport {
             Consumer<SimulatedPeer> transmit) {
         host.ifPresent(to -> {
             if (to == from) {
-                from.running().ifPresent(core -> core.unreachable(id)); // an earlier id of its own
+                // The packet is addressed to an id that this host had earlier.
+                from.running().ifPresent(core -> core.unreachable(id));
             } else {
                 mesh.connections.send(from, to, id, bytes, () -> transmit.accept(to));
             }
@@ -164,7 +165,7 @@ final class SimulatedTransport {
         mesh.connections.closeAll(host);
     }
 
-    /// The port stands for the host.
+    /// A host's simulated address: loopback, with the host's number as the port.
     private static InetSocketAddress address(SimulatedPeer host) {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), host.number);
     }

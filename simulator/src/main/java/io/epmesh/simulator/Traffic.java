@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Counts messages and faults, and computes a fingerprint of a run: equal runs have equal ones.
+/// Counts messages and faults, and computes a fingerprint that is equal for identical runs.
 final class Traffic {
     /// Names of message types, as `docs/internals/gossip-protocol.md` lists them.
     private static final String[] NAMES = {
@@ -60,7 +60,8 @@ final class Traffic {
         return sum(bytes);
     }
 
-    /// Messages that carry state or ask for it: everything but beats, probes and summaries.
+    /// The number of messages that carry or request state: all but heartbeats, probes and
+    /// summaries.
     long stateMessages() {
         long sum = 0;
         for (int type = 5; type < NAMES.length; type++) {

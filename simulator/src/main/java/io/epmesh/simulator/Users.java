@@ -111,7 +111,7 @@ final class Users {
         }
     }
 
-    /// Waits for the other members first, as the daemon does.
+    /// Removes a mapping after catching up with the other members, as the daemon does.
     private void remove(SimulatedPeer peer, Key key) {
         WarningOracle oracle = new WarningOracle(mesh.peers);
         Consumer<Set<PeerId>> write =
@@ -124,7 +124,7 @@ final class Users {
         mesh.time.after(Barrier.VALID_NANOS + 1, () -> mesh.catchUp(peer, write));
     }
 
-    /// One node or two.
+    /// The two sides of a rule: one or two nodes on the left, and host h1 on the right.
     private static Sides sides(Operation operation) {
         String node = operation.name() + "@" + operation.part();
         List<String> left = operation.port() % 2 == 0 ? List.of(node) : List.of(node, "a@mesh");

@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import org.pcollections.HashTreePMap;
 
-/// The background verification of orphaned owners' nodes. The production rule decides which peer
-/// verifies; the findings are made up.
+/// Simulates the background verification of orphaned owners' nodes. The production rule decides
+/// which peer verifies; the check results are made up.
 final class Verification {
     private static final long EVERY = SECOND;
     private static final List<Finding> FINDINGS = List.of(Finding.values());
@@ -56,7 +56,7 @@ final class Verification {
         }
     }
 
-    /// The same entry gets the same finding from every peer.
+    /// Derives check results from the entries' hashes, so that every peer gets the same results.
     private static Map<Key, Finding> findings(OwnerView owner) {
         Map<Key, Finding> findings = new HashMap<>();
         owner.entries()

@@ -44,7 +44,8 @@ final class WarningOracle {
         }
     }
 
-    /// A clone and its original are one member until they notice each other, and either may answer.
+    /// Whether `asked` knows `holder` as a member, and no other host shares its id. A clone and its
+    /// original count as one member until they notice each other, and either of them may answer.
     private boolean isMember(SimulatedPeer holder, SimulatedPeer asked) {
         return Optional.ofNullable(asked.shown().owners().get(holder.id()))
                         .filter(it -> it.phase() != Snapshot.Phase.LEFT)

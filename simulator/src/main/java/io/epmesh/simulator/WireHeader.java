@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
 /// without the core's own codec.
 ///
 /// @param sender the peer that sent the message
-/// @param beat the sender's newest beat
-/// @param stamp of the sender's own entries
+/// @param beat the sender's newest heartbeat
+/// @param stamp the state version of the sender's own entries
 record WireHeader(PeerId sender, Beat beat, Stamp stamp) {
     private static final int SENDER_AT = 4;
 

@@ -51,7 +51,7 @@ final class WriteOracle {
         batch.writes().forEach(write -> durable.add(write.dot()));
     }
 
-    /// Whatever a journal restores had reached the disk.
+    /// Marks all writes that were restored from a journal as durable.
     void restored(Mappings mappings) {
         mappings.counters()
                 .forEach((writer, counter) -> {
@@ -99,8 +99,8 @@ final class WriteOracle {
         excuse(holders);
     }
 
-    /// Drops the promises that no peer can keep any more, after a fault that may have taken the
-    /// last copy.
+    /// Stops expecting acknowledged writes whose writer's disk is gone and of which no copy
+    /// remains. Called after each fault that may have destroyed the last copy.
     void excuse(Holders holders) {
         if (homeless.isEmpty()) {
             return;
@@ -115,7 +115,7 @@ final class WriteOracle {
         }
     }
 
-    /// Checks what a directory must restore.
+    /// Checks that a data directory has restored every write that was acknowledged from it.
     void checkKept(SimulatedDisk directory, Mappings restored) {
         promised.forEach((dot, home) -> {
             if (home == directory && !homeless.contains(dot) && !knows(restored, dot)) {
@@ -124,7 +124,7 @@ final class WriteOracle {
         });
     }
 
-    /// Checks what every peer must know in the end.
+    /// Checks that a peer knows all acknowledged writes, as it must after convergence.
     void checkKnown(Mappings mappings, Object observer) {
         List<Dot> missing = new ArrayList<>();
         promised.keySet()

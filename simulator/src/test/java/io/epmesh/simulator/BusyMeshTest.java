@@ -36,7 +36,8 @@ class BusyMeshTest {
         assertAllKnowAll(mesh);
     }
 
-    /// Serf's agents dial ten times a minute in this scene.
+    /// The limit on dials comes from Serf, whose agents each dial ten times a minute in this
+    /// scenario.
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void mesh_withPeersThatAreHeldUp_declaresNobodyDeadAndDialsLittle(long seed) {
@@ -59,8 +60,8 @@ class BusyMeshTest {
         assertAllKnowAll(mesh);
     }
 
-    /// Every other peer used to dial each of the dead, and again when that handshake timed out: 21
-    /// times a minute. Serf's agents dial nine times.
+    /// If every peer dialled each dead peer, and again after the handshake timed out, each would
+    /// dial 21 times a minute. The limit comes from Serf, whose agents dial nine times.
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void mesh_withPeersHeldUpUntilTheyAreDead_leavesTheSearchToTheirNeighbours(long seed) {
@@ -99,8 +100,9 @@ class BusyMeshTest {
         assertAllKnowAll(mesh);
     }
 
-    /// A new peer learns of the others from one that may doubt some of them, since all answers are
-    /// late. If it reported that, they would suspect each other for as long as peers join.
+    /// On a busy machine all answers are late, so a joining peer may learn of members from a peer
+    /// that doubts some of them. If the new peer spread those doubts, members would suspect each
+    /// other for as long as peers keep joining.
     @Test
     void mesh_thatGrowsOnABusyMachine_accusesNobody() {
         SimulatedMesh mesh = stopped(1, PEERS);

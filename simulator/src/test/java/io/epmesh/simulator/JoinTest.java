@@ -10,7 +10,7 @@ class JoinTest {
 
     private final SimulatedMesh mesh = SimulatedMesh.toMeasure(1, PEERS);
 
-    /// The news of a new peer hold what it has, so nobody has to ask for it.
+    /// The update that announces a new peer includes its entries, so nobody has to pull them.
     @Test
     void peer_thatJoins_isNotAskedByEverybody() {
         SimulatedPeer late = mesh.peers.getLast();

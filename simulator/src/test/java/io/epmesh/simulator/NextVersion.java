@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 
-/// Speaks as the version after this one may: of each message of this version it makes one with all
-/// that a later version is allowed to add, beside one of a type that this version does not have.
+/// Imitates a future protocol version. Each message gets every extension that a later version may
+/// add, and is followed by a message of an unknown type.
 final class NextVersion implements SimulatedPeer.Dialect {
     private static final int VERSION_AT = 2;
     private static final int TYPE_AT = 3;
@@ -33,7 +33,8 @@ final class NextVersion implements SimulatedPeer.Dialect {
             case 7 -> said[HEADER_BYTES + LINE_FLAGS_AT] |= NEW_FLAGS;
             case 9 -> said[HEADER_BYTES] |= NEW_FLAGS;
             case 11 -> {
-                return List.of(said, unknown(said)); // its slice is the rest
+                // A Part's payload runs to the end of the message, so nothing can be appended.
+                return List.of(said, unknown(said));
             }
             default -> {}
         }

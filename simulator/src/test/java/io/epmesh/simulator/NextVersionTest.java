@@ -13,7 +13,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Peers of this version beside peers of the next one, and peers that are upgraded one by one.
+/// Tests meshes that mix this protocol version with the next, including a rolling upgrade.
 class NextVersionTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})

@@ -8,7 +8,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class ScaleRunTest {
-    /// The peers share what they know, so one that changed it for others would confuse them.
+    /// The simulated peers share state copy-on-write, so this also fails if one changes a shared
+    /// copy.
     @ParameterizedTest
     @EnumSource
     void of_eachEvent_peersAgreeAgainWithoutAFalseAlarm(Event event) {

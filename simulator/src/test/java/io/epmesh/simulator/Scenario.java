@@ -62,7 +62,7 @@ final class Scenario {
         this.mesh = new SimulatedMesh(seed, 0);
     }
 
-    /// Throws an assertion error that names the line.
+    /// Runs a scenario file. A failure is an assertion error that names the line.
     static void run(String name, long seed) {
         new Scenario(lines(name), seed).run(name);
     }
@@ -223,7 +223,7 @@ final class Scenario {
         }
     }
 
-    /// What an observer shows of each thing that a line asks for.
+    /// The actual values at one peer for an `expect` or `never` line.
     private List<String> shown(SimulatedPeer observer, List<String> words) {
         return switch (words.get(1)) {
             case "mapping" -> {

@@ -16,11 +16,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// The stories of `src/test/resources/scenarios`, each under several seeds.
+/// Runs the files in `src/test/resources/scenarios`, each with several seeds.
 class ScenarioTest {
     private static final int SEEDS = 20;
 
-    /// Scenarios that take long.
+    /// The number of seeds for the slow scenarios.
     private static final Map<String, Integer> FEWER_SEEDS =
             Map.of(
                     "days-apart",

@@ -8,9 +8,9 @@ import io.netty.util.concurrent.Future;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.TimeUnit;
 
-/// Handles failed accepts, usually for lack of file descriptors. It closes some of the oldest
-/// connections that never registered and tries again, after a pause if there were none. All
-/// listeners share one, on the event loop.
+/// Handles failed accepts, which usually mean that file descriptors have run out. The handler frees
+/// descriptors by closing the oldest connections that have not registered. If there are no such
+/// connections, it pauses accepting briefly. All listeners share one instance, on the event loop.
 @Sharable
 public final class AcceptFaultHandler extends ChannelInboundHandlerAdapter {
     private static final System.Logger LOG = System.getLogger(AcceptFaultHandler.class.getName());

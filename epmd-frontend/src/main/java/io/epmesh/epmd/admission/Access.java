@@ -5,15 +5,16 @@ import java.net.InetAddress;
 /// Decides what other hosts may do here; this host may do everything. Called on the event loop for
 /// every connection, so it must be quick and must not block.
 public interface Access {
-    /// What a source may want to do.
+    /// An operation that needs permission.
     enum Wish {
-        /// To connect at all: look up and list names, and start what an `Extension` continues.
+        /// Connecting at all, which includes looking up and listing names, and opening a connection
+        /// that an `Extension` takes over.
         ASK,
-        /// To register a node as well.
+        /// Registering a node.
         REGISTER
     }
 
-    /// Like the C program: any host may ask, only this host may register.
+    /// The policy of OTP's epmd: any host may look up names, and only this host may register.
     Access AS_EPMD =
             new Access() {
                 @Override
@@ -25,13 +26,13 @@ public interface Access {
                 public void refused(Wish wish, InetAddress remote) {}
             };
 
-    /// Whether a source on another host may do something.
+    /// Whether a client on another host may perform an operation.
     ///
-    /// @param wish what it wants to do
+    /// @param wish the requested operation
     boolean allows(Wish wish, InetAddress remote);
 
-    /// A source was refused. An EPMD connection is then closed without a reply.
+    /// Called when a client was refused. An EPMD connection is then closed without a reply.
     ///
-    /// @param wish what it wanted to do
+    /// @param wish the refused operation
     void refused(Wish wish, InetAddress remote);
 }

@@ -7,14 +7,16 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 
-/// Who may do what: this host everything, others what [Access] allows. Owned by the event loop.
+/// Checks the permissions of connections. Clients on this host may do everything, and [Access]
+/// decides for other hosts. Owned by the event loop.
 public final class Admission {
     private final Locality locality;
     private final List<InetAddress> addresses;
     private final Access access;
     private final RequestCounters counters;
 
-    /// @param addresses where to serve besides loopback; none means everywhere
+    /// @param addresses the local addresses at which clients are served, besides loopback; empty
+    ///   means all addresses
     public Admission(
             Locality locality,
             List<InetAddress> addresses,
@@ -40,7 +42,8 @@ public final class Admission {
         return may(Wish.ASK, channel);
     }
 
-    /// An inherited socket may listen on more addresses than the settings name.
+    /// Whether clients are served at this local address. The check is needed because an inherited
+    /// socket may listen on more addresses than are configured.
     private boolean isServed(InetAddress local) {
         return addresses.isEmpty()
                 || local.isLoopbackAddress()

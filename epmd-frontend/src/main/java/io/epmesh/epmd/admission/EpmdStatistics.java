@@ -6,10 +6,10 @@ package io.epmesh.epmd.admission;
 /// @param replies replies written
 /// @param handedOver connections that an `Extension` took over
 /// @param violations connections closed for a protocol violation
-/// @param notAllowed connections and requests refused because their source, or any source, may not
-///   make them
+/// @param notAllowed connections and requests refused for lack of permission
 /// @param timeouts connections closed after a packet timeout or the request deadline
-/// @param turnedAway connections closed because too many had not registered, or read no reply
+/// @param turnedAway connections closed because of the limit on unregistered connections, or the
+///   limit on unread replies
 /// @param acceptFailures failed accepts, usually for lack of file descriptors
 /// @param lookupsFound lookups answered with a port
 /// @param lookupsMissing lookups of unknown names

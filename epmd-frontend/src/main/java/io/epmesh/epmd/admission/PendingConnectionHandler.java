@@ -3,7 +3,8 @@ package io.epmesh.epmd.admission;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 
-/// Keeps a connection pending for as long as this handler is in its pipeline.
+/// Keeps a connection subject to the limits and timeouts of [PendingConnections] for as long as
+/// this handler is in its pipeline. Each read restarts the packet timeout.
 public final class PendingConnectionHandler extends ChannelInboundHandlerAdapter {
     private final PendingConnections pending;
     private final PendingConnections.Pending entry;

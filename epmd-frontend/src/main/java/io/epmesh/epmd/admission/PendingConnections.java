@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
-/// The connections that have neither registered nor been handed over. Limits how many there are,
-/// and how long they may take. Owned by the event loop.
+/// The connections that have neither registered a node nor been handed over to an extension. Limits
+/// how many there are, and how long they stay open. Owned by the event loop.
 ///
-/// Only the total limits connections from this host. Other hosts may have half of it in all, and
-/// each a share, so they cannot keep this host's nodes out.
+/// Connections from this host are subject only to the total limit. All other hosts together may use
+/// half of that limit, and each has its own quota, so they cannot lock out this host's nodes.
 public final class PendingConnections {
     /// One pending connection.
     public static final class Pending {
@@ -39,10 +39,10 @@ public final class PendingConnections {
     private final RequestCounters counters;
     private final LongSupplier nanoTime;
 
-    /// Invariant: in the order of entry.
+    /// Invariant: ordered by the time of admission, oldest first.
     private final Set<Pending> entries = new LinkedHashSet<>();
 
-    /// The shares of other hosts.
+    /// Counts the pending connections of other hosts against their quotas.
     private final SourceShares strangers;
 
     private Runnable whenEmpty = () -> {};
@@ -60,7 +60,8 @@ public final class PendingConnections {
         return entries.size() < limits.unidentified() && (isLocal || strangers.hasRoom(remote));
     }
 
-    /// Admits a connection, or returns empty; the caller then closes it.
+    /// Admits a connection. Returns empty if a limit is reached, and the caller must then close the
+    /// connection.
     public Optional<Pending> enter(Channel channel, InetAddress remote, boolean isLocal) {
         if (!hasRoom(remote, isLocal)) {
             counters.count(RequestCounters.Event.TURNED_AWAY);
@@ -73,7 +74,7 @@ public final class PendingConnections {
         return Optional.of(entry);
     }
 
-    /// Data arrived.
+    /// Records that data has arrived, which restarts the connection's packet timeout.
     void touch(Pending entry) {
         entry.lastByteAt = nanoTime.getAsLong();
     }
@@ -87,7 +88,8 @@ public final class PendingConnections {
         }
     }
 
-    /// Runs a task now if no connection is pending, and whenever the last one has left.
+    /// Runs a task whenever the number of pending connections drops to zero, and at once if it is
+    /// zero now.
     public void whenEmpty(Runnable task) {
         whenEmpty = task;
         if (entries.isEmpty()) {
@@ -112,7 +114,7 @@ public final class PendingConnections {
 
     /// Closes the oldest connections, to free file descriptors.
     ///
-    /// @return how many there were
+    /// @return the number of connections closed
     public int shed(int most) {
         List<Pending> oldest = entries.stream().limit(most).toList();
         oldest.forEach(Pending::close);

@@ -7,7 +7,7 @@ import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/// Simulates a busy server: each accepted connection waits before it is read. The C program sleeps
+/// Simulates a busy server: each accepted connection waits before it is read. OTP's epmd sleeps
 /// instead, which makes its clients wait for each other.
 @Sharable
 public final class ReplyDelay extends ChannelInboundHandlerAdapter {

@@ -19,7 +19,7 @@ public final class RequestCounters {
         LOOKUP_MISSING
     }
 
-    /// Invariant: complete, and never changed after construction.
+    /// Invariant: the map has a counter for every event, and never changes after construction.
     private final Map<Event, LongAdder> counts = new EnumMap<>(Event.class);
 
     public RequestCounters() {

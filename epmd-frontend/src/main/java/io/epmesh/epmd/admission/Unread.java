@@ -6,29 +6,31 @@ import io.netty.channel.ChannelOutboundBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// Last replies that their clients have not read, so they take up memory here. Owned by the event
-/// loop.
+/// Limits the memory used by replies that their clients have not read yet. Owned by the event loop.
 ///
-/// NAMES and DUMP grow with the number of names. A client that asks for them on many connections
-/// and reads none would keep a copy for each. Beyond the limit, the connection that has waited
-/// longest is closed: a client that reads is done long before.
+/// Replies to NAMES and DUMP grow with the number of names. If a client requested them on many
+/// connections and never read, the server would buffer a copy for each connection. Above the limit,
+/// the connection that has waited longest is closed. A client that does read finishes long before
+/// its connection becomes the oldest.
 public final class Unread {
     private final long most;
     private final RequestCounters counters;
 
-    /// Invariant: open connections, in the order in which they began to wait, and their bytes.
+    /// The number of unsent bytes for each connection. Invariant: only open connections, the
+    /// longest-waiting first.
     private final Map<Channel, Long> waiting = new LinkedHashMap<>();
 
-    /// Invariant: the sum of the above.
+    /// Invariant: the sum of the values in `waiting`.
     private long bytes;
 
-    /// @param most bytes that wait at a time
+    /// @param most the limit on the unsent bytes of all connections together
     public Unread(long most, RequestCounters counters) {
         this.most = most;
         this.counters = counters;
     }
 
-    /// Records the unsent rest of a last reply, after which the connection closes.
+    /// Counts the unsent bytes of a connection's final reply until the connection closes. If the
+    /// total exceeds the limit, closes the connections that have waited longest.
     public void add(Channel channel) {
         ChannelOutboundBuffer left = channel.unsafe().outboundBuffer();
         if (left == null || left.totalPendingWriteBytes() == 0) {

@@ -1,4 +1,4 @@
-/// Which clients are served, how many and for how long, and the counts of that.
+/// Access control, connection limits, timeouts, and the server's counters.
 @NullMarked
 package io.epmesh.epmd.admission;
 

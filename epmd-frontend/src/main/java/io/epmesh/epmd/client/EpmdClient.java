@@ -30,16 +30,17 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/// Sends requests to an EPMD server, ours or the C program, each over its own connection. Blocking,
-/// for tests and tools. Thread-safe.
+/// Sends requests to an EPMD server, ours or OTP's, each over its own connection. Blocking, for
+/// tests and tools. Thread-safe.
 ///
-/// @param server where it listens
-/// @param timeout positive; limits each request in all, from connecting to the end of the reply
+/// @param server the server's address
+/// @param timeout positive; limits each whole request, from connecting to the end of the reply
 public record EpmdClient(InetSocketAddress server, Duration timeout) {
     /// Longest reply to read. NAMES of 65,536 nodes with the longest names takes 70 MB.
     private static final int MAX_REPLY = 128 << 20;
 
-    /// Reads the whole reply. Callers turn an empty one into [EpmdResult.Ignored].
+    /// Sends a request and reads the whole reply. Callers report an empty reply as
+    /// [EpmdResult.Ignored].
     private ByteBuf ask(EpmdRequest request) throws IOException {
         long deadline = System.nanoTime() + timeout.toNanos();
         try (Socket socket = send(request)) {
@@ -61,7 +62,7 @@ public record EpmdClient(InetSocketAddress server, Duration timeout) {
         }
     }
 
-    /// Reads to the end of the stream, or `most` bytes.
+    /// Reads until the stream ends or the given number of bytes has arrived.
     private static ByteBuf read(Socket socket, int most, long deadline) throws IOException {
         InputStream in = socket.getInputStream();
         ByteArrayOutputStream reply = new ByteArrayOutputStream();
@@ -152,9 +153,9 @@ public record EpmdClient(InetSocketAddress server, Duration timeout) {
         }
     }
 
-    /// Asks for all that the server remembers.
+    /// Sends DUMP_REQ, which lists the registered names and the recently freed ones.
     ///
-    /// @return [EpmdResult.Dumped] if it answered
+    /// @return [EpmdResult.Dumped] if the server answered
     public OfDump dump() {
         try {
             ByteBuf reply = ask(new EpmdRequest.Dump());
@@ -191,7 +192,7 @@ public record EpmdClient(InetSocketAddress server, Duration timeout) {
         try {
             return switch (ask(new EpmdRequest.Stop(name)).toString(US_ASCII)) {
                 case "STOPPED" -> new EpmdResult.Stopped();
-                // The C program sends both.
+                // For an unknown name, OTP's epmd sends NOEXIST followed by STOPPED.
                 case "NOEXIST", "NOEXISTSTOPPED" -> new EpmdResult.NoSuchName();
                 case "" -> new EpmdResult.Ignored();
                 case String other -> unexpected(other);

@@ -28,7 +28,7 @@ public sealed interface EpmdResult {
     /// No valid reply came within the timeout. It is not known whether an ALIVE2, KILL or STOP took
     /// effect, unless the connection was refused.
     ///
-    /// @param reason for people
+    /// @param reason a human-readable description of the failure
     record Unavailable(String reason)
             implements OfNames, OfLookup, OfAlive, OfDump, OfKill, OfStop {}
 
@@ -62,10 +62,10 @@ public sealed interface EpmdResult {
     /// The name was refused, usually because it is taken.
     record Refused() implements OfAlive {}
 
-    /// What the server remembers.
+    /// The server's registered names and recently freed names.
     ///
-    /// @param epmdPort the port that the server says it has
-    /// @param text lines for people
+    /// @param epmdPort the port that the server reports as its own
+    /// @param text one human-readable line for each name
     record Dumped(int epmdPort, String text) implements OfDump {}
 
     /// The server exits.

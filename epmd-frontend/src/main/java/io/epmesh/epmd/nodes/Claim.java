@@ -10,17 +10,18 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// A node's request for a name.
+/// A node's request to register a name.
 ///
-/// @param isInOtherNamespace whether the source is not an address of this host
-/// @param holder the table only reads what it says about its node, which never changes
+/// @param isInOtherNamespace whether the source is not an address of this host, as for a container
+/// @param holder the node's connection. [NodeTable] only reads the holder's immutable facts about
+///   the node, such as its host and creation, and never calls it back
 public record Claim(
         Alive2 request, InetAddress source, boolean isInOtherNamespace, RegistrationHolder holder) {
     public NodeName name() {
         return request.name();
     }
 
-    /// Whether it comes from a node's host, for that node's port.
+    /// Whether this claim has the same host and distribution port as the recorded node.
     boolean isAtPlaceOf(NodeRecord node) {
         boolean isSameHost =
                 isInOtherNamespace
@@ -29,12 +30,15 @@ public record Claim(
         return isSameHost && request.info().port() == node.port();
     }
 
-    /// Whether it is an Erlang client's, which has a creation unless the node is starting.
+    /// Whether this claim comes from epmesh's Erlang client library, which sends the node's host
+    /// part and a secret. Such a claim also has the node's creation, unless the node is just
+    /// starting.
     boolean describesItself() {
         return holder.host().isPresent() && holder.secret().isPresent();
     }
 
-    /// Whether it says that it is this very node.
+    /// Whether this claim comes from the recorded node: the source host, the port, the creation
+    /// and, if recorded, the host part of the name all match.
     boolean identifies(NodeRecord node) {
         Identity known = node.identity();
         return isAtPlaceOf(node)
@@ -42,14 +46,17 @@ public record Claim(
                 && (known.host().isEmpty() || known.host().equals(holder.host()));
     }
 
-    /// Whether it says that it is another node.
+    /// Whether this claim shows that it does not come from the recorded node. Either the claimant
+    /// is just starting, and so has no creation, or it does not match the record's verified
+    /// identity.
     boolean contradicts(NodeRecord node) {
         return describesItself()
                 && (holder.creation().isEmpty()
                         || (node.identity().isVerified() && !identifies(node)));
     }
 
-    /// Whether it has the secret of another connection.
+    /// Whether this claim presents the secret of the earlier connection, which entitles it to take
+    /// over that connection's registration.
     boolean resumes(RegistrationHolder earlier) {
         Optional<byte[]> secret = earlier.secret().map(it -> it.getBytes(StandardCharsets.UTF_8));
         Optional<byte[]> given = holder.resume().map(it -> it.getBytes(StandardCharsets.UTF_8));

@@ -13,29 +13,31 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /// Decides which node of this host has a name. A node *claims* a name when it registers, and
-/// *holds* it while that connection is open. After a restart of the peer, its record has no
-/// connection.
+/// *holds* it while that connection is open. After a restart of the peer (this daemon), a name is
+/// *only recorded*: its node is known from before, but has no connection.
 ///
 /// ```
 /// the name is       and the claim                    then
-/// free                                               admit: the claim gets it
+/// free                                               admit: the claim gets the name
 /// held              resumes the holder's session     handOver, if its port is the same
-/// held              is another node's                it waits briefly, and is refused
+/// held              is another node's                the claim waits briefly, and is refused
 /// only recorded     has the recorded creation        handOver
 /// only recorded     is from that container and port  handOverInDoubt: it may be a new node
-/// only recorded     is any other                     it waits for a probe: see decide
+/// only recorded     is any other                     the claim waits for a probe: see decide
 /// ```
 ///
-/// The *creation* is the number that tells the runs of an Erlang node apart. A held name is never
-/// probed for life, since EPMD knows no other proof than the connection. A waiting claim is *heard*
-/// once a check of the holder has begun, and only that check may refuse it.
+/// The *creation* is the number that tells the incarnations of an Erlang node apart. A node that
+/// holds its name gets no liveness probes, since in EPMD the open connection is the only proof of
+/// life. A waiting claim is *under review* once a check of the name's current node has begun, and
+/// only that check may refuse the claim.
 final class ClaimRules {
     private final Slots slots;
     private final Creations creations;
     private final ProbeRules probes;
     private final Duration grace;
 
-    /// For the place of each recovered node in a container: the name last claimed from there.
+    /// For the address and port of each recovered node in a container, the name that was last
+    /// claimed with them. A different name shows that another node now uses that address and port.
     private final Map<InetSocketAddress, NodeName> lastClaims = new HashMap<>();
 
     ClaimRules(Slots slots, Creations creations, ProbeRules probes, Duration grace) {
@@ -74,7 +76,7 @@ final class ClaimRules {
         }
     }
 
-    /// Grants a free name, and returns whether there was room.
+    /// Grants a free name. Returns false if a limit on registrations forced a refusal instead.
     private boolean admit(Claim claim, WaitingClaims waiting, Now now) {
         Optional<Refusal> obstacle = slots.obstacle(claim);
         if (obstacle.isPresent()) {
@@ -84,7 +86,9 @@ final class ClaimRules {
         Optional<Creations.Freed> freed = creations.recall(claim.name());
         long counter =
                 Creations.after(freed.isPresent() ? freed.get().counter() : creations.unknown(now));
-        // A client whose connection broke, or that a check could not reach, is still the same node.
+        // The name may have been freed only because the node's connection broke, or because a
+        // liveness check could not reach it. If the same node returns, it keeps its id and
+        // registration time.
         Optional<NodeRecord> same = freed.map(Creations.Freed::node).filter(claim::identifies);
         Registration registration =
                 same.map(NodeRecord::registration)
@@ -109,7 +113,8 @@ final class ClaimRules {
         return true;
     }
 
-    /// Changes who holds a node's name. Its id, its age and what it has told us stay.
+    /// Attaches an existing record to the claimant's connection. The node keeps its id, its
+    /// registration time, and the identity that it has reported, unless the claim carries one.
     private void handOver(Slot slot, Claim claim, Now now) {
         Registration before = slot.node.registration();
         slot.counter = Creations.after(slot.counter);
@@ -152,7 +157,7 @@ final class ClaimRules {
         slots.emit(new Effect.Inspect(slot.node));
     }
 
-    /// Ends a node, and gives its name to the first claim that waits.
+    /// Removes a node's record, and gives its name to the first waiting claim.
     void end(Slot slot, Now now) {
         free(slot);
         passOn(slot.waiting, now);
@@ -191,7 +196,9 @@ final class ClaimRules {
         slots.emit(new Effect.Refuse(rival, Refusal.TAKEN));
     }
 
-    /// Acts on the check of a node without a connection.
+    /// Acts on a finished liveness check of a node that has no connection. The record is handed to
+    /// a waiting claim with the same host and port, or dropped, or kept. If it is kept, the claims
+    /// that waited for this check are refused.
     void decide(Slot slot, NodeProbe check, Now now) {
         ProbeOutcome outcome = check.outcome();
         List<Claim> heard = slot.waiting.heard();
@@ -230,7 +237,9 @@ final class ClaimRules {
         };
     }
 
-    /// Whether the sign of life was another node's. New containers get the addresses of old ones.
+    /// Whether another name has since been claimed with this node's address and port, as happens
+    /// when a new container gets the address of an old one. A listener found there is then no
+    /// evidence that this node is alive.
     private boolean hasLostPlace(NodeRecord node) {
         return !lastClaims.getOrDefault(node.place(), node.name()).equals(node.name());
     }

@@ -9,23 +9,26 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 
-/// Gives each life of a name another creation, and remembers freed names for that.
+/// Assigns creations, the numbers that tell successive nodes with the same name apart. Remembers
+/// the counters of freed names, so that the next node with the name gets a different creation.
 ///
-/// Each name has a 32-bit counter. It starts above the clock's seconds, above the floor from the
-/// last run and above all forgotten counters, and rises by one at each registration. It is never
-/// 0..3. Nodes below version 6 know only two bits, and get `counter % 3 + 1`.
+/// Each name has a 32-bit counter. It starts above the Unix time in seconds, above the floor saved
+/// by the previous server process, and above the counters of all names that are no longer
+/// remembered. It rises by one at each registration, and is never 0..3. Nodes below distribution
+/// version 6 have only two bits for the creation, and get `counter % 3 + 1`.
 final class Creations {
     private static final long LOWEST = 4;
 
-    /// The C program remembers 1,001.
+    /// How many freed names are remembered. OTP's epmd remembers 1,001.
     private static final int REMEMBERED = 4096;
 
     record Freed(NodeRecord node, long counter) {}
 
-    /// In the order in which they were freed, like the C program's list.
+    /// The remembered names in the order in which they were freed, as in OTP's epmd.
     private final LinkedHashMap<NodeName, Freed> freed = new LinkedHashMap<>();
 
-    /// Invariant: at least the counter of every forgotten name.
+    /// The lower bound for new counters. Invariant: at least the counter of every name that was
+    /// evicted from `freed`.
     private long floor;
 
     Creations(long floor) {
@@ -40,12 +43,13 @@ final class Creations {
         return Math.max((counter + 1) & Unsigned.MAX_32, LOWEST);
     }
 
-    /// The counter of a name that is not remembered.
+    /// The initial counter for a name that is not in `freed`.
     long unknown(Now now) {
         return Math.max(now.wall().getEpochSecond() & Unsigned.MAX_32, floor);
     }
 
-    /// A counter whose next creation differs from that of a recovered node.
+    /// Reconstructs the counter of a node that registered before this server started, such that the
+    /// next registration of the name gets a different creation.
     long recovered(Registration node, Now now) {
         if (node.info().highestVersion() >= 6) {
             return Math.max(node.creation(), floor);
@@ -61,7 +65,7 @@ final class Creations {
         }
     }
 
-    /// Removes a name, since it is registered again.
+    /// Removes and returns the entry of a freed name that is being registered again.
     Optional<Freed> recall(NodeName name) {
         return Optional.ofNullable(freed.remove(name));
     }

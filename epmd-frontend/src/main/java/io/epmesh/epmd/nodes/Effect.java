@@ -3,7 +3,9 @@ package io.epmesh.epmd.nodes;
 import io.epmesh.epmd.protocol.NodeName;
 import java.net.InetAddress;
 
-/// What the [NodeTable] wants done, in this order. Each request must get its one [Event].
+/// An action that the [NodeTable] asks its caller to perform. Effects must be performed in the
+/// order in which they are returned. [CheckConnection], [Look] and [Dial] must each be answered
+/// with exactly one [Event].
 public sealed interface Effect {
     /// Publish and save the record, and then give the holder its registration.
     record Grant(RegistrationHolder holder, NodeRecord node) implements Effect {}
@@ -13,21 +15,24 @@ public sealed interface Effect {
     /// Close a connection that no longer holds its name.
     record Dismiss(RegistrationHolder holder) implements Effect {}
 
-    /// Publish and save the record, in place of the last one of its name.
+    /// Publish and save the record, replacing any earlier record with the same name.
     record Put(NodeRecord node) implements Effect {}
 
     record Remove(NodeRecord node) implements Effect {}
 
     record Log(String message) implements Effect {}
 
-    /// Ask the system whether the holder's client has closed, since its FIN may be lost.
+    /// Ask the operating system whether the client that holds the name has closed its socket, since
+    /// its FIN may have been lost. `rival` is the connection that waits for the name.
     record CheckConnection(NodeName name, RegistrationHolder holder, RegistrationHolder rival)
             implements Effect {}
 
-    /// Find a node's sockets and the flags of its process. That is costly, and may be put off.
+    /// Find a node's listening sockets and the command-line flags of its process. This is
+    /// expensive, and may be deferred.
     record Inspect(NodeRecord node) implements Effect {}
 
-    /// List the sockets at a node's port, as they are after this step.
+    /// List the sockets that listen at a node's port. The list must be read after this effect was
+    /// emitted, not taken from an earlier read.
     record Look(NodeRecord node, long probe) implements Effect {}
 
     /// Connect to a node's port.

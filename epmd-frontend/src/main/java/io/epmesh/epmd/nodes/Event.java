@@ -17,16 +17,17 @@ public sealed interface Event {
         }
     }
 
-    /// A connection has ended that held the name, or waited for it.
+    /// A connection that held the name, or was waiting for it, has closed.
     record Left(NodeName name, RegistrationHolder holder) implements Event {}
 
     /// A STOP_REQ.
     record Stopped(NodeName name) implements Event {}
 
-    /// An earlier peer or another epmd knew this node. Comes before all claims.
+    /// This node had registered with a previous process of this daemon, or with another epmd. All
+    /// such events come before the first [Claimed].
     ///
-    /// @param node undecided; the table gives it an id
-    /// @param listeners as in [Looked]
+    /// @param node its record, in the state `UNDECIDED`; the table assigns the id
+    /// @param listeners the sockets at the node's port; empty if they cannot be seen
     record Recovered(NodeRecord node, Optional<List<Listener>> listeners) implements Event {
         @Override
         public NodeName name() {
@@ -37,7 +38,9 @@ public sealed interface Event {
     /// A lookup may have missed the node, because its full name is not known yet.
     record Missed(NodeName name) implements Event {}
 
-    /// A cable needs the node's full name, and will connect to it anyway.
+    /// The relay needs the node's full name for a cable (a relayed connection between two nodes).
+    /// The relay will connect to the node anyway, so there is no reason to delay the probe for the
+    /// name.
     record Needed(NodeName name) implements Event {}
 
     /// The result of [Effect.CheckConnection], unless the holder has [Left].

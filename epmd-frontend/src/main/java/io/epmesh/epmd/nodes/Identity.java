@@ -3,11 +3,12 @@ package io.epmesh.epmd.nodes;
 import io.epmesh.epmd.protocol.Registration;
 import java.util.Optional;
 
-/// Who a node is, besides its short name.
+/// The facts that identify a node, besides its short name.
 ///
 /// @param host the part of its name after the `@`, if the node has reported it
-/// @param creation differs between the lives of a name; 0 if another epmd has assigned it
-/// @param isVerified whether the node has reported the creation too
+/// @param creation tells successive nodes with the same name apart; 0 if it is unknown because
+///   another epmd assigned it
+/// @param isVerified whether the node itself has reported the creation
 public record Identity(Optional<String> host, long creation, boolean isVerified) {
     public static Identity assumed(long creation) {
         return new Identity(Optional.empty(), creation, false);
@@ -17,7 +18,7 @@ public record Identity(Optional<String> host, long creation, boolean isVerified)
         return new Identity(Optional.of(host), creation, true);
     }
 
-    /// What a new node's registration says.
+    /// The identity that follows from a node's registration alone, without a probe.
     public static Identity of(Registration node) {
         long creation = node.ownCreation().orElse(node.creation());
         return new Identity(node.host(), creation, node.host().isPresent());

@@ -10,13 +10,14 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 
-/// One attempt to learn about a node: a look at the sockets of its port, and then, if need be, a
-/// connection to each of their addresses in turn.
+/// The state of one probe of a node. A probe first lists the sockets that listen at the node's
+/// port. If that is not conclusive, it connects to each of their addresses in turn.
 final class NodeProbe {
     private static final int MAX_ADDRESSES = 64;
 
     enum Purpose {
-        /// Learns the full name of a listed node, and its address if it shares its port.
+        /// Learns the full name of a registered node. If several sockets listen at the node's port,
+        /// it also learns which address is the node's.
         NAME,
         /// Finds out whether a node without a connection is alive.
         CHECK
@@ -26,15 +27,16 @@ final class NodeProbe {
     final Purpose purpose;
     final long begunAt;
 
-    /// Those that have not replied yet. The first one is being dialled.
+    /// The addresses that remain to be tried. The current connection attempt is to the first.
     final Deque<InetAddress> addresses = new ArrayDeque<>();
 
     final List<ProbeOutcome> outcomes = new ArrayList<>();
 
-    /// Whether several sockets listen at the port. Only their names tell such nodes apart.
+    /// Whether several sockets listen at the port, on different addresses. The probe must then ask
+    /// each for its name to find the right node.
     boolean isShared;
 
-    /// Whether the recorded socket is no longer there.
+    /// Whether the listening socket that the node's record names has closed.
     boolean hasLostSocket;
 
     boolean isDeclined;
@@ -45,7 +47,7 @@ final class NodeProbe {
         this.begunAt = begunAt;
     }
 
-    /// Chooses the addresses, the likeliest first.
+    /// Fills `addresses` with the addresses at which the node may listen, the likeliest first.
     void aim(NodeRecord node, Optional<List<Listener>> listeners) {
         InetAddress source = node.registration().source();
         List<Listener> seen = listeners.orElse(List.of());
@@ -68,14 +70,17 @@ final class NodeProbe {
         isShared = seen.size() > 1;
     }
 
-    /// Once the recorded socket has closed, only a proof counts: a successor at its port is silent.
+    /// The strongest evidence of life found at any address. If the node's recorded socket has
+    /// closed, anything less than `PROVEN` counts as `GONE`: a silent listener may then be a new
+    /// node that is starting at the same port.
     ProbeOutcome outcome() {
         ProbeOutcome best = outcomes.isEmpty() ? ProbeOutcome.GONE : Collections.min(outcomes);
         return hasLostSocket && best != ProbeOutcome.PROVEN ? ProbeOutcome.GONE : best;
     }
 
-    /// Whether a claim for this port may be that of a namesake at another address, next to the
-    /// living node. A starting claimant accounts for one silent socket.
+    /// Whether a request to register this name and port may come from a second node at another
+    /// address, while the recorded node is still alive. A node that is starting does not answer
+    /// probes, so one silent socket may be the requester's own, but two suggest a second node.
     boolean isAmbiguous() {
         return isShared
                 && (outcome() == ProbeOutcome.PROVEN

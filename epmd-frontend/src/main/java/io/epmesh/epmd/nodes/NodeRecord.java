@@ -9,11 +9,12 @@ import java.util.OptionalLong;
 
 /// All that is known about one node of this host.
 ///
-/// @param registration its latest one; id and age stay the same for the node's life
-/// @param isInOtherNamespace whether it is in another network namespace, whose sockets we cannot
-///   see
-/// @param socket the inode of its listening socket, if it is clear which one that is
-/// @param boundTo the only address at which it listens, if that is known
+/// @param registration the node's latest registration; `id` and `since` stay the same when the node
+///   registers again
+/// @param isInOtherNamespace whether the node is in another network namespace, whose sockets we
+///   cannot see
+/// @param socket the inode of the node's listening socket, if that socket could be identified
+/// @param boundTo the only address at which the node listens, if that is known
 public record NodeRecord(
         Registration registration,
         boolean isInOtherNamespace,
@@ -22,26 +23,28 @@ public record NodeRecord(
         Identity identity,
         OptionalLong socket,
         Optional<InetAddress> boundTo) {
-    /// Why a node has its name.
+    /// The state of a node's registration.
     public enum Tenure {
-        /// Its connection is open.
+        /// The connection on which the node registered is open.
         HELD,
-        /// It registered before this peer started, and is proven to be alive.
+        /// The node registered before this peer started. It has no connection, but a check has
+        /// proven that it is alive.
         ADOPTED,
-        /// It registered before this peer started, and may be alive. Lookups do not find it, but
-        /// its name and age are reserved.
+        /// The node registered before this peer started, and may still be alive. Lookups do not
+        /// find it, but its name stays reserved and its registration time is kept.
         UNDECIDED
     }
 
-    /// How far we are with a node's full name.
+    /// The progress in learning a node's full name. EPMD's request has only the short name, so the
+    /// peer probes the node's port for the rest.
     public enum Naming {
         UNASKED,
-        /// The first probe is open.
+        /// The first probe is in progress.
         BEING_ASKED,
-        /// It has not answered so far, or may not be asked.
+        /// The node has not answered a probe so far, or probing it is not allowed.
         UNANSWERED,
         NAMED,
-        /// It has refused a probe, and would log each further one.
+        /// The node has refused a probe. It is not asked again, because it would log each attempt.
         DECLINED
     }
 
@@ -62,12 +65,14 @@ public record NodeRecord(
         return tenure != Tenure.UNDECIDED;
     }
 
-    /// Whether its full name is worth waiting for.
+    /// Whether the first probe for the node's full name has yet to finish, so that the name may
+    /// soon be known.
     public boolean isPending() {
         return naming == Naming.UNASKED || naming == Naming.BEING_ASKED;
     }
 
-    /// C nodes, JInterface and OTP 22 or older never register a second time.
+    /// Whether the node registers again after losing its EPMD connection. C nodes, JInterface and
+    /// OTP 22 or older never do.
     boolean canReturn() {
         return registration.info().isBeam() && registration.info().highestVersion() >= 6;
     }

@@ -24,14 +24,14 @@ public final class NodeTable {
     private final ProbeRules probes;
     private final ClaimRules claims;
 
-    /// The recovered nodes whose first check has not ended.
+    /// The nodes known from before this server started whose first liveness check has not finished.
     private final Set<NodeName> recovering = new HashSet<>();
 
-    /// @param capacity most names at a time, of which other hosts may have half
-    /// @param perSource most names from one address of another host
-    /// @param grace usually [NodeTimes#GRACE]
+    /// @param capacity the maximum number of names, of which other hosts may have half
+    /// @param perSource the maximum number of names from one address of another host
+    /// @param grace how long a claim waits for a name that is in use; usually [NodeTimes#GRACE]
     /// @param creationFloor 32 bits; creations of names unknown here start above it
-    /// @param mayAsk whether this peer may connect to a node
+    /// @param mayAsk whether this peer may probe a node by connecting to it
     public NodeTable(
             int capacity,
             int perSource,
@@ -70,7 +70,8 @@ public final class NodeTable {
         return slots.takeEffects();
     }
 
-    /// Does what is due. Call it at [#nextDeadline], or as soon after as possible.
+    /// Starts the checks and probes that are due. Call this at [#nextDeadline], or as soon after as
+    /// possible.
     public List<Effect> tick(Now now) {
         while (slots.nextDeadline() <= now.nanos()) {
             advance(slots.earliest(), now);
@@ -78,7 +79,7 @@ public final class NodeTable {
         return slots.takeEffects();
     }
 
-    /// {@return a time like [Now#nanos], or [Now#NEVER]}
+    /// {@return when [#tick] is next due, on the clock of [Now#nanos], or [Now#NEVER]}
     public long nextDeadline() {
         return slots.nextDeadline();
     }
@@ -132,8 +133,9 @@ public final class NodeTable {
         return !recovering.isEmpty();
     }
 
-    /// The name that a node should claim: its short one, or its full one if it is in a container
-    /// and another host's node has the short one.
+    /// The name under which a node should register. This is normally its short name. A node in a
+    /// container gets its full name, `name@host`, if a node of another host has the short name, or
+    /// if the full name already has a record.
     public NodeName nameFor(
             NodeName name, String host, InetAddress source, boolean isInOtherNamespace) {
         boolean isNamesake = node(name).filter(it -> isOfAnotherHost(it, host, source)).isPresent();
@@ -142,8 +144,10 @@ public final class NodeTable {
                 .orElse(name);
     }
 
-    /// Ordinary nodes register no host part, so their addresses decide. A container may use this
-    /// host's name, unless it is named after its own address.
+    /// Whether the recorded node belongs to another host than a claimant with this host part and
+    /// source address. A plain EPMD registration has no host part, so the source addresses are
+    /// compared instead. If the recorded node is local, a container could be using this host's name
+    /// too, so it counts as another host only if its host part is its own IP address.
     private static boolean isOfAnotherHost(NodeRecord node, String host, InetAddress source) {
         Registration first = node.registration();
         if (first.host().isPresent()) {
@@ -161,12 +165,13 @@ public final class NodeTable {
         return Optional.ofNullable(slots.get(name));
     }
 
-    /// The record of a name, listed or not.
+    /// The record of a name, even if it is hidden from lookups.
     public Optional<NodeRecord> node(NodeName name) {
         return slot(name).map(it -> it.node);
     }
 
-    /// What a lookup finds.
+    /// The registration with which to answer a lookup; empty if the name is unknown or only
+    /// reserved.
     public Optional<Registration> find(NodeName name) {
         Slot slot = slots.get(name);
         return slot != null && slot.node.isListed()
@@ -178,17 +183,17 @@ public final class NodeTable {
         return slot(name).map(it -> it.holder);
     }
 
-    /// The claims that the open check of a name will decide.
+    /// The claims for a name that wait for the result of the running check of its current node.
     public List<Claim> heard(NodeName name) {
         return slot(name).map(it -> it.waiting.heard()).orElse(List.of());
     }
 
-    /// The listed nodes, the latest registration first.
+    /// The registrations that are visible to lookups, newest first.
     public List<Registration> active() {
         return slots.nodes().filter(NodeRecord::isListed).map(NodeRecord::registration).toList();
     }
 
-    /// Rises whenever the names or ports in [#active] change.
+    /// A counter that rises whenever the names or ports in [#active] change.
     public long changes() {
         return slots.changes();
     }
@@ -202,7 +207,7 @@ public final class NodeTable {
         return slots.nodes().noneMatch(NodeRecord::isListed);
     }
 
-    /// Whether each slot is consistent. The seeded tests ask after each step.
+    /// Whether each slot is consistent. The randomized tests check this after each step.
     public boolean keepsInvariants() {
         return slots.keepInvariants();
     }

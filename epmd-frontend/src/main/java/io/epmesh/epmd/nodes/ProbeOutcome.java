@@ -3,19 +3,22 @@ package io.epmesh.epmd.nodes;
 import io.epmesh.epmd.nodes.NodeRecord.Naming;
 import java.util.OptionalLong;
 
-/// What a check says about a node without a connection, the best first.
+/// The result of a liveness check of a node that has no EPMD connection. The constants are ordered
+/// from the strongest evidence of life to the weakest.
 enum ProbeOutcome {
-    /// Its socket still listens, or it has given its name and creation.
+    /// The node's recorded socket still listens, or the node has replied with its name and
+    /// creation.
     PROVEN,
-    /// Something listens at its port and does not run, like a paused node.
+    /// The kernel accepts connections at the node's port, but no program responds, as with a paused
+    /// node.
     SILENT,
-    /// This process is out of descriptors.
+    /// The check could not be made, for example because this process is out of file descriptors.
     UNCHECKED,
-    /// Something runs at its port, and behaves as the node would.
+    /// A program at the node's port responds as the node would, but has not proven its identity.
     PLAUSIBLE,
-    /// There is no sign of it, and no sign of its end.
+    /// There is no evidence that the node is alive, and none that it has exited.
     UNKNOWN,
-    /// Nothing listens, or something else does.
+    /// Nothing listens at the node's port, or the listener is not this node.
     GONE;
 
     static ProbeOutcome of(ProbeReply reply, NodeRecord node) {
@@ -24,7 +27,8 @@ enum ProbeOutcome {
             case ProbeReply.Unnamed.SILENT -> SILENT;
             case ProbeReply.Unnamed.NOT_TRIED -> UNCHECKED;
             case ProbeReply.Unnamed.DECLINED -> PLAUSIBLE;
-            // A proxy whose node has ended disconnects too.
+            // A disconnect alone is weak evidence: a proxy in front of a node that has exited also
+            // accepts and then disconnects.
             case ProbeReply.Unnamed.DISCONNECTED ->
                     node.naming() == Naming.DECLINED || node.isListed() ? PLAUSIBLE : UNKNOWN;
             case ProbeReply.Unnamed.CLOSED, ProbeReply.Unnamed.UNREACHABLE -> GONE;
@@ -39,7 +43,9 @@ enum ProbeOutcome {
         boolean isKnown =
                 reply.creation().equals(OptionalLong.of(known.creation()))
                         && known.host().map(reply.host()::equals).orElse(true);
-        // An earlier peer may have given the record to a successor, and ended before it could ask.
+        // Also accept a creation that was assigned after the recorded identity. The previous peer
+        // process may have given the record to a restarted node, and exited before it could probe
+        // that node and update the identity.
         long creation = reply.creation().orElse(0);
         boolean isHeir = known.creation() < creation && creation <= node.registration().creation();
         if (isKnown || isHeir) {

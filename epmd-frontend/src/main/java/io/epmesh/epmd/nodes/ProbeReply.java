@@ -2,23 +2,24 @@ package io.epmesh.epmd.nodes;
 
 import java.util.OptionalLong;
 
-/// What came of a connection to a node's port.
+/// The result of connecting to a node's distribution port to ask for its name.
 public sealed interface ProbeReply {
     /// A node has given its name.
     ///
     /// @param creation empty for OTP 22 and older
     record Named(String name, String host, OptionalLong creation) implements ProbeReply {}
 
-    /// Why there is no name.
+    /// The reason why the probe did not get a name.
     enum Unnamed implements ProbeReply {
-        /// The node has an allow list or its own TLS, and may have logged the probe.
+        /// The node refused the probe because it has an allow list or uses TLS, and may have logged
+        /// that.
         DECLINED,
         /// A running program has closed the connection.
         DISCONNECTED,
-        /// Only the kernel has accepted it: the node is paused, slow, or waits for its
-        /// registration.
+        /// The kernel accepted the connection, but the node did not respond. It is paused, slow, or
+        /// still waiting for the reply to its registration.
         SILENT,
-        /// Nothing listens.
+        /// Nothing listens at the port.
         CLOSED,
         /// The host did not answer, like a container that was removed.
         UNREACHABLE,

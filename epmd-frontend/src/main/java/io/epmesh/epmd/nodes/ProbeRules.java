@@ -18,16 +18,16 @@ import org.jspecify.annotations.Nullable;
 /// learn the `@host` of a node's name, which EPMD does not carry (`NAME`), or to find out whether a
 /// node that has no connection to this peer still runs (`CHECK`). Effects do the I/O:
 ///
-/// ```
-/// beginIfDue ─► Look: list the ─► looked ─► Dial: begin a ─► replied ─► the probe ends
-///               port's sockets      │       handshake ▲         │
-///               they settle a CHECK ▼                 └─────────┘ the port has another address
-/// ```
+/// 1. [#beginIfDue] emits [Effect.Look], which lists the sockets at the node's port.
+/// 2. [#looked] gets the list, which may be enough to finish a `CHECK`. Otherwise it emits
+///    [Effect.Dial], which begins a distribution handshake with the node.
+/// 3. [#replied] gets the reply, and either finishes the probe or dials the next address.
 ///
-/// A method that ends a `CHECK` returns it, and [ClaimRules] decides whether the node keeps its
+/// A method that finishes a `CHECK` returns it, and [ClaimRules] decides whether the node keeps its
 /// name.
 final class ProbeRules {
-    /// Further connections wait, unless a claim depends on them.
+    /// The limit on concurrent probe connections. Further probes are queued, unless a request to
+    /// register the name is waiting for the result.
     static final int MAX_DIALS = 64;
 
     private final Slots slots;
@@ -41,8 +41,9 @@ final class ProbeRules {
         this.mayAsk = mayAsk;
     }
 
-    /// Plans the first probe to a node that appears or gets a new holder, unless its name is
-    /// settled. The caller publishes the record.
+    /// Schedules the first `NAME` probe of a node that has just registered or become visible,
+    /// unless its full name is known or it must not be probed. The caller must publish the changed
+    /// record.
     void plan(Slot slot, Now now) {
         Naming naming = slot.node.naming();
         if (naming == Naming.NAMED || naming == Naming.DECLINED) {
@@ -83,7 +84,8 @@ final class ProbeRules {
         }
     }
 
-    /// A lookup has failed that the full name of this node might have answered.
+    /// Handles a failed lookup that may have been for this node, whose full name is not known yet.
+    /// Probes the node early if its [FirstProbe] allows that.
     void missed(Slot slot, Now now) {
         slot.isMissed = true;
         if (slot.firstProbe == FirstProbe.ON_DEMAND) {
@@ -124,7 +126,7 @@ final class ProbeRules {
         return lastNumber;
     }
 
-    /// Forgets a probe that has not reached its node.
+    /// Cancels the slot's probe if that probe is still queued for a connection.
     void cancelQueued(Slot slot) {
         if (queue.remove(slot)) {
             slot.probe = null;
@@ -137,7 +139,8 @@ final class ProbeRules {
             return Optional.empty();
         }
         if (probe.purpose == Purpose.CHECK ? slot.isHeld() : slot.askAt == Now.NEVER) {
-            slot.probe = null; // a new holder has made it needless
+            // A node has registered since the probe began, which makes the probe unnecessary.
+            slot.probe = null;
             return Optional.empty();
         }
         probe.aim(slot.node, listeners);
@@ -158,12 +161,14 @@ final class ProbeRules {
         return Optional.empty();
     }
 
-    /// Null if the probe was meant for an earlier node of this name.
+    /// The slot's running probe if it has this number. Returns null for a stale number, such as
+    /// that of a probe of an earlier node with the same name.
     private static @Nullable NodeProbe current(Slot slot, long number) {
         return slot.probe != null && slot.probe.number == number ? slot.probe : null;
     }
 
-    /// Empty if a connection can tell more.
+    /// Tries to decide a liveness check from the list of listening sockets alone. Returns empty if
+    /// the probe should go on to connect to the node.
     private Optional<ProbeOutcome> bySockets(
             NodeRecord node, NodeProbe check, Optional<List<Listener>> listeners) {
         boolean mayDial = mayAsk.test(node.registration()) && node.canReturn();
@@ -179,7 +184,8 @@ final class ProbeRules {
         if (listeners.orElse(List.of()).stream().anyMatch(it -> it.inode() == inode)) {
             return Optional.of(ProbeOutcome.PROVEN);
         }
-        // The recorded socket may have been a proxy's, so the node can still prove itself.
+        // The recorded socket was not found. It may have belonged to a proxy in front of the node,
+        // so the node can still prove that it is alive by replying with its name.
         check.hasLostSocket = listeners.isPresent();
         return mayDial && node.naming() == Naming.NAMED
                 ? Optional.empty()
@@ -192,7 +198,8 @@ final class ProbeRules {
         slots.emit(new Effect.Dial(slot.node, probe.number, probe.addresses.getFirst(), asksName));
     }
 
-    /// A connection has ended, whether or not its node is still there.
+    /// Starts the next queued probe. Called whenever a probe connection ends, even if the probed
+    /// node has been removed from the table.
     void dialEnded() {
         dials--;
         if (dials < MAX_DIALS && !queue.isEmpty()) {
@@ -201,11 +208,17 @@ final class ProbeRules {
         }
     }
 
-    /// Takes the reply of one address. The first case that fits applies: the node has given its
-    /// name; another address is worth a dial; the node refuses strangers; a `NAME` probe must be
-    /// repeated; or the port was closed, so the recorded node has ended, and a node that has
-    /// claimed its name since is a new one. A check is *overtaken*, and decides nothing, if a node
-    /// has registered the name meanwhile.
+    /// Handles the reply from one address. The first matching case applies:
+    ///
+    /// 1. The expected node has given its name, which is recorded.
+    /// 2. Another address is worth trying, and is dialled.
+    /// 3. The node has refused the probe, and is not asked for its name again.
+    /// 4. A `NAME` probe got no answer, and may be retried later.
+    /// 5. The port was closed, so the recorded node has exited. A node that has taken over the
+    ///    record since the check began is therefore a new node.
+    ///
+    /// Returns a finished `CHECK`, unless it is *overtaken*: a node has registered the name
+    /// meanwhile, so there is nothing left to decide.
     Optional<NodeProbe> replied(Slot slot, long number, ProbeReply reply, Now now) {
         NodeProbe probe = current(slot, number);
         if (probe == null) {
@@ -239,7 +252,8 @@ final class ProbeRules {
 
     private static boolean isOwn(Slot slot, NodeProbe probe, ProbeReply.Named reply) {
         return switch (probe.purpose) {
-            // If a claim has overtaken the check, the reply may be its predecessor's.
+            // If a node has registered the name during the check, the reply may still be from the
+            // previous node. Accept it then only with the newly assigned creation.
             case CHECK ->
                     probe.outcome() == ProbeOutcome.PROVEN
                             && (!slot.isHeld() || hasStarted(slot.node, reply));
@@ -247,7 +261,8 @@ final class ProbeRules {
         };
     }
 
-    /// A node that starts takes the creation that we give it. One that returns keeps its own.
+    /// Whether the reply is from a node that started with the latest registration. A starting node
+    /// uses the creation that we assign, while a node that registers again keeps its old creation.
     private static boolean hasStarted(NodeRecord node, ProbeReply.Named reply) {
         return reply.creation().equals(OptionalLong.of(node.registration().creation()));
     }
@@ -277,8 +292,9 @@ final class ProbeRules {
         }
     }
 
-    /// Settles a [Slot.Doubt]: the holder is a new node at the old port, so it gets a new id, and
-    /// its age counts from its claim.
+    /// Builds a fresh record once the name's holder has turned out to be a new node at the old
+    /// node's port (see [Slot.Doubt]). The node gets a new id, and the time of its own
+    /// registration.
     private NodeRecord successor(Slot slot) {
         Instant since = Objects.requireNonNull(slot.doubt).claimedAt();
         slot.doubt = null;

@@ -64,15 +64,15 @@ public interface RegistrationHolder {
         return Optional.empty();
     }
 
-    /// {@return whether the node can continue its connections after a restart of the peer}
+    /// {@return whether the node can resume its relayed connections after a restart of the peer}
     default boolean takesStreams() {
         return false;
     }
 
-    /// The creation of a node that registers again and keeps it. EPMD's request does not have it.
-    /// This server did not assign it, so it does not affect the creation counters.
+    /// The existing creation of a running node that registers again. EPMD's own request has no such
+    /// field. This server did not assign the value, so it does not affect the creation counters.
     ///
-    /// @return 1..2³²−1; empty if the node takes the one it is given
+    /// @return 1..2³²−1; empty if the node will use the creation that the server assigns
     default OptionalLong creation() {
         return OptionalLong.empty();
     }

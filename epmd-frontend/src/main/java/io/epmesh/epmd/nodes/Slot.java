@@ -3,28 +3,30 @@ package io.epmesh.epmd.nodes;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// The whole state of one name: its node's record, and what is under way. Times are [Now#nanos].
+/// The whole state of one name: its node's record, the claims that wait for the name, and the
+/// running and scheduled probes. Times are [Now#nanos].
 final class Slot {
-    /// The holder has claimed the name from the recorded address and port, so it is the recorded
-    /// node, or a new one at a fixed port. Waiting cannot tell, since a new node answers only after
-    /// it has registered. So it gets the record at once, and its first reply to a probe settles the
-    /// doubt.
+    /// Marks that the holder's identity is unconfirmed. The holder registered with the recorded
+    /// address and port, so it is either the recorded node or a new node with a fixed port. Probing
+    /// it first would not help, since a new node answers only after it has registered. The holder
+    /// therefore gets the record at once, and its first reply to a probe shows which node it is.
     record Doubt(Instant claimedAt) {}
 
     NodeRecord node;
 
-    /// See [Creations].
+    /// The counter from which this name's creations are derived; see [Creations].
     long counter;
 
-    /// Invariant: set exactly if the node is held.
+    /// The connection that holds the name. Invariant: non-null exactly if the node's state is
+    /// `HELD`.
     @Nullable RegistrationHolder holder;
 
     final WaitingClaims waiting;
 
-    /// The one open probe.
+    /// The probe in progress, if any. A name has at most one at a time.
     @Nullable NodeProbe probe;
 
-    /// Invariant: set only if the node is held.
+    /// Invariant: null unless a connection holds the name.
     @Nullable Doubt doubt;
 
     long askAt = Now.NEVER;
@@ -32,16 +34,19 @@ final class Slot {
     FirstProbe firstProbe = FirstProbe.AFTER_BOOT;
     boolean isMissed;
 
-    /// Invariant: never, if the node is held.
+    /// When the next liveness check is due. Invariant: [Now#NEVER] while a connection holds the
+    /// name.
     long checkAt = Now.NEVER;
 
-    /// The last proof, or the start of this peer.
+    /// When a check last proved the node alive; before that, when this peer recovered the record.
     long provenAt;
 
-    /// The first of the latest checks that have found neither a proof nor a paused node.
+    /// When the current series of inconclusive liveness checks began, or [Now#NEVER]. A check that
+    /// finds the node alive or paused ends the series.
     long unclearSince = Now.NEVER;
 
-    /// Its place in the agenda of [Slots]. Invariant: the [#nextDeadline], between steps.
+    /// The time by which [Slots] sorts this slot in its queue of deadlines. Invariant: equal to
+    /// [#nextDeadline] between steps of the [NodeTable].
     long wakeAt = Now.NEVER;
 
     Slot(NodeRecord node, long counter, WaitingClaims waiting) {

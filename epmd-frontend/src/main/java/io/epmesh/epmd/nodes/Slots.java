@@ -51,7 +51,7 @@ final class Slots {
         return changes;
     }
 
-    /// Why there is no room for a claim.
+    /// The refusal for a claim that would exceed a limit on registrations; empty if there is room.
     Optional<Refusal> obstacle(Claim claim) {
         if (byName.size() >= capacity) {
             return Optional.of(Refusal.FULL);

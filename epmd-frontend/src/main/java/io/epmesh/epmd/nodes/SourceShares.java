@@ -6,8 +6,9 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Limits how much of something other hosts have, each of them and all together. So one host cannot
-/// keep the others out, nor all of them this one. Confined to one thread.
+/// Quotas on a resource, such as connections or registrations, for other hosts. The limit per
+/// source keeps one host from starving the others, and the total limit keeps them all from starving
+/// this host. Confined to one thread.
 public final class SourceShares {
     private final int inAll;
     private final int perSource;
@@ -17,7 +18,8 @@ public final class SourceShares {
 
     private int total;
 
-    /// What counts as one source: an IPv4 address, or a /64 of IPv6, of which one host has plenty.
+    /// The unit that has a quota: an IPv4 address, or an IPv6 /64 prefix, because a single host can
+    /// use any number of addresses within its /64.
     private record Source(long prefix, boolean isIpv6) {
         static Source of(InetAddress address) {
             ByteBuffer bytes = ByteBuffer.wrap(address.getAddress());
@@ -27,34 +29,34 @@ public final class SourceShares {
         }
     }
 
-    /// Creates shares of which none is taken.
+    /// Creates quotas with nothing in use.
     ///
-    /// @param inAll what all sources may have together, 1 or more
-    /// @param perSource what one source may have, 1 or more
+    /// @param inAll the limit for all sources together, 1 or more
+    /// @param perSource the limit for one source, 1 or more
     public SourceShares(int inAll, int perSource) {
         this.inAll = inAll;
         this.perSource = perSource;
     }
 
-    /// Whether a source may have one more.
+    /// Whether a source may take one more unit of the resource.
     ///
-    /// @param source on another host
-    /// @return whether there is room for it, and within its share
+    /// @param source an address of another host
+    /// @return true if neither the total limit nor the source's limit is reached
     public boolean hasRoom(InetAddress source) {
         return total < inAll && taken.getOrDefault(Source.of(source), 0) < perSource;
     }
 
-    /// Counts one more, whether or not there is room.
+    /// Counts one more unit as used by a source, even if that exceeds a limit.
     ///
-    /// @param source the address that has it
+    /// @param source the address that uses the unit
     public void take(InetAddress source) {
         taken.merge(Source.of(source), 1, Integer::sum);
         total++;
     }
 
-    /// Counts one less.
+    /// Releases one unit.
     ///
-    /// @param source the address that had it, as it was taken
+    /// @param source the address that was passed to [#take]
     public void giveBack(InetAddress source) {
         taken.computeIfPresent(Source.of(source), (_, n) -> n > 1 ? n - 1 : null);
         total--;

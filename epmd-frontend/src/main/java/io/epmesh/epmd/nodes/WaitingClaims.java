@@ -4,16 +4,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 
-/// The claims that wait for one name, first come, first served.
+/// The claims (requests to register) that wait for one name, first come, first served.
 ///
-/// A claim is *heard* from the moment at which a check of the holder begins. Only that check may
-/// refuse it: an earlier one may have seen a node that ended before the claim was made.
+/// A claim is *under review* once a liveness check of the name's current node has begun after the
+/// claim arrived. Only that check may refuse the claim: an earlier check may have seen a node that
+/// exited before the claim was made.
 final class WaitingClaims {
     private record Waiting(Claim claim, long endOfGrace) {}
 
     private final LinkedHashMap<RegistrationHolder, Waiting> heard = new LinkedHashMap<>();
 
-    /// Invariant: all came after those that are heard.
+    /// The claims for which no check has begun. Invariant: they all arrived after the claims that
+    /// are under review.
     private final LinkedHashMap<RegistrationHolder, Waiting> unheard = new LinkedHashMap<>();
 
     void add(Claim claim, long endOfGrace) {
@@ -47,7 +49,8 @@ final class WaitingClaims {
         return heard.values().stream().map(Waiting::claim).toList();
     }
 
-    /// The name has another holder, about which the open checks say nothing.
+    /// Puts the claims under review back at the front of the queue. Called when the name changes
+    /// hands, because the running checks say nothing about the new holder.
     void reopen() {
         heard.reversed().forEach(unheard::putFirst);
         heard.clear();

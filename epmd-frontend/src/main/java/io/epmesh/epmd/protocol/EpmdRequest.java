@@ -22,7 +22,7 @@ public sealed interface EpmdRequest {
     /// NAMES_REQ: asks for this host's names.
     record Names() implements EpmdRequest {}
 
-    /// DUMP_REQ: asks for all that the server remembers.
+    /// DUMP_REQ: asks for the registered names and the recently freed ones.
     record Dump() implements EpmdRequest {}
 
     /// KILL_REQ: asks the server to exit.

@@ -4,7 +4,7 @@ import java.util.List;
 
 /// An EPMD reply. [ResponseCodec] defines its bytes.
 public sealed interface EpmdResponse {
-    /// The creation in a refusal.
+    /// The value of the Creation field in a reply that refuses a registration.
     long REFUSED_CREATION = 99;
 
     /// ALIVE2_X_RESP if the node speaks version 6 or above, otherwise ALIVE2_RESP.

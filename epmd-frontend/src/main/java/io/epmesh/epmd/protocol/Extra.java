@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The Extra field of a registration: bytes that EPMD stores and echoes, never reads. Immutable.
 public final class Extra {
-    /// Most bytes in the field (epmd's limit, as for names).
+    /// The maximum length of the field. OTP's epmd has the same limit for Extra as for names.
     public static final int MAX_BYTES = 1020;
 
-    /// No bytes, as every known node sends.
+    /// The empty field, which is what standard nodes send.
     public static final Extra NONE = new Extra(Bytes.EMPTY);
 
     private final Bytes bytes;

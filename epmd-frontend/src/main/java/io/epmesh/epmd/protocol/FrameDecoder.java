@@ -7,18 +7,19 @@ import java.util.List;
 import java.util.function.IntPredicate;
 
 /// Reads the first request of a connection: `Length:16 Body[Length]`, Length 1..3057. It emits the
-/// body, and the handler that takes it removes the decoder. Bytes after the frame go to the next
-/// handler in the pipeline.
+/// body, and the handler that takes the body removes the decoder. Bytes after the frame go to the
+/// next handler in the pipeline.
 ///
-/// The C program reads into 3,059 bytes until it has the length, and from then on no further than
-/// the frame. So bytes after the frame close the connection without a reply if they came with the
-/// length and fitted in; otherwise they are ignored. This decoder does the same, except for opcodes
-/// whose connection continues.
+/// OTP's epmd reads into a 3,059-byte buffer until it has the length, and from then on reads no
+/// further than the end of the frame. If surplus bytes arrive in the same read as the length, epmd
+/// closes the connection without a reply; otherwise it ignores them. This decoder does the same,
+/// except for opcodes whose connection carries further frames.
 public final class FrameDecoder extends ByteToMessageDecoder {
     public static final int MAX_LENGTH = 3057;
     public static final int LENGTH_BYTES = 2;
 
-    /// Most bytes in one read of a connection. With less, surplus would come in a later read.
+    /// The size of one read, as in OTP's epmd. With smaller reads, surplus bytes after a frame
+    /// could fall into a later read and go undetected.
     public static final int READ_BYTES = LENGTH_BYTES + MAX_LENGTH;
 
     private final IntPredicate goesOn;
@@ -33,8 +34,8 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     @Override
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
         if (done) {
-            // Not removed yet, so the first frame is still being handled. Its handler gets the
-            // rest.
+            // The first frame is still being handled. Keep any further bytes buffered: the next
+            // handler gets them when this decoder is removed.
             return;
         }
         try {

@@ -14,10 +14,10 @@ import java.util.Optional;
 ///
 /// @param value 1 to [#MAX_CODE_POINTS] code points, without NUL or a lone surrogate
 public record NodeName(String value) {
-    /// Most code points in a name (epmd's MAXSYMLEN).
+    /// The maximum number of code points in a name (epmd's MAXSYMLEN).
     public static final int MAX_CODE_POINTS = 255;
 
-    /// Most bytes in a name: 255 code points of four bytes.
+    /// The maximum number of bytes in a name: 255 code points of four bytes.
     public static final int MAX_BYTES = 4 * MAX_CODE_POINTS;
 
     /// @throws IllegalArgumentException if the value is not a name, with the value in the message
@@ -29,7 +29,7 @@ public record NodeName(String value) {
         }
     }
 
-    /// The name in these bytes; empty if they are not one.
+    /// Decodes a name from UTF-8; empty if the bytes are not a valid name.
     public static Optional<NodeName> decode(ByteBuf buffer, int index, int length) {
         if (length == 0 || length > MAX_BYTES) {
             return Optional.empty();

@@ -3,7 +3,7 @@ package io.epmesh.epmd.protocol;
 import io.netty.handler.codec.DecoderException;
 
 /// The other side broke the protocol. This is counted at the end of the pipeline, and the
-/// connection is closed without a reply, as in the C program.
+/// connection is closed without a reply, as in OTP's epmd.
 public final class ProtocolViolation extends DecoderException {
     private static final long serialVersionUID = 1;
 

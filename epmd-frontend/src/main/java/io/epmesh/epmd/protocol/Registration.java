@@ -5,17 +5,21 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// A node's entry, as EPMD's requests show it.
+/// A registered node.
 ///
-/// @param id identifies the node during one run of this server, whoever holds its name
-/// @param name the short name, or the full name of a namesake, see `Registrar.nameFor`
+/// @param id identifies the node within this server process; it stays the same when the node
+///   registers again
+/// @param name the short name, or the full name if a node of another host already had the short
+///   name; see `Registrar.nameFor`
 /// @param info port, type, versions and Extra, as the node sent them
 /// @param creation Creation as sent to the node: 4..2³²−1, or 1..3 if HighestVersion is below 6
 /// @param since when the node first registered, by the wall clock
 /// @param source the address from which the node registered
-/// @param host the host part of its full name, if known, see `RegistrationHolder.host`
-/// @param ownCreation the one that the node had before and keeps, see `RegistrationHolder.creation`
-/// @param takesStreams see `RegistrationHolder.takesStreams`
+/// @param host the host part of the node's full name, if known
+/// @param ownCreation the creation that a running node already had when it registered again, and
+///   keeps using
+/// @param takesStreams whether the node can resume its relayed connections after a restart of the
+///   peer
 public record Registration(
         long id,
         NodeName name,
@@ -58,7 +62,7 @@ public record Registration(
         Unsigned.u32("Creation", creation);
     }
 
-    /// The same entry for another life of its name.
+    /// A copy of this registration with another id and registration time.
     public Registration asNode(long newId, Instant newSince) {
         return new Registration(
                 newId, name, info, creation, newSince, source, host, ownCreation, takesStreams);

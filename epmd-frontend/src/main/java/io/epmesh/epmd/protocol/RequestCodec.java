@@ -93,7 +93,9 @@ public final class RequestCodec {
                 .orElseGet(() -> new RefusedAlive2(highestVersion, "NodeName: invalid"));
     }
 
-    /// Only a forger would register a full name: lookups of it go to the mesh.
+    /// Refuses a name that contains an `@`. Real nodes register only short names, and full names
+    /// are looked up across the mesh, so such a request can only be an attempt to impersonate a
+    /// node.
     private static EpmdRequest alive2(NodeName name, PortInfo info) {
         return name.isFull()
                 ? new RefusedAlive2(

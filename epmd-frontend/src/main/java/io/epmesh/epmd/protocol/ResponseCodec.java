@@ -97,8 +97,8 @@ public final class ResponseCodec {
         out.writeCharSequence(line, UTF_8);
     }
 
-    /// Bytes of the ALIVE2 reply with this tag. The C program of OTP 22 and older always sends the
-    /// short one.
+    /// The length in bytes of the ALIVE2 reply with this tag. The epmd of OTP 22 and older always
+    /// sends the short form.
     public static int alive2ResponseLength(int tag) {
         return tag == ALIVE2_X_RESP ? 6 : 4;
     }

@@ -26,10 +26,11 @@ import java.util.function.Consumer;
 /// Finds half-open connections: a client on this host has closed its end, but its FIN does not
 /// arrive. Confined to the event loop.
 ///
-/// Linux lists the client's own socket in `/proc/net/tcp` and `tcp6`. In FIN_WAIT1 or FIN_WAIT2, it
-/// has sent its FIN for good. Any other state, or no entry, proves nothing: the client may be in
-/// another network namespace. Reading the list takes longer the more sockets there are. So one
-/// other thread at a time reads it, and answers all questions asked before.
+/// Linux lists the client's own socket in `/proc/net/tcp` and `tcp6`. The states FIN_WAIT1 and
+/// FIN_WAIT2 prove that the client has closed. Any other state, or no entry, proves nothing: the
+/// client may be in another network namespace. Reading these tables is slow if there are many
+/// sockets. So a background thread reads them, only one read runs at a time, and each read answers
+/// all checks that were requested before it began.
 public final class HalfOpen {
     private static final System.Logger LOG = System.getLogger(HalfOpen.class.getName());
     private static final Path TABLES = Path.of("/proc/self/net");
@@ -50,7 +51,7 @@ public final class HalfOpen {
         this.tables = tables;
     }
 
-    /// Reads the lists of this system. Without them, no connection counts as half-open.
+    /// Uses the socket tables in `/proc`. If they do not exist, no connection counts as half-open.
     public static HalfOpen ofThisSystem(Executor loop) {
         return new HalfOpen(loop, task -> Thread.ofVirtual().name("half-open").start(task), TABLES);
     }
@@ -110,11 +111,13 @@ public final class HalfOpen {
         return found;
     }
 
-    /// Columns: number, local address, remote address, state, and more.
+    /// Adds the connection of one line of the socket table to `found`, if it is being checked and
+    /// has sent its FIN. The first columns are: number, local address, remote address, state.
     private static void addIfFinSent(
             String line, Map<String, Connection> byEnds, Set<Connection> found) {
         if (!line.contains(" 04 ") && !line.contains(" 05 ")) {
-            return; // like most: tens of thousands may be in TIME_WAIT
+            // Skip most lines without splitting them: tens of thousands may be in TIME_WAIT.
+            return;
         }
         String[] columns = line.strip().split(" +", 5);
         if (columns.length == 5 && FIN_SENT.contains(columns[3])) {
@@ -125,7 +128,8 @@ public final class HalfOpen {
         }
     }
 
-    /// Address and port as the kernel lists them: the address as words in its own byte order.
+    /// Formats an address and port as in `/proc/net/tcp`: in hexadecimal, with the address as
+    /// 32-bit words in native byte order.
     private static String listed(InetSocketAddress end, String prefix) {
         InetAddress address = end.getAddress();
         byte[] bytes = address.getAddress();

@@ -7,41 +7,45 @@ import io.epmesh.epmd.protocol.Registration;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Carries out those effects of the table of nodes that reach beyond EPMD's connections. Called on
-/// the event loop, and must not block. Results may be reported on any thread.
+/// Performs the effects of the node table that go beyond EPMD's own connections: publishing and
+/// saving records, and probing nodes. Called on the event loop, and must not block. Results may be
+/// reported on any thread.
 ///
-/// The defaults are those of a plain epmd, which publishes nothing and leaves its nodes alone.
+/// The defaults behave like a plain epmd, which publishes nothing and never probes its nodes.
 public interface NodeHost {
     NodeHost PLAIN = new NodeHost() {};
 
-    /// Whether it may connect to a node.
+    /// Whether the server may probe this node by connecting to its port.
     default boolean mayAsk(Registration node) {
         return false;
     }
 
-    /// Publishes and saves a record, in place of the last one of its name.
+    /// Publishes and saves a record, replacing any earlier record with the same name.
     ///
-    /// @return false if there is no room for it; a claim is then refused
+    /// @return false if there is no room for the record; a new registration is then refused
     default boolean put(NodeRecord node) {
         return true;
     }
 
-    /// Not called for the nodes that exist when the server closes: they live on.
+    /// Withdraws a node's record. Not called when the server closes, since the nodes keep running.
     default void remove(NodeRecord node) {}
 
-    /// Nothing waits for the result, so there need not be one.
+    /// Finds a node's listening sockets and command-line flags. The table does not wait for them,
+    /// so an implementation need not call `result`.
     default void inspect(NodeRecord node, Consumer<Event> result) {}
 
     default void look(Effect.Look look, Consumer<Event> result) {
         result.accept(new Event.Looked(look.node().name(), look.probe(), Optional.empty()));
     }
 
-    /// Only called for a node that [#mayAsk] allows.
+    /// Connects to a node's port, and reports the reply. Only called for a node that [#mayAsk]
+    /// allows.
     default void dial(Effect.Dial dial, Consumer<Event> result) {
         throw new IllegalStateException("may not ask " + dial.node().name());
     }
 
-    /// A bug has left the table and its surroundings in disagreement.
+    /// Called when a step of the table, or one of its effects, has thrown. The table may then no
+    /// longer match the connections and the published records.
     default void failed(RuntimeException bug) {
         System.getLogger(NodeHost.class.getName())
                 .log(System.Logger.Level.ERROR, "bug in the table of nodes", bug);

@@ -41,7 +41,8 @@ public final class Registry {
     private final Locality locality = new Locality(System::nanoTime);
     private final long start;
 
-    /// An effect may cause an event, which must wait for the other effects of its step.
+    /// The steps of the table that have yet to run. Performing an effect may cause a new event,
+    /// which waits here until the remaining effects of the current step are done.
     private final Deque<Function<Now, List<Effect>>> steps = new ArrayDeque<>();
 
     private boolean isStepping;
@@ -52,10 +53,11 @@ public final class Registry {
 
     private long timerAt = Now.NEVER;
 
-    /// Set while [#recover] waits, whose caller logs one line for all nodes.
+    /// Non-null while [#recover] waits for the first checks. Messages about single nodes are then
+    /// logged at DEBUG, because the caller of [#recover] logs a summary.
     private @Nullable CountDownLatch recovery;
 
-    /// @param creationFloor 32 bits: the highest creation of earlier runs
+    /// @param creationFloor 32 bits: the highest creation that earlier server processes assigned
     public Registry(EventExecutor loop, EpmdLimits limits, long creationFloor, NodeHost host) {
         this(loop, limits, creationFloor, host, HalfOpen.ofThisSystem(loop));
     }
@@ -79,7 +81,7 @@ public final class Registry {
         this.start = loop.ticker().nanoTime();
     }
 
-    /// {@return the table, to read from}
+    /// {@return the table, which callers must only read}
     public NodeTable table() {
         return table;
     }
@@ -97,8 +99,10 @@ public final class Registry {
         }
     }
 
-    /// A node gives up a claim after ten seconds, and makes another. If the first one took over the
-    /// node's record, the end of its connection would end that record.
+    /// Whether a claimant has already disconnected, and the name has a recovered record that no
+    /// connection holds. Such a claim must be dropped. A node abandons a request after ten seconds
+    /// and retries. If the abandoned request took over the record, its closed connection would
+    /// delete it.
     private boolean hasGivenUp(NodeName name, RegistrationHolder claimant) {
         return table.node(name).filter(it -> it.tenure() != Tenure.HELD).isPresent()
                 && claimant.hasHungUp();
@@ -112,7 +116,7 @@ public final class Registry {
         run(now -> table.step(event, now));
     }
 
-    /// Handles an event soon. Any thread.
+    /// Queues an event for the event loop. Any thread may call this.
     public void post(Event event) {
         try {
             loop.execute(() -> {
@@ -124,15 +128,16 @@ public final class Registry {
                 handle(event);
             });
         } catch (RejectedExecutionException closed) {
-            // the next run checks the node again
+            // The server is closing. The node is checked again after the next start.
         }
     }
 
-    /// Enters the nodes of an earlier run, and blocks until each has been checked once. Call it
-    /// before the server listens, and not on the event loop.
+    /// Adds the nodes that registered before this server started, and blocks until each has had one
+    /// liveness check. Call this before the server listens, and not on the event loop.
     ///
     /// @param nodes oldest first, with distinct names
-    /// @param timeout for nodes that must answer; those that a socket proves never miss it
+    /// @param timeout how long to wait for replies to probes. A node whose recorded socket still
+    ///   listens needs no probe, and so cannot time out
     /// @return the nodes that were not dropped
     public List<NodeRecord> recover(List<Event.Recovered> nodes, Duration timeout)
             throws InterruptedException {
@@ -227,7 +232,7 @@ public final class Registry {
         }
     }
 
-    /// A fault in answering one claim costs only that connection.
+    /// Answers a claim. If that throws, only the claimant's connection is closed.
     private static void tell(RegistrationHolder holder, Runnable answer) {
         try {
             answer.run();
@@ -253,7 +258,8 @@ public final class Registry {
         handle(new Event.StillHeld(check.name(), check.holder(), check.rival()));
     }
 
-    /// From now on this process itself ends connections, which says nothing about their nodes.
+    /// Ignores all further events. The server is about to close its connections, which must not be
+    /// mistaken for the exit of their nodes.
     public void close() {
         isClosed = true;
     }

@@ -22,8 +22,8 @@ import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.util.Optional;
 
-/// The connection of a node that registers, and then the owner of its registration. One for each
-/// connection.
+/// Handles a connection from its ALIVE2_REQ on, and holds the node's registration. Each connection
+/// has its own instance.
 ///
 /// Anything after the request ends the registration at once: a byte, the end of the stream or a
 /// reset. Silence does not: the connection has no timeout, and is never written to again. For nodes
@@ -72,7 +72,8 @@ final class AliveHandler extends ChannelInboundHandlerAdapter implements Registr
         AliveHandler handler = new AliveHandler(caller, alive, host, registry, counters);
         caller.pipeline().replace(caller.handler(), null, handler);
         registry.claim(handler.alive, source, handler);
-        // Last, so that bytes after the request come after its reply.
+        // Removing the decoder delivers any bytes that followed the request, which end the
+        // registration. Do it last, so that the request is answered first.
         Pipelines.removeFrameDecoder(caller.pipeline());
     }
 
@@ -144,7 +145,8 @@ final class AliveHandler extends ChannelInboundHandlerAdapter implements Registr
         }
     }
 
-    /// The client ended its registration. One that still waits for its name gets a reply.
+    /// Ends the registration because the client sent more data or closed its side. A client that is
+    /// still waiting for its name gets a refusal.
     private void spoil() {
         if (!isGranted && !ended) {
             registry.handle(new Event.Left(alive.name(), this));

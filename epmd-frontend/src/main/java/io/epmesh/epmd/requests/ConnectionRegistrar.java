@@ -11,7 +11,7 @@ import io.netty.channel.Channel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
-/// The [Registrar] of a connection that was handed over.
+/// The [Registrar] for a connection that an [Extension] has taken over.
 record ConnectionRegistrar(Channel channel, Admission admission, Registry registry)
         implements Registrar {
     @Override

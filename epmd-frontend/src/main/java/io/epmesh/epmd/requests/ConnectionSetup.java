@@ -24,7 +24,7 @@ public final class ConnectionSetup extends ChannelInitializer<Channel> {
     private final FaultHandler faults;
     private final Set<Integer> foreignOpcodes;
 
-    /// Most connections at a time, of any kind.
+    /// The number of open channels of any kind at which each new connection evicts a pending one.
     private final int most;
 
     public ConnectionSetup(
@@ -47,7 +47,7 @@ public final class ConnectionSetup extends ChannelInitializer<Channel> {
     @Override
     protected void initChannel(Channel channel) {
         if (channels.size() >= most) {
-            int _ = pending.shed(1); // closes the oldest one that has not registered
+            int _ = pending.shed(1); // closes the oldest connection that has not registered
         }
         channels.add(channel);
         Optional<PendingConnections.Pending> entry = enter(channel);
@@ -64,7 +64,7 @@ public final class ConnectionSetup extends ChannelInitializer<Channel> {
     }
 
     private Optional<PendingConnections.Pending> enter(Channel channel) {
-        // No addresses: it was reset before it was accepted.
+        // A connection that was reset before the accept has no addresses.
         return channel.remoteAddress() instanceof InetSocketAddress remote
                         && channel.localAddress() instanceof InetSocketAddress
                 ? pending.enter(channel, remote.getAddress(), admission.isLocal(channel))

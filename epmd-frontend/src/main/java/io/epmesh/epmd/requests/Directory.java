@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/// The peer behind the server, which answers lookups of other names than its own. Every method is
-/// called on the event loop `epmd`, must not block, and answers from memory. An exception is a bug:
-/// it is logged, and the connection is closed.
+/// The server's interface to the rest of the peer, which answers lookups of names that are not
+/// registered with this server. Every method is called on the event loop `epmd`, must not block,
+/// and answers from memory. An exception is a bug: it is logged, and the connection is closed.
 public interface Directory {
 
     /// Looks up a name that is not registered here: any full name, or a short one without a
@@ -24,21 +24,22 @@ public interface Directory {
     /// @return the answer; its Extra may carry an address
     Optional<PortInfo> lookup(NodeName name, InetAddress remote, InetAddress local);
 
-    /// Whether [#redirect] answers lookups between two addresses, instead of the registrations and
-    /// [#lookup].
+    /// Whether all lookups from this client at this local address go to [#redirect], instead of
+    /// being answered from the registrations and [#lookup].
     ///
     /// @param remote the client's address
-    /// @param local the address of this host that the client asks
-    /// @return whether it does; false by default
+    /// @param local the address of this host to which the client connected
+    /// @return false by default
     default boolean redirects(InetAddress remote, InetAddress local) {
         return false;
     }
 
-    /// Whether [#redirect] answers a lookup because the answer is not known yet.
+    /// Whether this lookup must be answered asynchronously by [#redirect], because the answer is
+    /// not known yet.
     ///
-    /// @param name as asked for
+    /// @param name the requested name
     /// @param remote the client's address
-    /// @return whether it does; false by default
+    /// @return false by default
     default boolean defers(NodeName name, InetAddress remote) {
         return false;
     }
@@ -59,26 +60,28 @@ public interface Directory {
                 registered.map(Registration::info).or(() -> lookup(name, remote, local)));
     }
 
-    /// The names to list in NAMES at an address that has its own.
+    /// The names for a NAMES reply at a local address that stands in for another host, and
+    /// therefore has a separate list of names.
     ///
-    /// @param local the address of this host that the client asked
-    /// @return empty if it has none; NAMES then lists this host's
+    /// @param local the address of this host to which the client connected
+    /// @return empty for an ordinary address; NAMES then lists this host's registrations
     default Optional<List<NamedPort>> namesAt(InetAddress local) {
         return Optional.empty();
     }
 
-    /// Names to list after those of [#namesAt], which take a while to find.
+    /// Further names for a NAMES reply, which are found asynchronously and listed after those of
+    /// [#namesAt].
     ///
-    /// @param local an address that has its own names
-    /// @return completes on any thread, and a failure is a bug; empty if there are none to wait for
+    /// @param local an address for which [#namesAt] returns a list
+    /// @return completes on any thread, and a failure is a bug; empty if there are no further names
     default Optional<CompletionStage<List<NamedPort>>> moreNamesAt(InetAddress local) {
         return Optional.empty();
     }
 
-    /// The host part of nodes that register at an address.
+    /// The host part of the names of nodes that register at a local address.
     ///
-    /// @param local the address of this host that they use
-    /// @return empty if the address does not tell
+    /// @param local the address of this host to which the nodes connect
+    /// @return empty if the address is not assigned to a particular host name
     default Optional<String> hostAt(InetAddress local) {
         return Optional.empty();
     }

@@ -26,20 +26,20 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.NotYetConnectedException;
 
-/// Answers lookups, and closes useless connections, before they get a pipeline. The request of a
+/// Answers lookups, and closes unwanted connections, before they get a pipeline. The request of a
 /// stock node has usually arrived when its connection is accepted, so it is read at once. If it is
-/// one whole PORT_PLEASE2_REQ, the reply is written and the connection closed. So are, without a
-/// reply, connections that are not allowed, have ended, break the protocol or exceed a limit. Any
-/// other goes on to [ConnectionSetup], with the bytes that were read. All listeners share one, on
-/// the event loop.
+/// one whole PORT_PLEASE2_REQ, the reply is written and the connection closed. Connections that are
+/// not allowed, have ended, break the protocol or exceed a limit are closed without a reply. All
+/// others go on to [ConnectionSetup], with the bytes that were read. All listeners share one
+/// instance, on the event loop.
 ///
-/// Registering, polling and closing a channel in Netty's way takes five more system calls, and its
+/// Registering, polling and closing a channel through Netty takes five more system calls, and its
 /// pipeline costs as much again. A client could then open connections faster than they are closed,
 /// and lookups would wait behind them in the kernel's queue. Without epoll there is no descriptor
 /// to read, so only the source of a connection is checked here.
 @Sharable
 public final class FastLookupHandler extends ChannelInboundHandlerAdapter {
-    /// A name and an Extra field of 1,020 bytes each, and the fixed fields.
+    /// Enough for a name and an Extra field of 1,020 bytes each, and the fixed fields.
     private static final int MAX_REPLY_BYTES = 4_096;
 
     private static final System.Logger LOG = System.getLogger(FastLookupHandler.class.getName());
@@ -79,9 +79,10 @@ public final class FastLookupHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /// Whether the connection only needs to be closed.
+    /// Tries to answer or reject a connection at once. Returns true if it only remains to be
+    /// closed, and false if it needs a pipeline.
     private boolean isDone(Channel channel) {
-        // No addresses: it was reset before it was accepted.
+        // A connection that was reset before the accept has no addresses.
         if (!(channel.remoteAddress() instanceof InetSocketAddress remote)
                 || !(channel.localAddress() instanceof InetSocketAddress)
                 || !admission.mayAsk(channel)) {
@@ -95,7 +96,8 @@ public final class FastLookupHandler extends ChannelInboundHandlerAdapter {
             faults.report(channel, violation);
             return true;
         } catch (IOException | NotYetConnectedException reset) {
-            // Netty throws the second for ENOTCONN, which a shutdown gets after a reset.
+            // After a reset, `shutdown` fails with ENOTCONN, which Netty reports as
+            // NotYetConnectedException.
             LOG.log(Level.DEBUG, "connection ended before its reply, {0}", reset.toString());
             return true;
         } catch (RuntimeException bug) {
@@ -148,13 +150,14 @@ public final class FastLookupHandler extends ChannelInboundHandlerAdapter {
         reply.clear();
         ResponseCodec.encode(requests.lookup(channel, name), reply);
         counters.count(RequestCounters.Event.REPLY);
-        // Corked, the reply and the end of the connection travel in one packet.
+        // With TCP_CORK, the reply and the FIN travel in one packet.
         channel.config().setTcpCork(true);
         write(channel.fd());
         ((Socket) channel.fd()).shutdown(false, true);
     }
 
-    /// The buffer of a new socket holds far more than a reply.
+    /// Writes the reply. One call is enough, because the send buffer of a new socket holds far more
+    /// than a reply.
     private void write(FileDescriptor fd) throws IOException {
         int size = reply.readableBytes();
         int written = fd.write(reply.internalNioBuffer(0, size), 0, size);

@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 
 /// The last handler of each pipeline, where exceptions arrive. They end the connection, never the
-/// server. All connections share one.
+/// server. All connections share one instance.
 @Sharable
 public final class FaultHandler extends ChannelInboundHandlerAdapter {
     private static final System.Logger LOG = System.getLogger(FaultHandler.class.getName());
@@ -28,7 +28,8 @@ public final class FaultHandler extends ChannelInboundHandlerAdapter {
         ChannelFuture _ = ctx.close();
     }
 
-    /// Counts and logs why a connection ends. The channel need not be registered.
+    /// Counts and logs why a connection ends. The channel need not be registered with an event
+    /// loop.
     void report(Channel channel, Throwable cause) {
         switch (cause) {
             case ProtocolViolation violation -> {

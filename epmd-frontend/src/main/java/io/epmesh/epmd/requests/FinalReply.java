@@ -27,7 +27,8 @@ final class FinalReply extends ChannelInboundHandlerAdapter implements ChannelFu
 
     private FinalReply() {}
 
-    /// Replaces the caller's handler and removes the frame decoder.
+    /// Sends the response and then closes the connection. Replaces the caller's handler and removes
+    /// the frame decoder.
     static void send(
             ChannelHandlerContext caller, EpmdResponse response, RequestCounters counters) {
         ByteBuf bytes = caller.alloc().ioBuffer();
@@ -35,7 +36,7 @@ final class FinalReply extends ChannelInboundHandlerAdapter implements ChannelFu
         send(caller, bytes, counters);
     }
 
-    /// The same for an encoded response.
+    /// Sends a response that is already encoded, and then closes the connection.
     static void send(ChannelHandlerContext caller, ByteBuf bytes, RequestCounters counters) {
         FinalReply reply = new FinalReply();
         Channel channel = caller.channel();
@@ -70,7 +71,8 @@ final class FinalReply extends ChannelInboundHandlerAdapter implements ChannelFu
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        // Without surplus, a client that only reads may not have the reply yet.
+        // Close on the client's FIN only while discarding surplus bytes. Otherwise the client has
+        // merely half-closed, and may still be waiting for the reply.
         if (event instanceof ChannelInputShutdownEvent && surplus) {
             ChannelFuture _ = ctx.close();
         }

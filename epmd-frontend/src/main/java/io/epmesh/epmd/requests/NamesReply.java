@@ -12,8 +12,8 @@ import java.util.List;
 /// The reply to NAMES, cached until a name comes or goes: with tens of thousands of names, building
 /// it takes some milliseconds. Owned by the event loop.
 ///
-/// Mappings are not listed: a program that is about to start, like RabbitMQ, assumes that a listed
-/// name is taken.
+/// Only registered nodes are listed, not mappings (entries added with `add-node`). A program that
+/// is about to start, like RabbitMQ, assumes that a listed name is taken.
 public final class NamesReply {
     private final NodeTable table;
     private byte[] bytes = {};
@@ -24,7 +24,7 @@ public final class NamesReply {
         this.table = table;
     }
 
-    /// The reply of a server at this port.
+    /// The encoded reply, whose header has the given EPMD port.
     public ByteBuf at(int epmdPort) {
         if (changes != table.changes() || port != epmdPort) {
             List<NamedPort> names =

@@ -17,7 +17,7 @@ import io.netty.channel.ChannelPipeline;
 final class Pipelines {
     private Pipelines() {}
 
-    /// Bytes read after the first frame go to the next handler.
+    /// Removes the frame decoder, which passes any bytes after the first frame to the next handler.
     static void removeFrameDecoder(ChannelPipeline pipeline) {
         remove(pipeline, FrameDecoder.class);
     }
@@ -26,7 +26,7 @@ final class Pipelines {
         remove(pipeline, PendingConnectionHandler.class);
     }
 
-    /// A channel that has closed in the meantime has no handlers left.
+    /// Removes a handler if it is still there. A channel that has closed has no handlers left.
     private static void remove(ChannelPipeline pipeline, Class<? extends ChannelHandler> type) {
         if (pipeline.context(type) != null) {
             pipeline.remove(type);

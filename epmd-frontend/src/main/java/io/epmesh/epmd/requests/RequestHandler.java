@@ -45,8 +45,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// Answers the first request of a connection, or hands the connection over. The handler that
-/// continues with the connection replaces this one. All connections share one, on the event loop.
+/// Answers the first request of a connection, or hands the connection over to an [Extension]. This
+/// handler is then replaced in the pipeline by the one that continues the connection. All
+/// connections share one instance, on the event loop.
 @Sharable
 public final class RequestHandler extends ChannelInboundHandlerAdapter {
     private static final System.Logger LOG = System.getLogger(RequestHandler.class.getName());
@@ -120,7 +121,8 @@ public final class RequestHandler extends ChannelInboundHandlerAdapter {
             case Kill() -> kill(ctx);
             case Stop(NodeName name) -> stop(ctx, name);
             case StopNoName() -> reply(ctx, Word.NOEXIST);
-            case Alive2 _, RefusedAlive2 _ -> close(ctx); // counted by the admission
+            // The client may not register. `mayRegister` has already counted the refusal.
+            case Alive2 _, RefusedAlive2 _ -> close(ctx);
         }
     }
 
@@ -137,7 +139,7 @@ public final class RequestHandler extends ChannelInboundHandlerAdapter {
         return extensions.containsKey(opcode);
     }
 
-    /// Whether the reply to a lookup may take a while.
+    /// Whether this lookup must be answered asynchronously, by [Directory#redirect].
     boolean redirects(Channel channel, NodeName name) {
         return directory.redirects(remote(channel), local(channel).getAddress())
                 || directory.defers(name, remote(channel));
@@ -175,7 +177,7 @@ public final class RequestHandler extends ChannelInboundHandlerAdapter {
                 ctx.executor());
     }
 
-    /// The reply to a lookup. The channel need not be registered yet.
+    /// The reply to a lookup. The channel need not be registered with an event loop yet.
     EpmdResponse lookup(Channel channel, NodeName name) {
         Optional<PortInfo> own =
                 name.isFull() ? Optional.empty() : table.find(name).map(Registration::info);
@@ -269,7 +271,8 @@ public final class RequestHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        // Reading is off while a reply is due, which a client may await with its output closed.
+        // Close when the client half-closes, unless `replyLater` has turned auto-read off. In that
+        // case the client has sent its whole request, and is waiting for the reply.
         if (event instanceof ChannelInputShutdownEvent && ctx.channel().config().isAutoRead()) {
             ChannelFuture _ = ctx.close();
         }

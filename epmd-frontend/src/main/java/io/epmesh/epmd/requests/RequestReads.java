@@ -8,10 +8,11 @@ import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.util.UncheckedBooleanSupplier;
 
-/// Reads [FrameDecoder#READ_BYTES] at a time, until an [Extension] gives its connection another
-/// allocator. By itself a channel would keep that of its first read. Each handle is owned by its
-/// channel's event loop.
-@SuppressWarnings("deprecation") // Handle is the only way to write an allocator
+/// A receive buffer allocator that reads [FrameDecoder#READ_BYTES] at a time, until an [Extension]
+/// configures another allocator for its connection. Netty caches the allocator's handle at a
+/// channel's first read and would ignore that change, so this handle delegates to whichever
+/// allocator is configured. Each handle is owned by its channel's event loop.
+@SuppressWarnings("deprecation") // an allocator must return the deprecated type Handle
 public final class RequestReads extends FixedRecvByteBufAllocator {
     public RequestReads() {
         super(FrameDecoder.READ_BYTES);

@@ -23,14 +23,16 @@ final class DescriptorFlags {
 
     /// Makes a descriptor non-blocking.
     ///
-    /// @return whether it is; false if it is not open
+    /// @return whether that succeeded; false if the descriptor is not open
     static boolean prepareForEventLoop(int descriptor) {
-        // Look first: a first native call takes longer than all else that a socket needs.
-        // FD_CLOEXEC need not be set: the JDK passes no descriptor on to a child.
+        // Check `/proc` first, because the JVM's first foreign call takes longer than the rest of
+        // the socket's setup. FD_CLOEXEC need not be set: the JDK passes no descriptor on to a
+        // child.
         return isNonBlocking(descriptor) || makeNonBlocking(descriptor);
     }
 
-    /// The kernel shows them in a line with "flags:" and an octal number.
+    /// Reads the descriptor's flags from `/proc/self/fdinfo`, which has them in octal after
+    /// "flags:".
     private static boolean isNonBlocking(int descriptor) {
         try {
             for (String line : Files.readAllLines(Path.of("/proc/self/fdinfo/" + descriptor))) {
@@ -50,7 +52,8 @@ final class DescriptorFlags {
         return flags >= 0 && fcntl(descriptor, F_SETFL, flags | O_NONBLOCK) == 0;
     }
 
-    // Restricted, since a wrong signature would crash the virtual machine. This is that of fcntl.
+    // `downcallHandle` is restricted because a wrong signature would crash the JVM. The signature
+    // below matches `fcntl`.
     @SuppressWarnings("restricted")
     private static int fcntl(int descriptor, int command, int argument) {
         Linker linker = Linker.nativeLinker();

@@ -7,7 +7,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 /// Holds the bytes read from a connection before it had a pipeline. It passes them to the next
 /// handlers when the connection becomes active, then removes itself. One for each connection.
 public final class EarlyBytes extends ChannelInboundHandlerAdapter {
-    /// Not pooled: nothing needs to release it if the connection ends first.
+    /// An unpooled buffer, so it need not be released if the connection never becomes active.
     private final ByteBuf bytes;
 
     public EarlyBytes(ByteBuf bytes) {

@@ -10,18 +10,19 @@ public sealed interface InheritedSockets {
     /// systemd's SD_LISTEN_FDS_START.
     int FIRST_DESCRIPTOR = 3;
 
-    /// The C program's limit.
+    /// The maximum number of inherited sockets, as in OTP's epmd.
     int MOST = 16;
 
-    /// There are none: the server opens its own.
+    /// No sockets were inherited, so the server opens its own.
     record None() implements InheritedSockets {}
 
-    /// They are used instead of the settings' port and addresses.
+    /// Inherited sockets, which the server uses instead of the configured port and addresses.
     ///
-    /// @param descriptors 1 to [#MOST]
+    /// @param descriptors 1 to [#MOST] file descriptors
     record Descriptors(List<Integer> descriptors) implements InheritedSockets {}
 
-    /// They cannot be used. Opening others would leave the manager's without a server.
+    /// `LISTEN_FDS` is invalid, so the start must fail. If the server opened its own sockets
+    /// instead, nobody would serve the sockets of the service manager.
     record Broken(String reason) implements InheritedSockets {}
 
     /// The sockets for the process with this id, from its environment. Variables for another

@@ -15,13 +15,13 @@ import java.util.Set;
 /// other list, both loopbacks are bound first, so that this host's nodes can register. A missing
 /// loopback, as on hosts without IPv6, is not an error.
 public final class ListenPlan {
-    /// What a failed binding means.
+    /// Whether the server needs a socket in order to start.
     public enum Need {
-        /// The server cannot start.
+        /// If binding fails, the server does not start.
         REQUIRED,
-        /// Nothing.
+        /// If the address is unavailable, the server starts without this socket.
         OPTIONAL,
-        /// The server cannot start. Tried only if nothing was bound before it.
+        /// A fallback, which is bound only if no earlier socket was, and is then required.
         INSTEAD
     }
 
@@ -29,7 +29,7 @@ public final class ListenPlan {
     public enum Family {
         IPV4,
         IPV6,
-        /// All that the host has.
+        /// IPv4 and IPv6 on one dual-stack socket, as far as the host supports them.
         BOTH
     }
 
@@ -50,8 +50,8 @@ public final class ListenPlan {
 
     /// The sockets to open for the configured addresses.
     ///
-    /// @param familiesPart whether an IPv6 socket can leave IPv4 to another; otherwise `::` covers
-    ///   both
+    /// @param familiesPart whether the transport can set `IPV6_V6ONLY`; if not, `::` covers IPv4
+    ///   too
     public static List<Binding> of(List<InetAddress> addresses, boolean familiesPart) {
         Set<InetAddress> asked = new LinkedHashSet<>(addresses);
         boolean allOfV4 = asked.contains(ANY_V4);

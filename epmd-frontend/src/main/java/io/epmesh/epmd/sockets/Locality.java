@@ -7,12 +7,12 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
-/// Tells this host from others. Owned by the event loop.
+/// Decides whether a client is on this host. Owned by the event loop.
 ///
-/// The C program treats a client as local if its address is 127/8, ::1 or the one it connected to.
+/// OTP's epmd treats a client as local if its address is 127/8, ::1 or the one it connected to.
 /// Here, any address of this host's interfaces is local, whatever the client connected to.
 public final class Locality {
-    /// Addresses come and go, even to other hosts, so they are read again after a second.
+    /// How long the interfaces' addresses are cached. They can change, or move to another host.
     private static final long REFRESH_NANOS = 1_000_000_000;
 
     /// The addresses of the interfaces.
@@ -51,7 +51,8 @@ public final class Locality {
         return own.contains(address);
     }
 
-    /// Reading takes a file descriptor. If none is free, the last answer stays.
+    /// Refreshes the cached addresses. That needs a file descriptor, and if none is free, the old
+    /// addresses are kept.
     private void read() {
         readAt = nanoTime.getAsLong();
         try {

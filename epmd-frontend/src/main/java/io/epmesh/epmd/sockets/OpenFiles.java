@@ -4,14 +4,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// How many connections leave this process enough file descriptors for everything else: files,
-/// other sockets, and queries to the system.
+/// Derives a connection limit from the process's limit on open files, leaving enough descriptors
+/// for files, other sockets, and queries to the system.
 public final class OpenFiles {
     private static final Path LIMITS = Path.of("/proc/self/limits");
     private static final String LIMIT = "Max open files";
 
-    /// An eighth is kept back, but at least what a peer needs for itself, and at most what it can
-    /// ever use.
+    /// An eighth of the descriptors is reserved for other uses than EPMD connections, clamped to
+    /// these two bounds: the minimum that a peer needs, and the most that it can use.
     private static final int LEAST_KEPT = 128;
 
     private static final int MOST_KEPT = 1_024;
@@ -19,7 +19,8 @@ public final class OpenFiles {
 
     private OpenFiles() {}
 
-    /// Most connections at a time; practically unlimited if the system does not say.
+    /// The maximum number of concurrent connections; `Integer.MAX_VALUE` if the limit on open files
+    /// is unknown.
     public static int connections() {
         try {
             return Files.readAllLines(LIMITS).stream()

@@ -40,18 +40,19 @@ public record ServiceManager(InheritedSockets sockets, Optional<String> notifySo
         return of(System.getenv(), ProcessHandle.current().pid());
     }
 
-    /// Says that the server listens and answers.
+    /// Notifies the service manager that the server is ready for requests.
     public void ready(EventLoopGroup group, int port) {
         long pid = ProcessHandle.current().pid();
         tell(group, "READY=1\nSTATUS=EPMD answers on port %d\nMAINPID=%d\n".formatted(port, pid));
     }
 
-    /// Says that the server is about to close.
+    /// Notifies the service manager that the server is about to close.
     public void stopping(EventLoopGroup group) {
         tell(group, "STOPPING=1\nSTATUS=closing\n");
     }
 
-    /// A failure is only logged: the manager itself decides what silence means.
+    /// Sends a notification. A failure is only logged, since it is up to the service manager how to
+    /// react to a missing notification.
     private void tell(EventLoopGroup group, String message) {
         notifySocket.ifPresent(name -> {
             Optional<String> failure = send(group, name, message);

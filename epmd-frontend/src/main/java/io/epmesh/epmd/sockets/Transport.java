@@ -23,8 +23,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// The listeners of the EPMD port, and what the system can tell about its connections: with epoll
-/// on Linux, with NIO elsewhere.
+/// The Netty transport of the EPMD port: epoll on Linux, NIO elsewhere. Creates the listeners, and
+/// holds the socket operations that differ between the two.
 public enum Transport {
     EPOLL(Poller.EPOLL) {
         @Override
@@ -68,13 +68,13 @@ public enum Transport {
                     : new NioServerSocketChannel();
         }
 
-        // The JDK has no option for it.
+        // The JDK has no socket option for IPV6_V6ONLY.
         @Override
         public boolean familiesPart() {
             return false;
         }
 
-        // The JDK cannot adopt a descriptor.
+        // The JDK cannot create a channel from an arbitrary file descriptor.
         @Override
         public Optional<ServerChannel> inherited(int descriptor) {
             return Optional.empty();
@@ -89,7 +89,8 @@ public enum Transport {
     private static final IntegerUnixChannelOption IPV6_V6ONLY =
             new IntegerUnixChannelOption("IPV6_V6ONLY", 41, 26);
 
-    /// Linux's number for this state. In any other, an accepted connection is ending.
+    /// Linux's number for the TCP state ESTABLISHED. An accepted connection in any other state is
+    /// closing.
     private static final int TCP_ESTABLISHED = 1;
 
     private static final int LINUX_EADDRINUSE = -98;
@@ -109,7 +110,7 @@ public enum Transport {
         return Poller.best() == Poller.EPOLL ? EPOLL : NIO;
     }
 
-    /// The thread `epmd`. It is no daemon, so it keeps the process alive.
+    /// Creates the event loop thread `epmd`. It is not a daemon thread, so it keeps the JVM alive.
     public IoThread newThread() {
         return new IoThread(task -> new FastThreadLocalThread(task, "epmd"), poller);
     }
@@ -117,17 +118,19 @@ public enum Transport {
     /// A new, unbound listener.
     public abstract ServerChannel listener(Family family);
 
-    /// Whether an IPv6 listener can leave IPv4 to another one.
+    /// Whether a listener can be restricted to IPv6 with `IPV6_V6ONLY`.
     public abstract boolean familiesPart();
 
-    /// A listener for an inherited socket, which must be bound and listening already; empty if the
-    /// descriptor is not one.
+    /// A listener for an inherited socket. Returns empty if the descriptor is not a listening TCP
+    /// socket, or if this transport cannot use descriptors.
     public abstract Optional<ServerChannel> inherited(int descriptor);
 
-    /// Ends a connection half a minute after the other host has silently vanished.
+    /// Turns on TCP keep-alive. With epoll, the connection is closed about 30 seconds after the
+    /// remote host has stopped responding.
     public static void probeWhenSilent(Channel channel) {
         channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
-        if (channel instanceof EpollSocketChannel socket) { // elsewhere the defaults apply
+        // With NIO, the system's default keep-alive times apply.
+        if (channel instanceof EpollSocketChannel socket) {
             channel.config().setOption(EpollChannelOption.TCP_KEEPIDLE, PROBE_AFTER_SECONDS);
             channel.config().setOption(EpollChannelOption.TCP_KEEPINTVL, PROBE_EVERY_SECONDS);
             channel.config().setOption(EpollChannelOption.TCP_KEEPCNT, PROBES);
@@ -142,8 +145,10 @@ public enum Transport {
         }
     }
 
-    /// Linux sends no probes while it retransmits data, which it does for a quarter of an hour.
-    /// `TCP_USER_TIMEOUT` would also end the connections of a node that only does not read.
+    /// Closes a connection that is retransmitting and has had no ACK for too long. Keep-alive
+    /// misses this case: Linux sends no probes while it retransmits, which lasts about 15 minutes.
+    /// `TCP_USER_TIMEOUT` is not used, because it would also disconnect a live node that has merely
+    /// stopped reading.
     private static void closeIfUnanswered(EpollSocketChannel socket) {
         EpollTcpInfo tcp = socket.tcpInfo();
         if (tcp.retransmits() > 0
@@ -164,7 +169,7 @@ public enum Transport {
     public static boolean isAddressInUse(Throwable bindFailure) {
         return switch (bindFailure) {
             case NativeIoException e -> e.expectedErr() == LINUX_EADDRINUSE;
-            // The JDK throws the same class for an address that is not the host's.
+            // The JDK also throws BindException for a non-local address, so check the message.
             case BindException e -> SocketError.ADDRESS_IN_USE.isIn(String.valueOf(e.getMessage()));
             case Throwable _ -> false;
         };

@@ -172,7 +172,7 @@ class AccessTest {
                 });
     }
 
-    /// The remote host may vanish without closing the connection.
+    /// Remote registrations need TCP keep-alive, since their host may vanish without closing them.
     @Test
     void registration_fromElsewhere_isProbedByTheKernel() throws Exception {
         Namespace.run(

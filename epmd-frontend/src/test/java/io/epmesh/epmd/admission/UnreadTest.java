@@ -8,7 +8,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import org.junit.jupiter.api.Test;
 
 class UnreadTest {
-    /// Bytes that count for a pending buffer in addition to its content.
+    /// The bytes that Netty adds to its count of pending bytes for each buffer.
     private static final int OVERHEAD = 96;
 
     private final RequestCounters counters = new RequestCounters();

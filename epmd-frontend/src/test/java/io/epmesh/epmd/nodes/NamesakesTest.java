@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Pods of one machine register `app@POD_IP` with the same server. The second one was refused.
+/// Tests nodes with the same short name in different containers, such as pods of one machine that
+/// each register `app@POD_IP` with the same server.
 class NamesakesTest {
     private static final NodeName APP = new NodeName("app");
 
@@ -57,7 +58,8 @@ class NamesakesTest {
         assertThat(nodes.table.active()).extracting(Registration::name).containsExactly(APP);
     }
 
-    /// The peer once listed both, as a conflict.
+    /// A node with the same full name as a recovered node must compete for the same record.
+    /// Otherwise the peer would list both, as a conflict.
     @Test
     void twinOfANodeOfTheLastRun_inAnotherContainer_isNoNamesake() {
         nodes.recover(SteppedTable.earlier("app", "192.0.2.1"));

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What the seeds do not play: shared ports, proxies, nodes that may not be asked, and limits.
+/// Tests cases that the randomized tests do not generate: shared ports, proxies, nodes that may not
+/// be probed, and limits.
 class ProbeRulesTest {
     private static final NodeName A = new NodeName("a");
     private static final String FAR = "192.0.2.1";
@@ -142,7 +143,8 @@ class ProbeRulesTest {
         assertThat(successors).allMatch(it -> it.granted.size() == 1);
     }
 
-    /// A client registers over plain EPMD while its peer is slow, and so without its creation.
+    /// If its peer is slow, the Erlang client first registers over plain EPMD, which carries no
+    /// creation. Only its later session shows whether it is the recovered node or a new one.
     @ParameterizedTest
     @CsvSource({"77, true", "5000, false"})
     void client_thatMovesIntoItsSession_keepsOnlyItsOwnAge(long creation, boolean isSame) {

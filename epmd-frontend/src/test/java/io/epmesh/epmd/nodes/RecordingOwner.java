@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// Records what an owner is told.
+/// A fake [RegistrationHolder] that records its grants and refusals.
 public final class RecordingOwner implements RegistrationHolder {
     public final List<Registration> granted = new ArrayList<>();
     public final List<String> refusals = new ArrayList<>();
@@ -18,10 +18,10 @@ public final class RecordingOwner implements RegistrationHolder {
     /// Whether its client has closed the connection, even if that has not been read yet.
     public boolean hungUp;
 
-    /// The connection that it reports.
+    /// The value that `connection()` returns.
     public Optional<RegistrationHolder.Connection> connection = Optional.empty();
 
-    /// Runs when it is told to stop.
+    /// Run by `stopped()`. The default fails the test.
     public Runnable atEnd =
             () -> {
                 throw new AssertionError("taken for ended");

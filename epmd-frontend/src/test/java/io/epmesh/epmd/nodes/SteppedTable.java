@@ -86,7 +86,8 @@ public final class SteppedTable {
         step(new Event.Left(node.name(), table.holder(node.name()).orElseThrow()));
     }
 
-    /// A node `NAME@h` of the last run at port 1, with the creation 77, and without a socket.
+    /// The record of a node `NAME@h` from before a restart of the peer, with port 1, the verified
+    /// creation 77, and no known socket.
     static NodeRecord earlier(String name, String source) {
         Registration old =
                 new Registration(
@@ -106,12 +107,13 @@ public final class SteppedTable {
                 Optional.empty());
     }
 
-    /// @param listeners none if they cannot be seen
+    /// @param listeners the sockets at the node's port; pass none to simulate that they cannot be
+    ///   seen
     void recover(NodeRecord node, Listener... listeners) {
         step(new Event.Recovered(node, seen(listeners)));
     }
 
-    /// Answers the oldest look.
+    /// Answers the oldest pending [Effect.Look] with these sockets.
     void see(Listener... listeners) {
         Effect.Look look = looks.remove();
         step(new Event.Looked(look.node().name(), look.probe(), seen(listeners)));
@@ -121,7 +123,7 @@ public final class SteppedTable {
         return Optional.of(List.of(listeners)).filter(it -> !it.isEmpty());
     }
 
-    /// Answers the oldest dial.
+    /// Answers the oldest pending [Effect.Dial].
     void reply(ProbeReply reply) {
         Effect.Dial dial = dials.remove();
         step(new Event.Replied(dial.node().name(), dial.probe(), reply));

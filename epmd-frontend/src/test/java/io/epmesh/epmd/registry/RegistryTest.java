@@ -44,7 +44,7 @@ class RegistryTest {
     /// Stands in for the system's table of sockets.
     private final Path sockets;
 
-    /// Pending reads of that table, which a test runs.
+    /// Pending reads of the socket table, which a test runs by hand.
     private final Queue<Runnable> readings = new ArrayDeque<>();
 
     RegistryTest(@TempDir Path tables) {
@@ -195,7 +195,8 @@ class RegistryTest {
                                 Optional.empty()),
                         Optional.empty()));
 
-        newcomer.hungUp = isInOtherNamespace; // the other hangs up during its check
+        // A container's node hangs up before its claim, a local node during the liveness check.
+        newcomer.hungUp = isInOtherNamespace;
         registry.claim(A, source, newcomer);
         newcomer.hungUp = true;
         time.runPendingTasks();

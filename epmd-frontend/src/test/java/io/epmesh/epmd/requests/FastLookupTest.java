@@ -140,7 +140,9 @@ class FastLookupTest {
         assertThat(early("0002 e055").read(2)).isEqualTo("e055");
     }
 
-    /// A long reply to a small window leaves despite the cork, so the reset precedes the shutdown.
+    /// Makes the server's `shutdown` fail. With a long reply and a tiny receive window, data is
+    /// sent despite TCP_CORK, so the closed client's reset arrives before the server calls
+    /// `shutdown`.
     @Test
     void clientThatGaveUp_beforeAccept_isNotLogged() throws Exception {
         Wire node = early("03f6 78 9999 4d 00 0006 0005 0001 78 03e8" + "00".repeat(1_000));

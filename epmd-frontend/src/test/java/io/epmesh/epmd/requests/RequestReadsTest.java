@@ -18,7 +18,8 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Connections that became cables once kept the small reads of the EPMD port.
+/// A connection that an extension takes over, such as a relayed one, must not be stuck with the
+/// small read buffers of the EPMD port.
 class RequestReadsTest {
     @ParameterizedTest
     @MethodSource("io.epmesh.epmd.EpmdServerTest#transports")

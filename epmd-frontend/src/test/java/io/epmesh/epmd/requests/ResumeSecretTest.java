@@ -18,8 +18,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// A client that had registered over plain EPMD, because its peer was slow, once stayed so. Its
-/// connections then ended with the peer.
+/// An Erlang client that registered over plain EPMD, because its peer was slow, must be able to
+/// move the registration to its session. Otherwise its relayed connections would not survive a
+/// restart of the peer.
 class ResumeSecretTest {
     private static final String SECRET = "0123456789abcdef".repeat(2);
     private static final Alive2 A = new Alive2(new NodeName("a"), PortInfo.ofErlangNode(1));

@@ -130,7 +130,7 @@ class LocalityTest {
         assertThat(locality.isLocal(InetAddress.getByAddress(FAR), loopback)).isFalse();
     }
 
-    /// When a floating address moved to another host, that host once counted as this one.
+    /// After a floating address has moved to another host, that host must not count as local.
     @Test
     void isLocal_addressThatWasThisHosts_isNotForLong() throws Exception {
         AtomicReference<Set<InetAddress>> own = new AtomicReference<>();

@@ -72,7 +72,7 @@ class ServiceManagerTest {
         startAndClose(notifySocket, true);
     }
 
-    /// @param all whether the rest of the process gets ready too
+    /// @param all whether to call `ready()`, as the process does once all its parts have started
     private void startAndClose(String notifySocket, boolean all) {
         ServiceManager manager = ServiceManager.of(Map.of("NOTIFY_SOCKET", notifySocket), pid);
         Settings settings = Servers.ANY_PORT;

@@ -42,7 +42,8 @@ class TransportTest {
                                         }
                                     })
                             .childOption(ChannelOption.AUTO_READ, false)
-                            // Netty sees the end even without reading, and would close the channel.
+                            // Without this, Netty would close the channel on the FIN, which it sees
+                            // even without reading.
                             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                             .childHandler(new ChannelHandlerAdapter() {})
                             .bind(InetAddress.getLoopbackAddress(), 0)
