@@ -20,8 +20,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The program behind `bin/chaos`: makes a run, or judges the history of an old one again. Exits
-/// with 0 if the run is valid, 1 if it is invalid or broke off, 2 if it proves nothing.
+/// The program behind `bin/chaos`. It performs a chaos run, or checks the history of an earlier run
+/// again. It exits with 0 if the run is valid, 1 if it is invalid or was aborted, and 2 if it is
+/// inconclusive.
 final class Chaos {
     private static final DateTimeFormatter STAMP =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss").withZone(ZoneOffset.UTC);

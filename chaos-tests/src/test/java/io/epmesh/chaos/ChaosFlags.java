@@ -22,7 +22,7 @@ final class ChaosFlags {
     final Optional<Path> summary;
     final Duration from;
 
-    /// Whether limits of time `decide` a verdict, or only `report`.
+    /// `decide` if a missed time limit makes the run invalid, `report` if it is only reported.
     final String limits;
 
     final String workload;
@@ -54,7 +54,8 @@ final class ChaosFlags {
         require(unread.isEmpty(), "unknown flag " + String.join(" ", unread.keySet()));
     }
 
-    /// Tells `bin/chaos` whether it must start Docker for a `run`, or exits with 2.
+    /// Validates the flags for `bin/chaos`, and exits with 2 if they are invalid. Prints `run` if
+    /// the script must start Docker, or `read` if the flags only ask to read earlier results.
     public static void main(String[] words) {
         try {
             System.out.println(new ChaosFlags(words).isRun() ? "run" : "read");

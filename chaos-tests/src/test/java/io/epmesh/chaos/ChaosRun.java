@@ -28,22 +28,23 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/// One run: a cluster, its clients, and a nemesis that repeats its cycle until time is up. In a
-/// cycle, faults strike while clients read and write and nodes come and go. After the heal nobody
-/// writes until the dumps of all peers are equal; then it is calm. Used by one thread.
+/// One chaos run: a cluster, its clients, and a nemesis (fault injector) that runs cycles until
+/// time is up. In a cycle, faults are injected while clients read and write and nodes come and go.
+/// Then the faults are healed, and writers pause until the dumps of all peers are equal. A period
+/// without faults ends the cycle. Used by one thread.
 final class ChaosRun {
     private final Options options;
     private final Path directory;
     private final Consumer<String> says;
     private final Random random;
 
-    /// What to run.
+    /// The parameters of a run.
     ///
-    /// @param workload used by no other run
-    /// @param hosts how many
-    /// @param time after which no new cycle begins
-    /// @param seed of all choices
-    /// @param kinds of faults
+    /// @param workload an instance that no other run uses
+    /// @param hosts the number of hosts
+    /// @param time the duration after which no new cycle begins
+    /// @param seed the seed for all random choices
+    /// @param kinds the kinds of faults to inject
     /// @param stack the `gossip-stack` of all peers, or `default`
     record Options(
             Workload workload,
@@ -118,7 +119,7 @@ final class ChaosRun {
         }
     }
 
-    /// Without clock faults if clocks cannot be stepped here.
+    /// The requested kinds of faults, without clock faults if this machine cannot step clocks.
     private Set<Fault.Kind> kinds() {
         Set<Fault.Kind> kinds = EnumSet.copyOf(options.kinds());
         if (!Clock.canBeStepped()) {

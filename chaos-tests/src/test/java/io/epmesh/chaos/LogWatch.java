@@ -21,16 +21,17 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Follows the peers' logs. Records what they say about each other as `orphaned` or `up` (`peer`),
-/// with the time of the log line so that nothing between two polls is missed. Errors become `error`
-/// (`line`), and what only a newer version says becomes `newer` (`line`).
+/// Tails the peers' logs, and records some lines as operations in the history. Membership events
+/// become `orphaned` or `up`, with the field `peer`. Errors become `error`, and reports of message
+/// types from a newer version become `newer`, both with the field `line`. An operation gets the
+/// timestamp of its log line, so the polling interval does not distort it.
 final class LogWatch {
     private static final Duration PAUSE = Duration.ofMillis(500);
     private static final Pattern LINE = Pattern.compile("(\\S+Z) ([A-Z]+) (\\S+ .*)");
     private static final Pattern PEER =
             Pattern.compile("events peer-(up|merged|orphaned) host=(\\S+) .*");
 
-    /// No fault garbles messages, so either the reader or the sender is wrong.
+    /// No injected fault corrupts messages, so a malformed message means a bug in a peer.
     private static final Pattern MALFORMED = Pattern.compile(".* malformed messages so far: .*");
 
     private static final Pattern NEWER = Pattern.compile(".* messages of unknown types so far: .*");
@@ -100,9 +101,10 @@ final class LogWatch {
         }
     }
 
-    /// When a line was written, in microseconds of the history. That was shortly before `now`.
+    /// Returns when a log line was written, in microseconds since the start of the history. The
+    /// line is recent, so the right clock offset is the one that gives the time closest to `now`.
     ///
-    /// @param said its time by the host's clock
+    /// @param said the line's timestamp, according to the host's clock
     /// @param possible the offsets in seconds that this clock has had since the last poll
     static long writtenAt(long said, List<Long> possible, long now) {
         return possible.stream()

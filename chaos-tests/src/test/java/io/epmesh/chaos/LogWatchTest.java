@@ -10,8 +10,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Steps of less than 20 s went unnoticed. A host whose clock was 7 s behind seemed to consider a
-/// peer gone before it was killed.
+/// Log timestamps must be corrected even for small clock steps. Otherwise a host whose clock is 7 s
+/// behind appears to declare a peer dead before that peer was killed.
 class LogWatchTest {
     private static final long SECOND = 1_000_000;
     private static final long NOW = 100 * SECOND + 300_000;

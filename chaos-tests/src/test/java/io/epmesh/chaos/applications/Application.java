@@ -4,34 +4,35 @@ import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.manual.Recipe;
 import java.util.Optional;
 
-/// A row of the table in `applications.md`: a program that runs as a cluster on `h1` and `h2`, set
-/// up with the manual's lines. An instance serves one cell, so it has one [Way].
+/// A row of the table in `applications.md`: a program that runs as a cluster on `h1` and `h2`,
+/// configured as the manual describes. Each instance tests one table cell, and so one [Way].
 interface Application {
     String PAGE = "docs/applications.md";
     String CLIENT_PAGE = "docs/erlang-client.md";
 
-    /// Installs and configures it on a host, or skips the calling test if the machine lacks it.
+    /// Installs and configures the application on a host. Skips the calling test if this machine
+    /// lacks the application.
     void install(Host host) throws Exception;
 
-    /// Starts it, and waits until it has booted.
+    /// Starts the application, and waits until it has booted.
     void start(Host host) throws Exception;
 
     /// Joins the node of `h2` to that of `h1` unless they find each other, and checks the cluster
     /// with the application's own tools.
     void checkCluster(Host host) throws Exception;
 
-    /// Stops it with the script of its release.
+    /// Stops the application with its release script.
     ///
-    /// @return false if it is no release, and keeps running
+    /// @return false if there is no such script, so that the application keeps running
     default boolean stop(Host host) throws Exception {
         return false;
     }
 
-    /// The full name of its node.
+    /// The full name of the application's node on a host.
     String node(Host host);
 
-    /// The section of the page that runs it as with epmd, if there is one. That cell follows the
-    /// section to the letter, after [#install].
+    /// The section of the manual, if any, that runs the application with the peer as a plain epmd
+    /// replacement. The test for that mode calls [#install] and then runs only this section.
     default Optional<Recipe> asEpmd() throws Exception {
         return Optional.empty();
     }

@@ -69,9 +69,9 @@ final class ApplicationHosts implements AutoCloseable {
         return hosts.host(3);
     }
 
-    /// Ends the nodes of the last cell, and removes their files.
+    /// Kills the nodes of the previous test, and removes their files.
     ///
-    /// @param resolving whether the system of each server knows the other's name
+    /// @param resolving whether each server's `/etc/hosts` lists the other server
     void reset(boolean resolving) throws IOException {
         for (Host host : hosts.all()) {
             killNodes(host);
@@ -95,7 +95,7 @@ final class ApplicationHosts implements AutoCloseable {
         }
     }
 
-    /// These tests have started every process in the host's namespace.
+    /// Kills all Erlang VMs in the host's namespace. Only these tests start processes there.
     private void killNodes(Host host) throws IOException {
         run(host, "ip netns pids $(ip netns identify)")
                 .lines()
@@ -124,13 +124,13 @@ final class ApplicationHosts implements AutoCloseable {
         recipes.follow(recipe);
     }
 
-    /// Follows the lines of one code block.
+    /// Runs lines that are written like a code block of the manual.
     void follow(String... lines) throws Exception {
         follow(Recipe.parse("```\n" + String.join("\n", lines) + "\n```\n"));
     }
 
-    /// Runs shell commands, which must succeed, and returns their output. They find the client only
-    /// where they name it.
+    /// Runs shell commands, which must succeed, and returns their output. `ERL_LIBS` is unset, so
+    /// the commands find the Erlang client only if they give its path themselves.
     static String run(Host host, String commands) throws IOException {
         return Commands.run(Workplace.of(host).shell("set -e; unset ERL_LIBS\n" + commands))
                 .orFail()
@@ -154,13 +154,14 @@ final class ApplicationHosts implements AutoCloseable {
         eventually().untilAsserted(() -> assertThat(path).content().containsPattern(pattern));
     }
 
-    /// Puts the compiled client's directory into a line of the manual.
+    /// Replaces `…` in a line of the manual with the directory of the compiled Erlang client.
     static String withClient(Host host, String line) throws IOException {
         return line.replace("…", Workplace.of(host).libraries().toString());
     }
 
-    /// Puts a repository with the client into a line of the manual. The source tree may not be a
-    /// clone, or may have uncommitted changes.
+    /// Creates a git repository with the Erlang client, and substitutes its URL for `REPOSITORY` in
+    /// a line of the manual. The source tree itself might not be a clone, or might have uncommitted
+    /// changes.
     static String withRepository(Host host, String line) throws IOException {
         run(
                 host,

@@ -103,9 +103,10 @@ final class Applications {
         }
     }
 
-    /// The release of `h2` starts while its peer is down.
+    /// An Elixir release built with Mix. On `h2` it is started while the local peer is down.
     record MixRelease(ApplicationHosts hosts, Way way) implements Application {
-        /// Polls as `dns_cluster` does, which tests cannot fetch.
+        /// An application that polls DNS like the `dns_cluster` library, which tests cannot
+        /// download.
         private static final String DISCOVERY =
                 """
                 defmodule MyApp do
@@ -133,7 +134,7 @@ final class Applications {
         public void install(Host host) throws IOException {
             assumeInstalled("mix");
             if (way == Way.EPMD) {
-                return; // the section makes its own project
+                return; // the recipe from asEpmd() creates the project
             }
             String env = "my_app/rel/env.sh.eex";
             String recipe = Recipe.read(PAGE, "Phoenix without a list of hosts").file(env);
@@ -196,7 +197,8 @@ final class Applications {
             }
         }
 
-        /// With TLS it stops the node from the remote shell, so that both tools are tested.
+        /// With TLS, `h2` is stopped from the remote shell, so that both `remote` and `stop` are
+        /// tested.
         @Override
         public boolean stop(Host host) throws IOException {
             if (way.isTls() && host.name().equals("h2")) {
@@ -289,7 +291,7 @@ final class Applications {
                 RabbitMq.installVersion4(host);
             }
             if (way == Way.EPMD) {
-                return; // the section needs no settings
+                return; // the recipe from asEpmd() needs no settings
             }
             Recipe recipe = Recipe.read(PAGE, "RabbitMQ without a list of hosts");
             String env = way.adapt(recipe.file("rabbitmq-env.conf"));
@@ -299,8 +301,9 @@ final class Applications {
                 env += withClient(host, quote(CLIENT_PAGE, line));
             }
             write(host, "rabbitmq-env.conf", env);
-            // 3.10 fails to boot if it joins while the first broker creates its tables.
-            // 4 picks the first itself, and fails if DNS has one under both IPv4 and IPv6.
+            // RabbitMQ 3.10 fails to boot if it joins while the first broker creates its tables.
+            // RabbitMQ 4 picks the first broker itself, and fails if DNS lists a broker under both
+            // IPv4 and IPv6.
             String conf = recipe.file("rabbitmq.conf");
             write(host, "rabbitmq.conf", version == 3 ? conf : conf.replace(".oldest", ""));
         }
@@ -318,7 +321,8 @@ final class Applications {
             assertThat(host.directory().resolve("output")).content().doesNotContain("BOOT FAILED");
         }
 
-        /// With `env` the broker then restarts while its peer is down: it needs no discovery again.
+        /// In `ENV` mode, also restarts the broker while its peer is down. A broker that has
+        /// already joined the cluster must not depend on discovery.
         @Override
         public void checkCluster(Host host) throws Exception {
             checkRunningNodes(host);
@@ -343,7 +347,7 @@ final class Applications {
             return "orders_prod@" + host;
         }
 
-        /// After the section a peer restarts under the cluster.
+        /// The manual's section, followed by a check that the cluster survives a peer's restart.
         @Override
         public Optional<Recipe> asEpmd() throws IOException {
             Recipe restart =

@@ -30,12 +30,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Runs each application by each way in, as the table in `applications.md` promises. Except as
-/// epmd, a host knows no name but its own. `-Depmesh.cells=REGEX` selects cells by `ROW, COLUMN`.
+/// Tests each cell of the table in `applications.md`: every application in every integration mode.
+/// Except in the mode "as epmd", a host's `/etc/hosts` lists no other host. `-Depmesh.cells=REGEX`
+/// selects cells by `ROW, COLUMN`.
 final class ApplicationsTest {
     private static final Set<Way> NONE = Set.of();
 
-    /// Starts a node with the flags that it inherits. A release's own `erl` may lack a boot file.
+    /// A command that starts a child node with the application's `ERL_AFLAGS`. It uses the system's
+    /// `erl`, because a release's own `erl` may lack a boot file.
     private static final String CHILD =
             """
             env -i HOME=$HOME ERL_AFLAGS=\\"$ERL_AFLAGS\\" PATH=/usr/local/bin:/usr/bin:/bin \
@@ -90,8 +92,8 @@ final class ApplicationsTest {
             BiFunction<ApplicationHosts, Way, Application> application) {}
 
     record Cell(Row row, Way way) {
-        /// What the table says. Discovery needs the resolver's settings, which neither epmd nor the
-        /// client gives a node.
+        /// The expected text of this cell in the manual. DNS discovery needs the resolver settings
+        /// from `epmesh env`, which a node gets neither in epmd mode nor from the Erlang client.
         String text() {
             return switch (way) {
                 case EPMD -> row.discovers() ? "no discovery" : "yes";
@@ -137,7 +139,8 @@ final class ApplicationsTest {
         return cells.collect(Collectors.joining(" | ", "| " + heading + " | ", " |"));
     }
 
-    /// Column by column, because a peer takes seconds to notice that the system's names changed.
+    /// The selected cells, column by column. This order rarely changes `/etc/hosts`, and a peer
+    /// takes seconds to notice each such change.
     private static Stream<Cell> cells() {
         String selected = ".*(%s).*".formatted(System.getProperty("epmesh.cells", ""));
         return Stream.of(Way.values())

@@ -36,8 +36,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Programs that get the client only by the manual's variables. The containers h1 and h3 run on the
-/// host h4, and h2 on h5. A container resolves only its own name and that of its peer.
+/// Tests unmodified programs that load the Erlang client only through the environment variables
+/// from the manual. The containers h1 and h3 run on the host h4, and h2 on h5. A container resolves
+/// only its own name and that of its peer.
 final class UnmodifiedImagesTest {
     private static final String VARIABLES =
             """
@@ -50,7 +51,8 @@ final class UnmodifiedImagesTest {
     private static final String FLAGS = "-pa …/epmesh/ebin -epmd_module epmesh_epmd";
     private static final String NO_EPMD = "-start_epmd false";
 
-    /// Prints where `my_app@web` runs, and the nodes that the tool had connected by itself.
+    /// A short-lived node like a release's `rpc` command. It prints the host of `my_app@web`, and
+    /// the nodes to which it was connected automatically before the call.
     private static final String RPC =
             """
             erl -hidden -sname rpc-1-my_app@web -setcookie chaos -noinput -eval 'Own = \
@@ -94,7 +96,8 @@ final class UnmodifiedImagesTest {
         peers.forEach(Peer::awaitHttp);
     }
 
-    /// These tests have started every process in the containers' namespaces.
+    /// Kills all VMs and epmds in the containers' namespaces, and deletes their files. Only these
+    /// tests start processes there.
     @AfterEach
     void emptyContainers() throws IOException {
         for (Host container : hosts.all().subList(0, 3)) {
@@ -146,7 +149,7 @@ final class UnmodifiedImagesTest {
         ErlangNode second = node(host(1), "second@h1");
         String ask = "erl_epmd:port_please(first, {172,17,0,2}, %d).";
         assertThat(second.eval(ask.formatted(HANG_MILLIS))).startsWith("{port,");
-        // The kernel drops its packets.
+        // The kernel drops the packets from another container.
         assertThat(node(host(3), "other@h3").eval(ask.formatted(500))).isIn("noport", "closed");
 
         first.kill();
@@ -334,7 +337,8 @@ final class UnmodifiedImagesTest {
         }
     }
 
-    /// Shell commands that set the variables. The wait is so long that a tool that waits fails.
+    /// Shell commands that set the manual's variables. `EPMESH_WAIT_SECONDS` is so large that a
+    /// command-line tool that wrongly waits at boot times out the test.
     private String variables() {
         String block =
                 Recipe.quote(Application.CLIENT_PAGE, VARIABLES)

@@ -14,7 +14,7 @@ enum Way {
     ENV_TLS("`env --tls`"),
     CLIENT("the client"),
 
-    /// The application has no setting for it. A laptop reaches it through `ssh -L`.
+    /// A laptop reaches the application through `ssh -L`. The application needs no settings.
     FORWARDED("a forwarded port");
 
     final String heading;
@@ -23,8 +23,8 @@ enum Way {
         this.heading = heading;
     }
 
-    /// The manual's line for a shell or a shell script. It is empty for the client, whose flags go
-    /// to another place in each application.
+    /// The shell command from the manual that enables this mode, or `""` if there is none. `CLIENT`
+    /// has none, because each application takes the client's flags in a different place.
     String line() throws IOException {
         return switch (this) {
             case EPMD, CLIENT, FORWARDED -> "";
@@ -42,7 +42,7 @@ enum Way {
                 .orElseThrow(() -> new AssertionError("tls.md has no line " + beginning));
     }
 
-    /// Adapts a recipe that has the line of `env`. Both lines for TLS take its place.
+    /// In the two TLS modes, replaces a recipe's `epmesh env` line with this mode's [#line].
     String adapt(String recipe) throws IOException {
         return isTls() ? recipe.replace(ENV.line(), line()) : recipe;
     }

@@ -11,13 +11,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// Checks for false alarms: no peer may consider another gone (`orphaned`) while both have been up
-/// and connected, directly or through others, for some time.
+/// Checks for false alarms: no peer may declare another dead (`orphaned`) while both have been up
+/// and connected, directly or through others, for longer than `grace`.
 ///
-/// Alarms between peers that only lossy links connected are counted separately, and not judged. A
-/// false alarm is merely late if the peers have not been equal since the fault.
+/// Alarms between peers that were connected only by lossy links are counted, but are not
+/// violations. If the peers have not converged since the fault, a false alarm counts only as a
+/// missed time limit.
 ///
-/// @param grace how long after a fault an alarm may still refer to it
+/// @param grace how long after its end a fault still justifies an alarm
 public record AlarmChecker(Duration grace) implements Checker {
     private static final Map<String, String> CAUSES =
             Map.of("down", "crash", "paused", "pause", "cut", "partition");
@@ -60,8 +61,8 @@ public record AlarmChecker(Duration grace) implements Checker {
         return since.isPresent() && alarm.start() - since.getAsLong() > grace.toNanos() / 1_000;
     }
 
-    /// How long peers took to consider one gone that was killed, frozen or cut off. Only peers that
-    /// ran all the time count, because only they could see it.
+    /// The times to detect a killed, frozen or partitioned peer, by cause. Only observers that ran
+    /// from the fault to the alarm count, because the others could not have noticed it in time.
     static Map<String, Times> detections(List<Operation> history) {
         Reachability clean = new Reachability(history, Reachability.Links.CLEAN);
         List<Operation> faults =
@@ -81,7 +82,7 @@ public record AlarmChecker(Duration grace) implements Checker {
         return detections;
     }
 
-    /// What happened to a peer, or to the network, at a moment.
+    /// The faults that began exactly at `at`: a crash or pause of `peer`, or any partition.
     private static Set<String> causes(List<Operation> faults, String peer, long at) {
         return faults.stream()
                 .filter(op -> op.start() == at)

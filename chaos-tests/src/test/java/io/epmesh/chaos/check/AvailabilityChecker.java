@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 
-/// Checks that a peer that is up answers its own host, whatever happens around it, and finds the
-/// nodes of its host. Reads look-ups by `h3/…` `at` h3, and `held` (`node`), the time in which a
-/// node had its registration.
+/// Checks that a running peer answers lookups from its own host and finds that host's nodes,
+/// whatever happens to other peers. Reads the `lookup` operations whose client runs on the host in
+/// the field `at`, and the `held` operations, which span the time that a `node` was registered.
 ///
-/// @param bound longest time for a local look-up; far above the goal, because the machine is shared
-/// @param warm how long a peer must have been running without a pause before `bound` applies: at
-///   first its code is loaded and compiled
+/// @param bound the time limit for a local lookup; generous, because the machine is shared
+/// @param warm how long a peer must have run without a pause before `bound` applies, to allow for
+///   class loading and JIT compilation
 public record AvailabilityChecker(Duration bound, Duration warm) implements Checker {
     @Override
     public Result check(List<Operation> history) {

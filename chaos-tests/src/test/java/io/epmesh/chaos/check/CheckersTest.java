@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// The smaller checkers: what each accepts, and that each can fail.
+/// Tests that each of the smaller checkers accepts correct histories and rejects wrong ones.
 class CheckersTest {
     private static Script converged(Outcome outcome, long millis) {
         return Script.hosts(2)

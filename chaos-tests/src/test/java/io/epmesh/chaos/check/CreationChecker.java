@@ -8,8 +8,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Checks that the creations that a name gets on a host rise. Reads `register` (`node`, `creation`)
-/// of each process.
+/// Checks that each registration of a name on a host gets a higher EPMD creation number than the
+/// previous one. Reads the `register` operations (fields `node`, `creation`) of each process.
 public record CreationChecker() implements Checker {
     @Override
     public Result check(List<Operation> history) {

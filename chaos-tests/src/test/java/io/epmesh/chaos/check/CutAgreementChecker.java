@@ -9,13 +9,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// Checks that all peers agree on what is cut when all is healed. Reads `cuts` (`cycle`, lines `low
-/// high lowToHigh highToLow ms`, the last word empty for a permanent cut).
+/// Checks that all peers list the same cuts after the faults are healed. Reads the `cuts`
+/// operations of each `cycle`. Their lines are `low high lowToHigh highToLow ms`: two nodes, the
+/// effect in each direction, and the remaining time, which is empty for a permanent cut.
 ///
-/// Leaves out peers whose wall clock was wrong within the bound before, and pairs with an order
-/// that a wrong clock may have given: see [Orders].
+/// Ignores peers whose wall clock was wrong within the last `bound`, and pairs of nodes whose rule
+/// may have been created under a wrong clock: see [Orders].
 ///
-/// @param bound cuts that end within it are left out: they may end between two questions
+/// @param bound cuts that expire within this time are ignored, because they may expire between the
+///   requests to two peers
 public record CutAgreementChecker(Duration bound) implements Checker {
     @Override
     public Result check(List<Operation> history) {

@@ -11,13 +11,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// Checks that what is cut is cut, what is fixed is open, and a cut ends after its time. Reads
-/// `order`, and `reach` (`from`, `node`, `at`, and `cycle` if all is healed and at rest).
+/// Checks that a cut blocks connections, and that they work again after a fix or the cut's expiry.
+/// Reads rule changes (`order`) and connection attempts (`reach`, with the fields `from`, `node`,
+/// `at`, and `cycle` if the mesh was healthy and had converged).
 ///
-/// At rest it judges both. Under faults it judges only cuts: if the peer of the connecting host
-/// surely knew of one, nothing may get through, whatever else is broken.
+/// On a healthy mesh, both blocked and open connections are checked. During faults only cuts are:
+/// if the peer of the connecting host must have known of a cut, no attempt may succeed.
 ///
-/// @param bound how long an order may take to be known, or to be over, at all connected peers
+/// @param bound how long a rule may take to reach, or to expire at, all connected peers
 public record CutChecker(Duration bound) implements Checker {
     @Override
     public Result check(List<Operation> history) {

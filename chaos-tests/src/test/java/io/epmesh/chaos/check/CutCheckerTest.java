@@ -18,7 +18,7 @@ class CutCheckerTest {
         return order(script, what, at, from, Outcome.OK);
     }
 
-    /// An order for a and b, for 20 s unless it is a fix.
+    /// Adds a rule change for the nodes a and b. It lasts 20 s unless it is a fix.
     private static Script order(Script script, String what, String at, long from, Outcome outcome) {
         return script.did(
                 "orders0",

@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Checks that each fault `delay` took effect: its `round-trip` must have been `measured` at 80 %
-/// or more of the `ordered` time, which is the lower end of the jitter. A run without that fault is
-/// valid.
+/// Checks that each `delay` fault took effect. In its `round-trip` operation, the `measured` time
+/// must be at least 80 % of the requested time (`ordered`), which is the lower end of the jitter. A
+/// run without that fault is valid.
 public record DelayChecker() implements Checker {
     @Override
     public Result check(List<Operation> history) {

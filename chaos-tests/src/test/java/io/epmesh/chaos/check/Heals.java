@@ -4,8 +4,8 @@ import io.epmesh.chaos.history.Operation;
 import io.epmesh.chaos.history.Outcome;
 import java.util.List;
 
-/// The heals that ended with equal and right dumps on all peers. After one, no delay explains that
-/// a peer still knows an earlier state.
+/// The heals after which all peers returned equal and correct dumps. After such a heal, propagation
+/// delay can no longer explain a peer's stale state.
 ///
 /// @param all the `converge` operations that succeeded
 record Heals(List<Operation> all) {
@@ -17,7 +17,7 @@ record Heals(List<Operation> all) {
                         .toList());
     }
 
-    /// Whether a heal began and ended during a time.
+    /// Whether a heal both began and ended between `from` and `to`.
     boolean anyWithin(long from, long to) {
         return all.stream().anyMatch(heal -> from <= heal.start() && heal.end() <= to);
     }

@@ -6,7 +6,7 @@ import io.epmesh.chaos.history.Outcome;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/// Where limits of time are only reported, what is lost or wrong must still decide.
+/// Lost or wrong data must make a run invalid even when missed time limits are only reported.
 class LimitsTest {
     private static final Duration LIMIT = Duration.ofSeconds(2);
 

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// The lives of nodes: operations `live` (`node`, `host`, `port`), each from before its
-/// registration to its end.
+/// The lifetimes of nodes. Each is a `live` operation (fields `node`, `host`, `port`) that starts
+/// before the node registers and ends when the node stops.
 final class Lives {
     private final Map<String, List<Operation>> byNode;
 
@@ -17,14 +17,14 @@ final class Lives {
                         .collect(Collectors.groupingBy(op -> op.field("node")));
     }
 
-    /// The lives of a node that overlap a time.
+    /// The lifetimes of a node that overlap the interval.
     List<Operation> during(String node, long from, long to) {
         return byNode.getOrDefault(node, List.of()).stream()
                 .filter(life -> life.start() <= to && from <= life.end())
                 .toList();
     }
 
-    /// Whether a node with this name and port was alive at some moment of a time.
+    /// Whether a node with this name and port was alive at any point in the interval.
     boolean isAlive(String node, String port, long from, long to) {
         return during(node, from, to).stream().anyMatch(life -> life.field("port").equals(port));
     }

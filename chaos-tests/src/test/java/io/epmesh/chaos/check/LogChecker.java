@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/// Checks that no peer logs an error: `error` (`line`) of its host. Two are allowed: no space while
-/// the nemesis has filled the disk (`full`, `host`), and a damaged journal if the nemesis may have
-/// cut off even its header (`fault`, `what`).
+/// Checks that no peer logs an error, which the history records as an `error` operation. Two errors
+/// are allowed: "no space" while the nemesis has filled that host's disk, and a damaged journal
+/// during a truncation fault, which may remove even the journal's header.
 public record LogChecker() implements Checker {
     @Override
     public Result check(List<Operation> history) {

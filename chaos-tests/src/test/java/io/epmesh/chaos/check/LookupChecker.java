@@ -10,15 +10,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 
-/// Checks that no look-up answers a foreign port, or a dead one that the peer could know to be
-/// dead. Compares `lookup` (`node`, `at`: the host whose peer answered, `port`, 0 if there is none)
-/// with the lives of that node (`live`: `node`, `host`, `port`).
+/// Checks that no lookup returns a wrong or stale port. Compares each `lookup` operation (`node`;
+/// `at`, the host whose peer answered; `port`, 0 if not found) with the lifetimes of that node
+/// (`live` operations).
 ///
-/// A port is foreign if it was never that node's, and dead if that life has ended. A peer could
-/// know this if, for longer than the bound, the node had been dead and the peer had been connected
-/// with the node's own. The peer is merely late if the peers have not been equal in that time.
+/// A port is "foreign" if it never belonged to the node, and "dead" if the node has stopped. A dead
+/// port is a violation if, for longer than `bound`, the node was dead and the answering peer was
+/// connected to the node's peer. If the peers did not converge in that time, the answer counts only
+/// as a missed time limit.
 ///
-/// @param bound how long a dead port may still be answered after the peer could know it
+/// @param bound how long a peer may still return a dead port after it could have learned of the
+///   death
 public record LookupChecker(Duration bound) implements Checker {
     @Override
     public Result check(List<Operation> history) {

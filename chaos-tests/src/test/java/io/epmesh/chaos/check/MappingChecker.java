@@ -11,18 +11,21 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Checks that no acknowledged mapping is lost, and no removed one comes back. Compares `put`
-/// (`key`, `value`; no value twice) and `remove` (`key`) with each `dump` (lines `key value`,
-/// conflicting ones included), taken when all peers are healed and nobody writes, and with each
-/// `find` (`key`, `at`, `value`, empty if there is none) at any time.
+/// Checks that no acknowledged mapping is lost, and no removed mapping comes back. The writes are
+/// `put` (`key`, and a unique `value`) and `remove` (`key`). They are compared with each `dump`,
+/// which is taken after a heal while nobody writes and has `key value` lines, including conflicting
+/// values. They are also compared with each `find` (`key`, `at`, `value`, empty if not found),
+/// which can happen at any time.
 ///
-/// A put may be missing from a dump only if a put or remove of the same key superseded it, one that
-/// did not end before it began. It must be missing after a later write that saw it: by the same
-/// writer, by anybody after a dump that showed it, or by anybody half a second later if neither
-/// came with a `warning`. A write is excused only if it came with a warning, and a peer had been
-/// started again since the last dump, perhaps without some of its data. Once a put is missing that
-/// was acknowledged, or was in an earlier dump, it must never come back. Only a peer whose journal
-/// was cut off may answer it again, until the peers have converged.
+/// - A put may be missing from a dump only if a concurrent or later write of the same key could
+///   have superseded it.
+/// - A put must be missing after a later write that observed it. That is a write by the same
+///   writer, any write after a dump that showed the put, or any write half a second later if
+///   neither returned a `warning`.
+/// - The later write is exempt only if it returned a warning and a peer has restarted since the
+///   last dump, perhaps without some of its data.
+/// - Once a put that was acknowledged or dumped is missing, it must never come back. Only a peer
+///   with a truncated journal may return it again, until the peers have converged.
 public record MappingChecker() implements Checker {
     /// Writes on different hosts that are closer than this are concurrent.
     private static final long CONCURRENT_MICROS = 500_000;
@@ -120,8 +123,9 @@ public record MappingChecker() implements Checker {
         return finds;
     }
 
-    /// A peer answers from its journal before it has met another, and the journal may have lost the
-    /// removal.
+    /// Whether `find` ran between a truncation of its peer's journal and the next convergence. A
+    /// restarted peer answers from its journal before it has synchronized with another peer, and
+    /// the truncation may have dropped a removal.
     static boolean isFromACutJournal(Operation find, List<Operation> history) {
         return history.stream()
                 .filter(op -> LogChecker.isTruncationOn(find.field("at"), op))
@@ -135,7 +139,8 @@ public record MappingChecker() implements Checker {
                                 .isPresent());
     }
 
-    /// Checks one put against all dumps. Returns since when it is gone, `Long.MAX_VALUE`: never.
+    /// Checks one put against all dumps. Returns the time from which the put is known to be gone,
+    /// or `Long.MAX_VALUE` if it never disappeared.
     private static long checkPut(
             Operation put,
             List<Operation> ofKey,

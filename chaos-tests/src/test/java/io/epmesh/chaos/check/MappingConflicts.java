@@ -17,8 +17,8 @@ final class MappingConflicts {
         this.history = history;
     }
 
-    /// The values that peers may answer instead of `value` after the heal of a cycle. There are
-    /// none unless that cycle's dump still has `value` too.
+    /// The conflicting values that may legitimately win over `value` after the heal of a cycle.
+    /// Empty unless that cycle's dump still contains `value`.
     Set<String> winnersOver(String key, String value, String cycle) {
         Set<String> dumped =
                 all("dump", "cycle", cycle)
@@ -35,8 +35,8 @@ final class MappingConflicts {
                 .collect(Collectors.toSet());
     }
 
-    /// A recorded step begins before the real one and ends after it, so an offset of zero is always
-    /// possible.
+    /// Whether `winner` may have the later timestamp. A recorded clock step begins before the real
+    /// step and ends after it, so an offset of zero is always possible too.
     private boolean mayWin(Operation winner, Operation loser) {
         long latest = winner.end() + offsets(winner).reduce(0, Math::max);
         long earliest = loser.start() + offsets(loser).reduce(0, Math::min);

@@ -6,7 +6,7 @@ import io.epmesh.chaos.history.Outcome;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/// The checkers for names of the mesh host and for real clusters.
+/// Tests the checkers for nodes named `NAME@mesh` and for clusters of real Erlang nodes.
 class MeshCheckersTest {
     /// x@mesh lives on h1 (7000, from 1 s to 50 s) and on h2 (7001, from 1 s on), y@mesh on h1.
     private static Script lives() {

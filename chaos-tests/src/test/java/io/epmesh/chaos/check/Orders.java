@@ -15,17 +15,19 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The orders for the cables between pairs of nodes, and what must hold of them when.
+/// Derives the expected state of the cables between two nodes from the history's `order`
+/// operations. An order is a rule change: a cut, a slowdown, or a fix that removes them.
 ///
-/// A one-way rule and a two-way rule add up. Otherwise the last order holds if its peer knew all
-/// earlier ones. A fix also holds against orders that its peer did not know, or whose peer did not
-/// know the fix. A peer surely knows an order that was given to it, that was given before the last
-/// heal, or that was given to a peer with which it has since been connected for the bound.
+/// A one-way rule and a two-way rule both apply. Otherwise the last order wins, provided that the
+/// peer that accepted it knew all earlier orders. A fix also wins over concurrent orders. A peer is
+/// certain to know an order if it accepted the order itself, if the order precedes the last heal,
+/// or if it has since been connected to the accepting peer for `bound`.
 ///
-/// Each second a peer ends orders whose time is over, since they were given, by the wall clocks of
-/// both peers, or since it knows them. So an order ends in time if one clock was right when it was
-/// given, and the other is right now. If a wrong clock gave it, it may end early, or late at a peer
-/// that was started since.
+/// Every second a peer expires the rules whose duration has passed, either since their creation
+/// according to its own and the accepting peer's wall clocks, or since it learned of them. So a
+/// rule expires on time if the accepting peer's clock was right then, and the expiring peer's clock
+/// is right now. A rule created under a wrong clock may expire early, or late at a peer that has
+/// restarted since.
 final class Orders {
     private final Map<Set<String>, List<Operation>> byPair = new HashMap<>();
     private final List<Operation> heals;
@@ -72,7 +74,8 @@ final class Orders {
                 .toList();
     }
 
-    /// What must hold throughout a time in which all peers know everything.
+    /// The expected state between two nodes throughout an interval in which the peers have
+    /// converged.
     Expected expected(String one, String other, long from, long to) {
         List<Operation> orders = before(one, other, to);
         if (orders.isEmpty()) {
@@ -98,7 +101,8 @@ final class Orders {
                 .orElse(Expected.OPEN);
     }
 
-    /// The rules that the last one does not replace, and that nothing else has surely ended.
+    /// The earlier rules that may still apply: the last order does not replace them, and no other
+    /// order is certain to have ended them.
     private List<Operation> underneath(List<Operation> orders) {
         return orders.stream()
                 .filter(rule -> !isFix(rule) && !replaces(orders.getLast(), rule))
@@ -113,7 +117,9 @@ final class Orders {
                 && knew(later, rule);
     }
 
-    /// A peer whose clock is ahead takes a rule for ended, and removes it with its next one.
+    /// Whether no other order can have removed `rule`. Any later order under a wrong clock might
+    /// have: a peer whose clock is ahead considers the rule expired, and removes it with its next
+    /// rule change.
     private boolean surelyStands(Operation rule, List<Operation> orders) {
         int index = orders.indexOf(rule);
         return rule.outcome() == Outcome.OK
@@ -135,8 +141,8 @@ final class Orders {
                 .toList();
     }
 
-    /// Whether all connected peers with right clocks know the same about a pair at a moment, and
-    /// end its orders at the same time.
+    /// Whether all connected peers with correct clocks must agree, at time `at`, on the rules
+    /// between two nodes and on when they expire.
     boolean isAlike(String one, String other, long at) {
         return before(one, other, Long.MAX_VALUE).stream()
                         .noneMatch(order -> order.start() <= at + bound && at < order.end() + bound)
@@ -146,8 +152,8 @@ final class Orders {
                         .noneMatch(this::isGivenByAWrongClock);
     }
 
-    /// Whether an ordered cut must hold at a peer throughout a time: the peer knew the order when
-    /// the time began, and no other order can have been given in the meantime.
+    /// Whether a host's peer must enforce a cut throughout the interval: it knew of the cut at
+    /// `from`, and no other order can have superseded the cut.
     boolean isCutAt(String host, String one, String other, long from, long to) {
         List<Operation> orders = before(one, other, to);
         if (orders.isEmpty()) {
@@ -183,7 +189,7 @@ final class Orders {
         return isWrong(order.field("at")::equals, order.start(), order.end());
     }
 
-    /// Whether any of some peers had a wrong wall clock at some moment of a time.
+    /// Whether any of the hosts had a stepped wall clock at any point in the interval.
     boolean isWrong(Predicate<String> hosts, long from, long to) {
         return stepped.stream()
                 .filter(step -> hosts.test(step.field("host")))

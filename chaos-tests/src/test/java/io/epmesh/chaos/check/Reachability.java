@@ -26,7 +26,7 @@ final class Reachability {
     /// The moments at which something changes; segment i is from moment i to the next.
     private final long[] moments;
 
-    /// For each segment, the island of each host that is up. Hosts of one island hear each other.
+    /// For each segment, maps each running host to its connected component ("island").
     private final List<Map<String, String>> islands = new ArrayList<>();
 
     Reachability(List<Operation> history, Links links) {
@@ -55,8 +55,8 @@ final class Reachability {
         }
     }
 
-    /// Since when two peers have been up and connected without a break until `at`; empty if they
-    /// were not connected at `at`.
+    /// The time since which two peers have been continuously up and connected, as of `at`. Empty if
+    /// they were not connected at `at`.
     OptionalLong connectedSince(String a, String b, long at) {
         return since(at, island -> island.containsKey(a) && island.get(a).equals(island.get(b)));
     }
@@ -69,7 +69,7 @@ final class Reachability {
         return since.isPresent() && since.getAsLong() > 0 ? since : OptionalLong.empty();
     }
 
-    /// Since when, without a break until `at`, a peer has been up and not paused.
+    /// The time since which a peer has run without a pause, as of `at`. Empty if it is not running.
     OptionalLong runningSince(String host, long at) {
         return since(at, island -> island.containsKey(host));
     }

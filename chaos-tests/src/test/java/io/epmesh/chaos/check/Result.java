@@ -22,14 +22,14 @@ public record Result(
         Map<String, String> figures,
         List<String> violations,
         List<String> late) {
-    /// Copies.
+    /// Makes immutable copies of the collections.
     public Result {
         figures = Collections.unmodifiableMap(new LinkedHashMap<>(figures));
         violations = List.copyOf(violations);
         late = List.copyOf(late);
     }
 
-    /// For a checker without a limit of time.
+    /// Creates the result of a checker that has no time limit.
     static Result of(String checker, long tried, Map<String, String> figures, List<String> wrong) {
         return of(checker, tried, figures, wrong, List.of());
     }
@@ -53,7 +53,7 @@ public record Result(
         return tried == 0 ? Verdict.UNKNOWN : Verdict.VALID;
     }
 
-    /// This result with the missed limits of time among the figures, where they decide nothing.
+    /// Returns a copy in which missed time limits are listed as a figure instead of as violations.
     public Result withLimitsReported() {
         if (late.isEmpty()) {
             return this;

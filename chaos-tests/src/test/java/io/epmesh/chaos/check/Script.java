@@ -25,27 +25,18 @@ public final class Script {
         return script;
     }
 
-    /// Adds something observed, or done by the nemesis.
+    /// Adds an observation, or an action of the nemesis, with the outcome `INFO`.
     ///
-    /// @param process who
-    /// @param function what
-    /// @param from its start
-    /// @param to its end
-    /// @param fields names and values in turn
-    /// @return this
+    /// @param fields alternating names and values
+    /// @return this script
     public Script saw(String process, String function, long from, long to, String... fields) {
         return did(process, function, Outcome.INFO, from, to, fields);
     }
 
-    /// Adds something that was requested.
+    /// Adds a client's request with its outcome.
     ///
-    /// @param process who
-    /// @param function what
-    /// @param outcome how it ended
-    /// @param from its start
-    /// @param to its end
-    /// @param fields names and values in turn
-    /// @return this
+    /// @param fields alternating names and values
+    /// @return this script
     public Script did(
             String process,
             String function,

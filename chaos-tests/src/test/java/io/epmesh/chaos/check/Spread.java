@@ -13,32 +13,32 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// How far and how fast acknowledged elements spread: registrations and mappings, and when each
-/// watcher saw them. A watcher's `see` (`node`, `value`: `address:port`, empty for gone) is what
-/// its peer answers from that moment on. `blind` is a time without news from its peer, as are
-/// `down` and `paused` of the peer itself. Times are in microseconds of the history.
+/// Computes when each watcher saw each acknowledged registration or mapping (an "element"). A
+/// watcher's `see` operation (`node`, and `value`, which is `address:port` or empty if gone) gives
+/// its peer's answer from then on. A watcher receives no updates during its `blind` operations, or
+/// while its peer is `down` or `paused`. Times are in microseconds since the start of the history.
 public final class Spread {
     private final List<Element> elements = new ArrayList<>();
     private final Map<String, Map<String, NavigableMap<Long, String>>> seen = new TreeMap<>();
     private final Map<String, List<Operation>> blind = new HashMap<>();
 
-    /// Something that all peers should answer for a time.
+    /// A registration or mapping that all peers should return during an interval.
     ///
     /// @param kind `registration` or `mapping`
-    /// @param name the node
-    /// @param value how the expected value ends
-    /// @param acknowledged when it was acknowledged
-    /// @param until when it ended, or may have
+    /// @param name the node's name
+    /// @param value a suffix of the expected `address:port`
+    /// @param acknowledged when the write was acknowledged
+    /// @param until when the element ended, or may have ended
     record Element(String kind, String name, String value, long acknowledged, long until) {
         Element withValue(String other) {
             return new Element(kind, name, other, acknowledged, until);
         }
     }
 
-    /// The time from an acknowledgement until a watcher saw the element, or no longer had to.
+    /// An interval in which a watcher did not see an acknowledged element.
     ///
-    /// @param from its start
-    /// @param to its end
+    /// @param from the start, in microseconds
+    /// @param to when the watcher saw the element, or the element ended
     public record Gap(long from, long to) {}
 
     /// Finds the elements of a run, and who saw them.
@@ -66,8 +66,8 @@ public final class Spread {
         blind.computeIfAbsent(watcher, _ -> new ArrayList<>()).add(op);
     }
 
-    /// One element for each life, from its first registration to its end. Nodes with the same name
-    /// at the same time are left out, because only one wins.
+    /// Adds an element for each node's lifetime, from its first registration to its end. Nodes that
+    /// share a name at the same time are left out, because only one of them wins.
     private void registrations(List<Operation> history) {
         Map<String, List<Operation>> lives = byField(history, "live", "node");
         Map<Operation, Long> acknowledged = new HashMap<>();

@@ -12,21 +12,22 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Checks that what was acknowledged reaches every watcher and stays, after Jepsen's `set-full`.
-/// Elements are registrations and mappings that nothing competes with.
+/// Checks that acknowledged writes reach every watcher and stay visible, like Jepsen's `set-full`.
+/// The elements are the registrations and mappings without a concurrent competitor.
 ///
-/// An element is *lost* if all is healed and equal, and a watcher does not see it within the bound.
-/// It is *stable* if every watcher that was not blind saw it when it ended, and *stale* if a
-/// watcher saw it but later, before its end, did not. A fault may delay an element beyond its end,
-/// or make it stale; only a lost one is a violation. A mapping that is kept as the loser of a
-/// conflict is not lost, if the watcher sees the winner. Nor is an element lost if the watcher was
-/// behind with all news, and then saw it or came after its end: the watcher is late.
+/// An element is *lost* if a watcher does not see it within `bound` after the peers have converged.
+/// It is *stable* if every connected watcher still saw it when it ended, and *stale* if it vanished
+/// for a watcher before its end. A fault may delay an element beyond its end or make it stale, so
+/// only a lost element is a violation.
 ///
-/// @param bound how long a watcher may be behind its peer
+/// A mapping that is kept as the loser of a conflict is not lost if the watcher sees the winner. If
+/// a watcher lagged behind on all updates, and either saw the element later or caught up only after
+/// its end, that counts as a missed time limit instead of a loss.
+///
+/// @param bound how long a watcher may lag behind its peer
 public record SpreadChecker(Duration bound) implements Checker {
     private static final long CALM = 5_000_000;
 
-    /// What is counted.
     private static final class Counts {
         private int stable;
         private int lost;
@@ -77,7 +78,7 @@ public record SpreadChecker(Duration bound) implements Checker {
                 .toList();
     }
 
-    /// Whether nothing was broken during a time, or shortly before.
+    /// Whether there was no disturbance during the interval or in the five seconds before it.
     static boolean isCalm(List<Operation> disturbances, long from, long to) {
         return disturbances.stream().noneMatch(op -> op.start() <= to && from <= op.end() + CALM);
     }
@@ -166,10 +167,10 @@ public record SpreadChecker(Duration bound) implements Checker {
         return missing;
     }
 
-    /// Whether a watcher was behind at a moment, and has not missed an element for another reason.
-    /// Its peer pushes changes in order, so it has caught up once it sees one from after the heal.
+    /// Whether lag alone explains why a watcher did not see an element at time `at`. A peer pushes
+    /// changes in order, so the watcher has caught up once it sees a change made after the heal.
     ///
-    /// @param right the element, and those that may be seen in its place
+    /// @param right the element, followed by the conflict winners that may be seen instead
     private static boolean isLate(
             Spread spread, List<Element> right, String watcher, long healed, long at) {
         OptionalLong caughtUp =

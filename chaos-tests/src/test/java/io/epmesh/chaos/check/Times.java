@@ -40,7 +40,7 @@ public final class Times {
                         sorted.size());
     }
 
-    /// A duration in milliseconds, or in seconds if it is that long.
+    /// Formats a duration in milliseconds, or in seconds if it is at least one second.
     static String format(long micros) {
         return micros < 1_000_000
                 ? millis(micros)
@@ -51,7 +51,7 @@ public final class Times {
         return String.format(Locale.ROOT, "%.1f ms", micros / 1_000.0);
     }
 
-    /// The duration that this part of all, 0..1, does not exceed. There must be some.
+    /// The quantile for a fraction in 0..1. Requires at least one sample.
     long quantile(double part) {
         List<Long> sorted = new ArrayList<>(micros);
         Collections.sort(sorted);

@@ -2,17 +2,14 @@ package io.epmesh.chaos.check;
 
 /// The verdict of a checker, best first.
 public enum Verdict {
-    /// It holds.
+    /// The checked property holds.
     VALID,
-    /// The history does not show it: nothing was tried that could.
+    /// Inconclusive: the history has no operation that could have violated the property.
     UNKNOWN,
-    /// It does not hold.
+    /// The checked property was violated.
     INVALID;
 
-    /// The worse of two.
-    ///
-    /// @param other the second
-    /// @return this or the other
+    /// Returns the worse of this verdict and `other`.
     public Verdict and(Verdict other) {
         return compareTo(other) >= 0 ? this : other;
     }

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Checks that in a rolling upgrade peers of both versions spoke with each other. Reads `newer`,
-/// from peers that got messages which only a newer version sends. The other checkers judge whether
-/// these did any harm. If the next version sends nothing new (`about`, `next`), there is nothing to
-/// check.
+/// Checks that peers of both versions exchanged messages during a rolling upgrade. The evidence is
+/// a `newer` operation: a peer received a message type that only a newer version sends. Other
+/// checkers detect any harm from such messages. If the `next` field of the run's `about` operation
+/// is empty, the next version sends nothing new, and there is nothing to check.
 public record VersionChecker() implements Checker {
     @Override
     public Result check(List<Operation> history) {

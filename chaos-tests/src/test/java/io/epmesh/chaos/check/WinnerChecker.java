@@ -10,8 +10,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Checks that after a heal all hosts give the same answer for a name of several nodes, and lead to
-/// that node. Reads `winner` (`node`, `port`) of each host, and `reach` with a `cycle`.
+/// Checks that after a heal, if several nodes share a name, all hosts resolve it to the same node
+/// and connect to that node. Reads each host's `winner` operations (`node`, `port`), and the
+/// `reach` operations that have a `cycle`.
 public record WinnerChecker() implements Checker {
     @Override
     public Result check(List<Operation> history) {

@@ -40,13 +40,7 @@ public final class History implements AutoCloseable {
         return (wallMillis - originMillis) * 1_000;
     }
 
-    /// Adds an operation that ends now.
-    ///
-    /// @param process who
-    /// @param function what
-    /// @param outcome how it ended
-    /// @param start when it began
-    /// @param value its fields
+    /// Adds an operation that ends now. [Operation] describes the parameters.
     public void add(
             String process,
             String function,
@@ -76,7 +70,7 @@ public final class History implements AutoCloseable {
         return List.copyOf(operations);
     }
 
-    /// Writes everything that was added to the file.
+    /// Flushes the buffered operations to the file.
     public synchronized void flush() {
         try {
             file.flush();

@@ -55,16 +55,12 @@ public record Operation(
         return value.getOrDefault(name, "");
     }
 
-    /// How long it took.
-    ///
-    /// @return microseconds
+    /// Returns the operation's duration in microseconds.
     public long micros() {
         return end - start;
     }
 
-    /// Writes this as JSON.
-    ///
-    /// @return one line, without its end
+    /// Returns this operation as one line of JSON, without a line terminator.
     public String toJson() {
         StringWriter line = new StringWriter();
         try (JsonGenerator json = JSON.createGenerator(line)) {
@@ -84,11 +80,9 @@ public record Operation(
         return line.toString();
     }
 
-    /// Reads a line that [#toJson] wrote.
+    /// Parses a line that [#toJson] wrote.
     ///
-    /// @param line without its end
-    /// @return the operation
-    /// @throws IllegalArgumentException if it is anything else
+    /// @throws IllegalArgumentException if the line is not a valid operation
     public static Operation parse(String line) {
         Map<String, String> fields = new LinkedHashMap<>();
         try (JsonParser json = JSON.createParser(line)) {

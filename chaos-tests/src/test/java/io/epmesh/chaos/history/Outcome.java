@@ -2,10 +2,10 @@ package io.epmesh.chaos.history;
 
 /// How an operation ended.
 public enum Outcome {
-    /// It happened.
+    /// The operation took effect.
     OK,
-    /// It surely had no effect.
+    /// The operation definitely had no effect.
     FAIL,
-    /// It may have happened, or may still happen; or it was not requested but observed.
+    /// The operation may have taken effect, or still may. Also used for observations.
     INFO
 }

@@ -3,13 +3,15 @@ package io.epmesh.chaos.hosts;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Turns hosts into the containers of other hosts. As with Docker, each host has the same network.
+/// Makes some test hosts act as containers behind another host's bridge. As with Docker, every
+/// host's bridge uses the same subnet.
 public final class BridgeNetworks {
     public static final String ALLOW = "register-allow = 172.17.0.0/16";
 
     private BridgeNetworks() {}
 
-    /// Takes the containers off the wire, and gives them the addresses from 172.17.0.2 on.
+    /// Moves the containers from the test network to the host's bridge, with addresses starting at
+    /// 172.17.0.2.
     public static void attach(Host host, Host... containers) {
         shell(
                 host,

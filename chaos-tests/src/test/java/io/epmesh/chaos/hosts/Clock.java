@@ -27,7 +27,7 @@ public record Clock(Path file) {
         return !LIBRARY.isEmpty();
     }
 
-    /// Sets how many seconds it is ahead of the machine's clock.
+    /// Sets how many seconds this clock is ahead of the machine's clock.
     public void step(long seconds) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.nativeOrder());
         bytes.putLong(seconds).flip();
@@ -37,13 +37,13 @@ public record Clock(Path file) {
         }
     }
 
-    /// How many seconds it is ahead of the machine's clock.
+    /// How many seconds this clock is ahead of the machine's clock.
     public long offset() throws IOException {
         byte[] bytes = Files.exists(file) ? Files.readAllBytes(file) : new byte[Long.BYTES];
         return ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()).getLong();
     }
 
-    /// The words that a command must begin with to use this clock.
+    /// The prefix that makes a command use this clock.
     List<String> command() {
         return Files.exists(file)
                 ? List.of("env", "LD_PRELOAD=" + LIBRARY, "CHAOS_CLOCK=" + file)

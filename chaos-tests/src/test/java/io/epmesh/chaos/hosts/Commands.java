@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 
 /// Runs short commands to their end.
 public final class Commands {
-    /// A command that itself waits for [Polling#HANG] has time to say what it missed.
+    /// Longer than [Polling#HANG], so that a command with that timeout can report its own error.
     private static final long DEADLINE_SECONDS = Polling.HANG.plusMinutes(1).toSeconds();
 
     private Commands() {}

@@ -24,20 +24,20 @@ public final class Container implements Entry {
     private static final String INTO_GROUP = "echo $$ >\"$0\" && exec \"$@\"";
 
     private final GenericContainer<?> container;
-    private volatile long pid; // 0 while it is off
+    private volatile long pid; // 0 while the container is stopped
     private boolean paused;
 
     Container(GenericContainer<?> container) {
         this.container = container;
     }
 
-    /// Starts it for the first time.
+    /// Starts the container for the first time.
     void create() {
         container.start();
         pid = runningPid();
     }
 
-    /// Kills everything in it, as when a host loses power.
+    /// Kills every process in the container, as when a host loses power.
     public void kill() {
         pid = 0;
         docker().killContainerCmd(id()).exec();
@@ -46,7 +46,7 @@ public final class Container implements Entry {
                 .awaitStatusCode(HANG_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /// Starts it after [#kill], with the same address.
+    /// Restarts the container after [#kill], with the same address.
     public void start() {
         docker().startContainerCmd(id()).exec();
         pid = runningPid();
@@ -56,8 +56,8 @@ public final class Container implements Entry {
         return pid == 0;
     }
 
-    /// Freezes everything in it until [#unpause]. With cgroup v1, the engine gives up if a process
-    /// gets no processor time for a moment, so this tries again.
+    /// Freezes the container until [#unpause]. With cgroup v1, Docker gives up if a process gets no
+    /// processor time for a moment, so this method retries.
     public void pause() {
         eventually().untilAsserted(() -> docker().pauseContainerCmd(id()).exec());
         paused = true;
@@ -73,7 +73,6 @@ public final class Container implements Entry {
         return was;
     }
 
-    /// Ends and removes it.
     void remove() {
         pid = 0;
         container.stop();
@@ -88,7 +87,7 @@ public final class Container implements Entry {
         return whole;
     }
 
-    /// The child of `nsenter`, which waits for it.
+    /// Returns the command's own process, which is the child of the `nsenter` launcher.
     @Override
     public ProcessHandle inside(Process launcher) {
         while (launcher.isAlive()) {
@@ -114,7 +113,7 @@ public final class Container implements Entry {
         return running;
     }
 
-    /// The list of processes that are frozen together.
+    /// The `cgroup.procs` file of the cgroup that Docker freezes to pause the container.
     private Path group() {
         try {
             Path group = GROUPS;

@@ -28,14 +28,14 @@ import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
 import org.testcontainers.utility.DockerImageName;
 
-/// Hosts `h1`, `h2`, … of a run under faults: containers on their own Docker network. Each has the
-/// address that its number gives, its own directory, and its own disk for the peer's data.
+/// The hosts `h1`, `h2`, … of a chaos run: containers on their own Docker network. Each has an
+/// address that ends in its number, its own directory, and its own disk for the peer's data.
 ///
-/// Everything that belongs to a run has its prefix, and a lock, so that several can run side by
-/// side. What a killed run left behind is removed by the next one.
+/// Each run locks a name prefix and uses it for all its resources, so that several runs can share a
+/// machine. The next run with that prefix removes whatever a killed run left behind.
 public final class Containers implements AutoCloseable {
-    /// How long a client of a run under faults waits for an answer. A fault may keep its peer
-    /// silent, and the client must go on.
+    /// The request timeout for the clients of a chaos run. It is short because a fault may silence
+    /// a peer, and the client must carry on.
     public static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private static final String LABEL = "io.epmesh.chaos";
@@ -127,7 +127,7 @@ public final class Containers implements AutoCloseable {
                             new GenericContainer<>(DockerImageName.parse(IMAGE))
                                     .withImagePullPolicy(_ -> false)
                                     .withNetwork(network)
-                                    // It reaps ended processes, and ends only when it is killed.
+                                    // This init process reaps zombies, and runs until it is killed.
                                     .withCommand("sh", "-c", "while :; do sleep 3600 & wait; done")
                                     .withCreateContainerCmdModifier(
                                             command -> shape(command, name, address, names)));

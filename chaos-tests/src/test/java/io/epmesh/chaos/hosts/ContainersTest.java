@@ -78,7 +78,7 @@ final class ContainersTest {
         assertThat(host.call(ContainersTest::address)).isEqualTo(address);
     }
 
-    /// A run would otherwise go on without the thread's client, and check less.
+    /// A silent failure would let a run continue without that client, and so check less.
     @Test
     void thread_ofAHostThatIsOff_failsItsCaller() {
         Host host = hosts.host(1);
@@ -122,7 +122,8 @@ final class ContainersTest {
         assertThat(container.unpause()).isTrue();
     }
 
-    /// Through the engine, since its limits only apply to processes that it starts.
+    /// Starts busy processes through Docker, whose CPU limits apply only to processes that it
+    /// starts.
     private static void startLoad(Container container) throws InterruptedException {
         DockerClient docker = DockerClientFactory.lazyClient();
         String busy = "timeout 60 yes >/dev/null 2>&1 &\n".repeat(4);

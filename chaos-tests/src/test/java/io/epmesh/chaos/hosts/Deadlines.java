@@ -6,12 +6,14 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Makes [Polling#HANG] those deadlines of peers, commands and the Erlang client that hardly any
-/// test needs to pass. Runs under faults, the timing run and long runs keep the usual ones.
+/// Raises internal timeouts of peers, commands and the Erlang client to [Polling#HANG], so that a
+/// busy machine does not trigger them. This covers the timeouts that hardly any test needs to
+/// expire. Chaos runs, the timing run and long runs keep the production values.
 public final class Deadlines {
     private static final String OTHER_FLAGS = System.getenv().getOrDefault("ERL_ZFLAGS", "");
 
-    /// A shell command that gives the client its usual deadlines again, for a peer that is frozen.
+    /// A shell command that restores the Erlang client's production timeouts, for tests that freeze
+    /// a peer.
     public static final String USUAL_FOR_CLIENT = "export ERL_ZFLAGS='%s'\n".formatted(OTHER_FLAGS);
 
     /// Whether the usual deadlines apply. `bin/verify --long` sets properties such as
@@ -42,7 +44,8 @@ public final class Deadlines {
 
     private Deadlines() {}
 
-    /// The variables for each process of a host. Only runs under faults use containers.
+    /// The environment variables for each process of a host. A container gets none, because
+    /// containers are used only by chaos runs, which keep the production timeouts.
     static Map<String, String> variables(Entry entry) {
         return ARE_USUAL || entry instanceof Container ? Map.of() : PATIENT;
     }

@@ -13,7 +13,7 @@ import java.nio.file.StandardCopyOption;
 public record Disk(Path image, Path mount) {
     private static final String SIZE = "32M";
 
-    /// Makes and mounts an empty one.
+    /// Creates and mounts an empty disk.
     static Disk make(Path image, Path mount) throws IOException {
         Commands.run("truncate", "--size", SIZE, "" + image).orFail();
         Commands.run("mkfs.ext4", "-q", "-F", "-m", "0", "" + image).orFail();
@@ -23,7 +23,7 @@ public record Disk(Path image, Path mount) {
         return disk;
     }
 
-    /// Fills it: nothing more can be written until [#free].
+    /// Fills the disk, so that nothing more can be written until [#free].
     public void fill() {
         Finished filled = Commands.run("sh", "-c", "cat /dev/zero >\"$0\"", "" + filler());
         if (!filled.err().contains("No space left")) {
@@ -35,12 +35,12 @@ public record Disk(Path image, Path mount) {
         Files.deleteIfExists(filler());
     }
 
-    /// Deletes all files. The peer may not be running.
+    /// Deletes all files. The peer must be stopped.
     public void erase() {
         Commands.run("find", "" + mount, "-type", "f", "-delete").orFail();
     }
 
-    /// Copies the files of a disk that is in use, except for drafts, which come and go.
+    /// Copies the files of a disk that is in use. Skips temporary `.new` files, which may vanish.
     public void copyFrom(Disk original) throws IOException {
         try (var files = Files.newDirectoryStream(original.mount, Files::isRegularFile)) {
             for (Path file : files) {
@@ -52,7 +52,7 @@ public record Disk(Path image, Path mount) {
         Commands.run("sync", "--file-system", "" + mount).orFail();
     }
 
-    /// Loses what is not synced. Nothing may be running on the host.
+    /// Discards unsynced data, as a power failure would. The host must be stopped.
     public void losePower() throws IOException {
         Path left = image.resolveSibling("left");
         Commands.run("cp", "--sparse=always", "" + image, "" + left).orFail();

@@ -13,8 +13,8 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
-/// Sends EPMD requests from the calling thread, which is inside a host's network. It builds the
-/// bytes as the distribution protocol draws them, because the project's own codec is under test.
+/// Sends EPMD requests from the calling thread, which is inside a host's network. It encodes them
+/// directly from Erlang's protocol specification, because the project's own codec is under test.
 public final class EpmdClient {
     private static final int PORT = 4369;
 
@@ -34,7 +34,7 @@ public final class EpmdClient {
         return lookup(address, name, HANG);
     }
 
-    /// The same with a peer that may stay silent.
+    /// Sends PORT_PLEASE2_REQ with a custom timeout, for a peer that might not answer.
     public static Found lookup(String address, String name, Duration timeout) throws IOException {
         try (Socket socket =
                 request(address, 'z', name.getBytes(StandardCharsets.UTF_8), timeout)) {
@@ -56,7 +56,7 @@ public final class EpmdClient {
         return register(name, port, HANG);
     }
 
-    /// The same with a peer that may stay silent.
+    /// Sends ALIVE2_REQ with a custom timeout, for a peer that might not answer.
     public static Held register(String name, int port, Duration timeout) throws IOException {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(body);

@@ -16,7 +16,8 @@ import java.util.concurrent.TimeUnit;
 /// A real Erlang node as a child process. It evaluates expressions, one per line, and listens at a
 /// port that the test chose, so that the test knows the right answer.
 public final class ErlangNode implements AutoCloseable {
-    /// Flags that give a node time to connect on a busy machine. The timing run has Erlang's 7 s.
+    /// Flags that give a node time to connect on a busy machine. When timing is tested (see
+    /// [Timing]), they keep Erlang's default of 7 s.
     public static final String SETUP_TIME =
             "-kernel net_setuptime " + Timing.bound(Duration.ofSeconds(7)).toSeconds();
 
@@ -73,10 +74,10 @@ public final class ErlangNode implements AutoCloseable {
         return launchWith(List.of("erl"), host, name, port, flags);
     }
 
-    /// Starts a node of another Erlang. It has long names if the node's host part has a dot or a
+    /// Starts a node with a custom `erl`. The node uses long names if its host part has a dot or a
     /// colon.
     ///
-    /// @param erl the command for its `erl`
+    /// @param erl the command that runs `erl`
     public static ErlangNode launchWith(
             List<String> erl, Host host, String name, int port, String... flags)
             throws IOException {
@@ -115,7 +116,7 @@ public final class ErlangNode implements AutoCloseable {
         return new ErlangNode(workplace.host(), builder.start(), name, 0);
     }
 
-    /// Waits until it is registered, after [#launch].
+    /// Waits until the node is registered, after [#launch].
     public void awaitStart() throws InterruptedException {
         fullName = answer();
     }
@@ -133,8 +134,9 @@ public final class ErlangNode implements AutoCloseable {
         return eval("net_adm:ping('" + node + "').").equals("pong");
     }
 
-    /// Whether a ping is answered within three seconds, for pings that must fail and may get no
-    /// answer. A busy machine can only make it false. The node keeps trying to connect.
+    /// Whether a ping is answered within three seconds. Use this only for pings that are expected
+    /// to fail or hang, because a busy machine can also make it return false. The node keeps trying
+    /// to connect afterwards.
     public boolean reachesSoon(String node) throws IOException, InterruptedException {
         String ping =
                 """
@@ -148,7 +150,7 @@ public final class ErlangNode implements AutoCloseable {
         return answer.equals("pong");
     }
 
-    /// What it has printed so far besides its answers, such as log lines.
+    /// The node's output so far, such as log lines, without the results of [#eval].
     public synchronized List<String> logged() throws IOException, InterruptedException {
         eval("logger_std_h:filesync(default).");
         return said.stream().filter(line -> !line.startsWith(ANSWER)).toList();
@@ -159,12 +161,12 @@ public final class ErlangNode implements AutoCloseable {
         return fullName;
     }
 
-    /// Its short name.
+    /// The name with which the node was started.
     public String name() {
         return name;
     }
 
-    /// Its distribution port.
+    /// The node's distribution port.
     public int port() {
         return port;
     }
@@ -177,12 +179,12 @@ public final class ErlangNode implements AutoCloseable {
         return process.pid();
     }
 
-    /// Sends it SIGKILL and waits for its end.
+    /// Sends the node SIGKILL, and waits for it to exit.
     public void kill() {
         host.kill(process);
     }
 
-    /// Its name, its exit code if it has ended, and what it has printed since its last answer.
+    /// The node's name, its exit code if it has exited, and its output since the last answer.
     @Override
     public String toString() {
         return "%s %s %s".formatted(name, process, lines);
@@ -210,7 +212,7 @@ public final class ErlangNode implements AutoCloseable {
         }
     }
 
-    // Passes on all lines that are not empty, and an empty one at the end.
+    // Queues the non-empty output lines. An empty line then marks the end of the output.
     private void read() {
         try (BufferedReader reader = process.inputReader()) {
             reader.lines().filter(line -> !line.isEmpty()).forEach(lines::add);

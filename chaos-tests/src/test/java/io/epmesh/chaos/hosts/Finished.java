@@ -25,8 +25,9 @@ public record Finished(String command, int exit, String out, String err) {
         return this;
     }
 
-    /// Like [#orFail], for a command that may make a rule. It exits with 1 if a relay has not
-    /// confirmed that within about a second, which counts as a failure only in the timing run.
+    /// Like [#orFail], for a command such as `epmesh cut` that creates a rule. Such a command exits
+    /// with 1 if a relay has not confirmed the rule within about a second. That is tolerated unless
+    /// timing is being tested (see [Timing]).
     public Finished orFailUnlessLate() {
         return exit == 1 && out.contains("silent: ") && !Timing.DECIDES ? this : orFail();
     }

@@ -31,9 +31,9 @@ import java.util.stream.Collectors;
 /// @param directory where its peer keeps configuration, data and log
 public record Host(Entry entry, String name, String address, Path directory) {
 
-    /// Prepares a process on this host. Like a service it gets its own session: a kernel that
-    /// schedules by session then treats it like any other program on the machine, not as one of the
-    /// many that this program started.
+    /// Prepares a process on this host. Like a service, the process gets its own session
+    /// (`setsid`). A kernel that shares CPU time by session then gives it a full share, instead of
+    /// a fraction of the test JVM's share.
     public ProcessBuilder process(String... command) {
         ProcessBuilder builder = new ProcessBuilder(entry.command(List.of(command)));
         builder.environment().putAll(Deadlines.variables(entry));
@@ -43,7 +43,7 @@ public record Host(Entry entry, String name, String address, Path directory) {
     /// Kills a process started by [#process], and waits for its end.
     public void kill(Process process) {
         entry.inside(process).destroyForcibly();
-        signal("CONT", process.toHandle()); // a launcher stops together with its child
+        signal("CONT", process.toHandle()); // resume a launcher that was suspended
         awaitExit(process);
     }
 
@@ -164,7 +164,7 @@ public record Host(Entry entry, String name, String address, Path directory) {
         }
     }
 
-    /// The words that give a command the clock of this host, if it has its own; see [Clock].
+    /// The prefix that makes a command use this host's [Clock], if the host has its own.
     List<String> clock() {
         return Clock.of(this).command();
     }

@@ -18,13 +18,14 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Hosts `h1`, `h2`, … on one wire, each a network namespace with the address 10.213.77.N.
+/// Hosts `h1`, `h2`, … on one virtual network (a "wire"). Each is a network namespace with the
+/// address 10.213.77.N.
 ///
-/// The wire is a bridge in its own namespace. So the machine's network, above all its packet
-/// filter, does not interfere, and several wires are separate from each other. Everything on a wire
-/// has names with the wire's prefix, and a lock. What an earlier run left behind is removed at the
-/// start. A few test processes can have a wire at the same time; others wait. On each host, the
-/// names of the mesh host resolve to a loopback address.
+/// The wire is a bridge in its own namespace, which isolates it from other wires and from the
+/// machine's network and packet filter. Each wire locks a name prefix for its resources, and first
+/// removes whatever an earlier run left under that prefix. A few test processes can have a wire at
+/// the same time; the others wait. On each host, `mesh` and `mesh.local` resolve to a loopback
+/// address.
 public final class Hosts implements AutoCloseable {
     private static final String TESTS = "epmeshchaos-";
     private static final int WIRES = 4;

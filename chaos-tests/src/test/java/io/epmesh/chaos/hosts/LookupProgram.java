@@ -52,7 +52,7 @@ final class LookupProgram {
         System.out.println(lookups + " " + cutOff + " " + longest / 1_000_000 + " " + failures);
     }
 
-    /// Why it got no right answer; empty if it did.
+    /// Looks up a name. Returns a description of the failure, or `""` if the answer was `port`.
     private static String lookup(String host, String name, int port) {
         byte[] request =
                 ("\0" + (char) (name.length() + 1) + "z" + name)

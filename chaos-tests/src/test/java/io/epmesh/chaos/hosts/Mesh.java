@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 
 /// Hosts that each have a peer, joined to one mesh. The peers' logs are kept in `target/logs`.
 public final class Mesh implements AutoCloseable {
-    /// Within this time, by design, the mesh knows what happens on a reachable host. It is for
+    /// The design limit for a change on a reachable host to spread through the mesh. Pass it to
     /// [Timing#promised].
     public static final Duration PROMPT = Duration.ofSeconds(1);
 
@@ -124,7 +124,7 @@ public final class Mesh implements AutoCloseable {
         });
     }
 
-    /// Fails unless every host's peer answers a full name with this port; empty: with none.
+    /// Asserts that every peer resolves a full name to `port`, or to nothing if `port` is empty.
     public void checkLookup(String fullName, OptionalInt port) {
         onAllHosts(host -> checkLookup(host, fullName, port));
     }
@@ -133,7 +133,7 @@ public final class Mesh implements AutoCloseable {
         hosts.all().parallelStream().forEach(check);
     }
 
-    /// Fails unless the peer of one host answers a full name with this port; empty: with none.
+    /// Asserts that one peer resolves a full name to `port`, or to nothing if `port` is empty.
     public static void checkLookup(Host host, String fullName, OptionalInt port) {
         assertThat(host.epmdOf("127.0.0.1").lookup(fullName))
                 .as("%s on %s", fullName, host)

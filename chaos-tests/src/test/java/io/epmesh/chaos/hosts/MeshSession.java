@@ -19,9 +19,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A mesh session from the calling thread's host: enough of one to write mappings, order cuts,
-/// watch names and connect to nodes. It builds the bytes as drawn in
-/// `docs/internals/mesh-protocol.md`.
+/// A minimal client for the mesh protocol, which connects from the calling thread's host. It can
+/// write mappings, create cuts, watch names and connect to nodes. It encodes the bytes itself, as
+/// specified in `docs/internals/mesh-protocol.md`.
 public final class MeshSession implements AutoCloseable {
     private static final int PORT = 4369;
     private static final int TAKES_WARNINGS = 1;
@@ -64,7 +64,7 @@ public final class MeshSession implements AutoCloseable {
         return open(HANG);
     }
 
-    /// The same with a peer that may stay silent.
+    /// Opens a session with a custom timeout, for a local peer that might not answer.
     public static MeshSession open(Duration timeout) throws IOException {
         return open("127.0.0.1", "", "", timeout);
     }
@@ -212,17 +212,17 @@ public final class MeshSession implements AutoCloseable {
         }
     }
 
-    /// The answer to an order comes in as many frames as it needs.
+    /// Sends a rule change (cut, slow or fix), and reads all frames of the response.
     private void order(int type, byte[] body) throws IOException {
         send(type, body);
-        socket.setSoTimeout(2 * timeoutMillis); // the peer asks all others about its effect
+        socket.setSoTimeout(2 * timeoutMillis); // the peer first queries all other peers
         boolean hasMore = true;
         while (hasMore) {
             hasMore = read(type + 128).readBoolean();
         }
     }
 
-    /// The version of what a watch has told. It means something only to the peer that gave it.
+    /// A position from which a watch can resume. It is valid only at the peer that issued it.
     public record Version(long run, long number) {}
 
     /// One message of a watch.

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Moves threads into a network namespace, so that their sockets belong to the host. A process for
-/// each look-up would cost more than all peers together.
+/// Moves threads into a host's network namespace, so that their sockets belong to that host.
+/// Starting a process for each lookup instead would use more CPU than all peers together.
 public final class Namespace {
     private static final int O_RDONLY = 0;
     private static final int CLONE_NEWNET = 0x4000_0000;

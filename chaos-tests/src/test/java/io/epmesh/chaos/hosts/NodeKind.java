@@ -20,7 +20,7 @@ public enum NodeKind {
             return erlang(ErlangNode.launch(host, name, PORT), other);
         }
     },
-    /// OTP 23.2, the last before nodes registered again by themselves.
+    /// OTP 23.2, the last release whose nodes do not register again after an EPMD restart.
     BULLSEYE(false),
     /// OTP 27.
     TRIXIE(true),
@@ -75,7 +75,7 @@ public enum NodeKind {
     /// Starts a node, which connects to `other`. Skips the calling test if this kind is not
     /// installed.
     public Running start(Host host, String name, ErlangNode other) throws Exception {
-        // As `bin/verify --long` unpacks it.
+        // The directory into which `bin/verify --long` unpacks this OTP release.
         Path root = OTHERS.resolve(name().toLowerCase(Locale.ROOT));
         assumeTrue(Files.isDirectory(root), root.getFileName() + ": fetched by bin/verify --long");
         List<String> command = List.of("sh", root.resolve("erl").toString());

@@ -20,7 +20,7 @@ public final class Peer implements AutoCloseable {
     /// The source tree.
     public static final Path ROOT = Path.of(System.getProperty("epmesh.root")).normalize();
 
-    /// The program, and its next version.
+    /// The directory with the jars under test. `NEXT` has the version for rolling upgrades.
     public static final Path APP =
             Path.of(System.getProperty("epmesh.app", ROOT + "/cli/target/app")).normalize();
 
@@ -30,7 +30,7 @@ public final class Peer implements AutoCloseable {
     public static final String LAUNCHER =
             System.getProperty("epmesh.launcher", ROOT + "/bin/epmesh");
 
-    /// A package has its own jars.
+    /// Whether the launcher belongs to a release package, which brings its own jars.
     static final boolean IS_PACKAGE = System.getProperty("epmesh.launcher") != null;
 
     private final Host host;
@@ -59,7 +59,7 @@ public final class Peer implements AutoCloseable {
         return startWith(LAUNCHER, host, setting);
     }
 
-    /// The same with the `bin/epmesh` of any package.
+    /// Starts a peer without a key, using the given `bin/epmesh`.
     public static Peer startWith(String launcher, Host host, String setting) throws IOException {
         configure(host, setting + "\ninsecure-gossip = true");
         return new Peer(host, launcher);
@@ -150,16 +150,17 @@ public final class Peer implements AutoCloseable {
         return builder;
     }
 
-    /// Waits until it answers as epmd.
+    /// Waits until the peer answers EPMD requests.
     ///
-    /// @throws AssertionError if it ends, or does not answer
+    /// @throws AssertionError if the peer exits, or does not answer
     public void awaitEpmd() {
         await(() -> host.epmdOf("127.0.0.1").names());
     }
 
-    /// Waits until it answers over HTTP. After a takeover, another process may still be epmd.
+    /// Waits until the peer answers over HTTP. During a takeover of the EPMD port, an EPMD answer
+    /// could still come from the previous process.
     ///
-    /// @throws AssertionError if it ends, or does not answer
+    /// @throws AssertionError if the peer exits, or does not answer
     public void awaitHttp() {
         await(() -> host.api("peers"));
     }
@@ -188,12 +189,11 @@ public final class Peer implements AutoCloseable {
         }
     }
 
-    /// What it has logged.
     public String log() throws IOException {
         return Files.readString(host.directory().resolve("log"));
     }
 
-    /// The arguments of its process.
+    /// The command line of the peer's process.
     public String commandLine() throws IOException {
         return Files.readString(Path.of("/proc/" + process.pid() + "/cmdline")).replace('\0', ' ');
     }
@@ -203,23 +203,23 @@ public final class Peer implements AutoCloseable {
         host.kill(process);
     }
 
-    /// Freezes it (SIGSTOP): it accepts connections, but does not answer.
+    /// Freezes the peer with SIGSTOP. The kernel still accepts connections, but nothing answers.
     public void freeze() {
         host.signal("STOP", process);
     }
 
-    /// Lets it go on after [#freeze].
+    /// Resumes the peer after [#freeze].
     public void thaw() {
         host.signal("CONT", process);
     }
 
-    /// Asks it to end (SIGTERM), as a service manager does, and waits for it.
+    /// Sends the peer SIGTERM, as a service manager does, and waits for it to exit.
     public void stop() {
         host.signal("TERM", process);
         awaitExit(process);
     }
 
-    /// Starts it again with the same configuration and data, after [#kill] or [#stop].
+    /// Restarts the peer with the same configuration and data, after [#kill] or [#stop].
     public void restart() throws IOException {
         ProcessBuilder builder = withApp(host.process(startCommand(host, launcher)));
         builder.environment().put("EPMESH_APP", program.toString());
@@ -231,14 +231,14 @@ public final class Peer implements AutoCloseable {
         program = program.equals(APP) ? NEXT : APP;
     }
 
-    /// Restarts it as after a reboot: the kernel reports another boot id.
+    /// Restarts the peer with a different kernel boot id, to simulate a reboot.
     public void restartInAnotherBoot() throws IOException {
         Path bootId = host.directory().resolve("boot_id");
         Files.writeString(bootId, UUID.randomUUID() + "\n");
         restartWith(bootId, Path.of("/proc/sys/kernel/random/boot_id"));
     }
 
-    /// Restarts it so that it finds `file` in place of `original`.
+    /// Restarts the peer with `file` bind-mounted over `original`.
     public void restartWith(Path file, Path original) throws IOException {
         List<String> command =
                 new ArrayList<>(
@@ -253,12 +253,11 @@ public final class Peer implements AutoCloseable {
         process = log(host, host.process(command.toArray(String[]::new)));
     }
 
-    /// Its process, until the next [#restart].
+    /// The peer's current process, which [#restart] replaces.
     public Process process() {
         return process;
     }
 
-    /// Whether its process is still there.
     public boolean isRunning() {
         return process.isAlive();
     }

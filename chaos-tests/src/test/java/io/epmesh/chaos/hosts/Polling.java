@@ -9,10 +9,11 @@ import org.awaitility.core.ThrowingRunnable;
 
 /// Awaitility's settings for assertions about hosts.
 public final class Polling {
-    /// [#HANG] for sockets.
+    /// [#HANG] in milliseconds, for socket timeouts.
     public static final int HANG_MILLIS = 120_000;
 
-    /// The bound of every wait. It only bounds a hang, so it decides no verdict on a busy machine.
+    /// The default timeout. It is so long that a test exceeds it only by hanging, even on a busy
+    /// machine.
     public static final Duration HANG = Duration.ofMillis(HANG_MILLIS);
 
     private static final Duration PAUSE = Duration.ofMillis(20);
@@ -49,7 +50,7 @@ public final class Polling {
                 .until(() -> true);
     }
 
-    /// The caller's thread may have entered the network namespace of a host.
+    /// Polls in the calling thread, because that thread may be in a host's network namespace.
     private static ConditionFactory inThisThread() {
         return await().pollInSameThread().dontCatchUncaughtExceptions().pollDelay(Duration.ZERO);
     }

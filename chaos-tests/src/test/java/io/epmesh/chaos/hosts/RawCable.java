@@ -11,8 +11,8 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.util.Arrays;
 
-/// Both ends of a cable that has seen the start of a distribution handshake, and so carries any
-/// bytes.
+/// Both sockets of a relayed connection (a cable). They have exchanged the first messages of a
+/// distribution handshake, after which the relay forwards arbitrary bytes.
 public record RawCable(Socket source, Socket target) implements AutoCloseable {
     static final byte[] SEND_NAME = {0, 10, 'n', 0, 5, 0, 0, 0, 4, 'a', '@', 'h'};
     private static final byte[] STATUS_OK = {0, 3, 's', 'o', 'k'};
@@ -25,10 +25,11 @@ public record RawCable(Socket source, Socket target) implements AutoCloseable {
         return socket;
     }
 
-    /// Shakes hands, and skips the connections with which a peer asks the node for its name.
+    /// Exchanges the first handshake messages. Discards connections with which a peer probes the
+    /// node for its name.
     ///
-    /// @param source leads to `node` through a relay
-    /// @throws SocketTimeoutException if it does not
+    /// @param source a connection to `node` through a relay
+    /// @throws SocketTimeoutException if the connection does not reach `node`
     public static RawCable join(Socket source, ServerSocket node) throws IOException {
         source.setSoTimeout(HANG_MILLIS);
         node.setSoTimeout(HANG_MILLIS);

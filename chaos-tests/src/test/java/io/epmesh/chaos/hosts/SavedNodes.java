@@ -22,8 +22,8 @@ public final class SavedNodes {
         eventually().untilAsserted(() -> assertThat(journal(host)).contains(field(name)));
     }
 
-    /// Waits until a node's last record has the name that it gave in a handshake. A node in another
-    /// network namespace has no other proof.
+    /// Waits until a node's last journal record has the full name from its handshake. A restarted
+    /// peer has no other means to identify a node in another network namespace.
     public static void awaitFullName(Host host, ErlangNode node) {
         String[] parts = node.fullName().split("@", 2);
         String name = field(parts[0]);
@@ -40,7 +40,7 @@ public final class SavedNodes {
         return Files.readString(host.directory().resolve("data/registrations.journal"), ISO_8859_1);
     }
 
-    /// In the file, a text follows its 16-bit length.
+    /// Encodes a string as the journal does, with a 16-bit length prefix.
     private static String field(String text) {
         return "\0" + (char) text.length() + text;
     }

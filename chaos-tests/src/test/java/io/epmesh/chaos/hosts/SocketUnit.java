@@ -69,6 +69,6 @@ public final class SocketUnit implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        process.getOutputStream().close(); // it kills the peer first
+        process.getOutputStream().close(); // at EOF the script kills the peer and exits
     }
 }

@@ -5,9 +5,10 @@ import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 
-/// The clock by which nodes notice a silent connection. A short `net_ticktime` also ends healthy
-/// connections on a busy machine. So except in the timing run, nodes get a time that never passes,
-/// and the test sends the ticks to the connections that a relay holds back.
+/// Simulates the ticks with which Erlang nodes detect a silent connection. A short `net_ticktime`
+/// would also end healthy connections on a busy machine. So unless timing is being tested, nodes
+/// get a very long `net_ticktime`, and the test itself sends ticks to the connections that a relay
+/// stalls.
 public final class Ticks {
     /// A `net_ticktime` whose first tick, at a quarter of it, comes after [Polling#HANG].
     public static final String NEVER = "" + Polling.HANG.multipliedBy(5).toSeconds();
@@ -17,8 +18,8 @@ public final class Ticks {
 
     private Ticks() {}
 
-    /// Sends what `net_kernel` does. A connection gives up after four ticks without input, and the
-    /// first tick only notes how much has arrived.
+    /// An expression that sends five of `net_kernel`'s tick messages to the connection to `node`.
+    /// The first tick only records how much has arrived, and four more without input close it.
     private static String ticks(String node) {
         return """
         [Owner ! {whereis(net_kernel), tick} || lists:member('%1$s', nodes(connected)), \
@@ -27,9 +28,9 @@ public final class Ticks {
                 .formatted(node);
     }
 
-    /// Lets `net_ticktime` pass for each node that a relay keeps from hearing another.
+    /// Simulates a tick timeout on each node whose incoming traffic a relay stalls.
     ///
-    /// @param hosts those with a peer
+    /// @param hosts the hosts that run a peer
     public static void passWhereStalled(List<Host> hosts, Collection<ErlangNode> nodes)
             throws IOException, InterruptedException {
         if (Timing.DECIDES) {

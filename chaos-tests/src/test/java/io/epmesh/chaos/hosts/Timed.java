@@ -6,8 +6,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
-/// A test that runs in both runs: for its behaviour in the ordinary one, and with the real times of
-/// [Timing] in the timing run. A test that is only about time has the tag `timing` instead.
+/// Marks a test that runs twice. The ordinary test run checks its behaviour, and the timing run
+/// also enforces its time limits (see [Timing]). A test that checks only speed has the tag `timing`
+/// instead.
 @Target({ElementType.METHOD, ElementType.TYPE})
 @Retention(RetentionPolicy.RUNTIME)
 @Tag("timed")

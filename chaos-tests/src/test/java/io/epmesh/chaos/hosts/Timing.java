@@ -3,8 +3,8 @@ package io.epmesh.chaos.hosts;
 import java.time.Duration;
 import org.awaitility.core.ConditionFactory;
 
-/// Times that decide only in the timing run, which has an idle machine to itself. That run has the
-/// tests that are [Timed].
+/// Time limits that are enforced only in the timing run: a separate run of the [Timed] tests on an
+/// otherwise idle machine.
 public final class Timing {
     /// Whether this is the timing run. The module's `pom.xml` sets the property.
     public static final boolean DECIDES = Boolean.getBoolean("epmesh.timing");

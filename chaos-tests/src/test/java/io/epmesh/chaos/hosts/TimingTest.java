@@ -7,7 +7,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import org.junit.jupiter.api.Test;
 
 final class TimingTest {
-    /// The timing run would leave out such a test, so nothing would check the promise.
+    /// The timing run skips a test without `@Timed`, so its time limit would never be enforced.
     @Test
     void promise_isOnlyInTestsThatAreTimed() {
         assertThat(

@@ -27,7 +27,7 @@ public final class TlsMesh implements AutoCloseable {
         INSTALLED(""),
         NEWEST("export PATH='%s/bin':$PATH; ".formatted(NEWEST_PREFIX));
 
-        /// Shell commands that select it.
+        /// Shell commands that select this OTP release.
         public final String select;
 
         Otp(String select) {

@@ -25,7 +25,7 @@ public record Watcher(ErlangNode node) {
             """
                     .replaceAll("\\s*\n\\s*", " ");
 
-    /// Starts it.
+    /// Starts the `watch` process on a node.
     public static Watcher on(ErlangNode node) throws IOException, InterruptedException {
         node.eval(PROGRAM);
         return new Watcher(node);

@@ -6,10 +6,11 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 
-/// The directory on a host in which the commands of a page are run. Its `bin` has the programs that
-/// are not installed here, and an `scp` for hosts that share one file system.
+/// A user's working directory on a host, in which tests run commands from the manual. Its `bin` has
+/// wrappers for programs that are not installed, and a fake `scp` that copies between the hosts'
+/// directories.
 ///
-/// @param host where it is
+/// @param host the host that has the directory
 public record Workplace(Host host) {
     /// The workplace of a host, created when it is first needed.
     public static Workplace of(Host host) throws IOException {
@@ -41,7 +42,7 @@ public record Workplace(Host host) {
                 .formatted(hosts);
     }
 
-    /// Writes a program to its `bin`.
+    /// Writes an executable script to the `bin` directory.
     public void install(String name, String script) throws IOException {
         Path file = Files.writeString(host.directory().resolve("bin").resolve(name), script);
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));

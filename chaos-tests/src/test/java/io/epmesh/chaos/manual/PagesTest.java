@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Follows the pages that start with bare hosts, or with hosts that have a peer each, from the
-/// first command to the last.
+/// Runs pages of the manual from the first command to the last. This covers the pages that start
+/// with empty hosts, or with a peer on each host.
 final class PagesTest {
     private static final String KEY =
             """
@@ -42,7 +42,7 @@ final class PagesTest {
     @SuppressWarnings("NullAway.Init") // set before each test
     private Hosts hosts;
 
-    @SuppressWarnings("NullAway.Init") // likewise
+    @SuppressWarnings("NullAway.Init") // set before each test
     private RecipeRun run;
 
     @BeforeEach
@@ -77,14 +77,15 @@ final class PagesTest {
         List<Recipe.Step> steps = Recipe.read("README.md").steps();
         follow(new Recipe(steps.subList(0, steps.size() - 1)));
 
-        // A recipe would repeat the ping, but a reader types it once.
+        // RecipeRun would retry the ping, but it must succeed the first time that a reader types
+        // it.
         Recipe.Step ping = steps.getLast();
         ErlangNode caller = run.node(ping.where());
         assertThat(ping.shown()).containsExactly(List.of("pong"));
         assertThat(caller.eval(ping.text())).isEqualTo("pong");
         assertThat(caller.eval("global:sync().")).isEqualTo("ok");
 
-        // A recipe overlooks the lines that its page leaves out, such as a note.
+        // RecipeRun ignores extra output, so check here that there is none, such as a warning.
         Workplace here = Workplace.of(hosts.host(1));
         eventually()
                 .untilAsserted(() -> {
@@ -122,8 +123,9 @@ final class PagesTest {
                 Recipe.read("docs/applications.md", "RabbitMQ without a list of hosts"));
     }
 
-    /// The hosts know no name but their own, as Debian's images have it. DNS has a reverse name for
-    /// every address, its first server is dead, and the network of h3 comes 20 s late.
+    /// Runs a recipe in a badly configured cloud. As in Debian's images, each `/etc/hosts` lists
+    /// only its own host. DNS has a reverse name for every address, the first name server is dead,
+    /// and h3 is unreachable for the first 20 s.
     private void followInAnUntidyCloud(Recipe recipe) throws Exception {
         try (var dead = new ScriptedNameServer(hosts.host(2), 53, Behaviour.DEAD);
                 var cloud = new ScriptedNameServer(hosts.host(2), 54, Behaviour.HEALTHY)) {
@@ -194,7 +196,8 @@ final class PagesTest {
         follow("docs/applications.md", "CouchDB");
     }
 
-    /// None of the nodes has a cable, so `cut` and `slow` say that and exit with 1.
+    /// None of the nodes has a relayed connection (a cable), so `cut`, `slow` and `partition`
+    /// report that they had no effect yet, and exit with 1.
     @Test
     @Timed
     void cuts() throws Exception {
@@ -231,7 +234,7 @@ final class PagesTest {
         }
     }
 
-    /// A peer accepts the file that the first line of the guide makes.
+    /// A peer accepts an operator file created with the command from `docs/security.md`.
     @Test
     void operatorFile() throws Exception {
         Workplace here = Workplace.of(hosts.host(1));

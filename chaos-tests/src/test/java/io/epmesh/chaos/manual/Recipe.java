@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A page of the documentation, or a section of one, as a program. In its code blocks `h1$ …` is a
-/// command on a host, and `a> …` or `(a@h1)1> …` an expression in the shell of a node. The lines
-/// below must appear in the output, in parts separated by `...`; `…` is anything. A block that
-/// begins with `# NAME` is a file.
+/// A page of the documentation, or a section of it, parsed into executable steps. In code blocks,
+/// `h1$ …` is a shell command on a host, and `a> …` or `(a@h1)1> …` is an expression in a node's
+/// shell. The lines below a command are its expected output: a line `...` skips any number of
+/// lines, and `…` matches any text within a line. A block that begins with `# NAME` is a file.
 ///
-/// @param steps in their order
+/// @param steps the steps in the order of the page
 public record Recipe(List<Step> steps) {
     private static final Pattern SECTION = Pattern.compile("(?m)^## ");
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```\\w*\n(.*?)^```$");
@@ -75,7 +75,7 @@ public record Recipe(List<Step> steps) {
         return text;
     }
 
-    /// Reads text as it could stand on a page.
+    /// Parses the code blocks of a Markdown text.
     public static Recipe parse(String text) {
         List<Step> steps = new ArrayList<>();
         Matcher blocks = BLOCK.matcher(text);

@@ -24,10 +24,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Runs recipes on some hosts, to the letter, with the programs that they name.
+/// Executes the steps of a [Recipe] on test hosts, using the real programs.
 public final class RecipeRun {
 
-    /// How a program makes its headings bold.
+    /// Matches ANSI escape sequences for text styles, such as bold headings.
     private static final String STYLE = "\u001b\\[[0-9;]*m";
 
     private static final Pattern ENDPOINT = Pattern.compile("([0-9.]+):([0-9]+)");
@@ -37,10 +37,12 @@ public final class RecipeRun {
 
     private static final String TIME = "[0-9-]{10}T[0-9:]{8}Z";
 
-    /// Runs in the foreground, as in its own terminal.
+    /// Matches a command that starts a peer. The peer stays in the foreground, so the test must not
+    /// wait for the command to exit.
     private static final Pattern PEER = Pattern.compile("(.* )?(bin/)?epmesh (start|takeover).*");
 
-    /// So does JGroups' router, which a page starts from the Debian package.
+    /// Identifies the command for JGroups' router, which also stays in the foreground. The manual
+    /// gives it with the paths of the Debian package.
     private static final String ROUTER = " org.jgroups.stack.GossipRouter ";
 
     private static final Pattern NODE = Pattern.compile("([A-Z_]+=\\S+ )*erl( .*)?");
@@ -48,8 +50,8 @@ public final class RecipeRun {
     private static final Pattern NAME = Pattern.compile("-s?name ([^@ ]+)");
     private static final String SHORT_TICKS = "net_ticktime 4";
 
-    /// Finds processes by name. Hosts share the machine's processes, so a recipe could kill those
-    /// of other users.
+    /// Matches commands that select processes by name. Recipes must not use them: test hosts share
+    /// the machine's process table, so such a command could kill unrelated processes.
     private static final Pattern BY_NAME = Pattern.compile(".*\\b(pkill|killall|pgrep|pidof)\\b.*");
 
     private final Hosts hosts;
@@ -67,7 +69,7 @@ public final class RecipeRun {
         this.hosts = hosts;
     }
 
-    /// Performs all steps. One with expected output is repeated until that appears.
+    /// Performs all steps. A step with expected output is retried until that output appears.
     public void follow(Recipe recipe) throws Exception {
         for (Recipe.Step step : recipe.steps()) {
             System.out.println(step);
@@ -88,7 +90,7 @@ public final class RecipeRun {
         }
     }
 
-    /// The node that a recipe has last started with this short name; `1` if it has none.
+    /// The node most recently started with this short name. An unnamed node is found under `1`.
     ErlangNode node(String name) {
         return requireNonNull(nodes.get(name), name);
     }
@@ -140,7 +142,8 @@ public final class RecipeRun {
                 .collect(Collectors.joining("\\s+"));
     }
 
-    /// Pages show output as users see it, with the values of one run.
+    /// Turns a word of expected output into a regular expression. The manual shows values from a
+    /// sample run, so addresses are translated, and any ephemeral port or timestamp matches.
     private static String word(String word) {
         Matcher endpoint = ENDPOINT.matcher(word);
         if (endpoint.matches()) {

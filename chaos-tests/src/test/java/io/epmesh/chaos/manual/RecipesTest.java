@@ -30,7 +30,8 @@ final class RecipesTest {
         run = new RecipeRun(hosts);
     }
 
-    /// Starts the peers only now, so that a skipped test needs none.
+    /// Starts the peers and runs a section. The peers are not started in `@BeforeEach`, so that a
+    /// skipped test does not pay for them.
     private void follow(String section) throws Exception {
         run.follow(Recipe.read(PAGE, "Three hosts to try it on"));
         for (Host host : hosts.all()) {

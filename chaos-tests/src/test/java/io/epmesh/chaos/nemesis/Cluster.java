@@ -24,9 +24,10 @@ import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/// Hosts that each have a peer, raw nodes and, some of them, a real Erlang node, and what can be
-/// done to them. Records `down` and `paused` of peers, and `live` of nodes. Owned by the nemesis'
-/// thread.
+/// Starts, kills and freezes the peers and nodes of a chaos run. Each host has a peer and simulated
+/// nodes ([RawNode]), and some hosts also have a real Erlang node. The history gets a `down` or
+/// `paused` operation for each outage of a peer, and a `live` operation for each node's lifetime.
+/// Owned by the nemesis' thread.
 public final class Cluster {
     private static final int FIRST_PORT = 10_000;
     private static final int PORTS_A_HOST = 2_000;
@@ -49,7 +50,7 @@ public final class Cluster {
         this.plan = plan;
     }
 
-    /// Starts everything.
+    /// Starts all peers, and then their nodes.
     public void start() throws Exception {
         Path key = hosts.host(1).directory().resolve("mesh.pem");
         hosts.host(1).epmesh("keys", "new", "" + key).orFail();
@@ -236,7 +237,7 @@ public final class Cluster {
         }
     }
 
-    /// Records each peer that has ended by itself.
+    /// Records an error for each peer that has exited unexpectedly.
     public void checkPeers() {
         for (Host host : hosts.all()) {
             if (!peer(host).isRunning() && downSince.putIfAbsent(host, history.now()) == null) {
@@ -245,7 +246,8 @@ public final class Cluster {
         }
     }
 
-    /// Ends everything whose end must be recorded, and copies the peers' logs to `logs`.
+    /// Kills all nodes, records the lifetimes and outages that are still open, and copies the
+    /// peers' logs to `logs`.
     public void finish(Path logs) throws IOException, InterruptedException {
         resume();
         for (Host host : hosts.all()) {

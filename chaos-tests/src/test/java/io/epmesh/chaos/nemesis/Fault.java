@@ -91,7 +91,7 @@ public record Fault(Kind kind, List<Integer> hosts, Duration delay, int amount) 
             return this == TRUNCATE || this == REPLACE || this == CLONE;
         }
 
-        /// Whether it restarts every peer.
+        /// Whether this fault restarts every peer.
         boolean restartsAll() {
             return switch (this) {
                 case KILL_ALL, BLACKOUT, ROLLING_RESTART, ROLLING_UPGRADE -> true;

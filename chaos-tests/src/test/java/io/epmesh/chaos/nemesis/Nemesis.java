@@ -27,14 +27,17 @@ import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Carries out the faults of a schedule, and undoes them. Records `fault` (`kind`, `what`,
-/// `cycle`), and for the network `cut` (`links`) and `lossy` (`host`), each from before its start
-/// to after its end. For a delay it records a `round-trip` (`from`, `to`, `ordered` and `measured`
-/// in milliseconds). Used by one thread.
+/// Injects the faults of a schedule, and heals them. Used by one thread.
+///
+/// It records each fault in the history as a `fault` operation (fields `kind`, `what`, `cycle`).
+/// Network faults also get `cut` (`links`) or `lossy` (`host`). Each recorded interval encloses the
+/// real fault. A delay gets a `round-trip` (`from`, `to`, and the `ordered` and `measured` times in
+/// milliseconds).
 public final class Nemesis {
     private static final String[] SILENT = {"DROP"};
 
-    /// The time that a write gets to reach a peer that is frozen, or whose disk is full.
+    /// How long to wait for writes to propagate when the only other peers are frozen or have a full
+    /// disk, so that their mappings cannot be compared.
     private static final Duration PROPAGATED = Duration.ofSeconds(1);
 
     private static final String[] LOUD = {"REJECT", "--reject-with", "tcp-reset"};
@@ -48,10 +51,12 @@ public final class Nemesis {
     private final Surroundings surroundings;
     private @Nullable DelayLine delayLine;
 
-    /// Hosts whose nodes stay away until [#restartNodes].
+    /// Hosts whose nodes stay down after the heal, until [#restartNodes].
     private final Set<Host> withoutNodes = new HashSet<>();
 
-    /// It holds `quiet` while nobody may write.
+    /// Creates a nemesis.
+    ///
+    /// @param quiet a lock that pauses all writers while it is held
     public Nemesis(Cluster cluster, History history, Lock quiet) {
         this.quiet = quiet;
         this.cluster = cluster;
@@ -76,7 +81,8 @@ public final class Nemesis {
                                     from < Math.max(1, half / 2)
                                             && to >= hosts.size() - Math.max(1, half / 2),
                             SILENT);
-            // Each reaches only its neighbours on a ring, which are a majority.
+            // Each host reaches only its nearest neighbours on a ring, with which it forms a
+            // majority.
             case RING ->
                     cut(
                             hosts,
@@ -184,12 +190,12 @@ public final class Nemesis {
         faults.clear();
     }
 
-    /// Whether some nodes stay away after the heal, until [#restartNodes].
+    /// Whether some nodes stay down after the heal, until [#restartNodes].
     public boolean hasHostsWithoutNodes() {
         return !withoutNodes.isEmpty();
     }
 
-    /// Starts the nodes that stayed away.
+    /// Starts the nodes that [#heal] left down.
     public void restartNodes() throws Exception {
         for (Host host : withoutNodes) {
             cluster.startNodes(host);
@@ -216,7 +222,8 @@ public final class Nemesis {
         refuse(sources, target);
     }
 
-    /// A host that is off refuses everything anyway, and has no packet filter.
+    /// Installs the firewall rules. Skips stopped hosts, which are unreachable anyway and have no
+    /// packet filter.
     private void refuse(Map<Host, List<Host>> sources, String... target) {
         List<Host> running = cluster.hosts().running();
         sources.entrySet().parallelStream()
@@ -270,7 +277,7 @@ public final class Nemesis {
         }
     }
 
-    /// What was not on their disks is lost too.
+    /// Kills the hosts, and discards the data that they had not synced to disk.
     private void losePower(List<Host> hosts) throws Exception {
         for (Host host : hosts) {
             cluster.killHost(host);
@@ -278,9 +285,9 @@ public final class Nemesis {
         }
     }
 
-    /// Starts a peer again without its data, or with a copy of the data of a running original.
+    /// Restarts a peer without its data, or with a copy of a running peer's data.
     ///
-    /// @param originals none, or one
+    /// @param originals the one host to copy from, or empty
     private void replace(Host host, List<Host> originals) throws IOException {
         killAfterPropagation(List.of(host));
         Disk disk = cluster.hosts().disk(host);
@@ -291,8 +298,9 @@ public final class Nemesis {
         cluster.startPeer(host);
     }
 
-    /// Kills peers once the healthy ones have the same mappings. Of three hosts, all others may
-    /// have a fault.
+    /// Pauses the writers, waits until all healthy peers have the same mappings, and then kills the
+    /// given peers. In a mesh of three, both other peers may be unhealthy; then it waits a fixed
+    /// time.
     private void killAfterPropagation(List<Host> hosts) {
         quiet.lock();
         try {

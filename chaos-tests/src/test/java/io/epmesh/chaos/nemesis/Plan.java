@@ -8,8 +8,9 @@ import java.util.stream.Stream;
 
 /// The nodes on the hosts of a run, and the settings of their peers.
 ///
-/// @param raw how many raw nodes there are on each host
-/// @param erlang how many hosts have a real Erlang node, from the first
+/// @param raw the number of raw nodes on each host. A raw node is simulated with sockets, without
+///   an Erlang VM.
+/// @param erlang how many hosts have a real Erlang node, starting with the first host
 /// @param naming how raw nodes are named
 /// @param settings lines of configuration for each peer
 /// @param erlFlags prepares a host for its real node, and returns that node's flags
@@ -24,15 +25,15 @@ public record Plan(
 
     /// Full names of raw nodes.
     public enum Naming {
-        /// `r1@h3`
+        /// Names such as `r1@h3`, with the node's real host.
         OF_THEIR_HOST {
             @Override
             String name(Host host, int number) {
                 return "r" + number + "@" + host.name();
             }
         },
-        /// `r4@mesh`, on the mesh host. Hosts with several nodes share some of the names with their
-        /// neighbours.
+        /// Names such as `r4@mesh`, with the mesh's shared virtual host name. The numbers of
+        /// neighbouring hosts overlap, so several nodes compete for a name.
         CONTENDED {
             @Override
             String name(Host host, int number) {
@@ -40,7 +41,7 @@ public record Plan(
                 return "r" + (first + number) + "@mesh";
             }
         },
-        /// `r1h3@mesh`, on the mesh host, each name on one host only.
+        /// Unique names such as `r1h3@mesh`, with the mesh's shared virtual host name.
         OF_THE_MESH {
             @Override
             String name(Host host, int number) {
@@ -51,12 +52,12 @@ public record Plan(
         abstract String name(Host host, int number);
     }
 
-    /// Copies.
+    /// Makes an immutable copy of the settings.
     public Plan {
         settings = List.copyOf(settings);
     }
 
-    /// Real nodes without the client.
+    /// Creates a plan whose real nodes do not use epmesh's Erlang client.
     public Plan(int raw, int erlang, Naming naming, List<String> settings) {
         this(raw, erlang, naming, settings, _ -> SHORT_TICKS);
     }

@@ -24,9 +24,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// A node as EPMD, and anybody who asks for its name, sees it, but without a virtual machine: a
-/// port that answers the distribution handshake up to the challenge, and a registration that is
-/// renewed when the peer ends it. One thread starts and ends it.
+/// Simulates an Erlang node without a VM. It listens on a port, answers the distribution handshake
+/// up to the challenge, and keeps an EPMD registration, which it renews if the peer closes it. One
+/// thread starts and kills it.
 final class RawNode {
     private static final Duration RETRY = Duration.ofMillis(500);
     private static final int HANDSHAKE_MILLIS = 5_000;
@@ -51,7 +51,7 @@ final class RawNode {
         return fullName;
     }
 
-    /// Starts a life at a port.
+    /// Starts a new incarnation of the node on a port.
     void start(int port) {
         life = new Life(port);
     }
@@ -60,13 +60,13 @@ final class RawNode {
         return life != null;
     }
 
-    /// The port of its current life, 0 if it has none.
+    /// The node's current port, or 0 if the node is not running.
     int port() {
         Life now = life;
         return now == null ? 0 : now.port;
     }
 
-    /// Ends its life as a kill does: all its sockets are closed.
+    /// Simulates a kill by closing the listener and the registration.
     void kill() throws IOException {
         Life last = life;
         if (last != null) {
@@ -75,21 +75,21 @@ final class RawNode {
         }
     }
 
-    /// Waits until ended lives record nothing more in the history.
+    /// Waits until the killed incarnations have finished writing to the history.
     void awaitEnd() throws InterruptedException {
         for (Thread keeper : keepers) {
             keeper.join();
         }
     }
 
-    /// One life: a listener, and a thread that keeps it registered.
+    /// One incarnation of the node: a listener, and a thread that keeps it registered.
     private final class Life {
         private final int port;
         private final long start = history.now();
         private final ServerSocket listener;
         private final CompletableFuture<Long> creation = new CompletableFuture<>();
         private final Thread keeper;
-        private long endedAt; // written before ended
+        private long endedAt; // published by the volatile write to `ended`
         private volatile boolean ended;
         private volatile @Nullable Socket registration;
 
@@ -151,7 +151,8 @@ final class RawNode {
                     Map.of("node", fullName(), "port", "" + port, "creation", given));
         }
 
-        /// Holds the registration until the peer or this life ends it.
+        /// Blocks until the peer closes the registration or the node is killed, and records how
+        /// long the registration was held.
         private void hold(Socket held, long since) {
             registration = held;
             String end = "by the peer";
@@ -203,7 +204,8 @@ final class RawNode {
                 out.write(full);
                 in.read();
             } catch (IOException | TimeoutException gone) {
-                // the asker has seen enough, or we have no creation yet: it asks again
+                // The client has disconnected, or this node has no creation number yet, in which
+                // case the client retries.
             } catch (InterruptedException | ExecutionException e) {
                 throw new AssertionError(e);
             }

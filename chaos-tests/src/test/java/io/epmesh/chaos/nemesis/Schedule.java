@@ -65,11 +65,13 @@ public final class Schedule {
                     fault.kind().group() == Fault.Group.STANDSTILL
                             || fault.kind() == Fault.Kind.DISK_FULL);
         }
-        // A journal may be lost only while other peers have what it said.
+        // A peer may lose its journal only if other peers have received its writes, which a network
+        // fault could prevent.
         if (faults.stream().anyMatch(fault -> fault.kind().losesJournal())) {
             faults.removeIf(fault -> fault.kind().group() == Fault.Group.NETWORK);
         }
-        // In a small mesh, the second host of a clone is also the first one of the surroundings.
+        // With fewer than six hosts, fault() would pick the source of the clone for the disk or
+        // clock fault too.
         if (hosts < 6 && faults.stream().anyMatch(fault -> fault.kind() == Fault.Kind.CLONE)) {
             faults.removeIf(fault -> fault.kind().group() == Fault.Group.SURROUNDINGS);
         }
@@ -77,8 +79,9 @@ public final class Schedule {
         return new Cycle(++number, List.copyOf(faults), hold, calm);
     }
 
-    /// Process faults take hosts from the front of `order`, standstills from its end, and
-    /// surroundings from between, so that no host is hit by two of them.
+    /// Draws one fault. Process faults take their hosts from the front of `order`, pauses and
+    /// freezes from its end, and disk and clock faults from the middle, so that no host gets two of
+    /// these.
     private Fault fault(Fault.Kind kind, List<Integer> order, Duration hold) {
         int most = Math.max(1, hosts / 3);
         int count = random.nextInt(1, most + 1);

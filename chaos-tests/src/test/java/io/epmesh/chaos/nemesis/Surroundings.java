@@ -9,8 +9,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Faults around a peer: its disk is full, or its clock is stepped. Records `full` (`host`) and
-/// `stepped` (`host`, `seconds`), from before their start to after their end. Used by one thread.
+/// Injects faults into a peer's environment: a full disk or a stepped clock. They are recorded in
+/// the history as `full` (field `host`) and `stepped` (`host`, `seconds`), with intervals that
+/// enclose the real fault. Used by one thread.
 final class Surroundings {
     private final Cluster cluster;
     private final History history;

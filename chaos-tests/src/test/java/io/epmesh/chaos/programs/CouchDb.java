@@ -15,14 +15,14 @@ public final class CouchDb {
 
     private CouchDb() {}
 
-    /// Skips the calling test if there is none.
+    /// Skips the calling test if CouchDB has not been fetched.
     public static void assumeThere() {
         assumeTrue(
                 Files.exists(FETCHED.resolve("fetched")),
                 "CouchDB: fetched by bin/verify --long, with micromamba");
     }
 
-    /// Installs it in the workplace of a host, whose `vm.args` it reads.
+    /// Installs CouchDB in a host's directory, from which it reads `vm.args`.
     public static void install(Host host) throws IOException {
         Files.writeString(
                 host.directory().resolve("local.ini"),

@@ -17,12 +17,12 @@ public final class Ejabberd {
 
     private Ejabberd() {}
 
-    /// Skips the calling test if there is none.
+    /// Skips the calling test if ejabberd has not been fetched.
     public static void assumeThere() {
         assumeTrue(Files.isDirectory(UNPACKED), "ejabberd: fetched by bin/verify --long");
     }
 
-    /// Installs it in the workplace of a host, whose `ejabberdctl.cfg` it reads.
+    /// Installs ejabberd in a host's directory, from which it reads `ejabberdctl.cfg`.
     public static void install(Host host) throws IOException {
         Path home = host.directory();
         Files.createDirectories(home.resolve("logs"));

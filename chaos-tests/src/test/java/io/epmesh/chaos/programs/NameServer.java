@@ -13,10 +13,10 @@ import java.util.List;
 
 /// A dnsmasq on the first host, which all hosts ask. It ends with its host.
 public final class NameServer {
-    /// Has an SRV record for each host, with its [#port].
+    /// A DNS name with an SRV record for each host, pointing to that host's [#port].
     public static final String SERVICE = "_epmesh._tcp.fleet.test";
 
-    /// Has the address of the first host, until [#point].
+    /// A DNS name that resolves to the first host, until [#point] changes it.
     public static final String SEED = "seed.fleet.test";
 
     private final Host host;
@@ -55,7 +55,8 @@ public final class NameServer {
         Files.writeString(etc.resolve("resolv.conf"), text);
     }
 
-    /// Differs from host to host, as under a scheduler.
+    /// The port in a host's SRV record. Each host has a different one, as if a container scheduler
+    /// had assigned it.
     public static int port(Host host) {
         return 20_000 + Integer.parseInt(host.name().substring(1));
     }
@@ -65,7 +66,7 @@ public final class NameServer {
         host.signal("HUP", process);
     }
 
-    /// The queries that it has received.
+    /// The number of queries that dnsmasq has received.
     public long queries() throws IOException {
         return Files.readAllLines(log()).stream().filter(it -> it.contains("query[")).count();
     }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Assumptions;
 public final class PgBouncer {
     private final Host host;
 
-    /// Starts it. Skips the calling test if there is no PgBouncer.
+    /// Starts PgBouncer, or skips the calling test if it is not installed.
     public PgBouncer(Host host) throws IOException {
         this.host = host;
         Path users =

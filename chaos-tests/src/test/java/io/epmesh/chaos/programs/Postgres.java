@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Assumptions;
 public final class Postgres {
     public static final String PASSWORD = "s3cret & 'more'";
 
-    /// PostgreSQL and PgBouncer refuse to run as root, so root gets another number.
+    /// A command prefix that maps root to another user id, because PostgreSQL and PgBouncer refuse
+    /// to run as root.
     static final List<String> NOT_AS_ROOT =
             List.of("unshare", "--map-user=65534", "--map-group=65534");
 
@@ -85,7 +86,7 @@ public final class Postgres {
                 .toList();
     }
 
-    /// The same through a JDBC URL, such as that of a pooler.
+    /// Runs a statement through a JDBC URL, such as a connection pooler's, and returns its rows.
     public List<String> sql(String url, String statement) {
         return run("psql", "-XAt", "-c", statement, url.substring("jdbc:".length()))
                 .lines()
@@ -112,7 +113,7 @@ public final class Postgres {
         return certificate;
     }
 
-    /// The statements that it has run.
+    /// The number of statements that the server has executed.
     public long statements() throws IOException {
         return Files.readAllLines(data.resolve("log")).stream()
                 .filter(it -> it.matches(".*LOG: +(execute|statement).*"))

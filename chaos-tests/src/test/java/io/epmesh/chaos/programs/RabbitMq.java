@@ -42,8 +42,8 @@ public record RabbitMq(Host host, Process process) {
         return home;
     }
 
-    /// Installs its programs in the workplace of a host, where they read `rabbitmq.conf` and
-    /// `rabbitmq-env.conf`. They are for the node named there, or otherwise for `rabbit@HOST`.
+    /// Installs RabbitMQ's commands in a host's directory, from which they read `rabbitmq.conf` and
+    /// `rabbitmq-env.conf`. They address the node configured there, by default `rabbit@HOST`.
     public static void install(Host host) throws IOException {
         install(host, UNPACKED, "");
     }
@@ -86,14 +86,13 @@ public record RabbitMq(Host host, Process process) {
         assumeTrue(Files.isDirectory(UNPACKED), "RabbitMQ: fetched by bin/verify --long");
     }
 
-    /// Its node's full name.
     public String fullName() {
         return "rabbit@" + host.name();
     }
 
-    /// Waits until it has started.
+    /// Waits until the broker has started.
     public void awaitStart() {
-        // This fails at once while the node is not registered.
+        // Retry, because `await_startup` fails at once while the node is not registered.
         eventually().untilAsserted(() -> ctl("await_startup", "--timeout", "" + HANG.toSeconds()));
     }
 

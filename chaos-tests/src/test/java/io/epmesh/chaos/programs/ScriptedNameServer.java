@@ -17,10 +17,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 
-/// A name server with the faults that dnsmasq cannot show. It records each question.
+/// A fake name server that can fail in ways that dnsmasq cannot. It records each query.
 ///
-/// It knows the hosts `www…` and `db` in `corp.test`, and a reverse name for each address but those
-/// that end in 0.
+/// It resolves `db.corp.test` and the names in `corp.test` that start with `www`. It has a reverse
+/// name for every address except those that end in 0.
 public final class ScriptedNameServer implements AutoCloseable {
     private static final Duration SLOW = Duration.ofSeconds(1);
 
@@ -57,7 +57,7 @@ public final class ScriptedNameServer implements AutoCloseable {
         Thread.ofPlatform().name("name-server").daemon().start(this::serve);
     }
 
-    /// Its line in `resolv.conf`.
+    /// The `resolv.conf` line that selects this server.
     public String line() {
         return "nameserver " + socket.getLocalAddress().getHostAddress() + "\n";
     }
@@ -67,7 +67,7 @@ public final class ScriptedNameServer implements AutoCloseable {
         questions.clear();
     }
 
-    /// The questions since [#behave], as `name/type`.
+    /// The queries received since the last call of [#behave], as `name/type`.
     public List<String> questions() {
         return List.copyOf(questions);
     }
@@ -94,7 +94,7 @@ public final class ScriptedNameServer implements AutoCloseable {
         try {
             socket.send(packet);
         } catch (IOException lost) {
-            // as on any network
+            // To the client this looks like ordinary UDP packet loss.
         }
     }
 

@@ -17,17 +17,17 @@ record Axis(Kind kind, double low, double high) {
         1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1_200, 1_800, 3_600, 7_200, 14_400, 43_200, 86_400
     };
 
-    /// How values are spread.
+    /// The scale of an axis.
     enum Kind {
-        /// Seconds, evenly.
+        /// A linear scale of seconds.
         TIME,
-        /// Numbers, evenly.
+        /// A linear scale of plain numbers.
         EVEN,
-        /// Powers of ten, evenly.
+        /// A base-10 logarithmic scale.
         LOGARITHMIC
     }
 
-    /// Seconds from 0.
+    /// A time axis from 0 to `seconds`.
     static Axis time(double seconds) {
         return new Axis(Kind.TIME, 0, Math.max(1, seconds));
     }

@@ -3,24 +3,23 @@ package io.epmesh.chaos.report;
 import io.epmesh.chaos.history.Operation;
 import java.util.List;
 
-/// A time that the plots and the timeline shade.
+/// A time interval that is shaded in the plots and the timeline.
 ///
-/// @param kind what it is
+/// @param kind why the interval is shaded
 /// @param name the kind of fault, as on the command line; empty for other bands
 /// @param label the details, for a tooltip
-/// @param from microseconds since the start of the run
-/// @param to the same for its end
+/// @param from the start, in microseconds since the start of the run
+/// @param to the end, in the same unit
 record Band(Kind kind, String name, String label, long from, long to) {
-    /// Why a time is shaded.
+    /// Why an interval is shaded.
     enum Kind {
-        /// Something is broken.
+        /// A fault is active.
         FAULT,
-        /// All is healed, but the peers are not equal yet.
+        /// The faults are healed, but the peers have not converged yet.
         HEALED
     }
 
-    /// All bands of a run: each `fault` from its start to the heal, and each `converge` from there
-    /// to equal dumps.
+    /// The bands of a run: one for each fault, and one from each heal until the peers converged.
     static List<Band> of(List<Operation> history) {
         return history.stream()
                 .filter(op -> op.function().equals("fault") || op.function().equals("converge"))

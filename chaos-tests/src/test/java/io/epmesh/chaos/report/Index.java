@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The page that links to everything of a run.
+/// A run's `index.html`, which shows the results and links to the other files.
 ///
-/// @param report what it shows
-/// @param directory where the other files are
+/// @param report the results to show
+/// @param directory the directory with the other files
 record Index(Report report, Path directory) {
     private static final Map<String, String> PLOTS =
             new TreeMap<>(

@@ -12,10 +12,10 @@ import java.util.Set;
 ///
 /// Points that look the same are drawn once, so that the file of a long run stays small.
 final class Plot {
-    /// From the left edge to the start of the run.
+    /// The left margin before the time axis, in pixels.
     static final int LEFT = 80;
 
-    /// From the start of the run to its end.
+    /// The length of the time axis, in pixels.
     static final int ACROSS = 860;
 
     private static final int WIDTH = LEFT + ACROSS + 160;
@@ -63,7 +63,7 @@ final class Plot {
         panels.add(new Panel(name, axis, List.copyOf(series)));
     }
 
-    /// The distance of a moment of the run from the left edge.
+    /// Converts seconds since the start of the run to an x coordinate in pixels.
     double x(double seconds) {
         return LEFT + ACROSS * time.at(seconds);
     }

@@ -16,8 +16,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// The plots of a run, each as SVG: what its clients requested, how long that took and how often it
-/// happened, and how the peers became equal again.
+/// The SVG plots of a run: request latencies, request rates, and convergence after faults.
 final class Plots {
     private static final int WINDOWS = 120;
     private static final long SECOND = 1_000_000;
@@ -27,7 +26,7 @@ final class Plots {
     private final List<Operation> history;
     private final long end;
 
-    /// @param functions that clients request, [Report#REQUESTS]
+    /// @param functions the operation types that count as client requests; see [Report#REQUESTS]
     Plots(List<Operation> history, Set<String> functions) {
         this.history = history;
         this.bands = Band.of(history);
@@ -113,7 +112,8 @@ final class Plots {
         return plot.svg();
     }
 
-    /// How long after each heal the peers were equal, and how many peers were considered gone.
+    /// Plots how long the peers took to converge after each heal, how many were considered dead,
+    /// and how many acknowledged writes the watchers had not seen yet.
     String convergence() {
         Plot plot = new Plot("Convergence", end, bands);
         Series equal = new Series("converged", "ok", Series.Kind.POINTS);

@@ -36,7 +36,7 @@ public record Report(Map<String, String> about, List<Operation> history, List<Re
                     "first-call",
                     "ended-call");
 
-    /// Copies.
+    /// Makes immutable copies of the collections.
     public Report {
         about = Collections.unmodifiableMap(new LinkedHashMap<>(about));
         history = List.copyOf(history);
@@ -77,9 +77,7 @@ public record Report(Map<String, String> about, List<Operation> history, List<Re
         Files.writeString(directory.resolve("index.html"), new Index(this, directory).html());
     }
 
-    /// All figures, for a terminal.
-    ///
-    /// @return lines
+    /// Returns the results as plain text for a terminal.
     public String text() {
         return new Results(this).text();
     }

@@ -8,11 +8,11 @@ final class Series {
 
     /// How the points are drawn.
     enum Kind {
-        /// Each by itself.
+        /// As separate dots.
         POINTS,
-        /// With a line to the next one; NaN breaks the line.
+        /// As a line through the points. NaN breaks the line.
         LINE,
-        /// With a level line up to the time of the next one.
+        /// As a step function: each value holds until the next point.
         STEPS
     }
 
@@ -23,7 +23,7 @@ final class Series {
     private double[] values = new double[FIRST];
     private int size;
 
-    /// @param colour one that [Plot] has
+    /// @param colour a CSS class from the style sheet of [Plot]
     Series(String name, String colour, Kind kind) {
         this.name = name;
         this.colour = colour;

@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// A table of many runs, one line each, from their `results.json`.
+/// A table with one row for each run, built from the runs' `results.json` files.
 ///
-/// @param runs fields of each, by their paths in the file (`about/seed`)
+/// @param runs the values of each run, keyed by their path in the file, such as `about/seed`
 public record Summary(List<Map<String, String>> runs) {
     private static final String REPORT = "report";
 
@@ -28,16 +28,15 @@ public record Summary(List<Map<String, String>> runs) {
                     "convergence/the same where peers were started",
                             "convergence/converged after, with restarted peers");
 
-    /// Copies.
+    /// Makes an immutable copy of the list.
     public Summary {
         runs = List.copyOf(runs);
     }
 
-    /// Finds all runs in a folder and its subfolders.
+    /// Reads all runs in a directory tree, sorted by workload and start time.
     ///
-    /// @param results has `WORKLOAD/SEED-TIME/results.json`
-    /// @return by workload and time
-    /// @throws IOException if one cannot be read
+    /// @param results contains `WORKLOAD/SEED-TIME/results.json`
+    /// @throws IOException if a file cannot be read
     public static Summary of(Path results) throws IOException {
         List<Path> files;
         try (var below = Files.walk(results)) {
@@ -83,9 +82,7 @@ public record Summary(List<Map<String, String>> runs) {
         return Page.html("Runs under faults", body.add("</table>").toString());
     }
 
-    /// The table.
-    ///
-    /// @return lines of Markdown
+    /// Returns the table as Markdown.
     public String text() {
         StringBuilder text = new StringBuilder();
         text.append("| workload | seed | hosts | time | revision | verdict | requests answered |");
@@ -134,7 +131,8 @@ public record Summary(List<Map<String, String>> runs) {
                 .sum();
     }
 
-    /// The longest heal without and with started peers, as `4.4 ms; peers started: 24.9 ms`.
+    /// The longest convergence times without and with restarted peers, as `4.4 ms; peers started:
+    /// 24.9 ms`.
     private static String worst(Map<String, String> run) {
         return most(text(run, "convergence/converged after"))
                 + "; peers started: "
@@ -145,7 +143,8 @@ public record Summary(List<Map<String, String>> runs) {
         return times.equals("unknown") ? "–" : times.replaceFirst(".*max (\\S+ m?s) .*", "$1");
     }
 
-    /// All texts and numbers of a file; figures of checkers by the checker's name.
+    /// Flattens the strings and integers of a `results.json` into a map. A checker's figures get
+    /// keys of the form `CHECKER/FIGURE`.
     private static Map<String, String> fields(Path file) throws IOException {
         Map<String, String> fields = new TreeMap<>();
         List<String> path = new ArrayList<>();

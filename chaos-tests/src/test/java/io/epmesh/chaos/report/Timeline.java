@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param from microseconds since the start of the run
 /// @param marked an operation that is highlighted, at the anchor `#violation`
 record Timeline(List<Operation> history, long from, @Nullable Operation marked) {
-    /// Most operations that it has.
+    /// The maximum number of operations on one page.
     static final int MOST = 10_000;
 
     private static final int MOST_COLUMNS = 48;

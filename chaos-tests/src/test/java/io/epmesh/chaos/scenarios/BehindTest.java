@@ -11,8 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/// A peer that was new, restarted or cut off acknowledged removals and imports without a warning,
-/// and the other peers' mappings then won.
+/// A peer that is new, restarted or partitioned may lack mappings. It must not acknowledge removals
+/// and imports without a warning, because the other peers' mappings may override them later.
 final class BehindTest {
     @Test
     void peerThatMayBeBehind_catchesUpOrWarns() throws Exception {

@@ -57,7 +57,8 @@ final class ChangingNetworkTest {
         }
     }
 
-    /// JGroups keeps its first list of the host's addresses, and refused to bind to a later one.
+    /// JGroups caches its first list of the host's addresses, and by itself refuses to bind to an
+    /// address that is added later.
     @Test
     void stack_hostGetsAnotherAddress_joinsFromThere() throws Exception {
         try (Hosts hosts = Hosts.start(2)) {
@@ -100,7 +101,8 @@ final class ChangingNetworkTest {
         }
     }
 
-    /// A peer with a fixed address leaves the same files as version 0.3.0.
+    /// The first start, with a fixed address, leaves the same data files as version 0.3.0. So this
+    /// also covers an upgrade from that version.
     @Test
     void interface_peerHasWorkedAtAnotherOfItsAddresses_keepsThatOne() throws Exception {
         try (Hosts hosts = Hosts.start(2)) {

@@ -68,12 +68,12 @@ final class Claimant implements AutoCloseable {
         return text.toString();
     }
 
-    /// Whether it got the name.
+    /// Whether the registration was accepted.
     boolean granted() {
         return granted;
     }
 
-    /// Drops all packets of its connection, in both directions, from now on.
+    /// From now on, drops all packets of the registration's connection, in both directions.
     void dropPackets(Host host) throws IOException {
         int own =
                 TcpSocket.of(process.pid()).stream()
@@ -86,12 +86,12 @@ final class Claimant implements AutoCloseable {
                 .orFail();
     }
 
-    /// Sends it a signal.
+    /// Sends a signal to the registering process.
     void signal(String name) {
         Commands.run("kill", "-" + name, "" + process.pid()).orFail();
     }
 
-    /// Sends it SIGKILL and waits for its end.
+    /// Sends the registering process SIGKILL, and waits for it to exit.
     void kill() {
         awaitExit(process.destroyForcibly());
     }

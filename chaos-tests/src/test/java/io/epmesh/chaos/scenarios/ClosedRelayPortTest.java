@@ -9,7 +9,7 @@ import io.epmesh.chaos.hosts.Hosts;
 import io.epmesh.chaos.hosts.Peer;
 import org.junit.jupiter.api.Test;
 
-/// A firewall lets gossip through, but not the relay. `doctor` once found nothing wrong.
+/// `doctor` must report a firewall that lets gossip through but blocks the relay port.
 final class ClosedRelayPortTest {
     @Test
     void doctor_relayPortOfAnotherHostIsClosed_namesItFirst() throws Exception {

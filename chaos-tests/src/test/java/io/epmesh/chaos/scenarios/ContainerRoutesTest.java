@@ -22,9 +22,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Which way a connection takes. The peers of h1 and h2 have a relay, and other hosts reach only
-/// their ports; those of h3 and h4 have none. Each has a container at 172.17.0.2, and h1 a second
-/// one. All four hosts are also in the private network 10.101.0.0/24.
+/// Tests the routes of connections to and from containers. The peers of h1 and h2 have a relay, and
+/// a firewall leaves only the peers' ports open. The peers of h3 and h4 have no relay. Each host
+/// has a container at 172.17.0.2, and h1 has a second container. All four hosts are also in the
+/// private network 10.101.0.0/24.
 final class ContainerRoutesTest {
     private static final int PORT = 9100;
     private static final int PUBLISHED = 9200;
@@ -251,7 +252,8 @@ final class ContainerRoutesTest {
         awaitCluster(near, "[app@bbb]");
     }
 
-    /// The restarted peer lists neither node, but has evidence only of the one that has ended.
+    /// The restarted peer lists neither the paused node nor the killed node. It can prove only the
+    /// killed node dead, so only that node's connection may be closed.
     @Test
     void container_pausedWhileItsPeerRestarts_staysConnected() throws Exception {
         String[] ticks = {"-kernel", "net_ticktime", Ticks.NEVER};

@@ -83,13 +83,14 @@ final class ContainerTest {
                     eventually()
                             .untilAsserted(() -> checkAddress(each, "c@h2", "10.213.77.2", "live"));
                 }
-                // Hosts that may register may also ask, and so may hosts with a peer; nobody else.
+                // Lookups are allowed from hosts in `register-allow` and from hosts with a peer.
                 assertThat(container.epmdOf("10.213.77.1").lookup("c@h2")).hasValue(PORT);
                 assertThat(h3.epmdOf("10.213.77.1").lookup("c")).hasValue(PORT);
 
-                // Its socket is in another namespace, so only its own answer proves it. On a busy
-                // machine that may take longer than the start waits.
-                // A second time too, because the peer saves the node again when it registers again.
+                // The node's socket is in another namespace, so the restarted peer can verify the
+                // node only by a handshake. On a busy machine that may finish after the peer's
+                // startup. The second restart tests the record that the peer saves when the node
+                // registers again.
                 for (int start = 1; start <= 2; start++) {
                     SavedNodes.awaitFullName(h1, node);
                     peer.kill();
@@ -110,7 +111,8 @@ final class ContainerTest {
         }
     }
 
-    /// Like a node that never registers again: this one would, but is kept from it.
+    /// A firewall rule keeps the node from registering again, to simulate the kinds of nodes that
+    /// never do.
     @Test
     void node_thatIsSilentAtThePeersStart_isAdoptedOnceItAnswers() throws Exception {
         try (Hosts hosts = Hosts.start(2)) {
@@ -123,7 +125,8 @@ final class ContainerTest {
                 SavedNodes.awaitFullName(h1, node);
                 container.signal("STOP", node.process());
                 refuseEpmd("-I", container, h1);
-                // A second time too, because the peer remembers which nodes it still asks.
+                // Restart twice, because the peer must also persist the nodes that it has not
+                // verified yet.
                 for (int start = 1; start <= 2; start++) {
                     peer.kill();
                     peer.restart();
@@ -145,7 +148,8 @@ final class ContainerTest {
         }
     }
 
-    /// Such a node got a new age at each restart, and a namesake could take its name.
+    /// A node with an allow list rejects the peer's probe. Across restarts of the peer it must
+    /// still keep its registration time, and no other node may take its name.
     @Test
     void node_withAnAllowList_keepsItsAge_andItsNameWhilePaused() throws Exception {
         try (Hosts hosts = Hosts.start(2)) {
@@ -178,8 +182,9 @@ final class ContainerTest {
         }
     }
 
-    /// The relay once dialled the published port, and refused TLS because the process there had not
-    /// registered it. A container must not gain TLS to a port of its host either.
+    /// The relay must dial the container, not the same port on the host, where Docker would publish
+    /// it. The process at the host's port has not registered that port, so TLS to it would be
+    /// refused. Allowing it instead would give a container TLS access to any port of its host.
     @Test
     void tls_toAContainerWithAPublishedPort_reachesTheContainer() throws Exception {
         byte[] hello = {22, 3, 1, 0, 2, 1, 0};
@@ -222,7 +227,8 @@ final class ContainerTest {
                 .orFail();
     }
 
-    /// The peer writes nothing to an ordinary node, but tells one with the client of each change.
+    /// Covers both an idle and a busy connection: the peer sends nothing to an ordinary node, but
+    /// pushes every change to a node that uses the Erlang client.
     @Test
     @Timed
     void node_ofAContainerThatVanishes_isWithdrawnWithinHalfAMinute() throws Exception {

@@ -28,12 +28,12 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Cuts between unmodified nodes on three hosts, which accept only gossip and cables from each
-/// other, under TLS. The nodes listen on loopback only. One command gives each order, usually on a
-/// fourth host, whose peer has no relay.
+/// Tests cuts between unmodified nodes on three hosts. The hosts accept only gossip and relay
+/// traffic from each other, over TLS, and the nodes listen only on loopback. Each cut is made with
+/// a single command, usually on a fourth host whose peer has no relay.
 ///
-/// `n1` to `n5` notice that another one is silent; see [Ticks]. `p1` and `p2`, on h1 and h2, never
-/// tick or give up, and are hidden, so that only the test connects them.
+/// The nodes `n1` to `n5` drop a silent connection; see [Ticks]. `p1` and `p2`, on h1 and h2, never
+/// tick or time out. They are hidden, so that only the test connects them.
 final class CutsTest {
 
     /// Long enough for a message to get through a cable that is not cut.
@@ -261,7 +261,8 @@ final class CutsTest {
         p1.send(p2, "late");
         long start = System.nanoTime();
 
-        // It replaces the first rule. It may have ended before any test could see it.
+        // This rule replaces the first one. Do not wait for it to appear, because it may expire
+        // before the test can see it.
         elsewhere.epmesh("cut", "p1@mesh", "p2@mesh", "--for", "3s").orFailUnlessLate();
 
         promised(Duration.ofSeconds(15))
@@ -273,7 +274,8 @@ final class CutsTest {
         }
     }
 
-    /// A node keeps trying to send, over any connection that it can get.
+    /// While the peers restart, p1 keeps sending, so any brief gap in the cut would let a message
+    /// through.
     @Test
     void cut_survivesItsPeers() throws Exception {
         elsewhere.epmesh("cut", "p1@mesh", "p2@mesh", "--for", "ever");
@@ -377,7 +379,7 @@ final class CutsTest {
         checkSeeEachOther(NODES.subList(2, 5));
     }
 
-    /// Each sees all others, and nobody else.
+    /// Asserts that these nodes are all connected to each other, and to no other visible node.
     private static void checkSeeEachOther(List<ErlangNode> nodes) throws Exception {
         String all = nodes.stream().map(ErlangNode::fullName).toList().toString();
         for (ErlangNode node : nodes) {
@@ -387,7 +389,7 @@ final class CutsTest {
         }
     }
 
-    /// The cable from p1 to p2, as the relay of a host reports it.
+    /// Asserts the state and effect that a host's relay reports for the cable from p1 to p2.
     private static void checkCable(Host host, String state, String effect) {
         assertThat(cables(host))
                 .as("cables of %s", host)

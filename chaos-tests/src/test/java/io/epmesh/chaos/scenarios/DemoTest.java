@@ -18,10 +18,12 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `bin/epmesh demo` as a user without rights, whose variables lead to the host's epmd.
+/// Runs `bin/epmesh demo` as an unprivileged user. That user's environment variables point to the
+/// host's real epmd, which the demo must leave alone.
 @SuppressWarnings("NullAway.Init") // the fields are set before all tests
 final class DemoTest {
-    /// The tests share h1, because the demo leaves nothing there. One changes the loopback of h2.
+    /// The tests share h1, because the demo leaves nothing behind. h2 is for the test that changes
+    /// the loopback interface.
     private static Hosts hosts;
 
     private static Host host;
@@ -40,7 +42,8 @@ final class DemoTest {
         }
     }
 
-    /// The machine has the name of a host of the tour, as the tutorial's machines do.
+    /// The machine is named `h2`, as in the tutorial. That is also the name of one of the demo's
+    /// simulated hosts, and must not confuse the demo.
     @Test
     void once_withErlangNextToAnEpmd_showsTheTourAndLeavesNothing(@TempDir Path directory)
             throws IOException {
@@ -55,7 +58,8 @@ final class DemoTest {
         checkNothingLeft(directory);
     }
 
-    /// `packaging/test/busybox` runs that command, and then the demo.
+    /// `packaging/test/busybox` checks that the printed command works, by running it before the
+    /// demo.
     @Test
     void once_oneLoopbackAddress_printsACommandThatAddsAllFive(@TempDir Path directory)
             throws IOException {
@@ -146,7 +150,8 @@ final class DemoTest {
         checkNothingLeft(directory);
     }
 
-    /// The user may not be able to read the source tree, so it gets a copy of the program.
+    /// Prepares the demo to run as `nobody`. That user may be unable to read the source tree, and
+    /// so gets a copy of the program.
     private static ProcessBuilder demo(Host host, Path directory, String setup, String options) {
         String script =
                 """
@@ -168,7 +173,8 @@ final class DemoTest {
                 .directory(directory.toFile());
     }
 
-    /// Every process of the demo has inherited its `TMPDIR`.
+    /// Asserts that the demo left no files or processes. Its processes are recognized by the
+    /// `TMPDIR` that they inherited.
     private static void checkNothingLeft(Path directory) {
         String find = "grep -lsF \"TMPDIR=$0/tmp\" /proc/[0-9]*/environ";
         assertThat(Commands.run("sh", "-c", find, directory.toString()).out()).isEmpty();

@@ -56,7 +56,8 @@ final class DiscoveryTest {
             peers.add(Peer.joining(hosts.host(2), hosts.host(1)));
             peers.add(Peer.joining(hosts.host(3), hosts.host(1)));
             hosts.all().forEach(host -> awaitUp(host, 3));
-            // Its file is written within seconds, and on shutdown.
+            // A peer saves the addresses of the others within seconds, and on a clean shutdown.
+            // Wait for that before killing the peers.
             eventually()
                     .untilAsserted(() ->
                             assertThat(

@@ -59,7 +59,7 @@ final class DoctorAdviceTest {
         }
     }
 
-    /// A calling node would wait for it too.
+    /// A connecting Erlang node would wait four seconds too, so `doctor` must not report a problem.
     @Test
     @Tag("timing")
     void nodeThatAnswersAfterFourSeconds_isNotWrong() throws Exception {

@@ -19,7 +19,7 @@ import java.util.Locale;
 record DropInNode(Kind kind, Host host, Process process, Path output) {
     private static final String READY = "=> ";
 
-    /// The rows of the table, in the order in which they start.
+    /// The kinds of nodes that [DropInTest] covers, in the order in which they start.
     enum Kind {
         C_ONCE,
         C_LOOP,
@@ -29,10 +29,10 @@ record DropInNode(Kind kind, Host host, Process process, Path output) {
         ALLOW_LIST,
         /// A plain node that is called by `erl_call`.
         ERL_CALL,
-        /// With a certificate that no peer has issued.
+        /// A TLS node with a certificate that no peer has issued.
         OWN_TLS,
         MESH_TLS,
-        /// With TLS too. It loads `crypto` only after it has registered.
+        /// A TLS release in embedded mode, which loads `crypto` only after it has registered.
         EMBEDDED_RELEASE;
 
         String nodeName() {
@@ -72,7 +72,8 @@ record DropInNode(Kind kind, Host host, Process process, Path output) {
                     case HIDDEN -> erl(kind, host, name, "ok", "-hidden");
                     case ALLOW_LIST ->
                             erl(kind, host, name, "net_kernel:allow([caller@" + host + "])");
-                    // The kernel waits for an absent node, which prolongs the time without crypto.
+                    // Make the boot wait for an absent node. This prolongs the time in which the
+                    // node is registered but has not loaded `crypto`.
                     case EMBEDDED_RELEASE ->
                             erl(
                                     kind,
@@ -139,12 +140,12 @@ record DropInNode(Kind kind, Host host, Process process, Path output) {
         eventually().untilAsserted(() -> assertThat(output).content().contains(READY));
     }
 
-    /// Connects to it as its users do, by its host's epmd.
+    /// Connects to this node as a user would, through the EPMD port of its host.
     Finished call() {
         return call(List.of("-sname", fullName()));
     }
 
-    /// The same at a known port, where there is no epmd.
+    /// Connects to this node at a known port, for hosts on which nothing serves the EPMD port.
     Finished callAt(int port) {
         return call(List.of("-address", host + ":" + port), "-erl_epmd_port", "" + port);
     }
@@ -155,8 +156,9 @@ record DropInNode(Kind kind, Host host, Process process, Path output) {
             command.addAll(List.of("erl_call", "-c", "chaos", "-a", "erlang node"));
             command.addAll(erlCall);
         } else {
-            // With TLS, OTP 25 may log a caller that leaves right after the handshake. So the BEAM
-            // gets a ping, which the C nodes would not answer.
+            // With TLS, OTP 25 may log an error if a caller disconnects right after the handshake,
+            // so BEAM nodes get a ping. C nodes would not answer a ping, so the other nodes only
+            // get a connection.
             String call = kind.isBeam() ? "pong =:= net_adm:ping" : "net_kernel:connect_node";
             String connect =
                     "halt(case %s(%s) of true -> 0; _ -> 1 end)".formatted(call, fullName());
@@ -166,7 +168,7 @@ record DropInNode(Kind kind, Host host, Process process, Path output) {
         return Commands.run(process(host, command));
     }
 
-    /// What it has logged, without the lines that only give the time of a report.
+    /// The node's log, without blank lines and the timestamped report headers.
     List<String> logged() throws IOException {
         return Files.readAllLines(output).stream()
                 .filter(line -> !line.isBlank() && !line.startsWith("="))

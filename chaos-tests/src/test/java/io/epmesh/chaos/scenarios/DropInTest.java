@@ -28,17 +28,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// No node notices the peer: each kind of node, through all that can happen to its peer, lives, is
-/// reached, and logs what it logs with epmd. Each column has its own host, and all run at once.
+/// Tests that a peer is a drop-in replacement for epmd. Whatever happens to the peer, every kind of
+/// node must stay alive and reachable, and log the same as with epmd.
+///
+/// The tests form a table with a row for each kind of node, and a column for each thing that
+/// happens to the peer. Each column has its own host, and all columns run at once.
 @Timed
 final class DropInTest {
     private static final Map<Column, Peer> PEERS = new EnumMap<>(Column.class);
     private static final Map<Cell, DropInNode> NODES = new HashMap<>();
     private static final Map<Kind, List<String>> LOGGED_WITH_EPMD = new EnumMap<>(Kind.class);
 
-    /// The manual says that a release may log errors if its boot takes more than a second. These
-    /// are the lines of each column's release up to the first question, which only the timing run
-    /// counts.
+    /// The extra lines that each embedded release logged until the peer had probed it for its name.
+    /// The manual allows such errors if the boot takes more than a second, so they fail the test
+    /// only in the timing run on an idle machine.
     private static final Map<Cell, List<String>> LOGGED_WHILE_BOOTING = new HashMap<>();
 
     @SuppressWarnings("NullAway.Init") // set before all tests
@@ -49,7 +52,7 @@ final class DropInTest {
         PEER_RETURNS(2),
         TAKEOVER(3),
         PEER_STAYS_DEAD(4),
-        /// The same with `ask-nodes = false`.
+        /// Like `PEER_STAYS_DEAD`, but with `ask-nodes = false`.
         NEVER_ASKED(5);
 
         private final int host;
@@ -108,15 +111,16 @@ final class DropInTest {
         awaitCheckOfAdopted(Column.PEER_RETURNS.host(), paused);
     }
 
-    /// A paused node cannot register again. When it ends, only the peer's periodic check of all
-    /// adopted nodes can drop it.
+    /// Waits until the peer has run its periodic check of adopted nodes. The paused node cannot
+    /// register again, so only that check can remove it after it is killed.
     private static void awaitCheckOfAdopted(Host host, ErlangNode paused) {
         assertThat(entry(host, paused.fullName()).path("source").asText()).isEqualTo("adopted");
         paused.kill();
         awaitGone(host, paused);
     }
 
-    /// The verifier has no certificate for nodes. That of h1 serves the nodes of all hosts.
+    /// Starts the peers and epmds. The verifier, the peer that checks the nodes of dead peers, has
+    /// no node certificate. The TLS nodes of all hosts use the certificate of h1.
     private static void startRegistries() throws IOException {
         start(Column.REGISTERS, "host-name = h1,h2,h3,h4,h5,h7");
         start(Column.PEER_RETURNS, "");
@@ -137,7 +141,7 @@ final class DropInTest {
         return peer(column);
     }
 
-    /// One at a time, so that no node's boot is slower than on a host of its own.
+    /// Starts the nodes one at a time, so that they do not slow down each other's boot.
     private static void startNodes() throws IOException {
         for (Kind kind : Kind.values()) {
             for (Column column : Column.values()) {
@@ -156,7 +160,8 @@ final class DropInTest {
         return node;
     }
 
-    /// Waits until the peer has asked the node that started last.
+    /// Waits until the peer has probed the last node for its name. With `ask-nodes = false`, waits
+    /// only until that node is listed.
     private static void awaitAsked(Column column) {
         String expected = column == Column.NEVER_ASKED ? "assumed" : "verified";
         DropInNode last = node(Kind.EMBEDDED_RELEASE, column);
@@ -176,7 +181,8 @@ final class DropInTest {
         assertThat(host.epmesh("doctor", node).orFail().out()).contains("was not checked, since");
     }
 
-    /// A mapping takes the place of an orphan, and has no type.
+    /// Overrides an orphaned C node's registration with a mapping, which has no node type. `doctor`
+    /// and `diagnose` must still avoid probing the C node.
     private static void runChecksOnMappedOrphan() throws Exception {
         String node = node(Kind.C_ONCE, Column.PEER_STAYS_DEAD).fullName();
         verifier()
@@ -201,8 +207,8 @@ final class DropInTest {
         verifier().epmesh("remove-node", node).orFail();
     }
 
-    /// A node that ends is withdrawn, which shows that the others were verified too. The second one
-    /// ends after the first was withdrawn, so it shows a later round.
+    /// Kills the peer, and waits until the verifier has checked its orphaned nodes twice. Two extra
+    /// nodes are killed one after the other. The withdrawal of each proves one round of checks.
     private static void killPeerAndAwaitTwoVerdicts(Column column) throws Exception {
         List<ErlangNode> doomed =
                 List.of(
@@ -252,8 +258,8 @@ final class DropInTest {
 
         List<String> logged = new ArrayList<>(node.logged());
         if (kind == Kind.ALLOW_LIST && column != Column.NEVER_ASKED) {
-            // The manual lists this line, which a peer can only avoid by not asking. It asks again
-            // if the refusal comes late.
+            // The manual documents this log line, which a peer can avoid only by not probing the
+            // node. The line may repeat, because the peer probes again if the refusal arrives late.
             logged.stream()
                     .filter(it -> it.matches(".*disallowed node .*epmesh-.*"))
                     .limit(Timing.DECIDES ? 1 : Long.MAX_VALUE)

@@ -14,7 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import org.junit.jupiter.api.Test;
 
-/// A peer opens the EPMD port no wider than it was, and does not lose it in a restart.
+/// A peer that takes over the EPMD port must not expose it on more addresses than epmd did. It must
+/// also get the port back if an epmd takes it during a restart.
 final class EpmdPortTest {
     @Test
     void takeover_epmdOnLoopback_staysClosedUntilTheOperatorOpensIt() throws Exception {

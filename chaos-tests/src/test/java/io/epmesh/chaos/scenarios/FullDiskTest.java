@@ -24,8 +24,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// A peer says which of its files a full disk has left out of date, until it has written them. It
-/// once only logged that, while its nodes went on trusting a retired key.
+/// A peer must report each file that a full disk has left out of date, until the file is written. A
+/// log line alone is too easy to miss: nodes would, for example, keep trusting a retired key.
 @SuppressWarnings("NullAway.Init") // the fields are set before each test
 final class FullDiskTest {
     private static final String FULL = "No space left on device";
@@ -68,7 +68,7 @@ final class FullDiskTest {
 
         Files.move(nextKey, key, StandardCopyOption.ATOMIC_MOVE);
         hosts.write(host, "resolv.conf", "nameserver 127.0.0.2\n");
-        // A journal can still grow to the end of its last page.
+        // This write succeeds on the full disk, because the journal's last page still has room.
         assertThat(host.epmesh("add-node", "db@far", "10.213.77.9:9100").orFail().out())
                 .contains("note: the peer cannot write %s/hosts (%s)".formatted(data, FULL));
         registerMoreThanAPage();
@@ -138,7 +138,7 @@ final class FullDiskTest {
                 .isEqualTo(host.api("status").findParents("path"));
         Finished waited = host.epmesh("wait", "--timeout", "2s");
         assertThat(waited.exit()).isOne();
-        if (Timing.DECIDES) { // it knows the reason only if the peer has answered within that time
+        if (Timing.DECIDES) { // the reason needs an answer within the 2 s
             assertThat(waited.err()).contains("cannot write %s/hosts (%s)".formatted(data, FULL));
         }
     }

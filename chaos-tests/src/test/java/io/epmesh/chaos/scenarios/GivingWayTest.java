@@ -14,7 +14,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/// Peers next to nodes that use the ports from 4370 upwards.
+/// Tests peers on hosts whose nodes use the peer's default ports, from 4370 upwards.
 final class GivingWayTest {
 
     @Test

@@ -63,7 +63,8 @@ final class HeldPortTest {
             for (int cycle = 1; cycle <= CYCLES; cycle++) {
                 SavedNodes.await(host, nodes);
                 unit.killPeer();
-                // Started the usual way: it would start an epmd if that could have the port.
+                // Start the node with Erlang's default, so that it would start an epmd if the port
+                // were free.
                 ErlangNode fresh =
                         ErlangNode.launch(host, "f" + cycle, 9200 + cycle, "-start_epmd", "true");
                 eventually().untilAsserted(() -> assertThat(toEpmd(fresh)).isEqualTo(1));
@@ -87,7 +88,8 @@ final class HeldPortTest {
         }
         System.out.printf("restart with the port held, %d times: %s%n", CYCLES, outcome);
         assertThat(outcome.noneFailed()).as("%s", outcome).isTrue();
-        // What a program has accepted dies with it, and there is one look-up at a time.
+        // A kill drops the connections that the peer has already accepted. Lookups run one at a
+        // time, so each kill may cut off at most one.
         assertThat(outcome.cutOff()).isLessThanOrEqualTo(CYCLES);
 
         eventually().untilAsserted(() -> checkAllAreLive(host, nodes));

@@ -9,8 +9,8 @@ import io.epmesh.chaos.manual.RecipeRun;
 import io.epmesh.chaos.programs.ScriptedNameServer;
 import org.junit.jupiter.api.Test;
 
-/// Where host names lead for the nodes of h1, while nodes on h2 claim them and DNS fails. The
-/// system has 10.9.9.9 for `db.corp.test` and `www….corp.test`.
+/// Tests how the nodes of h1 resolve host names while nodes on h2 use those names and DNS fails.
+/// When it works, DNS returns 10.9.9.9 for `db.corp.test` and `www.corp.test`.
 final class HostNamesTest {
     @Test
     void names_areMovedNeitherByNodes_norByAnOutage() throws Exception {

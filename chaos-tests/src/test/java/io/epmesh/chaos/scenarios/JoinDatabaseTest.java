@@ -25,11 +25,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/// The database of `join` belongs to an application: others lock it, pool it and encrypt it.
+/// Tests discovery with `join = jdbc:…` in a database that is shared with an application, and so
+/// has locks, a connection pooler and TLS.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // set before the tests
 final class JoinDatabaseTest {
-    /// An aborted transaction does not count: it runs nothing and holds no lock.
+    /// Lists the peer's busy database sessions. An aborted transaction does not count, because it
+    /// runs nothing and holds no lock.
     private static final String BUSY =
             """
             SELECT state FROM pg_stat_activity
@@ -120,8 +122,8 @@ final class JoinDatabaseTest {
         awaitLog(peer, "h1/postgres: works again", "h1:6432/postgres: works again");
     }
 
-    /// The peer stands still, so only the database can end first a statement that would never end,
-    /// and then a transaction whose statement has ended.
+    /// The peer is frozen, so only server-side timeouts can clean up. The first round leaves an
+    /// endless statement, and the second leaves an idle transaction.
     @Test
     void frozenPeer_inATransaction_keepsNoStatementAndNoLock() throws Exception {
         database.sql(
@@ -142,7 +144,8 @@ final class JoinDatabaseTest {
         }
     }
 
-    /// No timeout applies to a commit that waits for a standby.
+    /// PostgreSQL's timeouts do not apply to a commit that waits for a synchronous standby, so the
+    /// peer's commits must not wait for one.
     @Test
     void standbyThatIsDown_holdsUpNoCommit() throws Exception {
         requireStandby("down");

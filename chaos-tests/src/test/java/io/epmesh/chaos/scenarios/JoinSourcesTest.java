@@ -21,7 +21,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Fleets without a fixed host, against a real name server and a real database.
+/// Tests discovery without a fixed seed host, against a real name server and a real database.
 final class JoinSourcesTest {
     private static final String ON_REQUEST = "takes minutes: bin/verify --long runs it";
 
@@ -76,7 +76,8 @@ final class JoinSourcesTest {
         }
     }
 
-    /// A peer may start before DHCP has named a server. JNDI would keep the old file for 300 s.
+    /// A peer may start before DHCP has configured a name server. By itself, JNDI would cache the
+    /// old `resolv.conf` for 300 s.
     @Test
     void srv_resolvConfChanged_isFollowed() throws Exception {
         try (Hosts hosts = Hosts.start(2)) {
@@ -92,7 +93,7 @@ final class JoinSourcesTest {
         }
     }
 
-    /// The JVM used to keep the old address for 30 s.
+    /// By default the JVM would cache the old address for 30 s.
     @Test
     @Timed
     void dns_recordChanged_isFollowed() throws Exception {
@@ -191,7 +192,7 @@ final class JoinSourcesTest {
             for (Host host : fleet) {
                 start(host, join).awaitHttp();
             }
-            // The mesh is at rest when it has been whole for some time.
+            // Measure the steady state: wait until all peers have been up for 30 s.
             ThrowingRunnable whole = () -> checkAreUp(fleet.getFirst(), size);
             eventually().untilAsserted(() -> throughout(Duration.ofSeconds(30), whole));
             awaitMet(fleet);

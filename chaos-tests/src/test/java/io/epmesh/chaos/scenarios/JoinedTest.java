@@ -7,7 +7,8 @@ import io.epmesh.chaos.manual.Recipe;
 import io.epmesh.chaos.manual.RecipeRun;
 import org.junit.jupiter.api.Test;
 
-/// A peer says only what it knows: before it has met the mesh, and after a restart.
+/// A peer must not present incomplete data as complete, either before it has joined the mesh or
+/// after a restart.
 final class JoinedTest {
     /// Prints the status of an HTTP resource.
     private static final String GET =

@@ -45,7 +45,8 @@ final class LargePacketsTest {
                             Peer.start(receiver, settings + sender.address()));
             peers.forEach(Peer::awaitEpmd);
 
-            // Whether the TLS handshake is large already depends on the library.
+            // Force large packets. Depending on the TLS library, the handshake alone may not
+            // produce any.
             sender.epmesh("mappings", "import", mappings.toString()).orFail();
 
             String warning = receiver.address() + ": connections open, but " + CAUSE;
@@ -56,7 +57,8 @@ final class LargePacketsTest {
 
             receiver.dropNothing();
 
-            // Sooner than a peer forgets a problem by itself, which takes a minute.
+            // The problem must clear because the path works again, not by expiry, which takes a
+            // minute.
             promised(Duration.ofSeconds(20))
                     .untilAsserted(
                             () -> assertThat(sender.get("/api/v1/status")).doesNotContain(CAUSE));

@@ -60,8 +60,9 @@ final class MeshFaultsTest {
         eventually().untilAsserted(mesh()::checkAllAreConverged);
     }
 
-    /// Either host may be the verifier, so each cannot reach one node. The withdrawal of a node
-    /// that neither reaches shows that the verifier has had its time.
+    /// Either h1 or h3 may be chosen to verify the dead peer's nodes, so each is blocked from a
+    /// different node. A third node is blocked for both, and its withdrawal proves that
+    /// verification has run.
     @Test
     void kill_ofAPeer_keepsNodesThatOnlyOneHostReaches() throws Exception {
         mesh().startNode(2, "first", 9111);
@@ -108,7 +109,8 @@ final class MeshFaultsTest {
         }
     }
 
-    /// A peer starts with longer timeouts, and shortens them with its first prompt answers.
+    /// Asserts that failure detection uses its base timeouts. A peer starts with longer timeouts,
+    /// and shortens them once other peers answer promptly.
     private static void checkTimeoutsAreNotStretched() {
         for (Host host : mesh().hosts().all()) {
             assertThat(host.get("/metrics").lines())

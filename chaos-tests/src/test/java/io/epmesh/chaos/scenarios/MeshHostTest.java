@@ -22,7 +22,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/// Unmodified nodes of the mesh host on three hosts, which listen on loopback only.
+/// Tests unmodified nodes named `…@mesh`, the virtual host name that all hosts share. They run on
+/// three hosts and listen only on loopback, so they connect through the relays.
 final class MeshHostTest {
     private static final String[] ON_LOOPBACK = {
         "-kernel", "inet_dist_use_interface", "{127,0,0,1}", "check_ip", "true"
@@ -90,7 +91,8 @@ final class MeshHostTest {
         assertThat(remoteShell(hosts.host(1), "n3@mesh")).isEqualTo("n3@mesh on \"h3\"");
     }
 
-    /// What a node without its own name, as for a remote shell, gets from another one.
+    /// Connects from a node with a dynamic name, as a remote shell does. Returns the target's node
+    /// name and host name.
     private static String remoteShell(Host host, String node) {
         String program =
                 """
@@ -165,7 +167,8 @@ final class MeshHostTest {
         }
     }
 
-    /// Such nodes do not send their names, but the owners of their sockets are known.
+    /// TLS hides the nodes' names from the relay, so the peer identifies a caller by the owner of
+    /// its socket.
     @Test
     @Timed
     void nodesUnderTls_areFoundByTheNameInTheirCertificate_andCutByIt() throws Exception {
@@ -309,7 +312,7 @@ final class MeshHostTest {
         assertThat(winnerAt(host)).as("winner at %s", host).isEqualTo(winner);
     }
 
-    /// A new connection to `y@mesh` leads to this process.
+    /// Asserts that a new connection to `y@mesh` reaches the OS process `pid`.
     private static void checkAsked(ErlangNode asker, String pid) throws Exception {
         asker.eval("erlang:disconnect_node('y@mesh').");
         assertThat(asker.eval("rpc:call('y@mesh', os, getpid, [])."))

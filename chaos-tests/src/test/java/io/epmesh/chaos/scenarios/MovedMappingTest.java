@@ -13,9 +13,9 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// A mapping once kept its first address when the host of a peer got another, and Debian's address
-/// for a host's own name, 127.0.1.1, was sent to all hosts. Here the node `app@web` runs on h2 and
-/// finds no epmd to register with. Then h2 moves.
+/// A mapping to a peer's host must follow that host to a new address. It must never publish
+/// 127.0.1.1, to which Debian resolves a host's own name. In the first test, `app@web` runs on h2
+/// without registering, and then h2 changes its address.
 final class MovedMappingTest {
     private static final String MOVED = "10.213.77.102";
     private static final List<String> MAPPED =
@@ -121,7 +121,8 @@ final class MovedMappingTest {
         }
     }
 
-    /// The namesake once took the stopped peer for its predecessor, and inherited its mappings.
+    /// A peer that already runs with the same host name must not be treated as the stopped peer's
+    /// replacement, and inherit its mappings.
     @Test
     void peerWithANamesakeStops_mappingStays_untilItsMachineIsReplaced() throws Exception {
         try (Hosts hosts = Hosts.start(4)) {
@@ -170,7 +171,8 @@ final class MovedMappingTest {
                                 .containsExactlyInAnyOrderElementsOf(MAPPED));
     }
 
-    /// A node reads the hosts file, and a client gets changes, some time after the peer has them.
+    /// Retries the ping, because nodes learn of a change some time after their peer, whether from
+    /// the hosts file or through the Erlang client.
     private static void awaitReaches(ErlangNode from, ErlangNode to) {
         eventually().until(() -> from.reaches(to.fullName()));
     }

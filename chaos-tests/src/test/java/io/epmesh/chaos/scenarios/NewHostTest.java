@@ -12,8 +12,9 @@ import io.epmesh.chaos.hosts.Workplace;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/// `epmesh wait` returned on a new host while the members' nodes still had the old hosts file. They
-/// could not connect to the new host's node, so `global` dropped it. There is no DNS here.
+/// On a new host, `epmesh wait` must not return while the nodes of other hosts still use the old
+/// hosts file. They could not connect to the new host's node, so `global` would disconnect it.
+/// These hosts have no DNS.
 final class NewHostTest {
     /// How long a node goes on using the hosts file that it has read.
     private static final Duration REREAD = Duration.ofSeconds(5);
@@ -41,7 +42,8 @@ final class NewHostTest {
         }
     }
 
-    /// The cut makes the member's node read its hosts file just before the peers meet.
+    /// The hosts stay partitioned until h1's node has just read its hosts file. That is the worst
+    /// case, because the node then caches the old file for the longest time.
     private static Peer newHost_isResolvedAfterWait(Hosts hosts, Host h1, Host h2)
             throws Exception {
         hosts.cut(h1, h2);

@@ -24,7 +24,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// Nodes of all available kinds and releases: registration, look-ups in both directions, a restart
 /// of the peer, and the node's end.
 final class NodeKindsTest {
-    /// An adopted node is checked every three seconds.
+    /// The time limit for a peer to notice the death of a node that it adopted after a restart. It
+    /// checks such nodes every three seconds.
     private static final Duration NOTICED = Duration.ofSeconds(5);
 
     @SuppressWarnings("NullAway.Init") // set before all tests

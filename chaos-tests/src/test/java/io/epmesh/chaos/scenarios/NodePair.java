@@ -44,12 +44,13 @@ record NodePair(
         ORDINARY,
         MODULE,
 
-        /// `EPMESH_VIA` names the caller's own peer, which cannot tell that from a forwarded port.
+        /// `EPMESH_VIA` points to the caller's own peer. To the peer this looks the same as a port
+        /// forwarded with SSH.
         VIA
     }
 
-    /// Something that may prevent the connection. Only the ping tells whether it does: an IPv6 node
-    /// also accepts IPv4, and not every route passes the filter or a relay.
+    /// A deviation that may prevent the connection. Only a real ping shows whether it does: an IPv6
+    /// node also accepts IPv4, and not every route passes through the firewall or a relay.
     enum Twist {
         OTHER_NAME_KIND,
         OTHER_FAMILY,
@@ -105,7 +106,8 @@ record NodePair(
         return tls != has(Twist.OTHER_TRANSPORT);
     }
 
-    /// Erlang's TLS rejects such a name, whatever the certificate says.
+    /// Whether the target uses TLS and its host name ends in a dot. Erlang's TLS rejects such a
+    /// name, whatever the certificate says.
     boolean hasTlsWithADot() {
         return tls && name == Name.ENDS_IN_A_DOT;
     }

@@ -68,7 +68,8 @@ final class NodeTlsTest {
         }
     }
 
-    /// The nodes in clear text send last. Their message proves that the capture would show one.
+    /// Asserts that a packet capture does not reveal the TLS nodes' message. The clear-text nodes
+    /// send last, and finding their message proves that the capture works.
     private static void checkCapture(TlsMesh mesh, ErlangNode encrypted, ErlangNode clear)
             throws Exception {
         Path file = mesh.shared("capture");
@@ -87,7 +88,8 @@ final class NodeTlsTest {
         return Files.readString(file, ISO_8859_1);
     }
 
-    /// This node trusts our authority too, so it is our side that must refuse, in both directions.
+    /// Asserts that a node with another mesh's certificate cannot connect in either direction. That
+    /// node trusts our authority too, so the refusal must come from our nodes.
     private static void checkForeignCertificate(TlsMesh mesh, ErlangNode... ours) throws Exception {
         ErlangNode foreign =
                 mesh.launch(
@@ -103,7 +105,8 @@ final class NodeTlsTest {
         }
     }
 
-    /// Erlang withholds a certificate that the server does not ask for; OpenSSL shows it anyway.
+    /// Asserts which client certificates a node accepts. This uses OpenSSL, because an Erlang
+    /// client does not send a certificate from an authority that the server has not requested.
     private static void checkShownCertificates(TlsMesh mesh, ErlangNode node, Host host)
             throws Exception {
         String show =
@@ -112,7 +115,8 @@ final class NodeTlsTest {
                                 NEWEST.select,
                                 host.address(),
                                 host.epmdOf("127.0.0.1").lookup(node.fullName()).orElseThrow());
-        // An accepted client is disconnected for what it sends next, without an alert.
+        // Send an invalid message, so that the node disconnects even an accepted client, but
+        // without a TLS alert.
         String send = " -quiet < <(printf '\\0\\0\\0\\1?')";
         assertThat(mesh.run(3, show + "data/tls/node.pem" + send).err()).doesNotContain("alert");
         assertThat(mesh.run(4, show + "data/tls/node.pem" + send).err())

@@ -187,8 +187,9 @@ final class NodeTlsUsesTest {
         }
     }
 
-    /// Nodes cache their files, so each step is followed by the manual's wait. Meanwhile new
-    /// connections must work, between nodes that run from the start and one that starts then.
+    /// Nodes cache their certificate files, so each step of the key change is followed by the wait
+    /// that the manual prescribes. During that wait, a newly started node must be able to connect
+    /// to the original nodes.
     @Test
     void keyChange_underARunningCluster_keepsItOpenToNewNodes_andRetiresTheOldKey()
             throws Exception {

@@ -46,7 +46,8 @@ final class OrdinaryNodesCutTest {
         }
         PEERS.forEach(Peer::awaitEpmd);
         for (Host host : hosts.all()) {
-            // The open ports of hosts that confine their nodes; no distribution port is open.
+            // Open only the peer's ports, so that the nodes' distribution ports cannot be reached
+            // directly.
             host.acceptOnly("4369", "4370", "4372", "29000:29009");
             for (String name : List.of("a", "b")) {
                 int port = 9100 + NODES.size();
@@ -94,7 +95,8 @@ final class OrdinaryNodesCutTest {
         assertThat(connected(a1)).contains("b@h2");
         assertThat(connected(b1)).contains("a@h2");
 
-        // It replaces the first rule. Its exit code says whether a broken cable is left.
+        // This rule replaces the first one. The exit code is ignored, because it depends on whether
+        // the broken cable still exists.
         assertThat(hosts.host(2).epmesh("cut", "a@h1", "a@h2", "--for", "1s").out())
                 .containsPattern("^cut .* for 1s\n");
         eventually().untilAsserted(() -> assertThat(a1.reaches("a@h2")).isTrue());
@@ -136,7 +138,8 @@ final class OrdinaryNodesCutTest {
         checkCut("s@h1", "s@h2", "-proto_dist", "inet6_tcp");
     }
 
-    /// The first message of such a node does not have its name; the peer of its host provides it.
+    /// With TLS the relay cannot read the caller's name, so the peer of the caller's host supplies
+    /// it.
     @Test
     void cut_appliesToNodesWithTls() throws Exception {
         assumeTrue(Commands.run("openssl", "version").exit() == 0, "openssl is not installed");
@@ -165,7 +168,7 @@ final class OrdinaryNodesCutTest {
             assertThat(call(node, other, HANG)).isEqualTo("undefined");
 
             try (Cut cut = hosts.host(2).handle().cut(one, other)) {
-                // The relay of h2 has the cable. That of h1 may confirm the rule late.
+                // Only h2's relay carries the cable, so a late confirmation from h1 is harmless.
                 assertThat(cut.missed())
                         .allMatch(it ->
                                 !Timing.DECIDES

@@ -33,7 +33,8 @@ final class OrdinaryNodesTest {
         }
     }
 
-    /// Gives h1 a name server at 127.0.0.N, which has another address for a host of the mesh.
+    /// Gives h1 a name server at 127.0.0.N. It resolves `db.corp.test` to 10.9.9.N, although a peer
+    /// of the mesh claims that host name too.
     private static void useServer(Hosts hosts, int n) throws IOException {
         String command =
 """

@@ -29,12 +29,14 @@ final class PairRun {
     private final Host from;
     private final Host to;
 
-    /// Names and ports are not used twice, since a cut outlasts its nodes.
+    /// Makes this run's node names and port unique, because a cut rule outlives its nodes.
     private final int number = RUNS.incrementAndGet();
 
-    /// @param verdict `ok`, `pang` or `unknown`
-    /// @param cause empty for `ok`
-    /// @param text that of `diagnose`
+    /// The results of the ping, of `epmesh:diagnose/1` and of `doctor`.
+    ///
+    /// @param verdict the result of `diagnose`: `ok`, `pang` or `unknown`
+    /// @param cause the cause that `diagnose` names; empty for `ok`
+    /// @param text the explanation from `diagnose`
     record Answers(boolean pong, String verdict, String cause, String text, Finished doctor) {}
 
     /// @param client the compiled `ErlangClient`
@@ -123,7 +125,7 @@ final class PairRun {
 
     private void apply(Twist twist, ErlangNode caller, ErlangNode target) throws Exception {
         switch (twist) {
-            case OTHER_NAME_KIND, OTHER_FAMILY, OTHER_TRANSPORT, NO_AUTO_CONNECT -> {} // flags
+            case OTHER_NAME_KIND, OTHER_FAMILY, OTHER_TRANSPORT, NO_AUTO_CONNECT -> {} // at launch
             case OTHER_COOKIE ->
                     assertThat(target.eval("erlang:set_cookie(node(), other).")).isEqualTo("true");
             case CALLER_ALLOWS_TARGET -> allow(caller, target.name());
@@ -139,7 +141,8 @@ final class PairRun {
         assertThat(node.eval("net_kernel:allow(['%s']).".formatted(other))).isEqualTo("ok");
     }
 
-    /// Leaves only the peer's ports open, since a relay has further ports for the node.
+    /// Blocks all but the peer's fixed ports. Blocking only the node's port would not be enough,
+    /// because a relay opens other ports that lead to the node.
     private void filter() {
         String rule =
                 " -w -I INPUT ! -i lo -p tcp --syn -m multiport ! --dports 4369,4370,4372 -j DROP";
@@ -148,7 +151,8 @@ final class PairRun {
 
     private void cut(ErlangNode target) {
         String caller = "a%d@*".formatted(number);
-        // The relay may not find out who calls with TLS. The exit code says that there is no cable.
+        // Include `unknown@*`, because the relay may be unable to identify a TLS caller. Ignore the
+        // exit code, which only says that no cable exists yet.
         Finished cut = from.epmesh("cut", caller + ",unknown@*", target.name());
         eventually()
                 .untilAsserted(() ->

@@ -118,7 +118,8 @@ final class PangTest {
                         twists));
     }
 
-    /// The node closes the connection without a word, since the certificate has no allowed host.
+    /// The target closes the connection without a reply, because the caller's certificate names no
+    /// host on its allow list.
     @Test
     void tlsNodeWithAnAllowList_behindARelay_isNotCalledSuspended() {
         Set<Twist> twists = Set.of(Twist.TARGET_ALLOWS_ANOTHER);
@@ -168,8 +169,8 @@ final class PangTest {
         }
     }
 
-    /// `doctor` does not know the caller. It rightly reports a cut or a filter that only this
-    /// caller's route avoids, and cannot see the caller's own settings.
+    /// `doctor` does not know which node will call. So it may correctly report a cut or a firewall
+    /// that this caller's route avoids, and it cannot detect problems in the caller's settings.
     private static void checkDoctor(NodePair pair, PairRun.Answers answers, String story) {
         boolean hitsOthers =
                 pair.has(Twist.CUT)
@@ -281,7 +282,7 @@ final class PangTest {
         @Test
         void cutInForce() throws Exception {
             hosts.node("far@h2");
-            // Its exit code says that there is no cable yet.
+            // Ignore the exit code, which only says that no cable exists yet.
             assertThat(hosts.here().epmesh("cut", "far@h2", "h1").out()).contains("no cable");
             assertThat(wrong(doctor("far@h2", "chaos"))).contains("WRONG cut:", "epmesh fix");
         }

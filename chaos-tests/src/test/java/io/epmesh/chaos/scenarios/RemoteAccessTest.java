@@ -158,7 +158,7 @@ final class RemoteAccessTest {
         ErlangNode.start(hosts.host(2), "m@nowhere", 5005, "-erl_epmd_port", "5005");
         gateway.epmesh("add-node", "m@nowhere", hosts.host(2).address() + ":5005").orFail();
 
-        // This one listens, so the kernel tries to register it.
+        // Unlike the other laptop nodes, this node listens, so Erlang tries to register it.
         try (ErlangNode me =
                 ErlangNode.launchWith(
                         erl("system"), laptop, "listens", 5000, "-epmd_module", "epmesh_epmd")) {
@@ -185,7 +185,7 @@ final class RemoteAccessTest {
 
             laptop.kill(ssh);
             try {
-                // Sooner than by missed ticks.
+                // The node must notice the closed tunnel well before `net_ticktime` would expire.
                 promised(Duration.ofSeconds(20))
                         .untilAsserted(() -> assertThat(me.eval("nodes(hidden).")).isEqualTo("[]"));
                 assertThat(ping("a@h2").err())

@@ -28,7 +28,8 @@ final class RenamedHostTest {
             ErlangNode before = mesh.launch(1, TlsMesh.Otp.INSTALLED, "-sname before");
             before.awaitStart();
 
-            // Each process of a host has a namespace of its own for the name.
+            // Each process on a test host has its own UTS namespace, so rename the host inside the
+            // peer's.
             String peer = Long.toString(mesh.peers().getFirst().process().pid());
             Commands.run("nsenter", "--uts", "--target", peer, "hostname", "leased").orFail();
 

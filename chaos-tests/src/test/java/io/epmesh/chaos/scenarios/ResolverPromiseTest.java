@@ -36,8 +36,9 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// The promise of `epmesh env`: except for the mesh's own names, a node resolves what it resolves
-/// without the variable, and sends no more queries. The exceptions are those of the manual.
+/// Tests that `epmesh env` does not disturb name resolution. Apart from the mesh's own names, a
+/// node must get the same results as without it, and send no more DNS queries. The only exceptions
+/// are those in the manual.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // the fields are set before all tests
 final class ResolverPromiseTest {
@@ -49,8 +50,8 @@ final class ResolverPromiseTest {
     private Workplace here;
     private final List<ScriptedNameServer> servers = new ArrayList<>();
 
-    /// The results of all scenes. A run's index is in the names that it asks for, so that none gets
-    /// a slow answer that the peer has kept from the scene before.
+    /// The lookup results of every VM run so far. Each run puts its index into the names that it
+    /// queries, so that it cannot get an answer that the peer cached in an earlier test.
     private final List<CompletableFuture<List<String>>> runs = new ArrayList<>();
 
     /// What `resolv.conf` says, and how its servers behave.
@@ -79,8 +80,9 @@ final class ResolverPromiseTest {
             return servers.stream().anyMatch(List.of(SLOW, DEAD, SERVFAIL, REFUSED)::contains);
         }
 
-        /// Where servers answer, no query may be repeated because the machine is busy. The timing
-        /// run has Erlang's default, with which a node repeats slow queries.
+        /// The timeout of Erlang's resolver. If a server answers, the timeout is long, so that a
+        /// busy machine causes no retries. With faulty servers, the timing run uses Erlang's
+        /// default, under which a node retries slow queries.
         int erlangMillis() {
             if (this == DEAD_SERVER) {
                 return 600;
@@ -126,7 +128,8 @@ final class ResolverPromiseTest {
         compare(scene);
     }
 
-    /// The first server must miss a deadline that the second must meet.
+    /// This needs an idle machine, because the same short timeout must expire for the dead server
+    /// but not for the healthy server.
     @Test
     @Tag("timing")
     void lookups_withADeadFirstServer_giveTheSameResults() throws Exception {
@@ -154,12 +157,13 @@ final class ResolverPromiseTest {
             if (scene.hasFaults()) { // the peer and the node may each ask a server
                 long oneMore = plain.stream().distinct().count() * scene.servers.size();
                 assertThat(queries(with, 2)).as(erl).isSubsetOf(plain);
-                // A repeated query shares the outcome of the first only for some seconds.
+                // The peer reuses a query's outcome for a retry only within a few seconds, which a
+                // busy machine may exceed.
                 if (Timing.DECIDES || scene != Scene.DEAD_SERVER) {
                     assertThat(queries(with, 2))
                             .hasSizeLessThanOrEqualTo(plain.size() + (int) oneMore);
                 }
-            } else { // on a busy machine, a repeated query shares the slow answer to the first
+            } else { // fewer are allowed: the peer may answer a repeated query from the first
                 assertThat(queries(with, 2))
                         .as("inet_res of " + erl)
                         .containsAll(plain)
@@ -184,7 +188,7 @@ final class ResolverPromiseTest {
                                 .isEqualTo("'late@h1.corp.test' ok"));
     }
 
-    /// Reports that the other tests lacked the newest release.
+    /// Skipped if the newest OTP is missing, to make visible that the other tests ran without it.
     @Test
     void newestRelease_isAtHand() {
         assumeTrue(Files.exists(NEWEST), "OTP 29: fetched by bin/verify --all");
@@ -192,7 +196,7 @@ final class ResolverPromiseTest {
         assertThat(run(NEWEST + " -noinput -eval '" + release + "'")).isGreaterThanOrEqualTo("29");
     }
 
-    /// Returns the shell code that sets the variable.
+    /// Configures the name servers and `resolv.conf`, and returns the shell code from `epmesh env`.
     private String enter(Scene scene) throws IOException {
         StringBuilder conf = new StringBuilder(scene.search + "\n");
         conf.append("options attempts:1 timeout:" + scene.systemSeconds() + "\n");
@@ -245,9 +249,9 @@ final class ResolverPromiseTest {
                 Thread.ofPlatform().daemon()::start);
     }
 
-    /// Leaves out why `inet_res` has failed, in two cases. Without a server, OTP 29 does not look
-    /// whether a name is malformed. Before OTP 24.1 a node cannot ask another server after one on
-    /// loopback has answered.
+    /// Removes the reason from `inet_res` failures in the two cases in which it may differ. Without
+    /// a name server, OTP 29 does not check whether a name is malformed. Before OTP 24.1, a node
+    /// cannot fall back to another server after the peer on loopback has answered.
     private static List<String> comparable(List<String> results, Scene scene, String erl) {
         boolean reasonsDiffer =
                 scene == Scene.NO_SERVER
@@ -258,7 +262,8 @@ final class ResolverPromiseTest {
                 .toList();
     }
 
-    /// What a run has asked the servers, without its marks.
+    /// The queries that the name servers received from a run. The part of each name that identifies
+    /// the run is replaced by `*`, so that runs can be compared.
     ///
     /// @param way 1 for `inet`, 2 for `inet_res`
     private List<String> queries(int run, int way) {

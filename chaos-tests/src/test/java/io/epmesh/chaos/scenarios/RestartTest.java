@@ -26,11 +26,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
-/// A peer that is killed and restarted on a host with real nodes, or that replaces a C epmd. A node
-/// that is stopped (SIGSTOP) cannot register again, so what the peer answers about it was adopted.
+/// Tests a peer that is killed and restarted on a host with real nodes, or that replaces a C epmd.
+/// A node that is paused with SIGSTOP cannot register again. So if the new peer knows such a node,
+/// it has adopted the node's old registration.
 final class RestartTest {
 
-    /// An adopted node is checked every three seconds.
+    /// The time limit for a peer to notice the death of an adopted node, which it checks every
+    /// three seconds.
     private static final Duration NOTICED = Duration.ofSeconds(5);
 
     @SuppressWarnings("NullAway.Init") // set before each test
@@ -88,7 +90,7 @@ final class RestartTest {
             Mesh.checkLookup(host, node.fullName(), OptionalInt.of(node.port()));
         }
         checkSource(nodes, "adopted");
-        // Each drop shows that the peer has checked the others once more.
+        // The removal of each killed node proves that the peer has checked its adopted nodes again.
         for (int round = 1; round <= 2; round++) {
             ErlangNode ended = nodes.removeLast();
             ended.kill();

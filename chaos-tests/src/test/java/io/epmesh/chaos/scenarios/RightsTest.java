@@ -42,8 +42,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Tries each "cannot" of the table "Who can do what" in `docs/security.md`. h1 and h2 are peers
-/// with a token, h3 is a peer that gets stolen, and h4 is a stranger with another key. For h2 and
-/// h4, h1 counts as a container.
+/// with an operator token, h3 is a peer that gets stolen, and h4 is an outsider with another key.
+/// h2 and h4 have h1 in `register-allow`, so they treat it as a container.
 final class RightsTest {
     private static final String LOOPBACK = "127.0.0.1";
     private static final String TOKEN = "0123456789abcdefgh";
@@ -55,7 +55,7 @@ final class RightsTest {
     private static final int TLS_HANDSHAKE = 22;
     private static final byte[] GET = "GET /api/v1/peers HTTP/1.0\r\n\r\n".getBytes(US_ASCII);
 
-    /// By the words of the page. Each runs in the network of its host.
+    /// The attempts, keyed by their wording in the table. Each runs in the network of its host.
     private static final Map<String, Attempt> ATTEMPTS =
             Map.ofEntries(
                     on(
@@ -127,7 +127,7 @@ final class RightsTest {
         Path key = newKey("mesh.pem");
         Path token = Files.writeString(files.resolve("token"), TOKEN);
         Files.setPosixFilePermissions(token, PosixFilePermissions.fromString("rw-------"));
-        // A connection that ends for its silence must not pass for a refused one.
+        // Use a long `packet-timeout`, so that an idle timeout cannot be mistaken for a refusal.
         String common = "relay = all\npacket-timeout = 1h\noperator-file = " + token;
         first = Peer.withKey(hosts.host(1), key, mesh, common, "mesh-read-allow = peers");
         Stream.of(
@@ -202,7 +202,8 @@ final class RightsTest {
                 .doesNotContain("remote-access");
     }
 
-    /// The relay threw after the session had ended, so the client waited forever.
+    /// The client must get an error. If the relay rejected the name only after the session had
+    /// ended, the client would wait forever.
     @Test
     void connect_withANameTooLongForACable_isAnswered() {
         String name = "€".repeat(250) + "@" + "€".repeat(250);
@@ -292,8 +293,8 @@ final class RightsTest {
         assertThat(first.log()).contains("relay: refused a cable", "remote-access: connecting");
     }
 
-    /// The peer's relay port is a TLS server. To listen on that port at another address, and so to
-    /// own a socket there, does not help.
+    /// The peer's relay port serves as another process's TLS port. Listening on the same port
+    /// number at another address must not make the registering process count as its owner.
     private static void forwardTls() throws Exception {
         keep(new ServerSocket(RELAY_PORT, 1, InetAddress.ofLiteral("127.0.0.2")));
         registered("tls", RELAY_PORT);
@@ -324,7 +325,8 @@ final class RightsTest {
         assertThat(EpmdClient.lookup(h1, "r").port()).isZero();
     }
 
-    /// h3 has no nodes, so it would obey its own host.
+    /// Sends KILL_REQ to h3. That peer has no nodes, so the remote source is its only reason to
+    /// refuse.
     private static void stopPeer() throws IOException {
         String h3 = hosts.host(3).address();
         assertThat(firstByte(keep(RawCable.dial(h3, EPMD_PORT)), new byte[] {0, 1, 'k'}))
@@ -362,7 +364,8 @@ final class RightsTest {
         assertThat(hosts.host(1).epmesh("peers").orFail().out()).doesNotContain("h4");
     }
 
-    /// A relay would answer either request with a byte of 0 to 4; 21 is a TLS alert.
+    /// Sends relay requests without TLS. A real response would start with a byte from 0 to 4. Only
+    /// EOF (-1) or a TLS alert (21) is acceptable.
     private static void askRelay() throws Exception {
         byte[] list = {0x65, 0x72, 1, 2, 0, 0, 0};
         byte[] join = {0x65, 0x72, 1, 1, 0, 1, 'a', 0, 1, 'b'};
@@ -371,7 +374,8 @@ final class RightsTest {
         }
     }
 
-    /// h1 admits readers by `mesh-read-allow`, h2 by `epmd-allow`.
+    /// Asserts that h3 loses its cable and sessions after a key change and `forget`. Both access
+    /// settings are covered: h1 restricts readers with `mesh-read-allow`, and h2 with `epmd-allow`.
     private static void stayConnected() throws Exception {
         List<MeshSession> watchers = List.of(session(h1, "", ""), session(h2, "", ""));
         for (MeshSession watcher : watchers) {

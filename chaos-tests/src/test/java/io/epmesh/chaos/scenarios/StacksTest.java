@@ -13,8 +13,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// The main job over each JGroups stack that we ship. Each of h1 to h3 has a peer and an ordinary
-/// node. The nodes of h4 register nowhere, so only a mapping leads to them.
+/// Tests `add-node` and connections to mapped nodes over each JGroups stack that we ship. Each of
+/// h1 to h3 has a peer and an ordinary node. The nodes of h4 do not register, so they can be found
+/// only through a mapping.
 final class StacksTest {
     private static final String PAGE = "docs/jgroups.md";
 
@@ -24,7 +25,7 @@ final class StacksTest {
     @SuppressWarnings("NullAway.Init") // set before each test
     private Hosts hosts;
 
-    @SuppressWarnings("NullAway.Init") // likewise
+    @SuppressWarnings("NullAway.Init") // set before each test
     private RecipeRun run;
 
     private String stack = "";
@@ -77,7 +78,7 @@ final class StacksTest {
         newPeer_getsALargeState();
     }
 
-    /// @param withoutPeer the hosts on which the page has started none
+    /// @param withoutPeer the hosts on which the manual's recipe has not already started a peer
     private void mappingsWorkOver(String name, String options, int... withoutPeer)
             throws Exception {
         stack = name;

@@ -22,8 +22,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Each cable whose receiver did not read kept 64 KiB or more, until the peer had no memory left
-/// for commands. Here the cables come from a listener, a forwarded port and a tunnel with TLS.
+/// Relayed connections (cables) whose receivers do not read must not exhaust the peer's memory. If
+/// each buffered 64 KiB, this peer would have none left for commands. The cables enter through a
+/// relay listener, a forwarded port and a TLS tunnel from another peer.
 final class StalledCablesTest {
     private static final int CABLES = Integer.getInteger("epmesh.stalled.cables", 1_000);
     private static final String HEAP = System.getProperty("epmesh.stalled.heap", "40m");
@@ -98,7 +99,8 @@ final class StalledCablesTest {
         }
     }
 
-    /// What a closed sender has left must stay in the kernel.
+    /// Unread data from a closed sender must stay in the kernel's buffers, not move to the peer's
+    /// memory.
     @Test
     void cables_whoseSendersCloseWhileStalled_leaveRoomForOthers() throws Exception {
         for (RawCable cable : stalled) {

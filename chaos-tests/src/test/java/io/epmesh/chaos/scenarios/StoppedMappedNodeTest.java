@@ -6,8 +6,9 @@ import io.epmesh.chaos.manual.Recipe;
 import io.epmesh.chaos.manual.RecipeRun;
 import org.junit.jupiter.api.Test;
 
-/// When a mapped node had stopped, the peer stood in for the epmd of its host, and knew only the
-/// mapped nodes. Here h2 has Erlang's epmd, and only mappings give it the name `legacy`.
+/// When a mapped node has stopped, the local peer answers in place of the epmd of that node's host.
+/// It must still find the host's other, unmapped nodes. Here h2 runs Erlang's epmd, and only a
+/// mapping gives h2 the name `legacy`.
 final class StoppedMappedNodeTest {
     @Test
     void stoppedMappedNode_hidesNoOtherNodeOfItsHost() throws Exception {

@@ -21,9 +21,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/// Who gets a name that is taken: anybody, once its node has ended, even if the news of that end is
-/// lost; nobody, while the node lives, whatever its port looks like. A C epmd runs next to the
-/// peer: its refusals show that the news was really lost.
+/// Tests who may register a name that is in use. Anybody may once its owner has exited, even if the
+/// packets that close the connection are lost. Nobody may while the owner lives, whether or not its
+/// port answers. A C epmd serves as a control: its refusals prove that the packets were lost.
 final class TakenNamesTest {
     private static final int EPMESH = 4369;
     private static final int C_EPMD = 14369;
@@ -41,7 +41,7 @@ final class TakenNamesTest {
         hosts = Hosts.start(1);
         host = hosts.host(1);
         host.process("epmd", "-port", "" + C_EPMD)
-                .redirectError(ProcessBuilder.Redirect.DISCARD) // a line for each refusal
+                .redirectError(ProcessBuilder.Redirect.DISCARD) // it logs each refusal
                 .start();
         Peer.first(host).awaitEpmd();
         String connect = "exec 3<>/dev/tcp/127.0.0.1/" + C_EPMD;

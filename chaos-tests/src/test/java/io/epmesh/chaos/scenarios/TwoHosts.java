@@ -88,7 +88,7 @@ final class TwoHosts implements AutoCloseable {
         return node;
     }
 
-    /// The same with the certificate of its host.
+    /// Like [#node], but the node uses TLS with its host's certificate.
     ErlangNode tlsNode(String fullName) throws Exception {
         return node(fullName, "-proto_dist", "inet_tls", "-ssl_dist_optfile", tlsOptions(there()));
     }
@@ -100,7 +100,7 @@ final class TwoHosts implements AutoCloseable {
         return options.toString();
     }
 
-    /// Writes a file that all users may read, whose name needs quotes.
+    /// Writes a world-readable cookie file. Its name has special characters, to test shell quoting.
     Path cookieFile(String cookie) throws IOException {
         Path file = Files.createTempFile(here().directory(), "it's a $cookie ", "");
         Commands.run("chmod", "644", file.toString()).orFail();

@@ -79,7 +79,8 @@ final class UnusualHostTest {
         }
     }
 
-    /// Like the package's peer, this one may not inspect the processes of other users.
+    /// The peer runs without `CAP_SYS_PTRACE`, like the packaged service, so it cannot inspect
+    /// other users' processes.
     @Test
     void relay_peerWithoutPrivileges_knowsASourceThatDoesNotSayItsName() throws Exception {
         try (Hosts hosts = Hosts.start(1)) {

@@ -168,7 +168,7 @@ final class WhoReachesWhatTest {
         if (namesFlag) {
             expected.add("'-hidden'");
         }
-        eventually() // the command counts an epmd that has stalled as absent
+        eventually() // retry, because add-node takes a slow epmd to be absent
                 .untilAsserted(() ->
                         assertThat(host(1).epmesh("add-node", node, place).orFail().out())
                                 .containsSubsequence(expected)
@@ -200,7 +200,7 @@ final class WhoReachesWhatTest {
         return cell.startsWith("directly") ? Way.DIRECT : Way.FORWARDED;
     }
 
-    /// Makes a new connection, and looks where it ends.
+    /// Makes a new connection, and returns whether it failed, was direct or was forwarded.
     private static Way taken(ErlangNode caller, Target target) throws Exception {
         caller.eval("disconnect_node('%s').".formatted(target.node()));
         if (!caller.reaches(target.node())) {
@@ -264,7 +264,7 @@ final class WhoReachesWhatTest {
         });
     }
 
-    /// After this, a node that is not reached is not merely unknown yet.
+    /// Waits until a peer knows all targets, so that a later failure is not just propagation delay.
     private static void awaitKnown(Host host) {
         eventually()
                 .untilAsserted(() -> {
@@ -276,7 +276,7 @@ final class WhoReachesWhatTest {
                 });
     }
 
-    /// Starts a caller when it is first needed. It has long names if the target has.
+    /// Starts a caller when it is first needed. The caller uses long names if the target does.
     private static ErlangNode caller(String kind, int number, List<String> erl, Target target)
             throws Exception {
         Host host = host(number);

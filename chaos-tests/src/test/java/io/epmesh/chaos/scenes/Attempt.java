@@ -1,8 +1,8 @@
 package io.epmesh.chaos.scenes;
 
-/// A call by a node that uses epmesh in a certain way.
+/// A [Call] made by a node with a particular kind of epmesh integration.
 record Attempt(Way way, Call call) {
-    /// The same attempt before the scene's change.
+    /// The same attempt in the first round, before the scene's [Change] is applied.
     Attempt before() {
         return new Attempt(way, call.before());
     }

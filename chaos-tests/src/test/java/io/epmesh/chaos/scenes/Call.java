@@ -10,7 +10,7 @@ record Call(Round round, int from, Target target) {
         return from == target.host();
     }
 
-    /// The same call before the scene's change.
+    /// The same call in the first round, before the scene's [Change] is applied.
     Call before() {
         return new Call(Round.BEFORE, from, target);
     }

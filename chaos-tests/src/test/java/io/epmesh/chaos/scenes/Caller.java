@@ -13,8 +13,9 @@ import java.util.regex.Pattern;
 
 /// A hidden node that connects to targets, each time with a new connection.
 record Caller(Scene scene, ErlangNode node) {
-    /// Binds `Call` to a function that calls the target `T`. The target says where the connection
-    /// comes from, since a peer may have forwarded it.
+    /// Erlang code that binds `Call` to a function that calls the node `T`. The function asks the
+    /// target for the connection's source address. The caller's own socket would not show the real
+    /// route if a peer has forwarded the connection.
     private static final String CALL =
             """
             Call = fun() -> \
@@ -59,7 +60,9 @@ record Caller(Scene scene, ErlangNode node) {
         return node.eval(timeouts(call) + target + CALL + expression);
     }
 
-    /// In CI, a timeout of the client expires only if the scene withholds the answer.
+    /// Erlang code that raises the client's timeouts, so that a busy machine cannot trigger them.
+    /// The DNS timeouts are shortened instead if the scene's name server never answers this call.
+    /// Empty in runs that keep the production timeouts.
     private String timeouts(Call call) {
         String expiring = scene.waitsForDns(call) ? "{resolve, 1}, {resolve_local, 1}, " : "";
         return Deadlines.ARE_USUAL

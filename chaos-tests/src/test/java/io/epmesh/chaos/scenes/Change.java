@@ -2,10 +2,11 @@ package io.epmesh.chaos.scenes;
 
 /// What happens between the two rounds of calls.
 sealed interface Change {
-    /// The number of the host on which it happens.
+    /// The number of the host that this change affects.
     int host();
 
-    /// The peer stops, and stays down. With plain Erlang, the host's epmd does.
+    /// The peer stops, and stays down. In the reference run with plain Erlang, the host's epmd
+    /// stops.
     record Stop(int host) implements Change {
         @Override
         public String toString() {
@@ -13,7 +14,8 @@ sealed interface Change {
         }
     }
 
-    /// The peer restarts with another setting. With plain Erlang, nothing happens.
+    /// The peer restarts with another `advertise` setting. In the reference run with plain Erlang,
+    /// nothing happens.
     record Restart(int host, Advertise advertise) implements Change {
         @Override
         public String toString() {

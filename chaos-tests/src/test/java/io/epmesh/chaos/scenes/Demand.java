@@ -3,10 +3,10 @@ package io.epmesh.chaos.scenes;
 import java.util.Optional;
 import java.util.Set;
 
-/// That a call must connect.
+/// The requirement that a call connects.
 ///
-/// @param networks those that it may take
-/// @param reason for the message of a failure
+/// @param networks the networks that the connection may use
+/// @param reason why the call must connect, for the failure message
 record Demand(Set<Network> networks, String reason) {
     boolean isMetBy(Optional<Network> connection) {
         return connection.filter(networks::contains).isPresent();

@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
-/// Draws the scene of a seed. It favours nodes that plain Erlang can reach, because only those
-/// demand anything of us.
+/// Generates a random [Scene] from a seed. It favours nodes that plain Erlang can reach, because
+/// those are the nodes that epmesh is required to reach too.
 final class Dice {
     private static final int TARGETS = 10;
     private static final int FIRST_PORT = 9100;
@@ -29,17 +29,18 @@ final class Dice {
     private final List<Network> networks;
     private final boolean hasLongNames;
 
-    /// Whether both peers have the same main name, as two clones of one machine do.
+    /// Whether both peers have the same primary host name, as two clones of one machine do.
     private final boolean areNamesakes;
 
     private final boolean hasRelay;
     private final boolean hasSharedPort;
 
-    /// Empty if only a peer stops or restarts.
+    /// The scene's change, unless it is a plain stop or restart of a peer, which is drawn later.
     private final Optional<Change> otherChange;
 
     private Dice(long seed) {
-        // A separate generator, so that these dimensions leave a seed's names and nodes alone.
+        // These choices use a separate generator, so that they do not shift the random sequence
+        // from which a seed's names and nodes are drawn.
         SplittableRandom dimensions = new SplittableRandom(~seed);
         otherChange = otherChange(dimensions);
         hasSharedPort = dimensions.nextInt(5) == 0;
@@ -120,7 +121,7 @@ final class Dice {
         return List.of("h" + host + domain, "alias" + host + domain);
     }
 
-    /// Plain Erlang always reaches this node, so no scene is without demands.
+    /// A node that plain Erlang always reaches, so that every scene has a call that must connect.
     private Target control() {
         String hostPart = hasLongNames ? "127.0.0.1" : "localhost";
         return new Target(
@@ -142,7 +143,8 @@ final class Dice {
         return new Target(number, host, hostPart, port, binding, listing);
     }
 
-    /// Usually the network to which the host part leads a caller.
+    /// Picks the only network on which a node listens. Usually that is the network to which the
+    /// caller resolves the node's host part.
     private Network bound(String hostPart, Site caller) {
         return oneIn(5)
                 ? any(networks)
@@ -153,7 +155,8 @@ final class Dice {
         return new Registered(any(List.of(Way.NO_SETTING, Way.CLIENT, Way.LIBRARY)));
     }
 
-    /// An address is one at which the node listens. A name is one that its writer resolves.
+    /// Picks a valid mapping for a node: either to an address at which the node listens, or by a
+    /// host name that resolves on the host that adds the mapping.
     private Listing mapped(int host, String hostPart, Binding binding, List<Site> sites) {
         Site writer = any(sites);
         if (writer.resolver().containsKey(hostPart) && oneIn(2)) {

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.function.BiPredicate;
 import org.junit.jupiter.api.Test;
 
-/// The few scenes that CI runs must hold the situations in which releases have failed. If a change
-/// of [Dice] breaks these tests, choose other seeds.
+/// The few scenes that CI runs must cover the situations in which past releases had bugs. If a
+/// change to [Dice] breaks these tests, choose other seeds.
 final class DiceTest {
     private static final List<Scene> USUAL =
             ScenesTest.seedsOf(ScenesTest.USUAL_SEEDS).mapToObj(Dice::draw).toList();

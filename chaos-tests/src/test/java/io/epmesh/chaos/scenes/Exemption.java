@@ -5,11 +5,12 @@ import io.epmesh.chaos.scenes.Target.MappedByAddress;
 import io.epmesh.chaos.scenes.Target.MappedByName;
 import java.util.Optional;
 
-/// The cases in which the manual says that a call differs from plain Erlang's. At most one applies
-/// to a call. Add one only with the page that states it.
+/// The documented cases in which epmesh connects differently from plain Erlang. At most one applies
+/// to a call. Add a case only together with the page of the manual that states it.
 enum Exemption {
-    /// For a registered node of another host that has a host name in its name and listens on all
-    /// addresses, the client dials what the node's peer advertises.
+    /// The Erlang client dials the address that the target's peer advertises. This applies to a
+    /// registered node on another host that listens on all addresses and whose host part is not an
+    /// IP address.
     CLIENT_DIALS_ADVERTISE("client-connections.md#which-address-is-dialled") {
         @Override
         boolean applies(Scene scene, Way way, Call call) {
@@ -27,8 +28,8 @@ enum Exemption {
         }
     },
 
-    /// The client dials the address of a mapping, whatever the host part resolves to. So does the
-    /// library (`migrating.md`).
+    /// The Erlang client dials the address in a mapping, whatever the host part resolves to. So
+    /// does our replacement for the epmdless library (`migrating.md`).
     CLIENT_DIALS_MAPPED_ADDRESS("client-connections.md#which-address-is-dialled") {
         @Override
         boolean applies(Scene scene, Way way, Call call) {
@@ -41,9 +42,10 @@ enum Exemption {
         }
     },
 
-    /// A mapping by name leads where its writer resolved the name, or follows the address that the
-    /// host advertises. The client dials that address unless the name resolves to loopback. So does
-    /// the library, at a port that the original would not know.
+    /// A mapping without an address points to the address to which its writer resolved the host
+    /// name, or follows the address that this host advertises. The Erlang client dials that address
+    /// unless the name resolves to loopback. Our replacement for epmdless does the same if the
+    /// nodes do not share one port, which the original library could not handle.
     CLIENT_DIALS_MAPPED_HOST("mappings.md#the-address-of-a-mapping") {
         @Override
         boolean applies(Scene scene, Way way, Call call) {
@@ -66,8 +68,8 @@ enum Exemption {
         }
     },
 
-    /// An ordinary node reaches a node that is only mapped if a peer runs on that node's host, and
-    /// the host part is a name or an address of that peer.
+    /// A caller with Erlang's own `erl_epmd` reaches a mapped, unregistered node only if a peer
+    /// runs on that node's host, and the host part is a name or an address of that peer.
     ORDINARY_NODE_NEEDS_THE_HOSTS_PEER("mappings.md#which-nodes-can-use-a-mapping") {
         @Override
         boolean applies(Scene scene, Way way, Call call) {

@@ -7,12 +7,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Judges the first and only outcome of each of our calls in a scene.
+/// Checks the outcomes of a scene's calls with this build against plain Erlang and the last
+/// release. Each call is made only once, without retries.
 record Judge(Oracles oracles, Map<Attempt, Outcome> ours) {
     /// How much longer than with plain Erlang a call may take in the timing run.
     private static final Duration MARGIN = Duration.ofSeconds(1);
 
-    /// The calls that failed although nothing demands them, unless the last release connects.
+    /// The failed calls that the comparison with plain Erlang does not require to connect. They
+    /// count as regressions if the last release connects.
     List<Attempt> excused() {
         return ours.entrySet().stream()
                 .filter(it -> !it.getValue().isConnected())
@@ -21,7 +23,8 @@ record Judge(Oracles oracles, Map<Attempt, Outcome> ours) {
                 .toList();
     }
 
-    /// False if no release could connect. Leaving such calls out saves most runs of the last one.
+    /// False if no version of epmesh could connect. Skipping such calls avoids most comparison runs
+    /// with the last release.
     private boolean isPossible(Attempt attempt) {
         Scene scene = oracles.scene();
         Call call = attempt.call();
@@ -60,7 +63,8 @@ record Judge(Oracles oracles, Map<Attempt, Outcome> ours) {
                 .map(Demand::reason);
     }
 
-    /// Why a `pang` is wrong even where plain Erlang gets one too.
+    /// Explains why a failed call is a bug even if plain Erlang does not connect: it worked before
+    /// DNS went silent, or it works with the last release. Empty if neither applies.
     private Optional<String> loss(Attempt attempt, Map<Attempt, Outcome> older) {
         return connected(ours, attempt.before())
                 .filter(_ -> oracles.scene().waitsForDns(attempt.call()))

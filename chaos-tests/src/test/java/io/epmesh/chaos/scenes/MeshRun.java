@@ -58,7 +58,7 @@ final class MeshRun {
         awaitMesh(Round.BEFORE);
         call(Round.BEFORE);
         change();
-        // These two changes tell the peers nothing that a call could depend on.
+        // These two changes cause no update in the mesh that a call would have to wait for.
         if (!(scene.change() instanceof Change.LoseAddresses
                 || scene.change() instanceof Change.SilenceDns)) {
             awaitMesh(Round.AFTER);
@@ -86,7 +86,8 @@ final class MeshRun {
         return port -> release.erl(way, stage.host(target.host()), port);
     }
 
-    /// A caller that has the shared port cannot listen there, because a target does.
+    /// Starts a caller. An epmdless caller that is configured with the shared port must not listen,
+    /// because a target already uses that port.
     private Caller launchCaller(Way way, int host) throws IOException {
         boolean shares = way == Way.LIBRARY && scene.hasSharedPort();
         Stage.Erl erl = own -> release.erl(way, stage.host(host), shares ? Scene.SHARED_PORT : own);
@@ -136,7 +137,8 @@ final class MeshRun {
         stage.change(this::erl);
     }
 
-    /// A call that has needed DNS before would only wait for the silent name server.
+    /// Makes the calls of a round. Skips those that depend on a name server that no longer answers,
+    /// since they would only time out.
     private void call(Round round) throws Exception {
         for (Attempt attempt : attempts) {
             Call call = attempt.call();
@@ -146,7 +148,9 @@ final class MeshRun {
         }
     }
 
-    /// Erlang's own resolver takes loopback for the host's own name, but only after DNS has failed.
+    /// Whether the attempt connected in the first round without waiting for DNS. A call to the
+    /// host's own name with Erlang's resolver does not qualify: that resolver falls back to
+    /// loopback only after DNS has failed.
     private boolean needsNoDns(Attempt attempt) {
         boolean isOwnName = attempt.call().target().hostPart().equals("h" + attempt.call().from());
         return hasConnected(attempt.before()) && !(attempt.way().isOrdinary() && isOwnName);
@@ -190,8 +194,8 @@ final class MeshRun {
         }
     }
 
-    /// A peer learns a node's host part, and the only address at which it listens, after the node
-    /// has registered.
+    /// Whether a peer's entry for the target is complete. The peer learns a node's host part and
+    /// bound address only some time after the node has registered.
     private boolean describes(JsonNode entry, Target target, Round round) {
         boolean hasAddress =
                 !(target.binding() instanceof Target.Only(Network only))
@@ -213,8 +217,8 @@ final class MeshRun {
         assertThat(status.path("converged").asBoolean()).as("%s", status).isTrue();
     }
 
-    /// A caller that has a new mapping also has all earlier changes. Without this wait, a call
-    /// could succeed on what the caller knew before a change.
+    /// Adds a marker mapping, and waits until the callers see it. Updates arrive in order, so they
+    /// then have all earlier changes too. Without this wait, a call could succeed on stale data.
     private void awaitCallers(Round round) {
         for (int host : hostsWithPeers(round)) {
             String mark = "mark-%s-%d".formatted(round, host).toLowerCase(Locale.ROOT);

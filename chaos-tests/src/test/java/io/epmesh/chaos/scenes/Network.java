@@ -4,7 +4,7 @@ import java.util.stream.Stream;
 
 /// A network in which each host has an address.
 enum Network {
-    /// The peers meet here.
+    /// The network over which the peers gossip.
     LAN("10.213.77.%d"),
     VPN("10.213.88.%d"),
     LOOPBACK("127.0.0.1"),

@@ -5,11 +5,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Derives what our calls must do from what plain Erlang did in the same scene.
+/// Derives which calls must connect with epmesh from what plain Erlang did in the same scene.
 ///
 /// @param plain the outcomes with plain Erlang
 record Oracles(Scene scene, Map<Call, Outcome> plain) {
-    /// Empty if plain Erlang does not connect, or if the manual says that we do not.
+    /// The requirement for an attempt. Empty if plain Erlang does not connect, or if an [Exemption]
+    /// allows the call to fail.
     Optional<Demand> demand(Attempt attempt) {
         return Optional.ofNullable(plain.get(attempt.call()))
                 .flatMap(Outcome::network)
@@ -36,8 +37,9 @@ record Oracles(Scene scene, Map<Call, Outcome> plain) {
                                 "%s, and %s says %s".formatted(reason, exemption.get(), dialled)));
     }
 
-    /// A connection within one host never leaves it, whichever of the host's addresses it has. But
-    /// only one over loopback survives the loss of those addresses.
+    /// The networks that are acceptable in place of `network`. A local connection never leaves its
+    /// host, so any of the host's addresses will do. But loopback is required where it is expected,
+    /// because only loopback connections survive the loss of the other addresses.
     private static Set<Network> equivalent(Network network, Call call) {
         if (network.isLoopback()) {
             return Set.of(Network.LOOPBACK, Network.SECOND_LOOPBACK);

@@ -10,8 +10,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Plays a scene with Erlang's own epmd, and nothing of ours. A mapped target is called by a node
-/// that has its fixed port in `-erl_epmd_port`.
+/// The reference run: plays a scene with Erlang's own epmd and without epmesh. In place of a
+/// mapping, the caller gets the target's fixed port through `-erl_epmd_port`.
 final class PlainRun {
     private static final Stage.Erl ERL = _ -> List.of("erl");
 

@@ -37,7 +37,8 @@ record Release(String name, String launcher, Path libraries) {
     /// The command for the `erl` of a node that listens at a port. The host's peer must be running.
     List<String> erl(Way way, Host host, int port) {
         String libs = "ERL_LIBS=" + libraries;
-        // Hidden nodes, such as the callers, otherwise make no streams through a relay.
+        // Without this setting, hidden nodes such as the callers do not use resumable streams
+        // through a relay.
         String resume = "EPMESH_RESUME=true";
         return switch (way) {
             case NO_SETTING -> List.of("erl");

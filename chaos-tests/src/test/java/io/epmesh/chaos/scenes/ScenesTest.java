@@ -19,15 +19,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Wherever plain Erlang connects, the first call of each [Way] connects too, over the same
-/// network, unless an [Exemption] applies. So does each call that connects with the last release.
-/// In the timing run, no call may take a second longer than with plain Erlang.
+/// A differential test against plain Erlang and the last release. Wherever plain Erlang connects, a
+/// node of each [Way] must connect at the first try and over the same network, unless an
+/// [Exemption] applies. Every call that connects with the last release must connect too. When
+/// timing is tested, no call may take more than a second longer than with plain Erlang.
 ///
-/// A seed gives a [Scene]. It is played with Erlang's epmd, and then with this build. If
-/// `OLDER_PACKAGE` is set, the calls that have failed are made with that release too.
+/// Each seed generates a [Scene], which is run with Erlang's epmd and then with this build. If
+/// `OLDER_PACKAGE` is set, the failed calls are repeated with that release.
 @SuppressWarnings("NullAway.Init")
 final class ScenesTest {
-    /// [DiceTest] says what they must contain.
+    /// The default seeds. [DiceTest] checks that their scenes cover the important situations.
     static final String USUAL_SEEDS = "191,212,692,3228";
 
     private static final String TIMING_SEEDS = USUAL_SEEDS + ",1..14";
@@ -81,7 +82,8 @@ final class ScenesTest {
         }
     }
 
-    /// Makes a long run without its second oracle incomplete.
+    /// Skipped if `OLDER_PACKAGE` is not set, so that a long run without the comparison with the
+    /// last release is reported as incomplete.
     @Test
     @EnabledIfSystemProperty(
             named = "epmesh.scenes.long",
@@ -105,7 +107,8 @@ final class ScenesTest {
         if (OLDER.isEmpty() || attempts.isEmpty()) {
             return Map.of();
         }
-        // All targets with one host part decide together where that name leads.
+        // Keep all targets that share a called host part, because together they determine the
+        // address to which the mesh resolves that name.
         List<String> hosts = attempts.stream().map(it -> it.call().target().hostPart()).toList();
         List<Target> called =
                 scene.targets().stream().filter(it -> hosts.contains(it.hostPart())).toList();

@@ -25,8 +25,8 @@ record Site(int host, Map<String, String> resolver, Advertise advertise, List<St
                         : "host-name = " + String.join(",", hostNames));
     }
 
-    /// Whether a host part of this host's nodes is in `host-name`. The default has the host's short
-    /// name and addresses, and its full name if `/etc/hosts` has that.
+    /// Whether the target's host part is in this peer's `host-name` setting. The default includes
+    /// the host's short name and addresses, and its full name if `/etc/hosts` has it.
     boolean peerHasName(Target target) {
         String name = target.hostPart();
         if (!hostNames.isEmpty()) {

@@ -16,12 +16,12 @@ import java.util.function.Function;
 /// The hosts of a scene with their networks and resolvers, which are the same in each of its runs.
 /// Closing it ends all processes on them.
 final class Stage implements AutoCloseable {
-    /// Many nodes share few cores.
+    /// VM flags that save CPU and memory, because many nodes share few cores.
     private static final String FRUGAL =
             "+S 1:1 +SDcpu 1 +SDio 1 +P 4096 +Q 1024 +sbwt none +sbwtdcpu none +sbwtdio none"
                     + " -connect_all false";
 
-    /// All runs of a scene have the same one.
+    /// The connection setup timeout, which is the same with plain Erlang and with epmesh.
     private static final String SETUP_TIME =
             Deadlines.ARE_USUAL ? "-kernel net_setuptime 7" : ErlangNode.SETUP_TIME;
 
@@ -83,14 +83,16 @@ final class Stage implements AutoCloseable {
         }
     }
 
-    /// Makes the scene's change to networks and targets. The caller changes peers or epmds first.
+    /// Applies the scene's change to the networks and target nodes. Peers or epmds must already
+    /// have been stopped or restarted.
     void change(Function<Target, Erl> erl) throws IOException, InterruptedException {
         if (scene.change() instanceof Change.SilenceDns(int host)) {
             host(host).run("iptables -w -I INPUT -p udp --dport 53 -j DROP".split(" ")).orFail();
         }
         if (scene.change() instanceof Change.LoseAddresses(int host)) {
             ip(host, "address flush scope global");
-            // As a router would report. Otherwise each call to that host would wait for seconds.
+            // Report the host as unreachable, as a router would. Otherwise each call to it would
+            // wait for seconds.
             for (Network network : List.of(Network.LAN, Network.VPN)) {
                 ip(Scene.otherThan(host), "route add unreachable " + network.address(host));
             }

@@ -8,24 +8,24 @@ package io.epmesh.chaos.scenes;
 /// @param port at which it listens before the change
 record Target(int number, int host, String hostPart, int port, Binding binding, Listing listing) {
 
-    /// The addresses of its host on which it listens.
+    /// The addresses on which a target listens.
     sealed interface Binding {}
 
     record Everywhere() implements Binding {}
 
     record Only(Network network) implements Binding {}
 
-    /// How the mesh learns of it.
+    /// How the mesh learns of a target.
     sealed interface Listing {}
 
     record Registered(Way way) implements Listing {}
 
-    /// It has a fixed port and registers nowhere. The mapping has only that port.
+    /// The target has a fixed port and does not register. Its mapping gives only the port.
     ///
     /// @param writer the number of the host on which the mapping is added
     record MappedByName(int writer) implements Listing {}
 
-    /// The same, but the mapping also has the host's address in a network.
+    /// Like [MappedByName], but the mapping also gives the host's address in `network`.
     record MappedByAddress(int writer, Network network) implements Listing {}
 
     String name() {
@@ -40,7 +40,7 @@ record Target(int number, int host, String hostPart, int port, Binding binding, 
         return Character.isDigit(hostPart.charAt(0));
     }
 
-    /// Whether its name means another node on each host.
+    /// Whether the host part is a loopback name, which refers to a different host for each caller.
     boolean isNamedByLoopback() {
         return hostPart.equals("localhost") || hostPart.startsWith("127.");
     }

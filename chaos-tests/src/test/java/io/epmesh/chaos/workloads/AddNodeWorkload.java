@@ -27,12 +27,13 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 
-/// The product's main job. A real node on each host calls the others and the [MappedNodes], while
-/// those are redeployed. Every third caller has the library for epmdless, and the rest the client.
+/// Tests the main use case: connecting to nodes that were added with `add-node`. A real node on
+/// each host calls the others, and calls the [MappedNodes] while they are being redeployed. Every
+/// third caller uses the epmdless-compatible library, and the rest use the epmesh client.
 ///
 /// After each heal, the workload records whether each `connection` (`at`, `node`, `host`) of the
-/// last cycle has survived. Then it closes all connections, makes the first calls, and calls a node
-/// that has just ended. [Caller] describes these operations.
+/// last cycle has survived. Then it closes all connections, calls every node over a new connection,
+/// and calls a node that has just stopped. [Caller] describes these operations.
 final class AddNodeWorkload implements Workload {
     private static final Duration CALL_PAUSE = Duration.ofMillis(700);
     private static final String CLIENT = "-epmd_module epmesh_epmd";
@@ -48,7 +49,7 @@ final class AddNodeWorkload implements Workload {
 
     private @Nullable MappedNodes mapped;
 
-    /// @param relay the peers' setting of this name
+    /// @param relay the value of the peers' `relay` setting
     AddNodeWorkload(String relay) {
         this.relay = relay;
     }

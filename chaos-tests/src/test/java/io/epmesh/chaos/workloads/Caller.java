@@ -23,7 +23,8 @@ import java.util.stream.Stream;
 /// A real node that makes the calls of `caller.erl`, and records them. Each operation has the
 /// caller's host (`at`), the called `node`, and the `port` of the node that answered, or 0.
 record Caller(Host host, ErlangNode node, History history) {
-    /// Many nodes share few cores. They connect only when the workload asks them to.
+    /// VM flags that save CPU and memory, because many nodes share few cores. They also stop nodes
+    /// from connecting unless the workload asks them to.
     private static final String FLAGS =
             "+S 1:1 +SDcpu 1 +SDio 1 +P 4096 +Q 1024 +sbwt none +sbwtdcpu none +sbwtdio none"
                     + " -connect_all false -s caller ";

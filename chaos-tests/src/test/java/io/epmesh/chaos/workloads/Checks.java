@@ -15,26 +15,29 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The checkers with their bounds, which leave room for a busy machine. The measured times are in
-/// the report. With `bin/chaos --limits report`, only the bound of cuts decides a verdict.
+/// Creates the checkers with their time limits, which leave room for a busy machine. The report has
+/// the measured times. With `bin/chaos --limits report`, only the limit for cut rules can still
+/// make a run invalid.
 final class Checks {
-    /// A vanished host is noticed within five seconds, so an alarm refers to the last five.
+    /// Peers detect a dead host within five seconds, so an alarm may be due to a fault that ended
+    /// up to five seconds earlier.
     private static final Duration GRACE = Duration.ofSeconds(5);
 
     private static final Duration CONVERGED = Duration.ofSeconds(15);
     private static final Duration STARTED = Duration.ofSeconds(60);
 
-    /// A dead port is known everywhere when the dumps are equal.
+    /// A peer may return a dead node's port for as long as convergence may take.
     private static final Duration STALE = CONVERGED;
 
     private static final Duration LOCAL = Duration.ofSeconds(2);
     private static final Duration WARM = Duration.ofSeconds(5);
     private static final Duration PUSHED = Duration.ofSeconds(2);
 
-    /// Real nodes wait for hanging connections, and for ticks, before they try again.
+    /// The time limit for real nodes to reconnect after a heal. It is long because they first wait
+    /// for hanging connections and ticks to time out.
     static final Duration WHOLE = Duration.ofSeconds(60);
 
-    /// Within this time an order is known, or over, everywhere.
+    /// The time limit for a cut, slow or fix rule to reach, or to expire at, every peer.
     static final Duration ORDERED = Duration.ofSeconds(3);
 
     /// A call to a node that has ended needs only a lookup and a refused connection.

@@ -30,15 +30,15 @@ public final class Clients {
         this.history = history;
     }
 
-    /// Starts a client whose sockets belong to a host.
+    /// Starts a client thread whose sockets belong to a host.
     ///
-    /// @param name of its thread, after the host's
-    /// @param client must end some time after [#hasEnded] becomes true
+    /// @param name the suffix of the thread's name
+    /// @param client must return some time after [#hasEnded] becomes true
     void start(Host host, String name, Runnable client) {
         threads.add(host.thread(host.name() + "-" + name, client));
     }
 
-    /// The same for a client that blocks; `end` makes it end.
+    /// Starts a client that blocks in I/O. `end` is called at shutdown to unblock it.
     void start(Host host, String name, Runnable client, Runnable end) {
         ends.add(end);
         start(host, name, client);
@@ -79,7 +79,7 @@ public final class Clients {
         return writing;
     }
 
-    /// The cycle of the nemesis, for keys that change with it.
+    /// The number of the current fault cycle. Writers use it to rotate their shared keys.
     public int cycle() {
         return cycle;
     }

@@ -16,9 +16,9 @@ import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
-/// A node of the mesh host on each host. Their cables are cut, slowed and fixed at any peer while
-/// faults come and go. Each host keeps reaching the others through its relay, and after each heal
-/// it tries them all.
+/// Tests cut rules during faults. Each host has a node named `…@mesh`, whose connections (cables)
+/// go through the relays. Random peers are told to cut, slow and fix these cables. Each host keeps
+/// connecting to random other nodes, and after each heal it tries them all.
 final class CutsWorkload implements Workload {
     private static final int ORDERERS = 3;
     private static final Duration PAUSE = Duration.ofMillis(400);
@@ -55,7 +55,7 @@ final class CutsWorkload implements Workload {
         }
     }
 
-    /// Asks all peers what is cut, while each host tries to reach every other one.
+    /// Records each peer's list of cuts, while each host tries to reach every other host's node.
     @Override
     public void settled(Clients clients, long since, int cycle) throws Exception {
         List<Thread> probes = new ArrayList<>();

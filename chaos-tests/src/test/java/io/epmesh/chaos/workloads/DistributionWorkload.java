@@ -22,7 +22,6 @@ import java.util.stream.Collectors;
 final class DistributionWorkload implements Workload {
     private static final Duration PAUSE = Duration.ofMillis(700);
 
-    /// How long it waits for a whole cluster. The bound that counts is in [Checks].
 
     @Override
     public Plan plan(int hosts) {

@@ -19,7 +19,7 @@ final class MappedNodes {
 
     private static final int INSTANCES_PER_NAME = 3;
 
-    /// One run of a node.
+    /// One incarnation of a mapped node.
     record Instance(Host host, ErlangNode node) {}
 
     private final Clients clients;

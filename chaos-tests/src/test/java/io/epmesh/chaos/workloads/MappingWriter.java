@@ -12,10 +12,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Adds and removes mappings at its host's peer, for its own keys, one after another, and for keys
-/// that all writers share. It leaves its current key after some writes, usually with a removal, and
-/// after a write of unknown outcome. Records `put` (`key`, `value`) and `remove` (`key`), each with
-/// the peer's `warning`.
+/// Adds and removes mappings at its host's peer. It writes both to keys that all writers share and
+/// to one private key at a time. It moves to a new private key after a fixed number of writes, the
+/// last of which is usually a removal, or after a write with an unknown outcome. Records `put`
+/// (`key`, `value`) and `remove` (`key`) operations, each with the peer's `warning`.
 final class MappingWriter {
     private static final int WRITES_A_KEY = 16;
     private static final int SHARED_KEYS = 4;
@@ -106,7 +106,7 @@ final class MappingWriter {
         String warning = "";
         try {
             MeshSession open = session();
-            outcome = Outcome.INFO; // from here on it may take effect
+            outcome = Outcome.INFO; // from here on the write may take effect
             if (remove) {
                 open.remove(key);
             } else {

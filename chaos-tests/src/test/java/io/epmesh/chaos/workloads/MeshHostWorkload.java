@@ -16,9 +16,9 @@ import java.util.Random;
 import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
 
-/// Nodes of the mesh host, most of whose names two or three hosts have at a time: islands take them
-/// without knowing of each other, and after the heal one wins everywhere. Each host keeps reaching
-/// them through its relay.
+/// Tests conflicts between nodes named `…@mesh`. Most names are registered on two or three hosts at
+/// once. Each side of a partition may pick its own node, and after the heal one node must win
+/// everywhere. Each host keeps connecting to these names through its relay.
 final class MeshHostWorkload implements Workload {
     private static final Duration PAUSE = Duration.ofMillis(300);
 

@@ -62,7 +62,7 @@ final class NameWatcher {
         clients.history().add(process, "blind", Outcome.INFO, since, Map.of());
     }
 
-    /// Takes a part of a batch, and returns whether it was the last one.
+    /// Applies one message of a batch, and returns whether it was the batch's last message.
     private boolean take(Watched watched) {
         watched.nodes().forEach(this::see);
         if (watched.isSnapshot()) {

@@ -15,10 +15,13 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
-/// Connects as one node of the mesh host does to another: looks it up at the address of the mesh
-/// host, connects to the relay's listener, and speaks the distribution handshake up to the
-/// challenge, which for a raw node is its port. It claims to be the first node of its host. Runs on
-/// a thread of the host.
+/// Connects to a node named `…@mesh` as an Erlang node would. It looks the node up at the loopback
+/// address of the host name `mesh`, connects to the relay's listener, and performs the distribution
+/// handshake up to the challenge. A simulated node sends its port as the challenge, which shows
+/// which node answered.
+///
+/// The handshake uses the name of the host's first node. The calling thread must be in the host's
+/// network.
 final class Reach {
     private static final String MESH = "127.77.0.1";
     private static final int TIMEOUT_MILLIS = 5_000;
@@ -26,8 +29,10 @@ final class Reach {
 
     private Reach() {}
 
-    /// Tries once, and records `reach` (`node`, `from`, `at`: the host, `port` of the node that
-    /// answered, `cycle` of the last heal if all is at rest).
+    /// Tries once to connect, and records a `reach` operation with the `port` of the node that
+    /// answered.
+    ///
+    /// @param cycle the number of the cycle just healed if the mesh has converged, otherwise `""`
     static void probe(Clients clients, Host host, String node, String cycle) {
         String from = clients.node(host);
         long start = clients.history().now();

@@ -10,11 +10,13 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 
-/// Cuts, slows and fixes the cables between pairs of nodes, one order after another, each at a peer
-/// of any host. Records `order` (`left`, `right`, `what`: `stall`, `reset`, `one-way`, `slow` or
-/// `fix`, `at`: the host of the peer, `lasts` and `latency` in milliseconds).
+/// Cuts, slows and fixes the cables between pairs of nodes, one request at a time, each at a random
+/// peer. Records each request as an `order` operation. Its fields are the nodes `left` and `right`,
+/// `what` (`stall`, `reset`, `one-way`, `slow` or `fix`), the peer's host `at`, and `lasts` and
+/// `latency` in milliseconds.
 final class RuleWriter {
-    /// Rough time between two orders for one pair, so that each has time to hold and to end.
+    /// The average time between two rule changes for one pair of nodes. It gives a rule time to
+    /// take effect, and often to expire.
     private static final Duration PAUSE = Duration.ofSeconds(12);
 
     private static final int LATENCY = 300;
@@ -25,7 +27,8 @@ final class RuleWriter {
     private final int parts;
     private final Random random;
 
-    /// Orders for one part of the pairs, out of `parts`.
+    /// Creates a writer for share number `part` of the node pairs, which are split into `parts`
+    /// shares.
     RuleWriter(Clients clients, int part, int parts, long seed) {
         this.clients = clients;
         this.name = "orders" + part;
@@ -94,13 +97,13 @@ final class RuleWriter {
                                 answer.error()));
     }
 
-    /// The result of an order.
+    /// The result of a rule change.
     private record Answer(Outcome outcome, String error) {}
 
     private static Answer give(String what, String a, String b, int lasts) {
         Outcome before = Outcome.FAIL;
         try (MeshSession session = MeshSession.open(Containers.PATIENCE)) {
-            before = Outcome.INFO; // from here on it may take effect
+            before = Outcome.INFO; // from here on the request may take effect
             switch (what) {
                 case "fix" -> session.fix(a, b);
                 case "slow" -> session.slow(a, b, LATENCY, lasts);

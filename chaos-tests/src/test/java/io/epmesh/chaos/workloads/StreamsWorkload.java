@@ -31,7 +31,8 @@ final class StreamsWorkload implements Workload {
                 StreamsWorkload::installClient);
     }
 
-    /// The other faults end nodes, or may keep them apart for longer than their tick time.
+    /// Only faults that kill or restart peers. The other faults kill nodes, or may separate them
+    /// for longer than their `net_ticktime`.
     @Override
     public Set<Fault.Kind> faults() {
         return EnumSet.of(

@@ -17,7 +17,7 @@ public interface Workload {
     /// The nodes and settings of the hosts.
     Plan plan(int hosts);
 
-    /// The faults under which its checkers apply. By default all.
+    /// The kinds of faults under which this workload's checkers are valid. By default, all kinds.
     default Set<Fault.Kind> faults() {
         return EnumSet.allOf(Fault.Kind.class);
     }
@@ -32,17 +32,19 @@ public interface Workload {
         return Duration.ofSeconds(1);
     }
 
-    /// Lets nodes come and go, at any time except between a heal and equal dumps. By default a
-    /// random node, if it is alive, is replaced by another one with its name.
+    /// Stops and starts nodes. It is called periodically, except while the run waits for
+    /// convergence. By default a random node, if it is alive, is replaced by a new node with the
+    /// same name.
     default void churn(Cluster cluster, Random random) throws Exception {
         List<Host> hosts = cluster.hosts().all();
         cluster.renew(
                 hosts.get(random.nextInt(hosts.size())), random.nextInt(cluster.plan().raw()));
     }
 
-    /// Observes what must hold once the dumps of all peers are equal, while nobody writes.
+    /// Records this workload's observations after the peers have converged, while writers are
+    /// paused.
     ///
-    /// @param since the moment of the heal, in microseconds of the run
+    /// @param since the time of the heal, in microseconds since the start of the run
     default void settled(Clients clients, long since, int cycle) throws Exception {}
 
     /// The checkers that judge the history.

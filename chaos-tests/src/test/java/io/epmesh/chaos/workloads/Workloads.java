@@ -33,7 +33,6 @@ public final class Workloads {
 
     private Workloads() {}
 
-    /// All names.
     public static Set<String> names() {
         return ALL.keySet();
     }
