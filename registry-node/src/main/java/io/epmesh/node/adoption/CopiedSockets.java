@@ -22,11 +22,13 @@ final class CopiedSockets {
     /// A client that has been idle this long does not delay the takeover.
     private static final Duration CLIENT_IDLE_TIMEOUT = Duration.ofSeconds(2);
 
-    /// A steady stream of slow clients must not prevent a takeover.
+    /// The longest wait for the epmd to answer its clients, so that a steady stream of slow clients
+    /// cannot prevent a takeover.
     private static final Duration DRAIN_TIMEOUT = CLIENT_IDLE_TIMEOUT.plusSeconds(1);
 
-    /// The size of NAMES_REQ or DUMP_REQ, plus one for a FIN. Only their replies take more than one
-    /// write, so only they can be partly sent.
+    /// The most bytes received from a client that asks for a listing: NAMES_REQ or DUMP_REQ, plus
+    /// one for a FIN. Only replies to these requests take more than one write, so only they can be
+    /// partly sent.
     private static final int LISTING_BYTES = 4;
 
     private static final long PAUSE_MILLIS = 2;
@@ -45,10 +47,10 @@ final class CopiedSockets {
         this.deadlines = deadlines;
     }
 
-    /// Copies sockets; empty unless all of them can be copied.
+    /// Copies another process' sockets into this process; empty unless all of them can be copied.
     ///
-    /// @param holder their process
-    /// @param inodes of the sockets
+    /// @param holder the process that owns the sockets
+    /// @param inodes identify the sockets
     static Optional<CopiedSockets> of(Holder holder, Set<Long> inodes, Deadlines deadlines) {
         Optional<ForeignProcess> process = ForeignProcess.open(holder.pid());
         if (process.isEmpty()) {
@@ -118,16 +120,18 @@ final class CopiedSockets {
         }
     }
 
-    /// Inspects the process' own sockets instead of the system's table. On a busy host that table
-    /// lists tens of thousands of closed sockets, and the process is suspended during this call.
+    /// Whether a client still waits for a reply from the other process. This inspects the process'
+    /// sockets instead of the system's socket table. On a busy host that table lists tens of
+    /// thousands of closed sockets, and the process is suspended during this call.
     boolean hasWaitingClient() {
         return SocketHolders.descriptors(holder).values().stream()
                 .flatMap(descriptor -> process.connection(descriptor).stream())
                 .anyMatch(this::isWaiting);
     }
 
-    /// Unread bytes are not a reliable sign: a request may be in transit, or read and not yet
-    /// answered. A registered node keeps its connection, but has had its answer.
+    /// Whether a recently active client may still wait for its reply. Unread bytes are not a
+    /// reliable sign: a request may be in transit, or read and not yet answered. A registered node
+    /// keeps its connection open, but has had its reply.
     private boolean isWaiting(TcpInfo client) {
         boolean isAnswered = client.hasSent() && client.received() > LISTING_BYTES;
         Duration idle = deadlines.of("takeover", CLIENT_IDLE_TIMEOUT);

@@ -75,7 +75,8 @@ public final class EpmdImport {
         }
     }
 
-    /// The certificate that an earlier peer has left, with which nodes with TLS give their names.
+    /// Loads the client certificate that a peer has left in the data directory. Nodes that use TLS
+    /// reveal their names only to a client with a certificate.
     private static Optional<SslContext> tls(Configuration configuration) {
         if (!configuration.nodeTls()) {
             return Optional.empty();

@@ -56,14 +56,15 @@ final class ForeignProcess implements AutoCloseable {
         return Optional.of(process);
     }
 
-    /// Copies one of its descriptors into this process. Empty if that is not allowed: it needs
-    /// Linux 5.6, and permission to trace the process.
+    /// Copies a descriptor of the other process into this process. Empty if that is not possible:
+    /// it needs Linux 5.6, and permission to trace the process.
     OptionalInt copy(int foreignDescriptor) {
         long copy = syscall(PIDFD_GETFD, descriptor, foreignDescriptor, 0);
         return copy < 0 ? OptionalInt.empty() : OptionalInt.of((int) copy);
     }
 
-    /// The counters of one of its sockets; empty unless that is a TCP connection.
+    /// The TCP counters of a socket of the other process; empty if the descriptor is not a TCP
+    /// connection.
     Optional<TcpInfo> connection(int foreignDescriptor) {
         OptionalInt copy = copy(foreignDescriptor);
         if (copy.isEmpty()) {

@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Finds the holders of the EPMD port that no start can replace: systemd, and another peer. Blocks.
+/// Detects whether systemd or another peer holds the EPMD port. A starting peer cannot take the
+/// port over from either. The check blocks.
 public final class PortHolder {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -50,14 +51,16 @@ public final class PortHolder {
         return Optional.empty();
     }
 
-    /// Peers may share a port number if each has its own addresses.
+    /// Whether a listener on `bound` prevents this peer from binding `wanted`, where an empty list
+    /// means all addresses. Peers may share a port number if each has its own addresses.
     private static boolean conflicts(InetAddress bound, List<InetAddress> wanted) {
         return wanted.isEmpty() || bound.isAnyLocalAddress() || wanted.contains(bound);
     }
 
     private static boolean isPeer(Listener listener, int port, Deadlines deadlines) {
         Set<Long> socket = Set.of(listener.inode());
-        // A visible program that is no other JVM need not be asked, and might never answer.
+        // Only another JVM can be a peer. Do not connect to any other program, which might never
+        // answer.
         if (SocketHolders.isHeldByThisProcess(socket)
                 || SocketHolders.of(socket).stream().anyMatch(it -> !it.program().equals("java"))) {
             return false;

@@ -59,7 +59,8 @@ public record RecordedNode(
                 name, info, creation, since, source, socket, Optional.of(self), false);
     }
 
-    /// The record with which the next run begins.
+    /// Converts this saved registration to a record for the table of nodes. Its state is
+    /// `UNDECIDED` until the restarted peer has checked that the node still runs.
     public NodeRecord undecided(boolean isInOtherNamespace) {
         Naming naming = description.isPresent() ? Naming.NAMED : Naming.UNASKED;
         return new NodeRecord(

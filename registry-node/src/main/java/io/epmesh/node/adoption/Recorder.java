@@ -89,7 +89,9 @@ public final class Recorder implements AutoCloseable {
         }
     }
 
-    /// A new node's inspection may be put off, but its first saved record must already prove it.
+    /// Whether a live registration has no socket inode yet. The regular inspection may run later,
+    /// so the recorder looks the inode up itself: after a restart, the inode proves that the same
+    /// node still runs.
     private static boolean lacksSocket(NodeRecord node) {
         return node.tenure() == Tenure.HELD && node.socket().isEmpty();
     }

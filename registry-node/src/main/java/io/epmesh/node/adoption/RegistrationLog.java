@@ -76,15 +76,15 @@ public final class RegistrationLog implements AutoCloseable {
         return log;
     }
 
-    /// The file, if it lacks changes.
+    /// Describes the write failure if the file is out of date; otherwise empty.
     Optional<UnwrittenFile> unwritten() {
         return failure.map(it -> UnwrittenFile.Kind.REGISTRATIONS.failed(file, it));
     }
 
-    /// Binds the log to an EPMD port, and drops registrations that were made at another. Their
+    /// Binds the log to an EPMD port, and drops registrations that were made at another port. Their
     /// nodes may be alive, but they belong to the epmd at that port.
     ///
-    /// @param wanted 0 for any free one
+    /// @param wanted the configured port; 0 if the system chooses it
     /// @param served the port to assume if the log names none; 0 if that is unknown too
     void usePort(int wanted, int served) {
         int before = port != 0 ? port : served;
@@ -209,7 +209,8 @@ public final class RegistrationLog implements AutoCloseable {
         void to(Journal journal) throws IOException;
     }
 
-    /// A peer that cannot write keeps running. Only the next restart loses registrations.
+    /// Performs a write, and logs a failure instead of throwing. The peer can keep running, because
+    /// the file is needed only to restore registrations after a restart.
     private void attempt(Write write) {
         try {
             if (journal == null) {

@@ -27,8 +27,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/// Opens the registration log, and gives the nodes of the last run to the table of nodes.
-/// Thread-safe.
+/// Opens the registration log, and restores the nodes that were registered before the peer
+/// restarted. Thread-safe.
 public final class RestartRecovery implements AutoCloseable {
     private static final Logger LOG = System.getLogger(RestartRecovery.class.getName());
 
@@ -88,10 +88,10 @@ public final class RestartRecovery implements AutoCloseable {
         return creationFloor;
     }
 
-    /// Enters the remembered nodes, and waits for their first check. Call it once, before EPMD
-    /// listens.
+    /// Adds the saved and imported nodes to the registry, and waits for the first check of whether
+    /// they still run. Call this once, before the EPMD server listens.
     ///
-    /// @param imported registrations of another epmd, which are newer than the remembered ones
+    /// @param imported registrations of another epmd, which are newer than the saved ones
     public void adopt(Registry registry, List<RecordedNode> imported) throws InterruptedException {
         Map<NodeName, RecordedNode> candidates = new LinkedHashMap<>();
         remembered.forEach(node -> candidates.put(node.name(), node));
@@ -139,7 +139,7 @@ public final class RestartRecovery implements AutoCloseable {
         return same ? remembered : imported;
     }
 
-    /// {@return what saves the nodes for the next start}
+    /// {@return the recorder that saves registrations for the next start}
     public Recorder recorder() {
         return recorder;
     }

@@ -43,9 +43,10 @@ public final class SavedPort {
         this.addressFile = configuration.dataDir().resolve("epmd-address");
     }
 
-    /// The saved value of `epmd-address`, if the operator has given none.
+    /// The saved value of `epmd-address`, if the operator has not set that key.
     ///
-    /// @throws ConfigurationException if it cannot be read: the port must not open by accident
+    /// @throws ConfigurationException if the file cannot be read. Ignoring it would expose a
+    ///   restricted port on all addresses
     public Optional<Setting> savedAddresses() throws ConfigurationException {
         if (!configuration.isDefault(ConfigurationKey.EPMD_ADDRESS)) {
             return Optional.empty();
@@ -59,8 +60,8 @@ public final class SavedPort {
         }
     }
 
-    /// The value of `epmd-address` that matches the running epmd, if that is restricted and the
-    /// operator has given none.
+    /// The addresses on which the running epmd listens, as a value for `epmd-address`. Empty if the
+    /// epmd listens on all addresses, or the operator has set that key.
     public Optional<Setting> addressesOfRunningEpmd() {
         if (!configuration.isDefault(ConfigurationKey.EPMD_ADDRESS)) {
             return Optional.empty();
@@ -97,8 +98,8 @@ public final class SavedPort {
         }
     }
 
-    /// The addresses as a list; empty if they cover everything. An epmd always answers on
-    /// 127.0.0.1, so `::` alone is a socket for both families.
+    /// Joins an epmd's listening addresses with commas; empty if there are none, or they cover all
+    /// addresses. An epmd always answers on 127.0.0.1, so `::` alone must be a dual-stack socket.
     static Optional<String> restriction(List<InetAddress> bound) {
         if (bound.isEmpty()
                 || (bound.contains(Addresses.ANY_V6)
@@ -127,7 +128,8 @@ public final class SavedPort {
         }
     }
 
-    /// Saves an inherited restriction. Call it before the other epmd is ended.
+    /// Saves `epmd-address` if its value was inherited from another epmd. Call this before that
+    /// epmd is stopped.
     public void saveAddresses() {
         inherited().ifPresent(it -> write(addressFile, Optional.of(it.value())));
     }

@@ -28,7 +28,8 @@ record SocketUnits(List<String> sockets, List<String> services) {
         try {
             return parse(listSockets(), port);
         } catch (IOException noBus) {
-            // Without D-Bus only root can ask. systemd keeps this link while the service runs.
+            // Without D-Bus, systemctl works only for root. Fall back to this link, which exists
+            // while epmd.service runs.
             Path link = SYSTEMD.resolve("units/invocation:epmd.service");
             return port == Configuration.EPMD_PORT && Files.exists(link, LinkOption.NOFOLLOW_LINKS)
                     ? Optional.of(new SocketUnits(List.of("epmd.socket"), List.of("epmd.service")))
@@ -36,7 +37,9 @@ record SocketUnits(List<String> sockets, List<String> services) {
         }
     }
 
-    /// Another network namespace has its own port of that number. `/proc` may hide process 1.
+    /// Whether the port's listener is in systemd's network namespace. In another namespace, the
+    /// same number is an unrelated port. If `/proc` hides process 1, the namespaces count as the
+    /// same.
     private static boolean isInNetworkOfSystemd(int port) {
         var here = ListeningSockets.read(Set.of(port)).map(it -> it.at(port)).orElse(List.of());
         var there =
@@ -72,7 +75,8 @@ record SocketUnits(List<String> sockets, List<String> services) {
         return rows.stream().map(it -> it.group(group)).distinct().toList();
     }
 
-    /// Names the units, and says how to go on. A plain `systemctl stop` would also stop the
+    /// An error text that names the units and tells the user what to do. It advises
+    /// `--job-mode=ignore-requirements`, because a plain `systemctl stop` would also stop the
     /// services that require epmd.
     String explanation() {
         if (sockets.contains("epmesh.socket")) {
@@ -85,7 +89,8 @@ record SocketUnits(List<String> sockets, List<String> services) {
                 .formatted(words(sockets), words(services));
     }
 
-    /// The name of an instance may have escapes, which a shell would remove.
+    /// Joins unit names for a shell command. Backslashes are doubled, because the name of a unit
+    /// instance may contain escapes that the shell would remove.
     private static String words(List<String> units) {
         return String.join(" ", units).replace("\\", "\\\\");
     }

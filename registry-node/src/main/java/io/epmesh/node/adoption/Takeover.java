@@ -90,19 +90,20 @@ public final class Takeover {
 
         /// An epmd, with its registrations.
         ///
-        /// @param nodes oldest first, each with the proof by which it can be adopted, if it has one
+        /// @param nodes oldest first. Where available, each has the socket inode or handshake
+        ///   result by which the peer can recognise the node later
         record Epmd(List<RecordedNode> nodes) implements Found {}
 
-        /// Something that must not be ended.
+        /// A program that must not be stopped: another peer, or anything that is not an epmd.
         ///
-        /// @param reason one clause, for people
+        /// @param reason a clause for the error message
         record Foreign(String reason) implements Found {}
     }
 
     /// Identifies the program on the port, and reads its registrations if it is an epmd.
     public Found inspect() {
         if (SocketHolders.isHeldByThisProcess(listening())) {
-            return new Found.Nothing(); // it was passed to this process to listen on
+            return new Found.Nothing(); // this process inherited the socket
         }
         return switch (epmd.names()) {
             case EpmdResult.Listed(int _, List<NamedPort> names) ->
@@ -119,7 +120,8 @@ public final class Takeover {
         };
     }
 
-    /// A peer answers the mesh session. Erlang's epmd disconnects.
+    /// Whether the program on the port is an epmesh peer. A peer accepts a mesh session, while
+    /// Erlang's epmd disconnects.
     private boolean isPeer() {
         try (MeshClient _ =
                 MeshClient.connect(Addresses.LOOPBACK_V4.getHostAddress(), port, timeout)) {
@@ -156,7 +158,8 @@ public final class Takeover {
         return nodes;
     }
 
-    /// If several sockets listen on the port, the node's own answer is its proof.
+    /// Adds the name and creation that the node reports in a handshake. They identify the node when
+    /// no socket inode does, for example because several sockets listen on its port.
     private RecordedNode withHandshakeProof(RecordedNode node) {
         if (!mayAsk.test(node.info())) {
             return node;
@@ -180,9 +183,9 @@ public final class Takeover {
                 : node;
     }
 
-    /// Shares the sockets of the other epmd, and suspends it until [#end] or the exit of this
-    /// process. They must be exactly those that this peer would open, and only that epmd may hold
-    /// them.
+    /// Copies the other epmd's listening sockets, and suspends that epmd until [#end] or the exit
+    /// of this process. This works only if the sockets are bound to exactly the addresses that this
+    /// peer would bind, and no other process holds them.
     ///
     /// @param addresses where this peer is to listen; none means all
     /// @return descriptors of this process; none if the sockets cannot be shared
@@ -293,7 +296,8 @@ public final class Takeover {
                 .orElseGet(() -> epmd.names() instanceof EpmdResult.Unavailable);
     }
 
-    /// Waits for the end of the socket, not of the process, which may remain as a zombie.
+    /// Waits until nothing listens on the port; false on timeout. Waiting for the process would not
+    /// work, because it may remain as a zombie.
     private boolean awaitPortFree() throws InterruptedException {
         long end = System.nanoTime() + timeout.toNanos();
         while (true) {

@@ -27,8 +27,9 @@ public sealed interface TakeoverCheck {
     /// @param found whether an epmd runs
     record Ready(Takeover takeover, List<RecordedNode> imported, boolean found)
             implements TakeoverCheck {
-        /// The other epmd's sockets, to be served while it is suspended. None if they cannot be
-        /// shared: then it keeps running, and its end frees the port.
+        /// Suspends the other epmd, and returns copies of its listening sockets for this peer to
+        /// serve. The list is empty if the sockets cannot be shared. That epmd then keeps running
+        /// until [#end] frees the port.
         public List<Integer> sockets(List<InetAddress> addresses) throws InterruptedException {
             return found ? takeover.shareSockets(addresses) : List.of();
         }

@@ -28,13 +28,14 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Decides where a cable may carry TLS, and logs the cables that the relay refuses. It checks one
+/// Decides which cables may carry TLS, and logs the cables that the relay refuses. It checks one
 /// cable at a time on the thread `gatekeeper`. If its queue is full, the cable is refused.
 ///
-/// A node with TLS looks like any TLS server, and any local program can register any port. So a
-/// port of this host counts only if the operator has named it, or if the process that listens there
-/// has registered it. That is checked for each cable, since a port can change hands. The sockets of
-/// other hosts cannot be seen from here.
+/// The relay cannot tell a TLS node from any other TLS server, and any local program can register
+/// any port. So TLS may reach a port of this host only if the operator has named the port in a
+/// mapping or `static-port` rule, or if the process that listens there has registered it. That is
+/// checked for each cable, since another process may take the port. Ports of other hosts cannot be
+/// checked from here, and are allowed.
 final class CableGatekeeper implements Gatekeeper, AutoCloseable {
     private final Resolver resolver;
     private final Supplier<NameTable> table;
@@ -62,7 +63,8 @@ final class CableGatekeeper implements Gatekeeper, AutoCloseable {
         this.isLocalOnly = isLocalOnly;
     }
 
-    /// Starts to ask the EPMD server, which starts after the relay.
+    /// Sets the function that queries the EPMD server. The constructor cannot take it, because that
+    /// server starts after the relay.
     ///
     /// @param connections finds the connection that holds a registration; may block
     void attach(Function<NodeName, Optional<Connection>> connections) {
@@ -115,6 +117,7 @@ final class CableGatekeeper implements Gatekeeper, AutoCloseable {
                         });
     }
 
+    /// Whether the process that listens at the address also holds the node's EPMD registration.
     /// False after a restart of the peer, until the node has registered again.
     private boolean isRegisteredByListener(FullName node, InetSocketAddress address) {
         return registrations

@@ -16,7 +16,8 @@ final class CommandQueue {
 
     private final TaskThread thread;
 
-    /// Completes when the last command has ended. Its caller gets its failure.
+    /// Completes when the last queued command has ended. This stage never fails: a command's
+    /// failure goes only to the caller that added the command.
     private CompletionStage<Boolean> idle = CompletableFuture.completedFuture(true);
 
     private boolean isClosed;
@@ -25,7 +26,8 @@ final class CommandQueue {
         this.thread = thread;
     }
 
-    /// @param command begins on the thread
+    /// Queues a command, which starts on the queue's thread after all earlier commands have
+    /// completed.
     CompletionStage<RuleResult> add(Supplier<CompletionStage<RuleResult>> command) {
         try {
             return CompletableFuture.supplyAsync(() -> isClosed ? STOPPED : append(command), thread)
@@ -41,7 +43,8 @@ final class CommandQueue {
         return result;
     }
 
-    /// Refuses further commands, and ends the thread after the last one. Called on the thread.
+    /// Refuses further commands, and stops the thread after the last queued command. Must be called
+    /// on the queue's thread.
     void close() {
         isClosed = true;
         idle.thenRun(thread::shutdown);

@@ -32,14 +32,14 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Answers a command only when it is in force on the relays of other hosts too: their peers have
-/// the write, and their cables are cut or open as it says. A relay that does not confirm that in
-/// time is reported as silent. Thread-safe.
+/// Wraps [Rules], and delays the result of a command until the relays of other hosts have applied
+/// it: their peers have received the write, and their cables are cut or open accordingly. A relay
+/// that does not confirm in time is reported as silent. Thread-safe.
 ///
 /// @param listing asks all relays for their cables at once
-/// @param survey asks all peers what they know
+/// @param survey asks all peers for their replication status
 /// @param policy how cables must be treated now
-/// @param sleep completes after that many milliseconds
+/// @param sleep completes after the given number of milliseconds
 public record ConfirmedRules(
         Rules rules,
         Supplier<CompletionStage<CableList>> listing,
@@ -50,13 +50,13 @@ public record ConfirmedRules(
         Function<Long, CompletionStage<?>> sleep,
         Deadlines deadlines)
         implements Rules {
-    /// No round of questions is begun after this time, since clients wait only 5 s for the whole
+    /// Polling for confirmations stops after this time, since clients wait only 5 s for the whole
     /// command.
     private static final Duration PATIENCE = Duration.ofMillis(1_400);
 
     private static final long FIRST_PAUSE_MILLIS = 10;
 
-    /// Waits in real time.
+    /// Uses the system clock and real delays.
     public ConfirmedRules(
             MeshRules rules,
             Supplier<NameTable> names,
@@ -90,7 +90,8 @@ public record ConfirmedRules(
         return rules.hold(request, released).thenCompose(this::confirmed);
     }
 
-    /// A fix has no remarks: it must succeed while hosts are down.
+    /// Waits for confirmation, but adds no warnings about silent relays, because a fix must succeed
+    /// while hosts are down.
     @Override
     public CompletionStage<RuleResult> fix(Optional<Sides> sides) {
         return rules.fix(sides).thenCompose(result -> confirmed(result).thenApply(_ -> result));
@@ -120,17 +121,18 @@ public record ConfirmedRules(
                     if (UnavailableException.reason(failure).isEmpty()) {
                         throw new CompletionException(failure);
                     }
-                    return silent(relays); // it is written, but this peer is too busy to ask
+                    return silent(relays); // written, but this peer is too busy to poll
                 })
                 .thenApply(
                         late -> Stream.concat(result.remarks().stream(), late.stream()).distinct())
                 .thenApply(all -> new RuleResult(result.outcome(), all.toList(), result.report()));
     }
 
-    /// {@return a remark for each relay that has not confirmed by the deadline}
+    /// {@return a warning for each relay that has not confirmed by the deadline}
     ///
-    /// @param hasSilent whether the answer already names a silent relay. A listing would wait for
-    ///   it again, so after the deadline the others need only have the write
+    /// @param hasSilent whether the result already reports a silent relay. Listing the cables would
+    ///   wait for that relay again, so after the deadline it is enough that the other relays have
+    ///   received the write
     private CompletionStage<List<Remark>> await(
             List<PeerId> relays, boolean hasSilent, long deadline, long pause) {
         return unconfirmed(relays, hasSilent, deadline)
@@ -197,7 +199,8 @@ public record ConfirmedRules(
                 && follows(cable.treatment().toSource(), wanted.toSource());
     }
 
-    /// Only one of a tunnel's two relays delays each direction, so the other shows it as open.
+    /// Whether a relay applies the wanted effect to one direction. An open direction also satisfies
+    /// a wanted delay, because only one of a tunnel's two relays delays each direction.
     private static boolean follows(Effect actual, Effect wanted) {
         return actual.equals(wanted)
                 || (wanted instanceof Effect.Slow && actual instanceof Effect.Open);

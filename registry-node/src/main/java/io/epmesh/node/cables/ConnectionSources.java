@@ -44,10 +44,13 @@ public final class ConnectionSources implements SourceFinder, AutoCloseable {
                     new ArrayBlockingQueue<>(MAX_QUEUED),
                     task -> Thread.ofPlatform().name("sources").daemon().unstarted(task));
 
+    /// Creates a finder over this host's nodes.
+    ///
     /// @param nodes this host's registered nodes
-    /// @param meshNames names of the mesh host, by the address of this host that stands for them
+    /// @param meshNames the names of the mesh host (a host part that nodes on all hosts share), by
+    ///   the local address to which they resolve
     /// @param table has the addresses of the other peers
-    /// @param learnName asks a node for its full name, if that is still to come
+    /// @param learnName probes a node for its full name, unless that was already done
     public ConnectionSources(
             Supplier<Collection<LocalNode>> nodes,
             Function<String, CompletionStage<Void>> learnName,
@@ -101,7 +104,8 @@ public final class ConnectionSources implements SourceFinder, AutoCloseable {
                 : Optional.empty();
     }
 
-    /// A node may connect before it was asked for its name. This blocks for a second at most.
+    /// Returns the node after probing it for its full name, since a new node may connect before its
+    /// first probe. Blocks for at most a second.
     private LocalNode asked(LocalNode node) {
         if (!node.assumed()) {
             return node;
@@ -114,8 +118,9 @@ public final class ConnectionSources implements SourceFinder, AutoCloseable {
                 .orElse(node);
     }
 
-    /// A node that connects to the mesh host, and whose own host part is only assumed, counts as
-    /// one of the mesh host, as in lookups.
+    /// The node's full name as the source of a cable. If its host part is only assumed and it
+    /// connected to an address of the mesh host, it gets the mesh host's name as its host part, as
+    /// in lookups.
     private String name(LocalNode node, InetAddress connectedTo) {
         List<String> names = meshNames.getOrDefault(connectedTo, List.of());
         return node.assumed() && !names.isEmpty()

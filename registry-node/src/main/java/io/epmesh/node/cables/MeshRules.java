@@ -55,10 +55,12 @@ public final class MeshRules implements Rules, AutoCloseable {
     private static final int SWEEP_TICKS = 30;
     private static final int MAX_PENDING_COMMANDS = 256;
 
-    /// A second until a new node is asked for its name, and as long for the answer to spread.
+    /// How long the mesh needs to learn a new node's full name: one second until the node is
+    /// probed, and another for gossip to spread the result.
     private static final long NAME_MILLIS = 2_000;
 
-    /// An arbitrary id that elects the sweeping peer: the one that [Verifier] chooses for it.
+    /// A fixed, arbitrary input for [Verifier], whose choice for this id is the peer that removes
+    /// stale rules.
     private static final PeerId SWEEP_ELECTION_ID = new PeerId(0, 0);
 
     private final TaskThread thread;
@@ -82,16 +84,16 @@ public final class MeshRules implements Rules, AutoCloseable {
     private Optional<PeerId> self = Optional.empty();
     private int ticks;
 
-    /// The ids of the held rules whose sessions are open.
+    /// The ids of the rules that were made with [#hold] and have not been released.
     private final Set<RuleId> holding = new HashSet<>();
 
-    /// Completes when the relay follows `table`.
+    /// Completes when the relay has applied the rules in `table`.
     private volatile CompletionStage<Void> governed = CompletableFuture.completedFuture(null);
 
-    /// Whether [#tick] will run.
+    /// Whether a call of [#tick] is scheduled.
     private boolean ticking;
 
-    /// Runs when the next rule ends, if that is within a tick.
+    /// The timer for the next rule's expiry, if that is less than a tick away.
     private Optional<Future<?>> expiry = Optional.empty();
 
     private boolean hasWritten;
@@ -102,7 +104,7 @@ public final class MeshRules implements Rules, AutoCloseable {
     /// Empty until [#attach].
     private volatile Optional<CableControl> control = Optional.empty();
 
-    /// The identity that published last; written by the publishing thread.
+    /// This peer's id in the last published snapshot; written by the publishing thread.
     private volatile Optional<PeerId> publisher = Optional.empty();
 
     /// @param changed keys since the last snapshot that was read
@@ -146,8 +148,9 @@ public final class MeshRules implements Rules, AutoCloseable {
         this.stopped = new StoppedNodes(() -> clock.get().nanos());
     }
 
-    /// Reads a published change. Called on the gossip thread. The first change of a run is applied
-    /// to the relay before this returns, so no lookup is answered earlier.
+    /// Takes a change of the replicated state. Called on the gossip thread. For the first snapshot
+    /// under a new peer id, this blocks until the rules have been passed to the relay, so that no
+    /// lookup is answered without them.
     public void published(Snapshot snapshot, Changes changes) {
         stopped.published(names.get());
         boolean isNewIdentity = !publisher.equals(Optional.of(snapshot.self()));
@@ -183,7 +186,7 @@ public final class MeshRules implements Rules, AutoCloseable {
                 control = Optional.of(relay);
                 begun.complete(relay.govern(policy()));
             } finally {
-                begun.complete(CompletableFuture.completedFuture(null)); // if a bug came first
+                begun.complete(CompletableFuture.completedFuture(null)); // in case govern threw
             }
         });
         if (!thread.isShutdown()) {
@@ -247,7 +250,8 @@ public final class MeshRules implements Rules, AutoCloseable {
                 .whenComplete((_, _) -> released.thenRunAsync(release, this::run));
     }
 
-    /// Each tick repeats this, for writes that failed and for the rules of an earlier run.
+    /// Removes this peer's held rules that no session holds any more. Each tick calls this again,
+    /// to retry failed writes and to remove rules left from before a restart.
     private void removeReleased() {
         self.ifPresent(it -> remove(knownRules.released(it, holding)));
     }
@@ -293,8 +297,9 @@ public final class MeshRules implements Rules, AutoCloseable {
                 .whenComplete((_, _) -> commandPermits.release());
     }
 
-    /// The nodes that have only just registered, so that their true names are still to come. Tests
-    /// start nodes and cut them at once.
+    /// The nodes that have just registered, and whose host parts are not verified yet. Users' tests
+    /// often start a node and cut it at once, so a refused command is retried if there are such
+    /// nodes.
     private Set<NodeEntry> freshNodes() {
         Instant recently = Instant.ofEpochMilli(clock.get().wallMillis() - NAME_MILLIS);
         return names.get().entries().stream()
@@ -329,8 +334,8 @@ public final class MeshRules implements Rules, AutoCloseable {
         };
     }
 
-    /// Writes in parts. A fix can exceed one write, if peers accepted cuts on both sides of a
-    /// partition.
+    /// Writes the changes from index `first` on, in batches. A fix can exceed the limit of one
+    /// write if peers accepted cuts on both sides of a partition.
     private CompletionStage<WriteOutcome> writeFrom(int first, List<MappingChange> changes) {
         if (changes.isEmpty()) {
             return CompletableFuture.completedFuture(new WriteOutcome.Done());
@@ -373,7 +378,7 @@ public final class MeshRules implements Rules, AutoCloseable {
     private void applyChanges(Snapshot snapshot, Collection<Key> changed) {
         if (self.equals(Optional.of(snapshot.self()))) {
             knownRules.take(snapshot, changed, clock.get());
-        } else { // a new run, under another identity
+        } else { // first snapshot, or this peer has a new id
             self = Optional.of(snapshot.self());
             knownRules = new KnownRules();
             knownRules.take(snapshot, snapshot.mappings().keySet(), clock.get());
@@ -390,8 +395,9 @@ public final class MeshRules implements Rules, AutoCloseable {
         }
     }
 
-    /// An older peer reads only the newest value of a pair, and sweeps the others away with it. So
-    /// a value next to others is removed as soon as it is stale.
+    /// Recomputes the rules, and removes stale ones whose pair of nodes has other rules too. These
+    /// cannot wait for the sweep: a peer of an older version reads only a pair's newest rule, and
+    /// removes all of the pair's rules if that one is stale.
     private void expire() {
         refresh();
         if (hasWritten) {
@@ -423,7 +429,8 @@ public final class MeshRules implements Rules, AutoCloseable {
         }
     }
 
-    /// The task runs apart from its timer, since a cancelled timer would hide its exception.
+    /// Schedules a task; empty if the peer has stopped. The timer only submits the task, because an
+    /// exception thrown inside a cancelled timer would be lost.
     private Optional<Future<?>> schedule(Runnable task, Duration delay) {
         try {
             return Optional.of(
@@ -433,8 +440,8 @@ public final class MeshRules implements Rules, AutoCloseable {
         }
     }
 
-    /// Removes stale rules. Only one elected peer does so, because the mesh remembers every writer
-    /// forever.
+    /// Removes stale rules from the replicated state. Only one elected peer does so, because a
+    /// removal is a write, and the mesh keeps a version-vector entry for every writer forever.
     private void sweep() {
         List<MappingChange> stale = knownRules.stale(clock.get());
         Snapshot snapshot = names.get().snapshot();
@@ -448,7 +455,8 @@ public final class MeshRules implements Rules, AutoCloseable {
         return new RulePolicy(table, this::isSlowedElsewhere, names, this::changesApplied);
     }
 
-    /// Completes when the relay follows all that is published now; never if this peer has stopped.
+    /// Completes when the relay has applied all changes published so far; never if this peer has
+    /// stopped.
     private CompletionStage<Void> changesApplied() {
         return CompletableFuture.supplyAsync(() -> governed, this::run)
                 .thenCompose(Function.identity());

@@ -14,11 +14,13 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Finds typing errors among the nodes and hosts of a command.
+/// Finds mistyped node and host names in a cut or fix command.
 ///
-/// @param fresh the nodes that are about to tell their true names, which need not be guessed
+/// @param fresh newly registered nodes whose host parts will be verified shortly. Their assumed
+///   host parts are not used to accept similar names
 record NameCheck(NameTable names, StoppedNodes stopped, Set<NodeEntry> fresh) {
-    /// The reason to refuse a command: a name that no node, cable or rule has.
+    /// The reason to refuse a command that names a node or host unknown to the name table, the
+    /// cables and the rules; empty if all names are known.
     Optional<String> unknown(Links links, List<CableEntry> cables, RuleTable table) {
         Set<NodePattern> inRules = new HashSet<>();
         table.entries().forEach(it -> inRules.addAll(List.of(it.pair().low(), it.pair().high())));
@@ -33,7 +35,7 @@ record NameCheck(NameTable names, StoppedNodes stopped, Set<NodeEntry> fresh) {
         names.descriptions().values().forEach(it -> hosts.addAll(it.hosts()));
         Predicate<FullName> isNode = it -> nodes.contains(it) || isAssumed(it);
         return links.patterns().stream()
-                .filter(NodePattern::hasLiteralHost) // others may match future nodes
+                .filter(NodePattern::hasLiteralHost) // wildcards may match future nodes
                 .filter(it -> !inRules.contains(it))
                 .filter(it ->
                         it.isName()
@@ -43,8 +45,8 @@ record NameCheck(NameTable names, StoppedNodes stopped, Set<NodeEntry> fresh) {
                 .map(NameCheck::refusal);
     }
 
-    /// Whether the name's host has or had such a node, whose host part is only assumed. The host
-    /// part may add a domain to a name of the host.
+    /// Whether the name could belong to a running or recently stopped node whose host part was
+    /// never verified. Such a node matches by any name of its host, with or without a domain.
     private boolean isAssumed(FullName node) {
         return Stream.concat(
                         names.hostNamesOf(node).stream(), Stream.of(node.host().split("\\.", 2)[0]))

@@ -45,11 +45,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// The relay of a peer. Thread-safe.
+/// The relay of a peer, which carries connections between nodes as cables. Thread-safe.
 ///
-/// Nodes on hosts without an epmd, and clients of a forwarded port, need cables even if the relay
-/// is configured off, and a listing needs those of other relays. In that case a relay without a
-/// tunnel port starts on first use.
+/// Some features need a relay even if it is configured off: connections to nodes on hosts without
+/// an epmd, connections for clients of a forwarded port, and listing the cables of other relays.
+/// For these, a relay without a tunnel port starts on first use.
 public final class PeerRelay implements AutoCloseable {
     private static final Logger LOG = System.getLogger(PeerRelay.class.getName());
 
@@ -130,9 +130,10 @@ public final class PeerRelay implements AutoCloseable {
         return streamPorts;
     }
 
-    /// Calls a stream port for [StreamPorts#isProved].
+    /// Connects to a stream port to check that the Erlang client listens there, and records success
+    /// for [StreamPorts#isProved].
     ///
-    /// @return completes after the call; empty if none is needed
+    /// @return completes after the check; empty if the port is already verified, or no relay runs
     public Optional<CompletionStage<Void>> prove(StreamPort port) {
         return started()
                 .filter(_ -> !streamPorts.isProved(port))
@@ -160,7 +161,8 @@ public final class PeerRelay implements AutoCloseable {
         return new StreamEligibility(target.node(), withStreamPort(target), table.get());
     }
 
-    /// Lets TLS reach this host's registered nodes.
+    /// Gives the gatekeeper access to the EPMD registrations, which it needs before it can allow
+    /// TLS cables to this host's nodes.
     ///
     /// @param connections finds the connection that holds a registration; may block
     public void attach(Function<NodeName, Optional<Connection>> connections) {
@@ -176,7 +178,8 @@ public final class PeerRelay implements AutoCloseable {
         return configuration.relay().mode() != RelayMode.OFF;
     }
 
-    /// {@return where a client reaches a node on its own loopback} See [Resolver#onLoopbackOf].
+    /// {@return the endpoint of a node such as `x@localhost` that runs on the client's own host or
+    /// container} See [Resolver#onLoopbackOf].
     public Optional<Endpoint> onLoopbackOf(InetAddress client, FullName node) {
         String address =
                 Addresses.parse(node.host()).orElse(Addresses.LOOPBACK_V4).getHostAddress();
@@ -278,11 +281,11 @@ public final class PeerRelay implements AutoCloseable {
         return configuration.epmd().remoteAccess();
     }
 
-    /// The cable that a client asks for.
+    /// A client's request for a cable.
     ///
-    /// @param node a full name, or a short name of this host
-    /// @param byLocalNode whether the client has proved to be a node of this host. It then gets
-    ///   what a route would give it
+    /// @param node the target: a full name, or a short name of this host
+    /// @param byLocalNode whether the client is verified to be a node of this host. The target is
+    ///   then resolved as in [PeerRelay#endpoint]
     public record Wanted(String node, ConnectMode purpose, boolean byLocalNode) {
         private Lookup question() {
             return byLocalNode ? new Lookup.Connect(node) : new Lookup.Forward(node);
@@ -291,14 +294,15 @@ public final class PeerRelay implements AutoCloseable {
 
     /// What [#forward] did with a connection.
     public enum Forwarding {
-        /// The relay has it. If the peer is stopping, it is closed.
+        /// The relay has taken the connection, or it was closed because the peer is stopping.
         TAKEN,
         NO_SUCH_NODE,
         /// The node takes no connections, or its entry has no address.
         NO_ADDRESS
     }
 
-    /// Makes a cable of a client's connection, as [Relay#adopt], if the mesh has the node.
+    /// Turns a client's connection into a cable with [Relay#adopt], if the mesh knows the target
+    /// node.
     ///
     /// @param source full name of the client's node, if it has one
     /// @param detach run before the relay takes the connection
@@ -312,7 +316,8 @@ public final class PeerRelay implements AutoCloseable {
         InetAddress client = ((InetSocketAddress) channel.remoteAddress()).getAddress();
         return switch (resolver.resolve(wanted.question(), table.get())) {
             case Resolution.ViaRelay target -> {
-                // Made first: after the detach, no session is left to report a bad name.
+                // The constructor validates the names, so it runs before the detach, while the
+                // session can still report an error.
                 Handover handover =
                         new Handover(
                                 channel,
@@ -348,7 +353,7 @@ public final class PeerRelay implements AutoCloseable {
             running().adopt(handover);
         } catch (IOException e) {
             LOG.log(
-                    Level.DEBUG, // the peer is stopping, and its nodes try again at once
+                    Level.DEBUG, // frequent: nodes retry at once while the peer stops
                     "relay: no cable to {0}: {1}",
                     handover.target(),
                     e.getMessage());

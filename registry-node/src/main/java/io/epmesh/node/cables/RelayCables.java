@@ -76,7 +76,7 @@ record RelayCables(PeerRelay relay, Supplier<NameTable> table) implements CableC
         return cables.stream().map(cable -> new CableEntry(host, cable)).toList();
     }
 
-    /// How listings and remarks name a peer.
+    /// Formats a peer as `HOST (ID)`, for listings and warnings.
     static String label(NameTable names, PeerId peer) {
         return "%s (%s)".formatted(host(names, peer), peer);
     }

@@ -20,9 +20,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Decides what a command changes, from what is known at the moment.
+/// Validates a cut or fix command against the current state of the mesh, and computes the changes
+/// to write.
 ///
-/// @param hasRelay whether this peer has one
+/// @param hasRelay whether this peer has a relay
 /// @param table the rules that apply
 /// @param knownRules all known rules
 record RuleCommands(
@@ -35,7 +36,8 @@ record RuleCommands(
     private static final int MAX_RULES_IN_REFUSAL = 10;
     private static final int MAX_RULES_IN_REPORT = 100;
 
-    /// Well below what one write can supersede.
+    /// The most rules for one pair of nodes. This is well below the number of values that one write
+    /// can replace, so a single fix can remove them all.
     private static final int MAX_PER_PAIR = 1_000;
 
     /// The decision on a command.
@@ -47,8 +49,8 @@ record RuleCommands(
 
         /// The command is accepted.
         ///
-        /// @param changes to be written together, unless they exceed one write
-        /// @param remarks what the command does not do yet
+        /// @param changes to be written together, unless they exceed the limit of one write
+        /// @param remarks warnings about where the command has no effect yet
         record Write(List<MappingChange> changes, List<Remark> remarks, RuleResult.Report report)
                 implements Decision {}
     }
@@ -108,7 +110,8 @@ record RuleCommands(
                 new RuleResult.Report(Optional.empty(), fix.removed(), remaining));
     }
 
-    /// A peer forwards some connections although its relay is off, and rules apply to those too.
+    /// The reason to refuse a cut if no peer has a relay and no cable exists. Cables count because
+    /// a peer forwards some connections even with its relay off, and rules apply to them too.
     private Optional<String> relayOff() {
         return hasRelay
                         || !cables.cables().isEmpty()

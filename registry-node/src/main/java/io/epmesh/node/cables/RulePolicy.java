@@ -30,7 +30,7 @@ record RulePolicy(
         Optional<FullName> from = FullName.read(source);
         Optional<FullName> to = FullName.read(target);
         if (from.isEmpty() || to.isEmpty()) {
-            return Treatment.OPEN; // no rule can name it
+            return Treatment.OPEN; // no rule can match an invalid name
         }
         return new Treatment(
                 effect(from.get(), to.get(), span), effect(to.get(), from.get(), span));

@@ -22,12 +22,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Finds what a new rule does not do yet, from the names and cables of the mesh.
+/// Computes the warnings for a new rule: where it may have no effect, for example because no cable
+/// matches or a relay does not answer.
 record RuleRemarks(RuleRequest request, NameTable names, MeshCables cables) {
-    /// Older relays look for ended rules this often.
+    /// How often relays of older versions check for expired rules. They cannot time a shorter rule.
     private static final Duration OLD_TICK = Duration.ofSeconds(1);
 
-    /// @param rulesPerPair the most rules that one of its pairs will have
+    /// Returns the warnings, without duplicates.
+    ///
+    /// @param rulesPerPair the highest number of rules that any pair of the new rule will have
     List<Remark> remarks(int rulesPerPair) {
         List<Remark> remarks = new ArrayList<>();
         List<NodePattern> patterns = request.links().patterns();
@@ -47,7 +50,8 @@ record RuleRemarks(RuleRequest request, NameTable names, MeshCables cables) {
                             .toList();
             joined.addAll(affected);
             boolean isInDoubt = (affected.isEmpty() && isUnattributed(cable)) || isAmbiguous(cable);
-            // A pattern may match the true host part of a node, which cables to that node lack.
+            // Cables from a node carry its real name, but cables to it carry the listed name, whose
+            // host part may be assumed. Warn if the patterns match the two names differently.
             List<NodePattern> asTarget =
                     byEnd.computeIfAbsent(listed(cable.source()), it -> matching(patterns, it));
             if ((isInDoubt && !targets.isEmpty()) || !asTarget.equals(sources)) {
@@ -55,7 +59,8 @@ record RuleRemarks(RuleRequest request, NameTable names, MeshCables cables) {
             }
         }
         for (Links.Link link : request.links().all()) {
-            // A host of a group may have only one node.
+            // A link from a host to itself has no cable if the host has only one node. Do not warn
+            // about that if the rule matches other cables.
             boolean isOptional = link.from().equals(link.to()) && !joined.isEmpty();
             if (!joined.contains(link.pair()) && !isOptional) {
                 remarks.add(
@@ -75,7 +80,8 @@ record RuleRemarks(RuleRequest request, NameTable names, MeshCables cables) {
         return remarks.stream().distinct().toList();
     }
 
-    /// A peer that gossip does not reach may still carry the cables of its nodes.
+    /// The unreachable peers that have a relay and own a matching node. They may still carry
+    /// cables, but do not receive the rule.
     private Stream<PeerId> orphanedRelays(List<NodePattern> patterns) {
         return names.entries().stream()
                 .filter(it -> it.state() == NodeEntry.State.ORPHANED)
@@ -122,7 +128,8 @@ record RuleRemarks(RuleRequest request, NameTable names, MeshCables cables) {
                 .isPresent();
     }
 
-    /// The patterns that mean the end of a cable. `*` does only if no other does.
+    /// The patterns that match the node at one end of a cable. `*` is included only if no other
+    /// pattern matches.
     private List<NodePattern> matching(List<NodePattern> patterns, String end) {
         List<NodePattern> all =
                 FullName.read(end).stream()

@@ -30,7 +30,9 @@ final class StoppedNodes {
                         .build();
     }
 
-    /// @param now the table that follows the one of the last call
+    /// Records the nodes that have disappeared since the previous call.
+    ///
+    /// @param now the next name table; callers must not skip any
     void published(NameTable now) {
         for (FullName name : now.changed()) {
             if (now.entries(name).isEmpty()) {

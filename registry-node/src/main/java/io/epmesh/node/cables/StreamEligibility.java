@@ -11,11 +11,13 @@ import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.relay.policy.Treatment;
 import java.util.Optional;
 
-/// Whether a client can have a stream to a node, by what the mesh knows now.
+/// Decides whether a connection to a node can be a stream, which is a relayed connection that the
+/// Erlang clients at both ends can resume after a peer restarts.
 ///
-/// @param place where the relay reaches the node, with its stream port if that is at this peer
+/// @param place where the relay reaches the node; includes the node's stream port if the node is
+///   registered with this peer
 record StreamEligibility(FullName node, Target place, NameTable table) {
-    /// What prevents a stream; empty if the node can be asked for one.
+    /// Why a connection to the node cannot be a stream; empty if nothing is known to prevent it.
     Optional<NotResumableReason> obstacle() {
         if (place instanceof Target.Direct near && near.streams().isPresent()) {
             return Optional.empty();
@@ -48,7 +50,8 @@ record StreamEligibility(FullName node, Target place, NameTable table) {
                 : Optional.of(NotResumableReason.TARGET_IN_OTHER_NETWORK);
     }
 
-    /// Whether this peer has adopted the node, and expects it to register again.
+    /// Whether this peer has restored the node's registration after a restart, and expects the node
+    /// to register again.
     boolean isAwaitedHere() {
         return obstacle().equals(Optional.of(NotResumableReason.TARGET_PEER_AWAY))
                 && table.lookup(node).filter(table::isOwn).isPresent();
@@ -62,14 +65,17 @@ record StreamEligibility(FullName node, Target place, NameTable table) {
                 .isPresent();
     }
 
-    /// Other nodes may stay adopted for as long as they run, so nobody should wait for them.
+    /// Whether the node can be expected to register again after its peer restarts. Hidden nodes and
+    /// nodes with an old protocol version may never do so, and clients should not wait for them.
     private static boolean registersAgain(NodeEntry entry) {
         return entry.type() == NodeEntry.Type.NORMAL
                 && entry.protocol().highestVersion() >= NodeEntry.Protocol.MODERN.highestVersion();
     }
 
-    /// A direct connection outlives this peer too. But it would evade a rule, and only its own peer
-    /// reaches a container.
+    /// Tells the client how to connect if the target's peer stays unavailable. A direct connection
+    /// is preferred, because like a stream it survives a restart of this peer. The relay is still
+    /// needed if a rule applies, or if the target is in a container that only its own peer can
+    /// reach.
     ///
     /// @param treatment of a cable from the client to the node; empty if the client has no name
     Endpoint.Outage outage(Optional<Treatment> treatment) {

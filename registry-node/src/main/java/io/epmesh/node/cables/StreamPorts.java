@@ -11,10 +11,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The stream ports of this peer's nodes, for as long as their sessions last. Thread-safe.
+/// The stream ports of this peer's nodes: the ports where their Erlang clients accept resumable
+/// connections. An entry lasts as long as the node's session. Thread-safe.
 public final class StreamPorts {
-    /// @param node as registered, full or short
-    /// @param host the address of its container; one for all addresses of this host
+    /// Identifies a node.
+    ///
+    /// @param node the full or short name, as registered
+    /// @param host the address of the node's container; all addresses of this host become 127.0.0.1
     private record Key(String node, InetAddress host) {
         Key {
             host = OwnAddresses.contains(host) ? Addresses.LOOPBACK_V4 : host;
@@ -25,15 +28,15 @@ public final class StreamPorts {
 
     private final Map<Key, Ports> byNode = new ConcurrentHashMap<>();
 
-    /// For each port, whether a client has answered there.
+    /// For each stream port, whether an Erlang client has answered a test connection there.
     private final Map<StreamPort, Boolean> proved = new ConcurrentHashMap<>();
 
     StreamPorts() {}
 
-    /// Adds the port of a node whose name was granted.
+    /// Adds the stream port of a node that has just registered.
     ///
-    /// @param node as registered, full or short
-    /// @return removes it again
+    /// @param node the full or short name, as registered
+    /// @return an action that removes the port again
     public Runnable add(String node, int distributionPort, StreamPort port) {
         Key key = new Key(node, port.address().getAddress());
         Ports ports = new Ports(distributionPort, port);
@@ -45,8 +48,9 @@ public final class StreamPorts {
         };
     }
 
-    /// {@return whether a client has answered at the port} The user of a forwarded port can
-    /// register one too, but cannot listen on this host.
+    /// {@return whether an Erlang client has answered at the port} This shows that the node really
+    /// runs here. A remote user of a forwarded EPMD port can register a stream port too, but cannot
+    /// listen on this host.
     public boolean isProved(StreamPort port) {
         return proved.getOrDefault(port, false);
     }
@@ -55,12 +59,14 @@ public final class StreamPorts {
         proved.replace(port, true);
     }
 
-    /// The port of the node that a client says it is, if that has registered from the same host.
+    /// The stream port of the node that a client claims to be; empty unless that node has
+    /// registered from the client's host.
     public Optional<StreamPort> ofClient(Optional<String> node, InetAddress client) {
         return node.flatMap(FullName::read).flatMap(it -> find(it, client)).map(Ports::stream);
     }
 
-    /// Adds a node's stream port to its place, unless the name leads elsewhere, as a mapping may.
+    /// Adds a node's stream port to a target, if the target has the node's registered host and
+    /// distribution port. A mapping may point the same name elsewhere.
     Target.Direct addTo(Target.Direct place, FullName node) {
         InetSocketAddress first = place.addresses().getFirst();
         return new Target.Direct(

@@ -62,7 +62,9 @@ public record EpmdDirectory(
                 : Optional.empty();
     }
 
-    /// If no listener can be opened, the node is not found: its own port would evade the cuts.
+    /// Answers a lookup, with the port of a relay listener where the resolver requires one. If no
+    /// listener can be opened, the node is reported as not found, because connections to its own
+    /// port would bypass cuts.
     @Override
     public CompletionStage<Optional<PortInfo>> redirect(
             NodeName name,
@@ -77,7 +79,8 @@ public record EpmdDirectory(
                 .thenCompose(it -> redirect(it, local));
     }
 
-    /// At an alias, a node that the mesh does not know may be registered with the host's own epmd.
+    /// Resolves a lookup. If it arrived at an alias (a loopback address that stands for another
+    /// host) and the mesh does not know the node, this also asks that host's own epmd.
     private CompletionStage<Resolution> resolve(Lookup.Epmd question) {
         NameTable now = table.get();
         Resolution known = resolver.resolve(question, now);
@@ -102,8 +105,10 @@ public record EpmdDirectory(
         };
     }
 
-    /// An alias lists the nodes of its host. An address of the mesh host lists the registered nodes
-    /// of that host, each short name once.
+    /// The nodes to list for a NAMES request that arrived at a special local address; empty for any
+    /// other address. At an alias, which stands for another host, they are that host's nodes. At an
+    /// address of the mesh host, they are the registered nodes with that shared host part. Each
+    /// short name appears once.
     @Override
     public Optional<List<NamedPort>> namesAt(InetAddress local) {
         Optional<String> aliased = resolver.aliasedHost(local);
@@ -128,8 +133,9 @@ public record EpmdDirectory(
         return resolver.aliasedHost(local).flatMap(host -> unmapped.names(host, table.get()));
     }
 
-    /// Empty if the address stands for both names of the mesh host. The host part is then learned
-    /// from the node.
+    /// The host part implied by registering at an address of the mesh host. Empty for other
+    /// addresses, and if both names of the mesh host resolve to this address. The host part is then
+    /// learned from the node.
     @Override
     public Optional<String> hostAt(InetAddress local) {
         List<String> hosts = resolver.meshHostsAt(local);

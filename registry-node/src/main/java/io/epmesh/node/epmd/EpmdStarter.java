@@ -181,8 +181,9 @@ public final class EpmdStarter {
         return onSharedSockets.isPresent() ? onSharedSockets : bind();
     }
 
-    /// Serves on a free port for a moment. Problems show before the other epmd is ended, and all
-    /// classes are loaded, so the port is without an epmd for only milliseconds.
+    /// Briefly runs an EPMD server on a free port, and sends it a lookup. This reveals problems
+    /// before the other epmd is stopped. It also loads all classes, so that the real port is
+    /// unserved for only milliseconds.
     private boolean selfTest() {
         Optional<EpmdServer> started = started(EpmdServer.start(settings(0), directory, Map.of()));
         if (started.isEmpty()) {

@@ -10,11 +10,13 @@ import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 
-/// Logs the first node that competes with this peer for ports. Thread-safe.
+/// Logs one warning when a node's distribution port or port range first conflicts with this peer's
+/// ports. Thread-safe.
 final class PortWarning {
     private static final System.Logger LOG = System.getLogger(PortWarning.class.getName());
 
-    /// Only a node this close to the gossip port is worth a search through all processes.
+    /// A conflict check scans all processes, so only a node whose port is within this distance of
+    /// the gossip port triggers one.
     private static final int NEARBY_PORTS = 500;
 
     private final Configuration configuration;

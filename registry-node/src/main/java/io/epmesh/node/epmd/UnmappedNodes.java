@@ -29,20 +29,23 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 
-/// Finds the nodes without a mapping on a host for whose epmd this peer stands in, by asking the
-/// epmd at the address of the host's mappings. Thread-safe; no method blocks.
+/// Finds the unmapped nodes of a remote host that has mappings but no peer. This peer answers EPMD
+/// lookups for such a host, so it passes unknown names on to the epmd at the mappings' address.
+/// Thread-safe; no method blocks.
 ///
-/// That address may be a gateway's, which forwards the mapped ports and has its own nodes. So the
-/// epmd counts as the host's only while it lists a mapped node at the mapped port. Otherwise each
-/// node must give its full name, and one that may not be asked or does not tell is not found.
+/// That address may belong to a gateway, which forwards the mapped ports and has its own nodes. So
+/// the epmd is trusted only while it lists a mapped node at the mapped port. Otherwise each node
+/// must confirm its full name in a handshake, and a node that may not be probed or withholds its
+/// name is not found.
 public final class UnmappedNodes {
-    /// Two requests and a handshake must fit into the 7 s that Erlang allows for a connection.
+    /// The timeout of one request to the remote epmd. Two requests and a handshake must fit into
+    /// the 7 s that Erlang allows for setting up a connection.
     public static final Duration EPMD_TIMEOUT = Duration.ofSeconds(1);
 
-    /// Searches at a time. Further ones find nothing.
+    /// The limit on concurrent searches. A search over the limit finds nothing.
     private static final int MAX_SEARCHES = 64;
 
-    /// How many nodes one listing asks for their names: in all, and at a time.
+    /// The most nodes that one listing probes for their full names.
     private static final int MAX_ASKED = 64;
 
     private static final int MAX_ASKED_AT_ONCE = 8;
@@ -53,7 +56,8 @@ public final class UnmappedNodes {
     private final BiFunction<InetSocketAddress, Integer, CompletionStage<HandshakeResult>> ask;
     private final Semaphore searches = new Semaphore(MAX_SEARCHES);
 
-    /// The ports of nodes that withhold their names, and may log each question.
+    /// The addresses of nodes that refused a handshake. They are not probed again for a minute,
+    /// because they may log each attempt.
     private final Cache<InetSocketAddress, HandshakeResult> declined =
             Caffeine.newBuilder()
                     .executor(Runnable::run)
@@ -88,7 +92,8 @@ public final class UnmappedNodes {
             return new InetSocketAddress(epmd.server().getAddress(), node.port());
         }
 
-        /// Empty if the mesh has an entry of that name, which then decides.
+        /// The node's full name on this host; empty if the mesh has an entry of that name, which
+        /// takes precedence.
         Optional<FullName> unmapped(NodeName node, NameTable table) {
             return FullName.read(node.value() + "@" + name)
                     .filter(it -> table.lookup(it).isEmpty());
@@ -110,7 +115,8 @@ public final class UnmappedNodes {
         this.ask = ask;
     }
 
-    /// Finds the way to one node. It leads through the relay, since the client dials an alias.
+    /// Looks up one node. The result always goes through the relay, because the client connects to
+    /// the host's loopback alias instead of its real address.
     public CompletionStage<Resolution> lookup(NodeName name, String hostName, NameTable table) {
         Optional<Host> host = host(hostName, table);
         Optional<FullName> node = host.flatMap(it -> it.unmapped(name, table));

@@ -52,21 +52,21 @@ public final class AccessRules implements Access {
         };
     }
 
-    /// Excludes IPv6 link-local sources: entries keep the source, which would be valid on one link
-    /// only.
+    /// Whether `register-allow` admits the address. IPv6 link-local addresses are refused, because
+    /// the address is published in the node's entry and would be valid on one link only.
     public boolean mayRegister(InetAddress remote) {
         return registrations.contains(remote)
                 && !(remote instanceof Inet6Address && remote.isLinkLocalAddress());
     }
 
-    /// Whether another host may learn more than this host's nodes. Hosts that may register also
-    /// may, because their nodes find all others that way.
+    /// Whether a remote client may read the whole mesh, instead of only this host's nodes. Hosts
+    /// that may register are included, because their nodes must look up all other nodes here.
     public boolean mayReadMesh(InetAddress remote) {
         return isListed(meshReaders, remote);
     }
 
-    /// Whether another host may have a mesh session, for which both lists must admit it. Logs a
-    /// refusal.
+    /// Whether a remote client may open a mesh session, which both `mesh-read-allow` and
+    /// `epmd-allow` must permit. Logs a refusal.
     public boolean admitsMeshReader(InetAddress remote) {
         if (!mayReadMesh(remote)) {
             log(new Refusal("a mesh session", ConfigurationKey.MESH_READ_ALLOW, remote));

@@ -10,13 +10,14 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// The default of `host-name` without the addresses, as it follows the system. A former name stays
-/// while it is used: a running node needs it in the certificate, and a mapping for `localhost`
-/// belongs to the name under which it was written. Owned by the thread that calls [#check].
+/// Keeps the default names of `host-name` (without the IP addresses) up to date when the system is
+/// renamed. A former name stays while it is in use: a running node needs it in the certificate, and
+/// a mapping for `localhost` belongs to the host name under which it was written. Owned by the
+/// thread that calls [#check].
 public final class DefaultHostNames {
     private static final System.Logger LOG = System.getLogger(DefaultHostNames.class.getName());
 
-    /// All names must fit into one gossiped value.
+    /// The most former names that are kept, because all names must fit into one gossiped value.
     private static final int MAX_FORMER = 8;
 
     private final LocalNodes nodes;
@@ -26,7 +27,7 @@ public final class DefaultHostNames {
     private List<Object> systemVersion = List.of();
     private List<String> ofSystem;
 
-    /// Those of the system, then the former ones.
+    /// The system's current names, followed by the former names that are still in use.
     private List<String> published;
 
     public DefaultHostNames(
@@ -79,13 +80,15 @@ public final class DefaultHostNames {
                 || writersOfLoopbackMappings().anyMatch(name::equals);
     }
 
-    /// An assumed host part also stands for its long forms.
+    /// Whether the name may be the node's host part. If the host part is only assumed, the real one
+    /// may have a domain appended.
     private static boolean mayHave(LocalNode node, String name) {
         String host = node.node().host();
         return name.equals(host) || (node.assumed() && name.startsWith(host + "."));
     }
 
-    /// Mappings are sorted by host, so the many others are not visited.
+    /// The names of the hosts that wrote mappings with a loopback host part. Mappings are sorted by
+    /// host, so only the loopback ranges are scanned.
     private Stream<String> writersOfLoopbackMappings() {
         NameTable now = table.get();
         return Stream.of("127.0.0.0", "::1", "localhost", "localhost.")

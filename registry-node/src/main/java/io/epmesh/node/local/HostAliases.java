@@ -11,8 +11,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// Loopback addresses that stand for hosts without an epmd. A node that resolves such a host asks
-/// this peer for the port, and the address identifies which host it means. Thread-safe.
+/// Assigns loopback addresses (aliases) to remote hosts that have no epmd. The name of such a host
+/// resolves to its alias, so a node's EPMD lookup reaches this peer, and the destination address
+/// shows which host the node means. Thread-safe.
 ///
 /// An alias is in 127.128.0.0/9. It comes from a hash of the name, so it is the same after a
 /// restart unless two names collide.

@@ -37,7 +37,10 @@ public final class LocalNodes {
     private final AtomicReference<State> state;
     private volatile Runnable onChange = () -> {};
 
-    /// @param asked completes when the node is no longer pending
+    /// A listed node.
+    ///
+    /// @param asked completes when the first probe for the node's full name has ended, or none is
+    ///   needed
     private record Node(long id, NodeRegistration registration, CompletableFuture<Void> asked) {}
 
     /// @param entries of the nodes and the description, as published
@@ -46,8 +49,8 @@ public final class LocalNodes {
             PeerDescription description,
             NamedAddresses named,
             OwnerEntries entries) {
-        /// Returns the same state if there is no room: peers show no entries of an owner over the
-        /// limits.
+        /// Adds or replaces a node. Returns the unchanged state if that would exceed gossip's
+        /// limits for one owner, because peers would then hide all of this peer's entries.
         State plus(Node node) {
             Key key = node.registration().key();
             State more =
@@ -111,7 +114,8 @@ public final class LocalNodes {
         onChange.run();
     }
 
-    /// Publishes this peer's namesakes, if they have changed.
+    /// Publishes the ids of the other peers that have this peer's host name, if the list has
+    /// changed.
     public void namesakes(List<PeerId> others) {
         if (!others.equals(state.get().description().namesakes())) {
             describe(it -> it.withNamesakes(others));
@@ -128,7 +132,8 @@ public final class LocalNodes {
         return state.get().entries().byKey();
     }
 
-    /// Whether the mesh can carry a name. If not, only this host's EPMD answers for it.
+    /// Whether the name forms a valid full name, and so can be published in the mesh. If not, only
+    /// this host's EPMD answers for it.
     public boolean canCarry(NodeName name) {
         return assumedName(name).isPresent();
     }
@@ -138,14 +143,16 @@ public final class LocalNodes {
                 name.isFull() ? name.value() : name.value() + "@" + hosts().getFirst());
     }
 
-    /// Shows a record in place of the last one of its name.
+    /// Publishes a record, replacing the previous record of that name.
     ///
-    /// @return false if this host has reached the limits of one owner; the last one then stays
+    /// @return false if this would exceed gossip's limits for one owner; the previous record then
+    ///   stays
     public boolean put(NodeRecord node) {
         Optional<FullName> assumed = assumedName(node.name());
         if (assumed.isEmpty() || !node.isListed()) {
             String shortName = node.name().withoutHost().value();
-            // A peer that may not ask the node would not notice its end.
+            // Reserve the name only if this peer may probe nodes. Otherwise it would never notice
+            // that the node has stopped.
             boolean mayAsk = state.get().description().asksNodes();
             unlist(
                     node.name(),
@@ -181,7 +188,10 @@ public final class LocalNodes {
         unlist(name, Optional.empty());
     }
 
-    /// @param reservedFor the node that keeps the name, because it may still run
+    /// Removes a node from the published entries.
+    ///
+    /// @param reservedFor if present, a reservation of this full name is published instead, because
+    ///   the node may still run
     private void unlist(NodeName name, Optional<FullName> reservedFor) {
         Optional<Node> listed = node(name.value());
         boolean wasReserved = entries().containsKey(NameReservation.key(name.value()));
@@ -196,7 +206,8 @@ public final class LocalNodes {
         listed.ifPresent(node -> node.asked().complete(null));
     }
 
-    /// Completes when a node's first question has ended; at once if none is to come.
+    /// Completes when the first probe for a node's full name has ended; at once if no probe is
+    /// pending.
     CompletableFuture<Void> whenAsked(String name) {
         return node(name)
                 .map(it -> it.asked().copy())
@@ -207,7 +218,8 @@ public final class LocalNodes {
         return Optional.ofNullable(state.get().nodes().get(NodeRegistration.key(name)));
     }
 
-    /// Finds a node of this host by its short name, or a namesake by its full name.
+    /// Finds a node of this host by its short name. A second node with the same short name is
+    /// stored, and found, under its full name.
     public Optional<LocalNode> find(String name) {
         return node(name).map(LocalNodes::local);
     }
@@ -266,7 +278,8 @@ public final class LocalNodes {
                 localAddress(node).map(InetAddress::getHostAddress));
     }
 
-    /// Where this host reaches a node whose entry has an address at which it does not listen.
+    /// The address that clients on this host must use if the node does not listen on its published
+    /// address, for example because it is bound to loopback or the host is behind NAT.
     private Optional<InetAddress> localAddress(NodeRecord node) {
         if (node.isInOtherNamespace()) {
             return Optional.empty();

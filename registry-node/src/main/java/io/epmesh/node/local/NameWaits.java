@@ -14,19 +14,21 @@ import java.util.function.Function;
 ///
 /// @param table takes events for the table of nodes
 public record NameWaits(LocalNodes nodes, Consumer<Event> table, Deadlines deadlines) {
-    /// See [Event.Needed].
+    /// Reports with [Event.Needed] that a cable needs the node's full name, and waits for the
+    /// probe.
     ///
     /// @return completes when the node has answered, within [NodeTimes#CABLE]; at once if it was
-    ///   asked before
+    ///   probed before
     public CompletionStage<Void> needed(String name) {
         long millis = deadlines.of(NodeTimes.CABLE).toMillis();
         return await(name, Event.Needed::new)
                 .completeOnTimeout(null, millis, TimeUnit.MILLISECONDS);
     }
 
-    /// See [Event.Missed].
+    /// Reports with [Event.Missed] that a lookup failed and may have meant this node, and waits for
+    /// the probe for its full name.
     ///
-    /// @return completes when the first question has ended; the caller must limit its wait
+    /// @return completes when the first probe has ended; the caller must limit its wait
     public CompletableFuture<Void> missed(String name) {
         return await(name, Event.Missed::new);
     }

@@ -11,9 +11,10 @@ import java.util.stream.Stream;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
-/// Addresses of this host that nodes have as their host part, but that `host-name` lacks. Other
-/// peers dial the address in a name only if the node's peer lists it. Without these they would take
-/// `advertise`, and so leave a private network. Immutable.
+/// IP addresses of this host that appear in node names, as in `a@10.0.0.2`, but not in `host-name`.
+/// They are added to the peer's published host names, because other peers dial the address in a
+/// node's name only if it is listed there. Otherwise they would dial `advertise`, which may be
+/// outside the nodes' private network. Immutable.
 record NamedAddresses(PMap<Key, String> byNode) {
     static final NamedAddresses NONE = new NamedAddresses(HashTreePMap.<Key, String>empty());
 

@@ -12,7 +12,8 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/// Carries out an [Effect.Dial]. Thread-safe.
+/// Connects to a node to learn its full name or to check its port, as an [Effect.Dial] requests,
+/// and reports the result as an event. Thread-safe.
 public record NodeDialler(DistributionHandshake handshake, Consumer<Throwable> onBug) {
     public void dial(Effect.Dial dial, Consumer<Event> result) {
         NodeRecord node = dial.node();
@@ -35,7 +36,8 @@ public record NodeDialler(DistributionHandshake handshake, Consumer<Throwable> o
 
     private static ProbeReply reply(HandshakeResult result, long deadline) {
         return switch (result) {
-            // If the mesh cannot carry the name, the assumed one is better than none.
+            // A name that is not valid in the mesh counts as no answer, so the node keeps its
+            // assumed name.
             case HandshakeResult.Identified(var full, var creation, _) ->
                     FullName.read(full)
                             .<ProbeReply>map(

@@ -29,7 +29,8 @@ import org.pcollections.PStack;
 /// all others, so only the socket table shows the address. The flags of its process decide the
 /// [FirstProbe].
 public final class NodeInspection {
-    /// A new node has few descriptors, but a broker next to it may have hundreds of thousands.
+    /// How many file descriptors of each process are searched for a node's socket. A new node has
+    /// few, but a message broker on the same host may have hundreds of thousands.
     private static final int DESCRIPTORS = 256;
 
     private record Inspection(NodeRecord node, Consumer<Event> result) {}
@@ -39,7 +40,7 @@ public final class NodeInspection {
     private final ScheduledExecutorService thread;
     private final LocalNodes nodes;
 
-    /// For a node whose process this peer may not see.
+    /// When to probe a node whose command line this peer cannot read.
     private final FirstProbe ifHidden;
 
     private final PacedTask batches;
@@ -55,7 +56,9 @@ public final class NodeInspection {
         this.batches = new PacedTask(thread, this::inspectAll);
     }
 
-    /// Reads the sockets of some nodes now. Those of a node are empty if they cannot be seen.
+    /// Reads the socket table once, and returns a function from each of the given nodes to the
+    /// sockets that listen on its port. The result is empty for a node whose sockets this peer
+    /// cannot see.
     public static Function<NodeRecord, Optional<List<Listener>>> listeners(
             Stream<NodeRecord> some) {
         Set<Integer> ports =
@@ -68,7 +71,8 @@ public final class NodeInspection {
                 sockets.filter(_ -> !node.isInOtherNamespace()).map(it -> it.at(node.port()));
     }
 
-    /// Carries out an [Effect.Look] as soon as it can, since a claim may wait for it.
+    /// Reads the listening sockets at a node's port. This is not rate-limited, because a new
+    /// registration of the same name may be waiting for the result.
     public void look(Effect.Look look, Consumer<Event> result) {
         if (looks.getAndUpdate(all -> all.plus(new Look(look, result))).isEmpty()) {
             thread.execute(this::lookAtAll);
@@ -87,7 +91,8 @@ public final class NodeInspection {
         }
     }
 
-    /// Carries out an [Effect.Inspect], in a bounded share of the thread's time.
+    /// Reads a node's listening sockets and command line for an [Effect.Inspect]. Requests are
+    /// batched and paced, so they take a bounded share of the thread's time.
     public void inspect(NodeRecord node, Consumer<Event> result) {
         inspections.updateAndGet(all -> all.plus(new Inspection(node, result)));
         batches.request();

@@ -19,8 +19,10 @@ public final class PeerAddresses {
     private final Supplier<NameTable> table;
     private volatile Known known = new Known(HashTreePMap.empty(), Set.of());
 
-    /// @param from the map that `addresses` was made from. `addresses` is rebuilt only when a table
-    ///   has another map, not when only nodes change
+    /// The cached addresses.
+    ///
+    /// @param from the peer descriptions from which `addresses` was computed. Changes to nodes
+    ///   leave this map the same, and so keep the cache valid
     private record Known(PMap<PeerId, PeerDescription> from, Set<InetAddress> addresses) {}
 
     public PeerAddresses(Supplier<NameTable> table) {
@@ -31,7 +33,7 @@ public final class PeerAddresses {
         return now().contains(address);
     }
 
-    @SuppressWarnings("ReferenceEquality") // quick, and for an equal map it only costs time
+    @SuppressWarnings("ReferenceEquality") // fast; an equal copy only causes a rebuild
     private Set<InetAddress> now() {
         PMap<PeerId, PeerDescription> descriptions = table.get().descriptions();
         if (known.from() != descriptions) {

@@ -45,7 +45,8 @@ public final class DomainNames {
         return label > 0 && name.length() <= MAX_LENGTH && Addresses.parse(name).isEmpty();
     }
 
-    /// Whether other hosts can look a host part up. Resolvers read `10` and `0x7f.1` as addresses.
+    /// Whether a host part is a DNS name that other hosts can look up. Loopback names are not, and
+    /// neither are numeric names such as `10` and `0x7f.1`, which resolvers read as addresses.
     public static boolean isHostName(String name) {
         return isValid(name)
                 && !(Character.isDigit(name.charAt(0)) && NUMERIC.matcher(name).matches())

@@ -15,9 +15,10 @@ import java.util.stream.Stream;
 public final class HostLocator {
     private HostLocator() {}
 
-    /// Finds where a host name leads, for DNS and the hosts file. A peer's own names come first,
-    /// then mappings, then what registered nodes claim, since any user can start such a node. Of
-    /// several peers with one name, the one where its nodes run is chosen.
+    /// Resolves a host name for DNS and the hosts file. A peer's own names take precedence, then
+    /// mappings. The host parts of registered nodes come last, since any user can start a node with
+    /// any host part. If several peers have the name, one that runs nodes with this host part is
+    /// chosen.
     ///
     /// @param peers the peers that have the host name
     /// @param nodes the nodes that have it as their host part
@@ -56,8 +57,8 @@ public final class HostLocator {
                 .isPresent();
     }
 
-    /// If a node is bound to another address of the host, that comes first: nodes that are not
-    /// bound listen there too.
+    /// The peer's advertised addresses, preceded by any other address of its host to which a node
+    /// is bound. That address comes first because it reaches the unbound nodes too.
     private static Stream<String> addresses(PeerDescription peer, List<HostNodes.Location> places) {
         return Stream.concat(
                 places.stream()
@@ -79,9 +80,9 @@ public final class HostLocator {
         return table.peerOfHost(host).map(peer -> peer.advertise().getFirst());
     }
 
-    /// The addresses at which clients reach a node: all of its peer's, unless it is bound to
-    /// another. Clients build `NAME@ADDRESS` from them, so an address in the node's name has
-    /// priority.
+    /// The addresses at which clients reach a node: all that its peer advertises, unless the node
+    /// is bound to another address. If the node's host part is an address, only that is returned,
+    /// because clients build `NAME@ADDRESS` from the result.
     public static List<String> addressesOf(NodeEntry node, NameTable table) {
         if (Addresses.parseRemote(node.node().host()).isPresent()) {
             return List.of(node.node().host());

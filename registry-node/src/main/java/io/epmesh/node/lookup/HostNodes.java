@@ -6,10 +6,10 @@ import io.epmesh.names.table.NameTable;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The nodes that have one host part, as far as they decide where that name leads. It stays equal
-/// while further nodes come and go at the same place. Immutable.
+/// A summary of the nodes with one host part, with only the facts needed to resolve that host name.
+/// The value stays equal when further nodes start or stop at the same peer and address. Immutable.
 ///
-/// @param registered without duplicates
+/// @param registered the locations of the registered nodes, without duplicates
 public record HostNodes(List<Location> registered, List<NodeEntry> mapped) {
     /// How many of a host's nodes are considered, which bounds the cost of resolving its name.
     public static final int SAMPLE = 32;
@@ -24,7 +24,8 @@ public record HostNodes(List<Location> registered, List<NodeEntry> mapped) {
         return new HostNodes(of(table.winnersOf(host)).registered(), mappings(table, host));
     }
 
-    /// {@return the `mapped` nodes alone, which are quicker to find}
+    /// {@return only the mappings with this host part} This is cheaper than collecting the
+    /// registrations too.
     public static List<NodeEntry> mappings(NameTable table, String host) {
         return of(table.mappingsOn(host)).mapped();
     }
@@ -49,8 +50,8 @@ public record HostNodes(List<Location> registered, List<NodeEntry> mapped) {
                         .toList());
     }
 
-    /// Whether a peer's nodes have a say in where their host part leads. They have none if the name
-    /// belongs to other peers, or to mappings.
+    /// Whether the nodes of `owner` count when their host part is resolved. They do not if the host
+    /// name belongs only to other peers, or belongs to no peer and has mappings.
     ///
     /// @param peers the peers that have the name as their own
     public boolean mayClaim(PeerId owner, List<PeerId> peers) {

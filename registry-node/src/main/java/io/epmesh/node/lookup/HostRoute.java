@@ -11,13 +11,15 @@ public sealed interface HostRoute {
     /// @param addresses at least one; Erlang dials the first
     record Direct(List<InetAddress> addresses) implements HostRoute {}
 
-    /// A container that only the relay of its peer is sure to reach. It gets an alias.
+    /// A container that may be reachable only through its peer's relay. Its name resolves to a
+    /// loopback alias, at which this peer answers.
     ///
     /// @param host as in the names of its nodes
     record Relayed(String host) implements HostRoute {}
 
-    /// A host with mappings and no peer. Its address only helps if an epmd there knows its nodes.
+    /// A host with mappings and no peer. Resolving it to its real address works only if an epmd
+    /// runs there and knows the mapped nodes.
     ///
-    /// @param nodes at least one
+    /// @param nodes the mappings; at least one
     record Mapped(List<NodeEntry> nodes) implements HostRoute {}
 }

@@ -25,8 +25,9 @@ public sealed interface Lookup {
     /// @param node a full name, or a short name of this host
     record Connect(String node) implements Lookup {}
 
-    /// The client of a forwarded port wants this peer to connect for it, also with the relay off.
-    /// The result is direct if the node is known, but the relay cannot reach it.
+    /// A client that reaches this peer through a forwarded port, such as an SSH tunnel, asks to be
+    /// connected to a node. This works even with the relay off. The result is [Resolution.Direct]
+    /// if the node is known, but the relay cannot reach it.
     ///
     /// @param node a full name, or a short name of this host
     record Forward(String node) implements Lookup {}

@@ -10,7 +10,8 @@ public sealed interface Resolution {
     /// The client connects to the entry's address and port.
     record Direct(NodeEntry entry) implements Resolution {}
 
-    /// The client connects to the address that it asked. The answer to a short name has no address.
+    /// The client connects to the address to which it sent the lookup, because EPMD's reply for a
+    /// short name carries a port but no address.
     record SameHost(PortInfo info) implements Resolution {}
 
     /// The client connects to a listener of this peer's relay, which the caller opens.

@@ -26,9 +26,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 
-/// Decides where the lookup of a node leads. A result depends only on the question, the name table,
-/// [ThisHost] and the configuration. The resolver changes nothing, so callers open the relay's
-/// listeners and encode the answers. Thread-safe.
+/// Decides where a client must connect to reach a node. A result depends only on the request, the
+/// name table, [ThisHost] and the configuration. The resolver changes nothing, so callers open the
+/// relay's listeners and encode the answers. Thread-safe.
+///
+/// The mesh host is a host part that nodes on all hosts share (`mesh-host`). An alias is a loopback
+/// address that stands for a remote host without an epmd.
 public final class Resolver {
     private static final Resolution UNKNOWN = new Resolution.Unknown();
 
@@ -152,8 +155,10 @@ public final class Resolver {
                 : new SameHost(info);
     }
 
-    /// The client dials this host, so a mapping that leads to another one would not help it. An
-    /// address without a route may be one that this host has lost, while loopback still works.
+    /// Finds the port of an unregistered short name in the mappings, then in the `static-port`
+    /// rules. The client will connect to this host, so mappings to other hosts are skipped. A
+    /// mapping to an unroutable address counts: this host may have lost that address, while
+    /// loopback still works.
     private Optional<PortInfo> unregistered(String name, NameTable table) {
         for (NodeEntry mapping : table.mappingsHere(name)) {
             if (Addresses.parse(mapping.address())
@@ -167,15 +172,17 @@ public final class Resolver {
                 : withHostName(name).flatMap(this::staticPort).map(PortInfo::ofErlangNode);
     }
 
-    /// The client dials the alias of the node's host, so only the relay can lead it to the node.
+    /// Resolves a node on a host without an epmd. The client will connect to that host's loopback
+    /// alias, so the connection must go through the relay.
     private Optional<Resolution> withoutEpmd(NodeEntry entry, NameTable table) {
         return locator.of(entry, table)
                 .map(place ->
                         new ViaRelay(entry.node(), place, PortInfo.ofErlangNode(entry.port())));
     }
 
-    /// Clients on other hosts get an answer only if they are members. It has the node's own port.
-    /// They get none for `localhost`, which is another host for them.
+    /// Resolves an EPMD lookup of a full name. A remote client gets an answer only if it may read
+    /// the mesh, and then gets the node's own port instead of a relay port. It gets no answer for a
+    /// node on `localhost`, which means a different host to that client.
     private Resolution fullName(Lookup.Epmd question, NameTable table) {
         boolean fromHere = host.isOwn().test(question.remote());
         if (!fromHere && !host.isMember().test(question.remote())) {
@@ -212,8 +219,9 @@ public final class Resolver {
                 .orElseGet(() -> direct(entry));
     }
 
-    /// A node that is mapped by a name of this host may listen only on loopback. Only the nodes of
-    /// this host may be connected there.
+    /// Resolves a mapping whose host part leads to this host, with loopback as a fallback, since
+    /// the node may listen only there. Use this only for local nodes: remote clients must not reach
+    /// loopback ports.
     private Optional<Resolution> mappedHere(NodeEntry entry) {
         return Addresses.parse(entry.address())
                 .filter(_ -> entry.source() == NodeEntry.Source.MAPPING && !entry.hasExplicitHost())
@@ -222,8 +230,9 @@ public final class Resolver {
                 .map(place -> new ViaRelay(entry.node(), place, portInfo(entry)));
     }
 
-    /// A `static-port` rule may match any host part, and that would be the address to dial. So it
-    /// counts only for hosts with a peer: the client must not choose the address.
+    /// Resolves the target for the client of a forwarded port. `static-port` rules apply only to
+    /// hosts with a peer. A rule may match any host part, so the client could otherwise make this
+    /// peer connect to any address.
     private Resolution forward(String node, NameTable table) {
         Optional<NodeEntry> entry =
                 entry(node, table)
@@ -255,10 +264,10 @@ public final class Resolver {
                 .or(() -> staticEntry(full.getFirst(), table));
     }
 
-    /// Finds a node of the mesh host: the winner of its full name, or otherwise a node whose host
-    /// part is only assumed, as with TLS.
+    /// Finds a node whose host part is the mesh host: by its full name, or otherwise by its short
+    /// name among the nodes whose host part could not be verified, as happens with TLS.
     ///
-    /// @param hosts names of the mesh host; the first one that has such a node counts
+    /// @param hosts names of the mesh host, tried in order
     private Optional<Match> onMeshHost(String name, List<String> hosts, NameTable table) {
         NameLookup names = names(table);
         return hosts.stream()
@@ -296,7 +305,8 @@ public final class Resolver {
                                 NodeEntry.Standing.SOLE));
     }
 
-    /// A mapping that overrides a registration applies to other hosts only.
+    /// Whether overriding mappings apply to this client. A mapping that overrides a registration
+    /// applies only to clients on other hosts.
     private boolean seesOverrides(InetAddress remote, NameTable table) {
         return !table.overriddenHere().isEmpty() && !host.isOwn().test(remote);
     }

@@ -44,7 +44,8 @@ public final class TargetLocator {
         this.loopbacks = List.copyOf(own);
     }
 
-    /// The place of a node; empty if it takes no connections or has no address.
+    /// Where the relay connects to reach a node; empty if the node accepts no connections or has no
+    /// address.
     Optional<Target> of(NodeEntry entry, NameTable now) {
 
         if (now.isOwn(entry)) {
@@ -62,7 +63,8 @@ public final class TargetLocator {
 
     private static Optional<Target> elsewhere(
             NodeRegistration node, PeerDescription owner, NodeEntry.State state) {
-        // Also while its peer is down: here, a container's address may belong to another one.
+        // A node in a container is reached through the tunnel even while its peer is down, because
+        // on this host the same address may belong to a different container.
         boolean usesTunnel =
                 isBehindRelay(node.registeredAddress(owner), owner)
                         || (state == NodeEntry.State.UP && !namesOtherNetwork(node, owner));
@@ -88,8 +90,9 @@ public final class TargetLocator {
         return named.isPresent() && !named.equals(Addresses.parse(owner.gossipHost()));
     }
 
-    /// Where other peers dial a node. The address in its name counts only if its host has that
-    /// address, or any user could send the peers anywhere.
+    /// The address at which other peers connect to a node. An address in the node's name is used
+    /// only if its host really has that address. Otherwise any user could make the peers connect
+    /// anywhere by choosing a node name.
     public static String addressForPeers(NodeRegistration node, PeerDescription owner) {
         return namedHostAddress(node, owner)
                 .map(InetAddress::getHostAddress)
@@ -101,9 +104,9 @@ public final class TargetLocator {
         return node.namedAddress().filter(it -> PeerAddresses.of(owner).contains(it));
     }
 
-    /// The place of a registered node of this host.
+    /// The addresses at which the relay reaches a registered node of this host.
     ///
-    /// @param node full name; any host part matches a node whose own is only assumed
+    /// @param node full name; any host part matches if the node's host part is only assumed
     Optional<Target.Direct> here(FullName node, NameTable now) {
         return registered(node)
                 .map(it ->
@@ -121,8 +124,9 @@ public final class TargetLocator {
                 .filter(it -> it.port() > 0);
     }
 
-    /// The place of a node that a client expects at an address of this host. A container's address
-    /// comes first, since it need not publish its port.
+    /// The addresses to try for a node that a client looked up at the address `asked`. If the node
+    /// runs in a container, the container's address comes first, since its port may not be
+    /// published on the host.
     Target.Direct askedAt(String name, InetSocketAddress asked, Predicate<InetAddress> isOwn) {
         Optional<InetSocketAddress> own =
                 nodes.apply(name)
@@ -165,7 +169,8 @@ public final class TargetLocator {
                 : address(peer.gossipHost(), peer.relayPort());
     }
 
-    /// An address of this host, and then the loopback addresses that a host's own name may have.
+    /// A target that tries an address of this host first, and then 127.0.0.1 and 127.0.1.1, to
+    /// which a host's own name often resolves.
     static Target.Direct orLoopback(InetAddress address, int port) {
         return new Target.Direct(
                 Stream.of(address, Addresses.LOOPBACK_V4, InetAddress.ofLiteral("127.0.1.1"))

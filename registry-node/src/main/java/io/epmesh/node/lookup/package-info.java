@@ -1,4 +1,4 @@
-/// Decides where a lookup leads, whichever way it was asked, and where a host is.
+/// Resolves node names and host names, in the same way for all of the peer's interfaces.
 @NullMarked
 package io.epmesh.node.lookup;
 

@@ -25,8 +25,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
-/// Finds out whether all peers have the same data, and for how long they did not. Each call is one
-/// survey, and nothing is sent between calls. Thread-safe.
+/// Finds out whether all peers have the same data, and tracks how long they have differed. Each
+/// call sends one status query, and nothing is sent between calls. Thread-safe.
 public final class Convergence {
     /// The most lags reported for one peer, so that an answer for hundreds of peers fits into a
     /// frame.
@@ -41,7 +41,7 @@ public final class Convergence {
     private final AtomicReference<DivergenceTimes> divergence =
             new AtomicReference<>(DivergenceTimes.NONE);
 
-    /// Starts a survey of the running gossip.
+    /// Sends a status query to other peers through gossip.
     public interface Surveys {
         CompletionStage<Map<PeerId, Optional<PeerReport>>> start(Reach reach);
     }
@@ -61,7 +61,8 @@ public final class Convergence {
                         OFF_GOSSIP_THREAD);
     }
 
-    /// Adds the peers that came up during the survey, as silent: they may have other data.
+    /// Adds the peers that came up during the status query. They are reported as silent, because
+    /// their data may differ.
     private Map<PeerId, Optional<PeerReport>> withUnasked(
             Map<PeerId, Optional<PeerReport>> standings) {
         Map<PeerId, Optional<PeerReport>> all = new LinkedHashMap<>(standings);
@@ -71,8 +72,8 @@ public final class Convergence {
         return all;
     }
 
-    /// Asks only this peer's neighbours. They may agree while the mesh does not, so the answer does
-    /// not count towards the times of divergence.
+    /// Queries only this peer's gossip neighbours. They may agree while the mesh does not, so the
+    /// result is left out of the divergence statistics.
     CompletionStage<Status> askNearby() {
         return surveys.start(Reach.NEIGHBOURS)
                 .thenApplyAsync(
@@ -80,7 +81,7 @@ public final class Convergence {
                         OFF_GOSSIP_THREAD);
     }
 
-    /// Groups the answers of all peers, and records the check.
+    /// Groups all peers by their digests, and updates the divergence statistics.
     Status status(Map<PeerId, Optional<PeerReport>> standings) {
         return status(
                 standings,

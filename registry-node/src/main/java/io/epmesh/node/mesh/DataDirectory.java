@@ -51,8 +51,8 @@ public record DataDirectory(
         return open(directory, mesh, Optional.empty(), Level.ERROR);
     }
 
-    /// Tries again to open a directory that could not be used. The result replaces this one, and
-    /// has its identity if the attempt has failed.
+    /// Tries again to open a directory that could not be used. The caller must use the result in
+    /// place of this object. If the attempt fails, the result keeps the current identity.
     DataDirectory retry(Path directory, String mesh)
             throws InUseException, Journal.NewerFormatException {
         DataDirectory next = open(directory, mesh, lock, Level.DEBUG);

@@ -16,11 +16,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// Keeps a data directory closed: Erlang runs a file in it as code, and another is a private key.
-/// The thread `data-modes` owns the mutable field.
+/// Keeps the permissions in a data directory strict, because Erlang runs one of its files as code,
+/// and another is a private key. The thread `data-modes` owns the mutable field.
 ///
-/// The launcher's umask gives new files their modes. This class takes away the rights of others to
-/// write any of them, or to read those in `tls`. It adds no rights, and leaves other files alone.
+/// New files get their modes from the launcher's umask. This class removes group and world write
+/// permission from the peer's files, and world read permission from those in `tls`. It never adds
+/// permissions, and leaves other files alone.
 public final class DataModes implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(DataModes.class.getName());
 
@@ -42,9 +43,9 @@ public final class DataModes implements AutoCloseable {
     /// The problems that the last round could not correct. Each is logged only once.
     private List<String> problems = List.of();
 
-    /// A file that gives away more than it should.
+    /// A file whose permissions are too wide.
     ///
-    /// @param wanted its mode without those rights
+    /// @param wanted its mode without the excess permissions
     public record Excess(Path file, int mode, int wanted) {
         @Override
         public String toString() {

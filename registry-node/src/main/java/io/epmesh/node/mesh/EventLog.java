@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /// All events that this peer has seen: keeps the newest, logs each, and notifies listeners.
 /// Thread-safe.
 public final class EventLog {
-    /// Log lines show the last part of the name as their source.
+    /// Named so that log lines show `events` as their source.
     private static final Logger LOG = System.getLogger("io.epmesh.node.events");
 
     private static final Map<String, Level> LEVELS =
@@ -26,7 +26,9 @@ public final class EventLog {
     private final AtomicReference<EventHistory> history;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
-    /// @param run distinguishes this history from all others
+    /// Creates an empty log.
+    ///
+    /// @param run an id that distinguishes this history from those of other peers and incarnations
     EventLog(int run) {
         this.history = new AtomicReference<>(EventHistory.begin(run));
     }
@@ -35,7 +37,8 @@ public final class EventLog {
         return history.get();
     }
 
-    /// As [io.epmesh.node.mesh.Mesh#onChange], on the thread that adds an event.
+    /// Adds a listener that runs on the thread that adds events. Running the result removes the
+    /// listener.
     Runnable onChange(Runnable changed) {
         listeners.add(changed);
         return () -> listeners.remove(changed);

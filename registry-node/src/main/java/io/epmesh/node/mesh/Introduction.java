@@ -8,21 +8,23 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/// The time after a host's first join in which the nodes of other hosts may not resolve its name.
-/// Thread-safe: each step is one compare-and-set.
+/// Tracks the period after a host first joins the mesh, during which nodes on other hosts may still
+/// fail to resolve its name. Thread-safe: each step is one compare-and-set.
 ///
-/// The other peers list the host when their resolver has answered for its name, and a running node
-/// rereads the list only every 5 s. Nothing shows when it has, so that time has to pass. It counts
-/// from when this peer's own hosts file is complete, since the peers on both sides ask their
-/// resolvers at the same moment.
+/// The other peers add the host to their hosts files once their system resolver has answered for
+/// its name, and a running node rereads that file only every 5 s. The reread cannot be observed, so
+/// this class waits out the interval. The wait starts when this peer's own hosts file is complete,
+/// since the peers on both sides query their resolvers at the same moment.
 ///
-/// Hosts without nodes get no shortcut: a node reads the file before it registers.
+/// The wait applies even if the other hosts list no nodes, because a starting node reads the file
+/// before it registers.
 public final class Introduction {
-    /// Erlang's 5 s, and a second for the other peers to write their files.
+    /// The 5 s after which Erlang rereads a hosts file, plus a second for the other peers to write
+    /// theirs.
     static final Duration REREAD = Duration.ofSeconds(6);
 
-    /// Longer than a resolver takes if its first name server is dead. A hosts file that is still
-    /// incomplete then says nothing about those of other hosts.
+    /// The longest wait for this peer's hosts file. It exceeds the time that a resolver takes if
+    /// its first name server is dead. A longer delay says nothing about the files of other hosts.
     static final Duration RESOLVER_LIMIT = Duration.ofSeconds(30);
 
     /// What the peer knows at one moment.
@@ -46,7 +48,9 @@ public final class Introduction {
     private final LongSupplier clock;
     private final AtomicReference<Stage> stage = new AtomicReference<>(new Joining());
 
-    /// @param acquaintances the peers that know this host from an earlier run
+    /// Starts in the state before the join.
+    ///
+    /// @param acquaintances the peers that knew this host before it restarted
     /// @param clock in nanoseconds
     public Introduction(Set<PeerId> acquaintances, Supplier<Facts> facts, LongSupplier clock) {
         this.acquaintances = Set.copyOf(acquaintances);
@@ -54,7 +58,8 @@ public final class Introduction {
         this.clock = clock;
     }
 
-    /// Follows the facts, so call it regularly until it returns true. From then on it always does.
+    /// Advances the state from the current [Facts], so it must be polled. Once it has returned
+    /// true, it always does.
     ///
     /// @return whether the peer has joined, and the nodes of other hosts can resolve this host
     public boolean isOver() {

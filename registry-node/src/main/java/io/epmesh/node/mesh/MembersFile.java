@@ -30,7 +30,7 @@ final class MembersFile implements AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(MembersFile.class.getName());
 
-    /// Peers that join together share one write.
+    /// The delay before a write, so that peers that join together cause only one write.
     private static final long DELAY_MILLIS = 300;
 
     private static final long RETRY_MILLIS = 5_000;
@@ -55,7 +55,7 @@ final class MembersFile implements AutoCloseable {
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
-    /// Call it before [#changed]. Lines that are not valid are left out.
+    /// Reads the saved members, skipping invalid lines. Call this before [#changed].
     List<RememberedMember> read() {
         try (Stream<String> lines = Files.lines(file, ISO_8859_1)) {
             written = lines.limit(Limits.OWNERS).toList();
@@ -67,12 +67,13 @@ final class MembersFile implements AutoCloseable {
         return written.stream().flatMap(line -> RememberedMember.parse(line).stream()).toList();
     }
 
-    /// Whether the last run has left the mesh. Call it between [#read] and [#changed].
+    /// Whether this peer left the mesh before it last stopped. Call this between [#read] and
+    /// [#changed].
     boolean saysLeft() {
         return written.contains(LEFT);
     }
 
-    /// Adds that this run has left the mesh. Any thread may call.
+    /// Records that this peer has left the mesh. Any thread may call.
     void left() {
         hasLeft = true;
         changed();

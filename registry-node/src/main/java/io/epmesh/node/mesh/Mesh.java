@@ -30,8 +30,8 @@ public interface Mesh {
     /// @return entries sorted by full name, conflicting ones next to each other
     Iterator<NodeEntry> names(Scope scope);
 
-    /// The names that this peer answers, and their latest changes: what [#lookup] finds for a full
-    /// name, except by static ports and by other names of a host.
+    /// The current name table and its recent changes. It has the entries that [#lookup] finds for a
+    /// full name, except those found through `static-port` rules or alternative host names.
     NameHistory history();
 
     /// {@return the newest events that this peer has seen}
@@ -52,20 +52,23 @@ public interface Mesh {
     /// {@return whether a running peer has a [io.epmesh.names.NameReservation] for the node}
     boolean isReserved(FullName node);
 
-    /// Call this before a lookup. If that would miss while new nodes with the same short name have
-    /// not given their full names, they are asked now.
+    /// Call this before a lookup. If the lookup would fail while new nodes with the same short name
+    /// have unverified host parts, those nodes are probed for their full names now.
     ///
     /// @param node as for [#lookup]; it need not be valid
-    /// @return completes within 1.5 s, when the lookup can be answered; empty if it can be now
+    /// @return completes within 1.5 s, when the lookup can be answered; empty if there is no need
+    ///   to wait
     Optional<CompletionStage<Void>> pendingName(String node);
 
-    /// Call this before a write or a listing of mappings, rules or the mesh's names, and pass its
-    /// warning on to the client. Lookups and registrations never call it.
+    /// Waits until this peer has received the other members' writes. Call this before writing or
+    /// listing mappings, rules or the mesh's names, and pass any warning on to the client. Lookups
+    /// and registrations never call it.
     ///
-    /// @return completes within 3 s; empty if this peer has what all other members have
+    /// @return completes within 3 s, with a warning if this peer may still be out of date
     CompletionStage<Optional<Staleness>> catchUp();
 
-    /// {@return all known peers, including this one; last come those that only an earlier run knew}
+    /// {@return all known peers, including this one} Peers known only from before a restart come
+    /// last.
     Iterator<PeerEntry> peers();
 
     /// {@return the mappings of the mesh, sorted by full name}
@@ -97,10 +100,11 @@ public interface Mesh {
     /// @param node a valid full node name
     CompletionStage<WriteOutcome> removeMapping(String node);
 
-    /// Adds a mapping as if that had happened at an earlier time, so a later mapping stays.
+    /// Adds a mapping backdated to `made`, so that it does not replace a mapping written after that
+    /// time.
     CompletionStage<WriteOutcome> addLate(MappingRequest request, Instant made);
 
-    /// Removes a mapping as if that had happened at an earlier time, so a later mapping stays.
+    /// Removes a mapping as of the time `made`, so that a mapping written after that time stays.
     CompletionStage<WriteOutcome> removeLate(FullName node, Instant made);
 
     /// Forgets a peer that will not return, with all of its registrations.

@@ -22,16 +22,18 @@ final class MeshFiles {
     private static final Logger LOG = System.getLogger(MeshFiles.class.getName());
     private static final String LABEL = "mesh";
 
-    /// The registrations are not among these files, since they belong to the host.
+    /// The files that are set aside when the mesh name changes. The registration log stays, since
+    /// it belongs to the host.
     private static final List<String> FILES = List.of(JOURNAL, "identity", "peers");
 
-    /// These are deleted instead: a peer writes them again from the mesh's state.
+    /// The files that are deleted when the mesh name changes. The peer rebuilds them from the
+    /// mesh's state.
     private static final List<String> CACHES = List.of(MembersFile.NAME, "hosts");
 
     private MeshFiles() {}
 
-    /// Makes a locked directory hold the files of `mesh`. A directory without a label, as earlier
-    /// versions wrote it, belongs to the mesh that opens it first.
+    /// Makes the files of `mesh` the active ones in a locked directory. A directory from an earlier
+    /// version has no file `mesh`, and belongs to the mesh that opens it first.
     static void select(Path directory, String mesh) throws IOException {
         Optional<String> before = label(directory);
         if (before.isEmpty()) {
@@ -63,7 +65,8 @@ final class MeshFiles {
         return directory.resolve(LABEL + "-" + mesh);
     }
 
-    /// Never replaces a file. Returns whether there was one to move.
+    /// Moves a mesh's files between directories without overwriting any. Returns whether any file
+    /// was moved.
     private static boolean move(Path from, Path to) throws IOException {
         List<String> present = FILES.stream().filter(it -> Files.exists(from.resolve(it))).toList();
         for (String name : present) {
@@ -72,7 +75,8 @@ final class MeshFiles {
         return !present.isEmpty();
     }
 
-    /// A damaged label counts as none, and never becomes part of a path.
+    /// Reads the mesh name from the file `mesh`. An invalid name counts as missing, so that it
+    /// never becomes part of a path.
     private static Optional<String> label(Path directory) throws IOException {
         Path file = directory.resolve(LABEL);
         return Files.exists(file)

@@ -8,15 +8,17 @@ import java.util.Map;
 import java.util.Set;
 import org.pcollections.PMap;
 
-/// Turns this peer's probes of one orphaned owner's nodes into a verdict. Used by one round at a
-/// time.
+/// Turns this peer's probes of the nodes of one unreachable peer into a verification: the gossiped
+/// map from each node to its check result. Used by one round of probes at a time.
 ///
-/// A node that the verifier cannot reach may be healthy behind a bad route. So the verifier first
-/// leaves it out of the verdict, which keeps it listed. Witnesses probe the nodes that are left out
-/// or withdrawn, and add those that answer. The verifier withdraws a node that no witness has added
-/// in time. Verdicts carry all of this, so peers of earlier versions pass it on.
+/// One elected peer, the verifier, probes all the nodes. A node that it cannot reach may be healthy
+/// behind a bad route, so the verifier first only omits that node from the verification, which
+/// keeps the node listed. Other peers, the witnesses, probe the nodes that are omitted or marked
+/// `GONE`, and add those that answer. The verifier marks a node `GONE` if no witness has added it
+/// in time. This needs no extra message type, so peers of earlier versions pass it on.
 final class OrphanFindings {
-    /// A witness needs up to 3 s until its next round, and 2 s for that round.
+    /// How long the verifier waits for witnesses. A witness needs up to 3 s until its next round,
+    /// and 2 s for that round.
     static final long WITNESS_NANOS = 5_500_000_000L;
 
     /// The result of probing one node.
@@ -28,13 +30,15 @@ final class OrphanFindings {
         UNREACHABLE
     }
 
-    /// When each node was left out of the verdict; `orphanedAt` for those that never had a finding.
+    /// When each node was omitted from the verification. For a node that never had a check result,
+    /// `orphanedAt` applies.
     private final Map<Key, Long> leftOutAt = new HashMap<>();
 
     private final long orphanedAt;
 
-    /// Only the first refusal withdraws a node at once. If a witness then reaches the node, the
-    /// refusal came from a firewall, and the name must not come and go with each round.
+    /// The nodes that have refused a probe. Only the first refusal marks a node `GONE` at once. If
+    /// a witness then reaches the node, the refusal came from a firewall, and the name must not
+    /// flap with each round.
     private final Set<Key> refused = new HashSet<>();
 
     OrphanFindings(long orphanedAt) {
@@ -46,7 +50,7 @@ final class OrphanFindings {
         return verdict.getOrDefault(node, Finding.GONE) == Finding.GONE;
     }
 
-    /// A witness's verdict: the current one plus the nodes that answered.
+    /// The verification that a witness publishes: the current one plus the nodes that answered.
     static PMap<Key, Finding> ofWitness(PMap<Key, Finding> verdict, Map<Key, Probe> probes) {
         PMap<Key, Finding> next = verdict;
         for (Map.Entry<Key, Probe> probe : probes.entrySet()) {
@@ -60,7 +64,7 @@ final class OrphanFindings {
         return next;
     }
 
-    /// The verifier's next verdict.
+    /// The verification that the verifier publishes after a round of probes.
     PMap<Key, Finding> ofVerifier(PMap<Key, Finding> verdict, Map<Key, Probe> probes, long now) {
         PMap<Key, Finding> next = ofWitness(verdict, probes);
         for (Map.Entry<Key, Probe> probe : probes.entrySet()) {

@@ -33,10 +33,14 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.pcollections.PMap;
 
-/// Verifies the nodes of orphaned owners, if this peer is their verifier or a witness. Each node is
-/// probed with a handshake soon after its owner is declared dead, and every few seconds from then
-/// on. A verdict withdraws nodes that are not proven to be the registered ones, by the rules of
-/// [OrphanFindings]. Nodes that may not be asked get no finding, so they stay listed.
+/// Checks whether the nodes of an orphaned owner, a peer that was declared dead, still run. This
+/// peer does so if it is elected as that owner's verifier, or as a witness that rechecks the nodes
+/// that the verifier cannot reach.
+///
+/// Each node is probed with a handshake soon after its owner is declared dead, and every few
+/// seconds from then on. The results are gossiped as a verification, which withdraws missing or
+/// replaced nodes by the rules of [OrphanFindings]. Nodes that may not be probed get no check
+/// result, so they stay listed.
 ///
 /// Owned by the thread of `scheduler`.
 public final class OrphanVerification {
@@ -63,10 +67,10 @@ public final class OrphanVerification {
     /// Nodes of orphaned owners that log every handshake. Later probes only connect to them.
     private final Map<PeerId, Set<Key>> noisyNodes = new ConcurrentHashMap<>();
 
-    /// Owners that are being verified. Each round removes its own.
+    /// The owners for which a round of probes is running. A round removes its owner when it ends.
     private final Set<PeerId> inProgress = ConcurrentHashMap.newKeySet();
 
-    /// Receives the verdicts.
+    /// Publishes the check results for an owner's nodes.
     public interface Judge {
         void judge(OwnerView owner, PMap<Key, Finding> findings);
     }
@@ -151,7 +155,7 @@ public final class OrphanVerification {
         PMap<Key, Finding> next(PMap<Key, Finding> verdict, Map<Key, Probe> probes);
     }
 
-    /// The owner's nodes that may be asked.
+    /// The owner's nodes that may be probed.
     private List<NodeRegistration> registrations(OwnerView owner) {
         Optional<PeerDescription> description = table.get().description(owner.id());
         List<NodeRegistration> registrations = new ArrayList<>();
@@ -177,12 +181,13 @@ public final class OrphanVerification {
                 for (Map.Entry<Key, CompletableFuture<Optional<Probe>>> each : asked.entrySet()) {
                     Optional<Probe> probe = each.getValue().join();
                     if (probe.isEmpty()) {
-                        return; // no verdict: this peer is out of sockets
+                        return; // out of sockets, so publish no results
                     }
                     probes.put(each.getKey(), probe.get());
                 }
             }
-            // Another peer may have given a verdict during this round.
+            // Read the check results again, since another peer may have published some during this
+            // round.
             PMap<Key, Finding> verdict =
                     table.get().snapshot().owners().getOrDefault(owner.id(), owner).findings();
             PMap<Key, Finding> next = rule.next(verdict, probes);
@@ -223,8 +228,9 @@ public final class OrphanVerification {
                 .toCompletableFuture();
     }
 
-    /// A node that listens on all addresses is asked at the advertised one, because this peer may
-    /// not be in the network of its name.
+    /// The address to probe. For a node that listens on all addresses this is its peer's advertised
+    /// address, because an address in the node's name may be on a network that this peer cannot
+    /// reach.
     private static String address(NodeRegistration node, PeerDescription owner) {
         return node.address().isPresent()
                 ? TargetLocator.addressForPeers(node, owner)

@@ -27,15 +27,17 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/// Holds back the lookup of a full name that may belong to a new node, whose host part is still
-/// assumed. Thread-safe.
+/// Delays the lookup of an unknown full name while it may belong to a new node whose host part is
+/// not verified yet. Thread-safe.
 ///
-/// A node of this host is asked through [NameWaits]. For a node of another host, the same lookup
-/// goes to that host's EPMD port, which makes its peer ask. The answer is taken only from gossip.
-/// So the node is also found, a little later, if that port is closed or that peer is older.
+/// A node of this host is probed through [NameWaits]. For a node of another host, the same lookup
+/// is sent to that host's EPMD port, which prompts the peer there to probe the node. The reply is
+/// ignored, and the result arrives through gossip. So the node is also found, a little later, if
+/// that port is closed or that peer has an older version.
 public final class PendingNames {
 
-    /// If more hosts start a node of one name at once, the rest of them ask after their second.
+    /// The limit on concurrent lookups sent to other peers. A peer that is not prompted still
+    /// probes its new node by itself, after a second.
     private static final int MAX_PROMPTS = 8;
 
     private static final int MAX_REMEMBERED = 4_096;
@@ -84,7 +86,7 @@ public final class PendingNames {
     /// Implements [Mesh#pendingName].
     public Optional<CompletionStage<Void>> await(String text) {
         FullName node = text.contains("@") ? FullName.read(text).orElse(null) : null;
-        // Under the names of its own host, a node is found without a question.
+        // If the host part is a peer's host name, the lookup finds the node without a probe.
         if (node == null || isFound(node) || isHostOfAPeer(node.host())) {
             return Optional.empty();
         }
@@ -108,8 +110,9 @@ public final class PendingNames {
         return Optional.of(limit.apply(settled));
     }
 
-    /// Remembered peers count too. Until a restarted peer has met them again, a lookup of one of
-    /// their nodes would otherwise wait for unrelated nodes with the same short name.
+    /// Whether a current or remembered peer has this host name. Without the remembered peers, a
+    /// lookup of one of their nodes just after a restart would wait for unrelated nodes with the
+    /// same short name.
     private boolean isHostOfAPeer(String host) {
         return table().peerOfHost(host).isPresent()
                 || published.absent().get().stream()

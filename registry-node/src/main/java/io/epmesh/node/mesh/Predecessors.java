@@ -12,14 +12,15 @@ import io.epmesh.names.table.NameTable;
 import java.util.List;
 import java.util.Set;
 
-/// Finds the orphans that this peer has replaced. A host that loses its data directory, as a
-/// container does, comes back under a new id. Its old id would stay for a day, and each of its
-/// nodes would conflict with its own old entry.
+/// Finds this peer's predecessors: orphaned peers that are former identities of the same host. A
+/// host that loses its data directory, as a container does, comes back under a new id. Its old id
+/// would stay for a day, and each of its nodes would conflict with its own old entry.
 ///
-/// An orphan with this peer's name and gossip address is a predecessor. If only one of the two is
-/// equal, it may be another host that is cut off. It then counts only if it started earlier and all
-/// its nodes were withdrawn, so that a mistake costs it no more than its id. A peer that has known
-/// this one as its namesake is certainly on another host.
+/// An orphaned peer with this peer's host name and gossip address is a predecessor. If only one of
+/// the two is equal, it may be another host behind a partition. It then counts only if it started
+/// earlier and all its nodes were withdrawn, so that a wrong guess only forces it to take a new id.
+/// A peer that has reported this peer as a duplicate of its host name ran at the same time, so it
+/// is on another host.
 final class Predecessors {
     private Predecessors() {}
 

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 /// @param deadSince empty while it is alive
 record RememberedMember(
         PeerId id, long incarnation, Optional<Instant> deadSince, PeerDescription description) {
-    /// As long as gossip keeps a dead member.
+    /// How long a dead member is remembered, which is as long as gossip keeps it.
     private static final Duration RETENTION = Duration.ofDays(1);
 
     private static final Pattern LINE =
@@ -56,7 +56,7 @@ record RememberedMember(
                 Base64.getEncoder().encodeToString(description.encode().toArray()));
     }
 
-    /// A copy that is dead since `now` at the latest.
+    /// A copy that is marked dead since `now`, unless it has an earlier time of death.
     RememberedMember asDead(Instant now) {
         Instant since = deadSince.filter(now::isAfter).orElse(now);
         return new RememberedMember(id, incarnation, Optional.of(since), description);

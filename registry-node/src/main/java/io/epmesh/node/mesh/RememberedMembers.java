@@ -16,10 +16,10 @@ import java.util.stream.Stream;
 import org.pcollections.PMap;
 import org.pcollections.TreePMap;
 
-/// The other peers that this one knows or knew in an earlier run. Immutable.
+/// The other peers that this peer knows, or knew before it restarted. Immutable.
 ///
-/// They are not handed back to gossip at a start. It would report all of them as dead, and each
-/// living one would have to refute that.
+/// Remembered peers are not passed to gossip at startup. Gossip would report all of them as dead,
+/// and each living peer would have to refute that.
 ///
 /// @param present the peers that the current name table lists
 /// @param absent peers that are only remembered: gossip has not reported them since this peer
@@ -45,7 +45,7 @@ record RememberedMembers(
         return absent.values().stream().filter(it -> !it.isExpired(now)).toList();
     }
 
-    /// Follows a new table. Returns this if no peer has changed.
+    /// Updates the members from a new name table. Returns `this` if no peer has changed.
     RememberedMembers next(NameTable table, Changes changes, Instant now) {
         Set<PeerId> changed = new HashSet<>(changes.owners());
         changes.entries()

@@ -60,9 +60,9 @@ public final class ReplicatedMesh implements Mesh {
 
     /// Read access to the state that [Replication] publishes.
     ///
-    /// @param names the newest, see [Mesh#history]
-    /// @param absent the peers that only an earlier run knew
-    /// @param events the newest, see [Mesh#events]
+    /// @param names the current names, see [Mesh#history]
+    /// @param absent the peers that are only remembered from before a restart
+    /// @param events the recent events, see [Mesh#events]
     /// @param onChange adds a listener, see [Mesh#onChange]
     record Published(
             Supplier<NameHistory> names,
@@ -84,8 +84,11 @@ public final class ReplicatedMesh implements Mesh {
             Runnable left,
             Runnable stop) {}
 
-    /// @param gossip the running one: it is replaced when this peer takes a new identity
-    /// @param convergence of the peers of that gossip
+    /// Creates the mesh view of a peer.
+    ///
+    /// @param gossip supplies the running instance, which is replaced when this peer takes a new
+    ///   identity
+    /// @param convergence checks whether the peers have the same data
     public ReplicatedMesh(
             Published published,
             Resolver resolver,
@@ -155,7 +158,8 @@ public final class ReplicatedMesh implements Mesh {
         }
         return gossip.get()
                 .catchUp(() -> !published.absent().get().isEmpty())
-                // It fails if gossip is overloaded, or restarts under a new identity.
+                // Catching up fails if gossip is overloaded or restarts under a new identity. All
+                // other living peers then count as unconfirmed.
                 .exceptionally(_ -> table().snapshot().livingOthers())
                 .thenApply(this::staleness);
     }
@@ -183,7 +187,8 @@ public final class ReplicatedMesh implements Mesh {
                 .toList();
     }
 
-    /// The id stands for a host name that several peers have, so that `forget` accepts it.
+    /// The host names of the given peers, for a warning. If several peers share a name, the peer's
+    /// id is used instead, so that the user can pass it to `epmesh forget`.
     private Stream<String> hosts(Set<PeerId> peers) {
         if (peers.isEmpty()) {
             return Stream.empty();
@@ -202,7 +207,9 @@ public final class ReplicatedMesh implements Mesh {
                                 .orElse(peer.toString()));
     }
 
-    /// To have joined is not enough, since a restarted peer joins alone after some seconds.
+    /// Whether this peer has received the mesh's data since it started, or has nobody to get it
+    /// from. Having joined is not enough, because a restarted peer counts as joined after some
+    /// seconds even if it has reached nobody.
     private boolean hasCaughtUp() {
         Gossip now = gossip.get();
         return now.hasCaughtUp() || (now.isOnlySeed() && published.absent().get().isEmpty());
@@ -216,7 +223,8 @@ public final class ReplicatedMesh implements Mesh {
 
     @Override
     public Iterator<PeerEntry> peers() {
-        // Read last, so that a peer that is met meanwhile is not listed twice.
+        // The absent peers are read lazily, after the table, so that a peer that reappears during
+        // the iteration is not listed twice.
         Stream<PeerEntry> absent =
                 Stream.of(published.absent())
                         .flatMap(members -> members.get().stream())

@@ -48,7 +48,8 @@ import org.pcollections.PMap;
 /// Restarts under a new identity if another peer turns out to use the same one. The gossip thread
 /// writes the table; any thread may read it.
 public final class Replication implements Gossip.Listener, MeshView, AutoCloseable {
-    /// How long a new identity waits for the disk before this peer goes on without it.
+    /// How long a change of identity waits for the disk before the peer continues with a temporary
+    /// identity.
     private static final Duration DISK_TIMEOUT = Duration.ofSeconds(2);
 
     /// How often a directory that could not be used is tried again.
@@ -62,7 +63,8 @@ public final class Replication implements Gossip.Listener, MeshView, AutoCloseab
     private final Path directory;
     private final String mesh;
 
-    /// Runs each change of identity, since that ends the gossip thread.
+    /// The thread for changes of identity. They cannot run on the gossip thread, because they stop
+    /// it.
     private final TaskThread renewals;
 
     private final Disk disk;
@@ -185,12 +187,14 @@ public final class Replication implements Gossip.Listener, MeshView, AutoCloseab
         return absentMembers().stream().map(RememberedMember::description).toList();
     }
 
-    /// The peers that know this host from an earlier run. Call it before [#publish].
+    /// The peers that knew this host before it restarted; none if it had left the mesh. Call this
+    /// before [#publish].
     public Set<PeerId> acquaintances() {
         return membersFile.saysLeft() ? Set.of() : members.absent().keySet();
     }
 
-    /// Notes for the next run that this peer has left, so that the others have dropped its host.
+    /// Records on disk that this peer has left the mesh. At its next start it then knows that the
+    /// other peers have dropped its host name.
     public void left() {
         if (data.identity().persistent()) {
             membersFile.left();
@@ -234,7 +238,7 @@ public final class Replication implements Gossip.Listener, MeshView, AutoCloseab
         return Objects.requireNonNull(gossip, "nothing was published yet");
     }
 
-    /// {@return those of the journal and the list of members that cannot be written}
+    /// {@return the current write failures of the mappings journal and of the file `members`}
     public List<UnwrittenFile> unwritten() {
         return Stream.concat(unwrittenJournal().stream(), membersFile.unwritten().stream())
                 .toList();
@@ -268,7 +272,7 @@ public final class Replication implements Gossip.Listener, MeshView, AutoCloseab
         events.add(NameEvents.between(before.table(), history.table(), changes, runs));
         snapshotListeners.forEach(listener -> listener.accept(snapshot, changes));
         for (PeerId predecessor : Predecessors.find(history.table(), changes)) {
-            var _ = running().forget(predecessor); // refused if it is running after all
+            var _ = running().forget(predecessor); // refused if that peer is alive
         }
         if (history.version().number() != before.version().number()) {
             nameListeners.forEach(Runnable::run);
@@ -392,7 +396,7 @@ public final class Replication implements Gossip.Listener, MeshView, AutoCloseab
 
     private void retry() {
         if (closed || leaving || data.identity().persistent()) {
-            return; // a change of identity may have opened it meanwhile
+            return; // a change of identity may have opened the directory
         }
         try {
             DataDirectory next = data.retry(directory, mesh);
@@ -407,7 +411,8 @@ public final class Replication implements Gossip.Listener, MeshView, AutoCloseab
         }
     }
 
-    /// The temporary identity leaves, or the others would show it as a dead peer.
+    /// Switches from a temporary identity to the one in `next`. The temporary identity first leaves
+    /// the mesh, because the other peers would otherwise list it as dead.
     private void replaceTemporary(DataDirectory next) {
         leaving = true;
         var _ = running().leave();

@@ -12,15 +12,17 @@ import java.util.function.Supplier;
 
 /// Answers concurrent callers with one query to the other peers, and limits the rate of queries:
 /// [#BURST] in a row, then one each [#INTERVAL_NANOS], however many callers there are. A caller
-/// that comes during a query waits for the next, so no answer is older than its question. No query
-/// runs without a caller. Thread-safe.
+/// that arrives during a query waits for the next query, so no answer predates its request. No
+/// query runs without a caller. Thread-safe.
 ///
 /// @param <T> type of the answer
 public final class SharedQuery<T> {
-    /// Enough that a person or a short script never waits.
+    /// How many queries may run without a pause. This is enough that a person or a short script
+    /// never waits.
     private static final int BURST = 5;
 
-    /// This and the 1.5 s of a survey must fit into the 5 s that clients wait.
+    /// The time between queries after a burst. Together with the 1.5 s that a status query may
+    /// take, it must stay below the clients' timeout of 5 s.
     private static final long INTERVAL_NANOS = 2_000_000_000L;
 
     private final Supplier<CompletionStage<T>> query;
@@ -71,7 +73,7 @@ public final class SharedQuery<T> {
             return;
         }
         Optional<CompletableFuture<T>> round = next.getAndSet(Optional.empty());
-        if (round.isEmpty()) { // another thread's query took it, and has ended
+        if (round.isEmpty()) { // another thread has served the waiting callers
             release();
             return;
         }

@@ -24,7 +24,7 @@ public final class SystemResolver {
         }
     }
 
-    /// {@return a resolver to which a host is unknown if its answer takes too long}
+    /// {@return a wrapper of `resolver` that treats a host as unknown after the timeout}
     public static Function<String, Optional<String>> within(
             Duration timeout, Function<String, Optional<String>> resolver) {
         return host ->

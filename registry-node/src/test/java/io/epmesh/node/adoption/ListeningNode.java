@@ -26,7 +26,8 @@ public final class ListeningNode implements AutoCloseable {
     private final Optional<SelfDescription> self;
     private final Thread thread;
 
-    /// Kept open until the end, or the garbage collector would close them at any time.
+    /// Holds the accepted sockets, so that the garbage collector does not close them during the
+    /// test.
     private final List<Socket> accepted = new ArrayList<>();
 
     /// Held while the node must be silent, like a stopped process.
@@ -101,7 +102,8 @@ public final class ListeningNode implements AutoCloseable {
         return (InetSocketAddress) server.getLocalSocketAddress();
     }
 
-    /// A record of this node under the name `a`, without any proof.
+    /// A record of this node under the name `a`, with neither a socket inode nor a handshake
+    /// result.
     RecordedNode remembered() {
         return remembered(port());
     }

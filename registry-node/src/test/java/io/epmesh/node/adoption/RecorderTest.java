@@ -129,7 +129,8 @@ class RecorderTest {
         assertThat(written()).isEmpty();
     }
 
-    /// Only its description proves a container's node, and the peer may be killed after any record.
+    /// After a restart, a node in a container can be identified only by its saved name and
+    /// creation. The peer may be killed after any record, so each record must have them.
     @Test
     void registered_withAKnownDescription_isNeverWrittenWithoutIt() throws Exception {
         Registration a = registration(1, "a", 0, "192.0.2.1");

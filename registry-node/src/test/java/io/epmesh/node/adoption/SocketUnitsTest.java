@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// `packaging/test/stock` runs the printed command under systemd.
+/// Tests parsing and the advice text. `packaging/test/stock` runs the advised command under a real
+/// systemd.
 class SocketUnitsTest {
     private static final List<String> LISTING =
             List.of(

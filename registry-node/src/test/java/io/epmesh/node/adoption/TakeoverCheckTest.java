@@ -18,7 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// The peer opens these ports after it has ended the epmd, and cannot run without them.
+/// The peer opens its HTTP, metrics and DNS ports only after it has stopped the epmd, and cannot
+/// run without them. So they must be checked before the takeover.
 class TakeoverCheckTest {
     private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
 

@@ -72,7 +72,7 @@ class TakeoverTest {
 
     private final DistributionHandshake handshake = new DistributionHandshake(HANG);
 
-    /// Kept until the end, or the garbage collector would close them at any time.
+    /// Holds the connections, so that the garbage collector does not close them during the test.
     private final List<AliveConnection> registrations = new ArrayList<>();
 
     @AfterEach
@@ -214,8 +214,8 @@ class TakeoverTest {
         }
     }
 
-    /// The epmd ran while the peer accepted too. When it lost a connection to the peer, it exited
-    /// and cut off its other clients.
+    /// If the epmd and the peer both accept connections, the epmd can exit when it loses one to the
+    /// peer, which disconnects its other clients.
     @Tag("integration")
     @Test
     void shareSockets_leavesTheEpmdSuspended() throws Exception {
@@ -230,7 +230,8 @@ class TakeoverTest {
         }
     }
 
-    /// An epmd with no unread bytes was killed, even if a client was about to send its request.
+    /// The epmd must not be killed only because it has no unread bytes: a client may be about to
+    /// send its request.
     @Tag("integration")
     @ParameterizedTest
     @ValueSource(ints = {0, 2})
@@ -280,7 +281,8 @@ class TakeoverTest {
         return takeover.end();
     }
 
-    /// Asks the kernel without the product's code, so that a fault there cannot cause a skip.
+    /// Skips the test if the kernel does not allow copying the epmd's sockets. This makes its own
+    /// system calls, so that a bug in the product cannot cause a skip.
     private static void assumeShareable(Process epmd) {
         long process = syscall(PIDFD_OPEN, epmd.pid());
         long copy = process < 0 ? -1 : syscall(PIDFD_GETFD, process);

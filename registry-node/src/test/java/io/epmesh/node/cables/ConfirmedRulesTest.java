@@ -27,7 +27,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/// The peer on h1 has written a reset, and asks the relay on h2. Time passes only while it waits.
+/// The peer on h1 has written a reset rule, and polls the relay on h2 for confirmation. The fake
+/// clock advances only during waits.
 class ConfirmedRulesTest {
     private static final PeerDescription OLD =
             new PeerDescription(4369, "1", "10.0.0.2:4370", List.of("h2"), List.of("10.0.0.2"))

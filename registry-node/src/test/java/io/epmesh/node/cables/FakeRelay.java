@@ -20,7 +20,7 @@ final class FakeRelay implements CableControl {
             CompletableFuture.completedFuture(new MeshCables(List.of(), List.of()));
     volatile CountDownLatch governs = new CountDownLatch(0);
 
-    /// The treatments it was given for a@h1 and b@h2, in order.
+    /// How each policy that this relay received treats a cable from a@h1 to b@h2, in order.
     final List<Treatment> told = new CopyOnWriteArrayList<>();
 
     final AtomicInteger governed = new AtomicInteger();

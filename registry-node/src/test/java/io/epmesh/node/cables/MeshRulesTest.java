@@ -297,7 +297,8 @@ class MeshRulesTest {
         assertThat(outcome(rules.cables()).rules().size()).isZero();
     }
 
-    /// Peers that were apart can each have given as many cuts as the limit allows.
+    /// During a partition, each side can accept cuts up to the limit, so the merged state can
+    /// exceed it.
     @Test
     void fix_moreCutsThanOneWriteHolds_opensAll() {
         List<MappingChange> many =

@@ -206,7 +206,7 @@ class PeerRelayTest {
         assertThat(between(h1, "y@mesh").port()).isNotEqualTo(4_712);
     }
 
-    /// Once this threw, which a lookup on the EPMD port logged as a bug.
+    /// The call must not throw, because an EPMD lookup would log the exception as a bug.
     @Test
     void node_withANameTooLongForACable_getsNoPort() throws Exception {
         PeerRelay h1 = start(1, Map.of(ConfigurationKey.RELAY, "all"));

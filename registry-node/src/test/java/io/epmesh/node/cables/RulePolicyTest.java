@@ -31,7 +31,8 @@ class RulePolicyTest {
     private static final Effect DELAYED = new Effect.Slow(Duration.ofMillis(50), Duration.ZERO);
     private static final Effect OPEN = Effect.open();
 
-    /// a@h1 is nearer to another relay, which slows only what a@h1 sends into a tunnel.
+    /// The host of a@h1 has its own relay. That relay delays the data from a@h1, but only on cables
+    /// through a tunnel.
     private final RulePolicy policy =
             new RulePolicy(
                     table("a@h1", "b@h2", SLOW),
@@ -64,7 +65,8 @@ class RulePolicyTest {
                 .isEqualTo(Treatment.OPEN);
     }
 
-    /// The node's name is withdrawn, but its cable through another host's relay lives on.
+    /// When its peer dies, the node is no longer listed, but its cable through another host's relay
+    /// stays open and must still obey the cut.
     @Test
     void between_peerOfACutHostIsDead_stillIncludesNodesNamedByItsAddress() {
         MeshState mesh = new MeshState();

@@ -17,7 +17,7 @@ import java.util.Optional;
 import org.jgroups.protocols.TUNNEL;
 import org.junit.jupiter.api.Test;
 
-/// What h1 expects of a stream to `x@h2`.
+/// Tests whether the peer on h1 offers a stream (a resumable connection) to `x@h2`.
 class StreamEligibilityTest {
     private static final InetSocketAddress ADDRESS = new InetSocketAddress("127.0.0.2", 4372);
     private static final Target TUNNEL = new Target.Tunnelled(ADDRESS);

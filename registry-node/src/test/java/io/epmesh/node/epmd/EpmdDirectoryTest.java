@@ -62,9 +62,9 @@ class EpmdDirectoryTest {
 
     @Test
     void shortName_ofAMappingForThisHost_isFound_fromAnywhere() {
-        mesh.map("b@h1", "10.0.0.2", 8001); // leads elsewhere, so it does not hide the next
+        mesh.map("b@h1", "10.0.0.2", 8001); // another host; must not hide the next mapping
         mesh.map("b@h1.test", "127.0.0.1", 8002);
-        mesh.map("c@h1", "localhost", 8003); // no address
+        mesh.map("c@h1", "localhost", 8003); // not an address literal
 
         assertThat(lookup("b", STRANGER).map(PortInfo::port)).hasValue(8002);
         assertThat(lookup("c", STRANGER)).isEmpty();
@@ -92,7 +92,8 @@ class EpmdDirectoryTest {
         assertThat(lookup("a@h2", STRANGER)).isPresent();
     }
 
-    /// Under load the table was once 80 ms behind, and a lookup right after a registration failed.
+    /// The name table can lag behind registrations (by 80 ms under load), but a lookup right after
+    /// a registration must succeed.
     @Test
     void fullName_ofANodeHere_isAnsweredAsItWasRegistered_whateverTheTableShows() {
         nodes.put(Nodes.held(node(1, "b", 9001)));

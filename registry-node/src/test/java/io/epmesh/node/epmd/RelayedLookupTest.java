@@ -180,7 +180,7 @@ class RelayedLookupTest {
         assertThat(found.port()).isNotEqualTo(9_002);
     }
 
-    /// A node that had just registered was once not found, because the table was a step behind.
+    /// A new node must be found even before it appears in the name table.
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
     void nodeHere_isFoundAsSoonAsItIsRegistered() throws Exception {

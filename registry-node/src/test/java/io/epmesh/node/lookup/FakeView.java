@@ -13,7 +13,7 @@ public final class FakeView implements MeshView {
     public volatile List<PeerDescription> absent = List.of();
     private volatile NameHistory names = NameHistory.begin(1, NameTable.empty(MeshState.id(1)));
 
-    /// Shows what the test has changed in [#mesh].
+    /// Makes the test's changes to [#mesh] visible through [#history].
     public FakeView publish() {
         NameHistory before = names;
         names = before.next(mesh.publish(before.table(), 1));

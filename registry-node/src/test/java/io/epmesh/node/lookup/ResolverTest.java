@@ -211,7 +211,8 @@ class ResolverTest {
                     nowhere | unknown
                     """)
     void host(String name, String expected) {
-        // What nodes claim counts only for names that no peer and no mapping has.
+        // A node's host part decides where a host name leads only if no peer and no mapping has
+        // that name.
         mesh.register(3, verified("claims@h2", 9053));
         mesh.register(3, verified("f@far", 9063));
         NameTable table = mesh.table(1);

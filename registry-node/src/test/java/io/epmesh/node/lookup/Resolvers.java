@@ -32,7 +32,7 @@ public final class Resolvers {
                 host);
     }
 
-    /// {@return a host without aliases, which answers no other host's full names}
+    /// {@return a host without aliases, which refuses lookups of full names from other hosts}
     public static ThisHost host(NameLookup.Own own, Function<String, Optional<LocalNode>> nodes) {
         return new ThisHost(
                 own, nodes, _ -> Optional.empty(), OwnAddresses::contains, _ -> true, _ -> false);

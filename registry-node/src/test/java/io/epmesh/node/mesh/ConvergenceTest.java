@@ -113,7 +113,7 @@ class ConvergenceTest {
         assertThat(after.divergence().differing()).isEmpty();
     }
 
-    /// One status used to be followed by a survey every 400 ms, for a minute.
+    /// A status request must not start background polling, even if the peers disagree.
     @Test
     void status_ofASickMesh_isOneSurvey() throws Exception {
         BlockingQueue<Reach> surveys = new LinkedBlockingQueue<>();

@@ -50,8 +50,8 @@ class DataDirectoryTest {
         assertThat(identityOf(temp).persistent()).isTrue();
     }
 
-    /// The peer once started without its directory, and this host's mappings could not be written
-    /// until somebody read the log.
+    /// The start must fail. A peer that ran without its directory would refuse all changes to
+    /// mappings, and only its log would say why.
     @Test
     void open_journalOfANewerVersion_stopsTheStartAndFreesTheDirectory() throws Exception {
         identityOf(temp);
@@ -125,7 +125,8 @@ class DataDirectoryTest {
         assertThat(append("epmesh", 3)).isEmpty();
     }
 
-    /// Returns the records that the journal had before.
+    /// Opens the directory for a mesh, appends a record to the journal, and returns the earlier
+    /// records.
     private List<Integer> append(String mesh, int record) throws Exception {
         try (DataDirectory directory = DataDirectory.open(temp, mesh)) {
             Journal.Opened opened = directory.journal().orElseThrow();

@@ -59,7 +59,7 @@ public final class FakeMesh implements Mesh, Rules {
     public volatile CompletionStage<WriteOutcome> result =
             CompletableFuture.completedFuture(new WriteOutcome.Done());
 
-    /// The result of orders for cables.
+    /// The result of all commands that make or end rules.
     public volatile CompletionStage<RuleResult> ruleResult =
             CompletableFuture.completedFuture(RuleResult.done(Samples.REMARKS));
 

@@ -11,8 +11,9 @@ import org.junit.jupiter.api.Test;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
-/// One verifier's bad route once withdrew healthy nodes from the whole mesh. In the expected texts,
-/// each round has a `+` if the verifier left the node listed, and a `-` if it withdrew it.
+/// A bad route from the verifier must not withdraw healthy nodes from the whole mesh. In the
+/// expected texts, each round has a `+` if the verifier left the node listed, and a `-` if it
+/// withdrew the node.
 class OrphanFindingsTest {
     private static final Key NODE = NodeRegistration.key("a");
 

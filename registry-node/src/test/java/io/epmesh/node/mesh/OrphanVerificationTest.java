@@ -81,8 +81,8 @@ class OrphanVerificationTest {
         assertThat(OrphanVerification.probe(VERIFIED, new OutOfSockets("no socket"))).isEmpty();
     }
 
-    /// An address that did not resolve once stopped the round, and with it the verdict on all nodes
-    /// of the owner.
+    /// An address that does not resolve must not abort the round, which would leave all of the
+    /// owner's nodes without a check result.
     @Test
     void round_overAllKindsOfAddresses_judgesEachNode() throws Exception {
         MeshState mesh = new MeshState();
@@ -119,7 +119,8 @@ class OrphanVerificationTest {
         }
     }
 
-    /// With net_kernel:allow/1, a node logs each greeting of a stranger.
+    /// A node that uses `net_kernel:allow/1` logs each handshake from a name that is not on its
+    /// list.
     @Test
     void rounds_ofANodeThatAdmitsOnlySome_greetItOnce() throws Exception {
         MeshState mesh = new MeshState();

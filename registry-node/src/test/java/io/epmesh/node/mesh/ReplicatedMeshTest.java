@@ -45,7 +45,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests reads from a state that the test builds, and writes to the replication of a mesh of one.
+/// Tests reads against a state that the test builds, and writes against a real [Replication] with a
+/// single peer.
 class ReplicatedMeshTest {
     private final MeshState mesh = new MeshState();
     private final AtomicInteger leaves = new AtomicInteger();
@@ -104,7 +105,7 @@ class ReplicatedMeshTest {
         assertThat(port("c")).isEmpty();
     }
 
-    /// A node that had just registered was once not found.
+    /// A new node must be found even before it appears in the name table.
     @Test
     void lookup_ofANodeHere_isAsItWasRegistered_whateverTheTableShows() {
         view = view(List.of(), nodes::entry);

@@ -144,7 +144,7 @@ class ReplicationTest {
                 .until(() -> write(replication) instanceof WriteOutcome.Done);
     }
 
-    /// The table was once empty between the two identities, and lookups of short names failed.
+    /// The name table must not be empty between the two identities, or lookups would fail.
     @Test
     void identityTaken_answersAllTheWhile() throws Exception {
         Replication replication = open(temp);
@@ -173,7 +173,7 @@ class ReplicationTest {
         await("the new network").until(() -> network(replication).calls.contains("start"));
     }
 
-    /// A second writer once opened the journal while the first still used it.
+    /// The new identity must not open the journal while the old one may still be writing it.
     @Test
     void identityTaken_diskHangs_goesOnWithoutItUntilItIsBack() throws Exception {
         CountDownLatch disk = new CountDownLatch(1);

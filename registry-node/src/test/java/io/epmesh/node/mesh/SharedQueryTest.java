@@ -49,8 +49,8 @@ class SharedQueryTest {
         assertThat(first).isCompletedWithValue(1);
     }
 
-    /// Each question of a client once meant one to every peer. A hundred at once, which strangers
-    /// may ask over the mesh session, meant a hundred messages for each.
+    /// Unauthenticated clients may request the status over a mesh session. A hundred concurrent
+    /// requests must not cause a hundred messages to every peer.
     @Test
     void manyAtOnce_areTwoRounds_andLateCallersGetAFreshAnswer() {
         CompletableFuture<Integer> first = ask();

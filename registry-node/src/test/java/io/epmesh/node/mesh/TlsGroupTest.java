@@ -11,8 +11,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A peer outside the group of `tls` cleared the set-group-ID bit when it mended the mode. The next
-/// certificate then had the peer's group, and no node could read it.
+/// If a peer is not in the group of the directory `tls`, correcting that directory's mode clears
+/// its set-group-ID bit. The next certificate must still get the nodes' group, or no node could
+/// read it.
 @Tag("integration")
 class TlsGroupTest {
     private static final int NODES = 54_321;

@@ -393,7 +393,7 @@ public final class MeshClient implements AutoCloseable {
         return answers.getFirst();
     }
 
-    /// Takes an answer that has one part.
+    /// A handler for a single-part answer, which adds that answer to `answers`.
     private static <A extends Answer> Predicate<Answer> only(Class<A> type, List<A> answers) {
         return answer -> {
             answers.add(expect(type, answer));

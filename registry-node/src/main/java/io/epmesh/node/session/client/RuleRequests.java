@@ -43,7 +43,7 @@ final class RuleRequests {
         return new Request.Fix(sides.map(RuleRequests::sides));
     }
 
-    /// Whether only a peer with `Welcome.RULE_IDS` takes a request.
+    /// Whether the request needs a peer that announces the feature `Welcome.RULE_IDS`.
     static boolean isNew(Request request) {
         return request instanceof Request.Partition
                 || request instanceof Request.FixRule

@@ -30,7 +30,7 @@ public sealed interface Answer {
 
     record Settings(boolean more, List<Setting> settings) implements Answer {}
 
-    /// One part of a watch.
+    /// One update for a [Request.Watch].
     record Watched(NameUpdate update) implements Answer {}
 
     record Events(boolean more, List<Event> events) implements Answer {}
@@ -58,14 +58,15 @@ public sealed interface Answer {
     /// Where to connect; empty if no such node exists or is reachable.
     record Route(Optional<Endpoint> route) implements Answer {}
 
-    /// What became of a [Request.Connect] for a stream.
+    /// The outcome of a [Request.Connect] that asked to open or resume a stream (a resumable
+    /// connection).
     enum Connected implements Answer {
-        /// A cable without a stream follows.
+        /// The connection is now an ordinary cable, which cannot be resumed.
         PLAIN,
         STREAM,
         /// The stream must not be resumed.
         ENDED,
-        /// There is no cable now, but the stream may wait for one.
+        /// No cable was made, but the stream has not ended, and the client may try again.
         LATER
     }
 
@@ -77,7 +78,7 @@ public sealed interface Answer {
     /// The answer to a [Request.Reservation].
     record Reserved(boolean isReserved) implements Answer {}
 
-    /// Comes before the answer of a peer that may be behind.
+    /// Precedes the actual answer if the peer's data may be out of date.
     record Warning(Staleness staleness) implements Answer {}
 
     /// Success without further data.

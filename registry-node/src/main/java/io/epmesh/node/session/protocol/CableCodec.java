@@ -27,8 +27,8 @@ final class CableCodec {
     private static final List<Remark.Kind> REMARKS =
             List.of(Remark.Kind.NO_CABLE, Remark.Kind.UNATTRIBUTED, Remark.Kind.SILENT);
 
-    /// Older clients know no further kind of remark, so an old relay is a silent one with this
-    /// text.
+    /// Older clients cannot decode the warning kind `OLD_RELAY`, so it is sent as `SILENT` with
+    /// this text in the field `other`.
     private static final String OLD = "old";
 
     private CableCodec() {}

@@ -112,7 +112,7 @@ final class EntryCodec {
             } else if (node.localAddress().isPresent()) {
                 fields.bool(node.mayAsk()).string(node.localAddress().get());
             } else if (node.type() == NodeEntry.Type.NORMAL && !node.mayAsk()) {
-                fields.bool(false); // without this field the type decides
+                fields.bool(false); // mayAsk, which defaults to true for normal nodes
             }
         });
     }

@@ -17,7 +17,7 @@ import java.nio.ByteBuffer;
 public record Frame(int type, long request, ByteBuffer body) {
     public static final int LENGTH_BYTES = 4;
 
-    /// Type and request number.
+    /// The length of a frame with an empty body: its type and request number.
     static final int MIN_LENGTH = 5;
 
     /// Longest frame to a peer. No request comes close; the limit keeps untrusted clients from
@@ -27,7 +27,7 @@ public record Frame(int type, long request, ByteBuffer body) {
     /// Longest frame from a peer.
     public static final int MAX_ANSWER = 1 << 20;
 
-    /// Returns a length that a frame may have.
+    /// Validates the length of a frame, and returns it.
     ///
     /// @throws MalformedException unless `length` is between [#MIN_LENGTH] and `max`
     public static int checkLength(int length, int max) {

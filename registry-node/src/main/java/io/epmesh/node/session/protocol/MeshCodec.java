@@ -267,7 +267,8 @@ public final class MeshCodec {
                 fields.hasMore() ? Optional.of(fields.string("ticket")) : Optional.empty());
     }
 
-    /// A plain cable reads alike from all peers, although older ones send no outcome.
+    /// Decodes the answer to a connect request. Older peers send no outcome, which means `PLAIN`.
+    /// Both forms of `PLAIN` become [Answer.Done], so callers see no difference.
     private static Answer connected(FieldReader fields) {
         Answer.Connected outcome =
                 fields.hasMore() ? fields.choice("outcome", OUTCOMES) : Answer.Connected.PLAIN;
@@ -412,7 +413,7 @@ public final class MeshCodec {
                         new Staleness(
                                 fields.bool("caughtUp"),
                                 fields.list("unreached", f -> f.string("host")));
-                var _ = fields.string("text"); // for clients that have no words of their own
+                var _ = fields.string("text"); // for clients that print the warning as it is
                 yield new Answer.Warning(it);
             }
             case MessageType.ERROR ->

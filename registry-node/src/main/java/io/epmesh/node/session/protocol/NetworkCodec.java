@@ -6,8 +6,8 @@ import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.gossip.discovery.NetworkReport;
 import java.util.List;
 
-/// The fields at the end of a status that say how a peer's network is doing. Older peers end before
-/// `joinProblems` or before `otherKeys`.
+/// Codec for the network report at the end of a status answer. An answer from an older peer ends
+/// before the field `joinProblems` or before `otherKeys`.
 final class NetworkCodec {
     private NetworkCodec() {}
 

@@ -23,17 +23,19 @@ public sealed interface Request {
 
     record Lookup(String node) implements ForNode {}
 
-    /// Asks whether a running peer keeps a full name for a node that has not answered it.
+    /// Asks whether a running peer has reserved a full name. A peer does so for an unlisted node
+    /// that may still run, but has not answered its probes.
     record Reservation(String node) implements Request {}
 
     record Peers() implements Request {}
 
     record Mappings() implements Request {}
 
-    /// An override has its own message type, so that older peers refuse it.
+    /// Adds a mapping. With `override` it is sent as a separate message type, so that older peers
+    /// refuse it instead of ignoring the flag.
     ///
     /// @param address what the host resolved to; empty: the peer resolves it
-    /// @param target where it leads; only with an address
+    /// @param target where the mapping leads; present only with an address
     record AddMapping(
             String node,
             Optional<String> host,
@@ -120,10 +122,12 @@ public sealed interface Request {
     /// What a client says about its own node.
     sealed interface Report extends Request {}
 
-    /// Answers a stopping peer's question whether the node stops too.
+    /// Tells a peer that is shutting down, at its request, whether the client's node is stopping
+    /// too.
     record Stopping(boolean isStopping) implements Report {}
 
-    /// Says what keeps the node from connecting, in place of what the session has said before.
+    /// Reports the configuration problems that keep the node from connecting. Replaces the
+    /// session's previous report.
     record Mistakes(List<Mistake> all) implements Report {}
 
     /// A request that makes or ends rules.
@@ -191,7 +195,8 @@ public sealed interface Request {
             PLAIN,
             OPEN_STREAM,
             RESUME_STREAM,
-            /// Makes no cable, and only asks whether a rule has ended the stream.
+            /// Opens no cable, and only asks whether a reset rule has ended the client's paused
+            /// stream (resumable connection).
             ASK_RULES
         }
 
@@ -237,7 +242,8 @@ public sealed interface Request {
         };
     }
 
-    /// Whether its answer depends on what other peers have written, so that it waits for them.
+    /// Whether the answer depends on other peers' writes, so that the peer must catch up with them
+    /// first.
     default boolean needsMesh() {
         return switch (this) {
             case Names names -> names.scope() == Scope.MESH;

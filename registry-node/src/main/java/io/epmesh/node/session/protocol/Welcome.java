@@ -16,13 +16,16 @@ public record Welcome(int version, String peer, String mesh, String software, lo
     /// This client is in a container, and makes its connections with [Request.Connect].
     public static final long CONNECT_THROUGH_PEER = 2;
 
-    /// Rules have ids and add up. The peer takes partitions, and delays within a group.
+    /// Rules have ids, and several can apply to the same pair of nodes. The peer also accepts
+    /// [Request.Partition], and a [Request.Slow] whose two sides are the same group.
     public static final long RULE_IDS = 8;
 
-    /// The peer takes stream ports, and every [Request.Connect.Mode].
+    /// The peer supports streams (resumable connections): it accepts a stream port in a
+    /// registration, and every [Request.Connect.Mode].
     public static final long STREAMS = 16;
 
-    /// A [Request.Register] can replace the client's plain registration.
+    /// A [Request.Register] can replace a registration that the same node made with the ordinary
+    /// EPMD protocol.
     static final long REPLACES_PLAIN = 32;
 
     /// {@return the welcome of this protocol version, with the features of every session}

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 /// Watches events: first all that are kept, or those after a known one, then each new one.
 final class EventWatch implements Supplier<Optional<Answer>> {
-    /// An event takes hundreds of bytes, at most a few KiB.
+    /// Events per frame. An event takes hundreds of bytes, at most a few KiB, so this many fit.
     private static final int PER_PART = 100;
 
     private final Mesh mesh;

@@ -11,10 +11,11 @@ import java.util.concurrent.CompletableFuture;
 /// The requests of one session that wait for [Mesh#catchUp]. They are not in flight yet, so that
 /// they do not delay the session's lookups. Owned by the event loop of its channel.
 final class HeldRequests {
-    /// Room for the thousand requests that an Erlang client may have open.
+    /// The size limit of the queue, which has room for the thousand requests that an Erlang client
+    /// may have outstanding.
     private static final int MAX_BYTES = 256 << 10;
 
-    /// Roughly what a request takes besides its body.
+    /// The approximate memory use of a queued request, without its body.
     private static final int OVERHEAD_BYTES = 128;
 
     private final Mesh mesh;
@@ -58,7 +59,7 @@ final class HeldRequests {
         start(held);
     }
 
-    /// If so, the session must leave further requests in the socket.
+    /// Whether the queue has reached its size limit. The session must then stop reading requests.
     boolean isFull() {
         return bytes >= MAX_BYTES;
     }

@@ -49,12 +49,12 @@ import org.jspecify.annotations.Nullable;
 final class MeshSessionHandler extends ByteToMessageDecoder {
     static final int MAX_IN_FLIGHT = 16;
 
-    /// A name takes at most 5 KiB, so a part easily fits into a frame.
+    /// Node entries per frame. An entry takes at most 5 KiB, so this many fit easily.
     private static final int NAMES_PER_PART = 100;
 
     private static final int OTHERS_PER_PART = 16;
 
-    /// An entry for a cable or pair takes at most 5 KiB.
+    /// Cables or rules per frame. An entry takes at most 5 KiB, so this many fit easily.
     private static final int CABLES_PER_PART = 100;
 
     private static final System.Logger LOG = System.getLogger(MeshSessionHandler.class.getName());
@@ -144,8 +144,9 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
         }
     }
 
-    /// A write or a listing waits for other peers, and the lookup of a new node for its name. Later
-    /// requests go on meanwhile.
+    /// Starts a request once the data that it needs is available. A write or a listing waits until
+    /// this peer has caught up with the others, and a lookup may wait for a new node's full name.
+    /// Later requests are served meanwhile.
     private void startWhenKnown(ChannelHandlerContext ctx, Frame frame, Request request) {
         if (request.needsMesh()) {
             held.add(
@@ -274,7 +275,8 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
         }
     }
 
-    /// Cancels pending replies first, because from here on the socket carries the node's bytes.
+    /// Turns the connection into a cable. This must be the session's only request, because the
+    /// socket then carries the node's traffic and can deliver no other replies.
     private void connect(ChannelHandlerContext ctx, Frame frame, Request.Connect connect) {
         if (requests > 1 || internalBuffer().isReadable()) {
             throw new IllegalArgumentException(
@@ -453,7 +455,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
         if (ctx.channel().isWritable()) {
             output.schedule();
-            // Not at once: this may be called from a write inside decode.
+            // Resume in a later task, because this event may be fired by a write inside `decode`.
             ctx.executor().execute(() -> resume(ctx));
         }
         ctx.fireChannelWritabilityChanged();

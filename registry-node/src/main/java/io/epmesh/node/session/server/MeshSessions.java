@@ -140,7 +140,7 @@ public final class MeshSessions {
         boolean isLocal = access.local().test(channel);
         InetAddress source = source(channel);
         if (!isLocal) {
-            remote.add(channel); // before the check, or a review at the same time could miss it
+            remote.add(channel); // before the check, so a concurrent review() sees it
         }
         if (!isLocal && !access.reader().test(source)) {
             FullName.read(hello.node())
@@ -219,8 +219,9 @@ public final class MeshSessions {
         return ((InetSocketAddress) channel.remoteAddress()).getAddress();
     }
 
-    /// Blocks for some seconds at most, until the relay has delivered the ends of the nodes that
-    /// stop with this peer. Must not be called on an event loop.
+    /// Waits, for a few seconds at most, until the nodes that shut down together with this peer
+    /// have closed their resumable connections; see [ShutdownDrain]. Must not be called on an event
+    /// loop.
     public void awaitStoppingNodes(Deadlines deadlines) {
         try {
             if (relay.isPresent()) {
@@ -237,7 +238,8 @@ public final class MeshSessions {
         }
     }
 
-    /// {@return what keeps this peer's nodes from connecting} Any thread may call this.
+    /// {@return the configuration problems that this peer's nodes have reported} Any thread may
+    /// call this.
     public List<Mistake> mistakes() {
         return mistakes.list();
     }
@@ -249,9 +251,9 @@ public final class MeshSessions {
 
     /// Counts a session until its connection closes.
     ///
-    /// @param giveBack frees its place within the limits
-    /// @return ends the count earlier. A connection that becomes a cable closes on the relay's
-    ///   thread, which must not touch the limits
+    /// @param giveBack frees the session's slot in the limits
+    /// @return an action that stops counting the session early, for a connection that becomes a
+    ///   cable. Such a connection closes on the relay's thread, which must not touch the limits
     private Runnable countOpen(Channel channel, Runnable giveBack) {
         open.increment();
         Runnable ended =
@@ -288,7 +290,8 @@ public final class MeshSessions {
         return Optional.empty();
     }
 
-    /// A token is sent in clear text, so it only counts on this host.
+    /// The rights of a session. The operator's token is sent in clear text, so it is accepted only
+    /// from this host.
     private Rights rights(boolean isLocal, String token) {
         if (!isLocal) {
             return Rights.READER;

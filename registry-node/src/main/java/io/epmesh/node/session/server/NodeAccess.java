@@ -39,15 +39,15 @@ record NodeAccess(
         Runnable release,
         RefusedNodes refused,
         SessionReports reports) {
-    /// Where a client is. Only one on this host reaches the relay's listeners on loopback.
+    /// Where a client runs. Only a client on this host can reach the relay's loopback listeners.
     enum Origin {
         THIS_HOST,
-        /// A source in `register-allow`.
+        /// Another address that `register-allow` admits, usually a container on this host.
         CONTAINER,
         OTHER_HOST
     }
 
-    /// Adds what this client must know to reach nodes.
+    /// Adds the feature bits that tell this client how to reach nodes.
     Welcome withFeatures(Welcome common) {
         Welcome plain = relay.isPresent() ? common.with(Welcome.STREAMS) : common;
         Welcome welcome =
@@ -87,7 +87,8 @@ record NodeAccess(
                         CompletableFuture.completedFuture(mesh.lookup(node).flatMap(Endpoint::of)));
     }
 
-    /// Notes for `doctor` whether this client's node was refused, and so runs alone.
+    /// Records whether the registration of this client's node was refused, so that `epmesh doctor`
+    /// can report it.
     void registrationAnswered(String node, Answer answer) {
         refused.answered(node, remote, answer);
         refused.dropMapped(node, remote, mesh);
@@ -146,7 +147,8 @@ record NodeAccess(
         };
     }
 
-    /// What a request must wait for: the name of a new node, and the proof of the client's ticket.
+    /// What a request must wait for, if anything: the probe for a new target node's full name, and
+    /// the check that the client really listens on its stream port.
     Optional<CompletionStage<Void>> pending(Request.ForNode request) {
         Optional<StreamPort> port =
                 request instanceof Request.Connect connect ? ownPort(connect) : Optional.empty();
@@ -156,14 +158,17 @@ record NodeAccess(
                 .reduce((name, proof) -> name.thenCompose(_ -> proof));
     }
 
-    /// The stream port on this host whose ticket the client has shown.
+    /// The stream port that this local client has registered, if the request carries that port's
+    /// ticket (its secret).
     private Optional<StreamPort> ownPort(Request.Connect request) {
         return relay.filter(it -> origin == Origin.THIS_HOST && it.isOn())
                 .flatMap(it -> it.streamPorts().ofClient(source(), remote))
                 .filter(it -> request.ticket().filter(it::hasTicket).isPresent());
     }
 
-    /// The answer for a waiting stream, if the rules give it. Any session may read those.
+    /// Answers a request about a paused stream from the rules alone, where possible: a reset ends
+    /// the stream, and a stall postpones it. This needs no access check, because any session may
+    /// read the rules.
     private Optional<Answer> byRules(Request.Connect request) {
         boolean onlyAsks = request.mode() == Request.Connect.Mode.ASK_RULES;
         if (relay.isEmpty()

@@ -15,10 +15,11 @@ import java.util.function.LongSupplier;
 
 /// The nodes that were refused lately, for `doctor`. Owned by the sessions' event loop.
 final class RefusedNodes {
-    /// A refused client tries again every few seconds, so one that does not has ended.
+    /// How long a refusal is listed. A refused client retries every few seconds, so one that is
+    /// silent for this long has stopped.
     static final Duration KEPT = Duration.ofSeconds(10);
 
-    /// Beyond this, the oldest is dropped.
+    /// The most refusals kept; beyond this, the oldest is dropped.
     static final int MAX = 16;
 
     private final SequencedMap<RefusedNode, Long> refusedAt = new LinkedHashMap<>();
@@ -50,8 +51,9 @@ final class RefusedNodes {
         }
     }
 
-    /// Forgets that a node may not register if it has a mapping, which serves as well. Only for
-    /// nodes with a session: a node that may not read the mesh stays alone.
+    /// Drops a `NOT_ALLOWED` refusal if the node has a mapping, because other nodes can then find
+    /// it without a registration. Call this only for nodes with a session: a node that may not read
+    /// the mesh is isolated even with a mapping.
     void dropMapped(String node, InetAddress source, Mesh mesh) {
         RefusedNode refused = new RefusedNode(node, source.getHostAddress(), false);
         if (refusedAt.containsKey(refused)) {

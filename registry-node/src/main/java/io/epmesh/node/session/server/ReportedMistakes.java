@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The mistakes that clients report, by session. The sessions' event loop writes; any thread may
-/// read. With these limits the list fits into one frame.
+/// The configuration problems that clients report, by session. The sessions' event loop writes; any
+/// thread may read. The limits ensure that the whole list fits into one frame.
 final class ReportedMistakes {
     static final int MAX_SESSIONS = 16;
     static final int MAX_PER_SESSION = 8;
@@ -17,10 +17,11 @@ final class ReportedMistakes {
 
     private final Map<Channel, List<Mistake>> bySession = new ConcurrentHashMap<>();
 
-    /// Replaces those of a session.
+    /// Replaces the problems that a session has reported.
     ///
-    /// @return false if there is no room. Clients repeat their reports, and so get the next place
-    /// @throws IllegalArgumentException if they are not valid
+    /// @return false if too many sessions have reports. Clients repeat their reports, so they get a
+    ///   slot once one is free
+    /// @throws IllegalArgumentException if the problems are not valid
     boolean put(Channel session, List<Mistake> mistakes) {
         if (mistakes.size() > MAX_PER_SESSION) {
             throw new IllegalArgumentException(
@@ -54,7 +55,7 @@ final class ReportedMistakes {
         }
     }
 
-    /// Those of open sessions, ordered by node.
+    /// The problems reported by open sessions, ordered by node.
     List<Mistake> list() {
         return bySession.entrySet().stream()
                 .filter(it -> it.getKey().isOpen())

@@ -125,7 +125,8 @@ final class SessionOutput {
                             Answer.Failure.of(ErrorCode.TOO_LARGE, text));
         }
         if (!hasAnswered) {
-            // Not earlier: a session that becomes a cable needs a buffer that the kernel may grow.
+            // The send buffer is limited only at the first answer. A session that becomes a cable
+            // does not get here, and needs a buffer that the kernel may grow.
             channel.config().setOption(ChannelOption.SO_SNDBUF, MeshSessions.SEND_BUFFER);
             hasAnswered = true;
         }

@@ -21,8 +21,9 @@ import java.util.OptionalLong;
 /// The registration of a session's client, which ends with the session. Owned by the session's
 /// event loop.
 ///
-/// It has no grace period: the end of a connection is the first sign that a node has died. Its
-/// secret lets the client take the name back from a session that ended unnoticed.
+/// There is no grace period, because a closed connection is the first sign that a node has died.
+/// Each registration has a secret, with which a reconnecting client takes its name back if the peer
+/// has not yet noticed that the old session is dead.
 final class SessionRegistration implements RegistrationHolder {
     private static final SecureRandom RANDOM = new SecureRandom();
 

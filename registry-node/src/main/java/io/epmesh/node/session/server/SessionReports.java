@@ -32,7 +32,8 @@ final class SessionReports {
         this.registrar = registrar;
     }
 
-    /// Only the holder of a name can say that its node stops.
+    /// Makes the node available for the stop query at shutdown. This happens only after its
+    /// registration, so that no client can report that another node is stopping.
     void registered(String name) {
         if (hello.answersStopQuestion()) {
             node = Optional.of(stopping.add(name, channel));
@@ -47,7 +48,8 @@ final class SessionReports {
         };
     }
 
-    /// The session need not have a registration: its node may use Erlang's own epmd module.
+    /// Stores the reported configuration problems. The session need not hold a registration,
+    /// because its node may register through Erlang's own epmd module.
     private Answer keep(List<Mistake> all) {
         if (!registrar.mayRegister()) {
             return Answer.Failure.of(

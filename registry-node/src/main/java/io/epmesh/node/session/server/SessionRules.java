@@ -20,7 +20,8 @@ final class SessionRules {
     /// The duration in a request that means: until the session ends.
     private static final Optional<Long> HELD = Optional.of(0L);
 
-    /// Ends a held rule on the other peers if this one never comes back.
+    /// The longest life of a rule that ends with its session. Other peers drop the rule after this
+    /// time if this peer dies and never returns.
     private static final Duration LONGEST_HOLD = Duration.ofDays(1);
 
     private final Rules rules;

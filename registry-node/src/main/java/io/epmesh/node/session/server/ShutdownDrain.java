@@ -19,21 +19,24 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Keeps a stopping peer running for the nodes that stop with it, as when their host shuts down.
-/// Owned by the thread that handles the signal.
+/// Delays a peer's shutdown for the nodes that stop at the same time, as when their host shuts
+/// down. Owned by the thread that handles the signal.
 ///
-/// The other end of a stream takes the loss of a peer for a restart, and waits. Only this peer can
-/// tell it that the node has ended. The peer serves as usual meanwhile, so no traffic pauses.
+/// The remote end of a stream (a resumable connection) treats the loss of this peer as a restart,
+/// and waits to resume. Only this peer can notify it that the node has stopped. The peer serves as
+/// usual during the delay, so no traffic pauses.
 final class ShutdownDrain {
     private static final System.Logger LOG = System.getLogger(ShutdownDrain.class.getName());
 
-    /// A container engine sends its signals one by one, and this peer's may be the first.
+    /// The delay before the nodes are asked whether they are stopping. A container engine signals
+    /// its containers one by one, and this peer may be the first.
     private static final Duration SIGNAL_SPREAD = Duration.ofMillis(250);
 
-    /// For an answer of the nodes, or of the relay.
+    /// The timeout for an answer from the nodes or from the relay.
     private static final Duration ANSWER = Duration.ofSeconds(1);
 
-    /// Leaves time to end the streams and to close, before Docker kills the peer after 10 s.
+    /// The longest wait for stopping nodes. It leaves time to end the streams and to close before
+    /// Docker kills the peer after 10 s.
     private static final Duration STAY = Duration.ofSeconds(6);
 
     private static final Duration POLL = Duration.ofMillis(20);
@@ -46,11 +49,14 @@ final class ShutdownDrain {
     private final Duration stay;
     private final long began;
 
-    /// Also those whose session has ended since the signal, unless a new one has the name.
+    /// The nodes seen since the signal, by name. A node stays here after its session has ended,
+    /// unless a new session registers the name.
     private final Map<String, StoppingNodes.Node> nodes = new HashMap<>();
 
-    /// @param cables those of this peer's relay
-    /// @param endStreams ends the streams of some nodes for good
+    /// Starts the clock for the drain's timeouts.
+    ///
+    /// @param cables lists the cables of this peer's relay
+    /// @param endStreams ends the streams of the given nodes, so that they cannot be resumed
     ShutdownDrain(
             StoppingNodes sessions,
             Supplier<CompletionStage<List<CableEntry>>> cables,
@@ -121,7 +127,8 @@ final class ShutdownDrain {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /// A cable in a cut does not count, since it delivers no end.
+    /// The nodes that have a resumable cable. Stalled cables are ignored, because they would not
+    /// pass on the close of a connection.
     private Map<String, StoppingNodes.Node> withStreams()
             throws InterruptedException, ExecutionException, TimeoutException {
         nodes.putAll(sessions.byName());

@@ -20,7 +20,8 @@ final class StoppingNodes {
             this.channel = channel;
         }
 
-        /// At most one question is open.
+        /// Asks the node whether it is stopping, unless a query is outstanding or the node is known
+        /// to be stopping.
         void ask() {
             if (!isAsked && !stops()) {
                 isAsked = true;
@@ -39,7 +40,8 @@ final class StoppingNodes {
             return isAsked && channel.isOpen();
         }
 
-        /// A session ends before its node does.
+        /// Whether the node is stopping. A closed session counts too, because a stopping node
+        /// closes its session before it exits.
         boolean stops() {
             return hasAgreed || !channel.isOpen();
         }

@@ -21,7 +21,8 @@ final class Watches {
     private final SessionOutput output;
     private final Map<Long, Subscription> watches = new LinkedHashMap<>();
 
-    /// A single object, as the notifier compares identities.
+    /// Stored in a field because the notifier compares listeners by identity, and each use of a
+    /// method reference creates a new object.
     private final Runnable sendAllChanges = this::sendAllChanges;
 
     private static final class Subscription {
@@ -29,7 +30,7 @@ final class Watches {
         /// first message.
         private final Supplier<Optional<Answer>> watch;
 
-        /// Header of the answers.
+        /// The watch request without its body, which supplies the type and number of each answer.
         private final Frame request;
 
         private boolean sending;

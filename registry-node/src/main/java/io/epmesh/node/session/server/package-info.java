@@ -1,4 +1,4 @@
-/// The side of a peer in its sessions with commands and Erlang clients.
+/// The server side of mesh sessions, whose clients are the command line and Erlang nodes.
 @NullMarked
 package io.epmesh.node.session.server;
 

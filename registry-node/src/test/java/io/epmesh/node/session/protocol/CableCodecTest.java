@@ -17,7 +17,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class CableCodecTest {
-    /// For [MeshCodecTest], which also tries it with the fields of a later version.
+    /// A sample answer for [MeshCodecTest], which also decodes it with extra fields appended.
     static final Answer RULE =
             new Answer.RulesChanged(
                     false,

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 public class MeshCodecTest {
-    /// What older peers send, by the number of bytes that it lacks.
+    /// The readiness answers of older peers, keyed by how many trailing bytes they lack.
     private static final Map<Integer, Readiness> OLDER_READINESS =
             Map.ofEntries(
                     Map.entry(4, Samples.NOT_JOINED.onNewHost()),
@@ -46,7 +46,7 @@ public class MeshCodecTest {
     /// The bytes at the end of a status that version 0.1 does not send.
     private static final int SPELLS_BYTES = 9 + 4 + 9 + 9 + 4;
 
-    /// An empty `otherKeys`, and no `stack`.
+    /// The encoded size of an empty `otherKeys` list and an absent `stack`.
     private static final int NETWORK_BYTES = Integer.BYTES + 1;
 
     private static final NameVersion VERSION =

@@ -6,9 +6,10 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/// A channel whose client has an address. Its clock stands still, so no turn runs out of time.
+/// An embedded channel with a remote address. Its clock is frozen, so the time slice of a
+/// [SendScheduler] never expires.
 class AddressedChannel extends EmbeddedChannel {
-    /// Read before the constructor sets it.
+    /// Nullable because the superclass constructor reads it before it is set.
     private final @Nullable InetSocketAddress client;
 
     AddressedChannel(String address) {

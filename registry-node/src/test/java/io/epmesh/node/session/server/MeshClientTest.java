@@ -31,7 +31,7 @@ class MeshClientTest {
 
     private final FakeMesh mesh = new FakeMesh();
 
-    /// The client's clock. While it stands still, each step gets all of the time that is left.
+    /// The client's clock. Unless a test advances it, each read gets the full timeout.
     private long nanos;
 
     @Test

@@ -41,7 +41,7 @@ class MeshSessionHandlerTest extends SessionFixture {
         assertThat(channel.isOpen()).isTrue();
     }
 
-    /// A peer that had to change its identity once still sent the former one in its welcome.
+    /// After a change of identity, the welcome must carry the new peer id.
     @Test
     void accepted_hello_isWelcomedWithTheCurrentIdentity() {
         MeshSessions sessions = sessions();

@@ -26,7 +26,8 @@ class SendSchedulerTest {
         var _ = acceptClientsDuringEndlessTurns();
     }
 
-    /// Lookups once waited a second each while clients were sent long lists.
+    /// Sending long lists must not starve the event loop, which would delay each lookup by a
+    /// second.
     @Tag("timing")
     @Test
     void turns_thatNeverEnd_delayNoClientForLong() throws Exception {

@@ -68,7 +68,7 @@ final class SessionClient {
                 Unpooled.wrappedBuffer(MeshCodec.encodeRequest(number, request).encode()));
     }
 
-    /// The next answer, which must have arrived, and for this request.
+    /// Reads the next answer, and asserts that it has arrived and belongs to the given request.
     Answer answer(long request) {
         Frame frame = read();
         assertThat(frame.request()).isEqualTo(request);

@@ -238,7 +238,7 @@ class SessionRegistrationTest {
                 Stream.generate(() -> new SessionClient(sessions, registrar)).limit(64).toList();
 
         assertThat(SessionClient.refused(sessions, registrar)).isEqualTo(ErrorCode.BUSY);
-        registrar.allowed = true; // these have their own limit
+        registrar.allowed = true; // clients that may register have a separate limit
         new SessionClient(sessions, registrar).close();
         registrar.allowed = false;
         held.getFirst().close();

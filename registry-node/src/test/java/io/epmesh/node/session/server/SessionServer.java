@@ -75,7 +75,7 @@ public final class SessionServer implements AutoCloseable {
         return ((InetSocketAddress) listener.localAddress()).getPort();
     }
 
-    /// Ends it in 300 ms, when the current requests have been answered.
+    /// Closes the server after 300 ms, which leaves time to answer the current requests.
     public void endSoon() {
         Runnable end =
                 () -> {

@@ -16,7 +16,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The times of a stop, in milliseconds after the peer's signal. 99999 stands for never.
+/// Tests how long a peer delays its shutdown. Times are milliseconds after the peer's signal, and
+/// 99999 stands for never.
 class ShutdownDrainTest {
     private static final CableEntry STREAM =
             new CableEntry(

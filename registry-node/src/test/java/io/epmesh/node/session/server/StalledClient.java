@@ -17,7 +17,7 @@ final class StalledClient extends AddressedChannel {
         }
     }
 
-    /// Reads all that is on its way, and from now on everything.
+    /// Reads all pending output, and keeps reading from now on.
     void takeAll() {
         deaf = false;
         flush();

@@ -33,7 +33,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests who gets a stream from a whole peer with `remote-access = false`, and the frames for that.
+/// Tests which clients may open a stream (a resumable connection) through a running peer with
+/// `remote-access = false`, and the encoding of the frames involved.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 class StreamSessionTest {
     private static final String TICKET = "0123456789abcdef".repeat(2);

@@ -26,8 +26,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Tests clients that read nothing. 64 sessions that asked for 2,000 mappings 16 times each once
-/// ended a peer: each request had a copy of the list.
+/// Tests clients that never read their answers. If each request held a copy of its list, 64
+/// sessions that each ask 16 times for 2,000 mappings would crash the peer.
 class UnreadSessionTest {
     private static final Request NAMES = new Request.Names(Scope.MESH, Optional.empty());
 
@@ -140,7 +140,8 @@ class UnreadSessionTest {
         other.finishAndReleaseAll();
     }
 
-    /// Answers from all peers cannot be read again part by part, so they are held whole.
+    /// A result collected from all peers cannot be produced part by part, so it stays in memory
+    /// until it is sent.
     @Test
     void answers_heldWhole_areFewUntilTheirClientsReadThem() {
         SendScheduler turns = new SendScheduler(Long.MAX_VALUE);
