@@ -81,7 +81,7 @@ class RecorderTest {
     }
 
     @Test
-    void registered_fromElsewhere_takesNoSocketOfThisHost() throws Exception {
+    void put_remoteNode_isSavedWithoutALocalSocket() throws Exception {
         try (ListeningNode node = ListeningNode.silent()) {
             Registration far = registration(1, "a", node.port(), "192.0.2.1");
             try (Recorder recorder = recorder()) {

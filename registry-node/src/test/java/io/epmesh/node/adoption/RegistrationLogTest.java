@@ -56,7 +56,7 @@ class RegistrationLogTest {
     }
 
     @Test
-    void repair_fileCouldNotBeCreated_savesWhatCameMeanwhile() throws IOException {
+    void repair_fileCouldNotBeCreated_savesPendingRecords() throws IOException {
         Path obstacle = Files.createDirectory(file);
         try (RegistrationLog log = RegistrationLog.unopened(file, BOOT, new IOException("full"))) {
             log.put(node("a", 6));
@@ -74,7 +74,7 @@ class RegistrationLogTest {
     }
 
     @Test
-    void open_anotherBoot_holdsNothingForever() throws IOException {
+    void open_afterReboot_dropsAllNodesPermanently() throws IOException {
         write(node("a", 5));
         assertThat(read("boot-2")).isEmpty();
         assertThat(read("boot-2")).isEmpty();
@@ -127,7 +127,7 @@ class RegistrationLogTest {
     }
 
     @Test
-    void put_muchMoreThanIsHeld_isCompacted() throws IOException {
+    void put_manyOverwrites_compactsTheFile() throws IOException {
         try (RegistrationLog log = RegistrationLog.open(file, BOOT)) {
             IntStream.range(0, 3_000).forEach(i -> log.put(node("a", 10 + i)));
             log.put(node("a", 20));

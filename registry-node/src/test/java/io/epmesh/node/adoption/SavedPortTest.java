@@ -20,7 +20,7 @@ class SavedPortTest {
                 ":: 127.0.0.1 | 127.0.0.1,::",
                 "127.0.0.1 10.0.0.1 | 10.0.0.1,127.0.0.1"
             })
-    void restriction_opensNeitherMoreNorLess(String bound, String expected) {
+    void restriction_boundAddresses_areKeptExactly(String bound, String expected) {
         List<InetAddress> addresses =
                 Stream.of(bound.split(" ")).map(InetAddress::ofLiteral).toList();
         assertThat(SavedPort.restriction(addresses).orElse("all")).isEqualTo(expected);

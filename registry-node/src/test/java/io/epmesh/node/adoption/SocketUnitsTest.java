@@ -24,7 +24,7 @@ class SocketUnitsTest {
     }
 
     @Test
-    void parse_socketOfTheService_isAPeer() {
+    void parse_epmeshSocketUnit_reportsAnotherPeer() {
         assertThat(SocketUnits.parse(LISTING, 14369).orElseThrow().explanation())
                 .contains("another epmesh peer");
     }

@@ -152,7 +152,7 @@ class TakeoverTest {
 
     @Tag("integration")
     @Test
-    void end_epmdWithNodes_isSignalledOnceItsNamesAreTaken() throws Exception {
+    void end_epmdWithNodes_isSignalledAfterImport() throws Exception {
         int port = freePort();
         Process epmd = startEpmd(port);
         try (ListeningNode node = ListeningNode.silent()) {
@@ -380,7 +380,7 @@ class TakeoverTest {
     }
 
     @Test
-    void inspect_whatIsNoEpmd_doesNotCountAsOne() throws Exception {
+    void inspect_otherProgram_isNotReportedAsEpmd() throws Exception {
         try (ListeningNode node = ListeningNode.withDescription(new SelfDescription("a", "h", 1))) {
             Takeover takeover = // cannot see that the port is ours
                     new Takeover(

@@ -65,14 +65,14 @@ class ConfirmedRulesTest {
     }
 
     @Test
-    void cut_relayIsSilentAtTheLastQuestion_isARemark() {
+    void cut_relayDoesNotListItsCables_warns() {
         written.cables = new CableList(List.of(), List.of(), List.of(H2));
 
         assertThat(remarks()).containsExactly(SILENT);
     }
 
     @Test
-    void cut_anotherPeerDelaysTheSurvey_stillJudgesTheRelayByItsCables() {
+    void cut_slowStatusQuery_stillChecksTheRelaysCables() {
         surveyMillis = 2_000;
         assertThat(remarks()).isEmpty();
 
@@ -82,7 +82,7 @@ class ConfirmedRulesTest {
     }
 
     @Test
-    void cut_cableStaysOpen_isARemarkThatSaysIfTheRelayIsOld() {
+    void cut_cableStaysOpen_warnsOfSilentOrOldRelay() {
         treat(Treatment.OPEN);
         assertThat(remarks()).containsExactly(SILENT);
 

@@ -28,7 +28,7 @@ class ConnectionSourcesTest {
     private static final NameTable TABLE = new MeshState().table(1);
 
     @Test
-    void connection_isTheNodesAtWhosePortItsProcessListens() throws Exception {
+    void find_clientProcessListensOnNodePort_returnsThatNode() throws Exception {
         try (ServerSocket node = new ServerSocket(0, 5, LOOPBACK)) {
             int port = node.getLocalPort();
             assertThat(find(List.of(node("a@h1", port), node("b@h1", 1)))).hasValue("a@h1");
@@ -41,7 +41,7 @@ class ConnectionSourcesTest {
     }
 
     @Test
-    void connectionToTheMeshHost_ofANodeWhoseHostIsAssumed_isOfTheMeshHost() throws Exception {
+    void find_unverifiedNodeDialsMeshHost_getsMeshHostPart() throws Exception {
         try (ServerSocket node = new ServerSocket(0, 5, LOOPBACK)) {
             int port = node.getLocalPort();
             Map<InetAddress, List<String>> meshNames = Map.of(LOOPBACK, List.of("mesh", "m.local"));
@@ -52,7 +52,7 @@ class ConnectionSourcesTest {
     }
 
     @Test
-    void connectionFromAnotherHost_isAskedOfItsRelay() {
+    void relayOf_remoteClient_returnsItsHostsRelay() {
         MeshState mesh = new MeshState();
         mesh.describe(1, "10.0.0.1", "h1");
         mesh.describe(

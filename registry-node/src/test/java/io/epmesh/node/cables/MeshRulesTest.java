@@ -98,7 +98,7 @@ class MeshRulesTest {
     }
 
     @Test
-    void rules_andWhatEndsThem_areEvents() {
+    void rules_addedFixedOrExpired_emitEvents() {
         done(rules.cut(request("b@h2", "a@h1", Effect.stall(), true)));
         done(
                 rules.cut(
@@ -147,7 +147,7 @@ class MeshRulesTest {
     }
 
     @Test
-    void cut_secondRuleForAPair_remarksOnOldRelays() {
+    void cut_secondRuleForAPair_warnsOfOldRelays() {
         mesh.describe(2, mesh.table(1).description(MeshState.id(2)).orElseThrow().withRelayPort(1));
 
         assertThat(done(cut("a@h1", "b@h2"))).map(Remark::kind).doesNotContain(Kind.OLD_RELAY);
@@ -190,7 +190,7 @@ class MeshRulesTest {
     }
 
     @Test
-    void resetAndSlow_areWhatTheRelayIsTold() {
+    void cut_resetOrSlow_reachesTheRelay() {
         Duration latency = Duration.ofMillis(50);
         done(rules.cut(request("a@h1", "b@h2", Effect.reset(), false)));
         awaitTreatment("a@h1", "b@h2", Treatment.RESET);
@@ -221,7 +221,7 @@ class MeshRulesTest {
     }
 
     @Test
-    void cut_thatIsOver_isOpen() {
+    void cut_expired_reopensTheCable() {
         done(
                 rules.cut(
                         new RuleRequest(
@@ -235,7 +235,7 @@ class MeshRulesTest {
     }
 
     @Test
-    void cut_remarksOnWhatItDoesNotDo() {
+    void cut_mayHaveNoEffect_returnsWarnings() {
         relay.mesh =
                 CompletableFuture.completedFuture(
                         new MeshCables(
@@ -256,7 +256,7 @@ class MeshRulesTest {
     }
 
     @Test
-    void rules_thatCannotBe_areRefusedAndChangeNothing() {
+    void commands_invalid_areRefusedAndChangeNothing() {
         String unknown =
                 "node x@h2 is not known (expected: a node that 'epmesh names' lists, or a pattern)";
         assertThat(outcome(cut("a@h1", "b@h2,x@h2"))).isEqualTo(RuleResult.refused(unknown));
@@ -313,14 +313,14 @@ class MeshRulesTest {
     }
 
     @Test
-    void rules_whereNothingCanBeKept_areRefused() {
+    void cut_replicationClosed_isRefused() {
         replication.close();
         assertThat(outcome(cut("a@h1", "b@h2")))
                 .isEqualTo(RuleResult.refused("this peer has stopped"));
     }
 
     @Test
-    void rules_beyondThoseThatCanBeInWork_areRefused() {
+    void commands_tooManyInProgress_areRefused() {
         CompletableFuture<MeshCables> slow = new CompletableFuture<>();
         CompletionStage<MeshCables> quick = relay.mesh;
         relay.mesh = slow;
@@ -337,7 +337,7 @@ class MeshRulesTest {
     }
 
     @Test
-    void rules_onceItIsClosed_areRefused() {
+    void commands_afterClose_areRefused() {
         CompletableFuture<MeshCables> slow = new CompletableFuture<>();
         CompletionStage<MeshCables> quick = relay.mesh;
         relay.mesh = slow;
@@ -350,7 +350,7 @@ class MeshRulesTest {
     }
 
     @Test
-    void close_whileAnOrderIsWritten_letsItEnd() {
+    void close_commandsInProgress_letsThemFinish() {
         relay.governs = new CountDownLatch(1);
         int governed = relay.governed.get();
         CompletionStage<RuleResult> first = cut("a@h1", "b@h2");
@@ -363,7 +363,7 @@ class MeshRulesTest {
     }
 
     @Test
-    void published_whileTheThreadIsBusy_isTakenAtOnce() {
+    void published_whileTheThreadIsBusy_isAppliedInOneBatch() {
         done(cut("a@h1", "b@h2"));
         int governed = relay.governed.get();
         relay.governs = new CountDownLatch(1);
@@ -387,7 +387,7 @@ class MeshRulesTest {
 
     @Test
     @Timeout(value = 2, unit = TimeUnit.MINUTES)
-    void attach_relayWithABug_tellsItAndReturns() throws Exception {
+    void attach_relayThrows_reportsTheBugAndReturns() throws Exception {
         relay.broken = true;
         CompletableFuture<Throwable> told = new CompletableFuture<>();
         try (MeshRules fresh =

@@ -104,7 +104,7 @@ class PeerRelayTest {
 
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
-    void node_whoseHostPartIsAssumed_isOneOfTheMeshHost() throws Exception {
+    void meshHostLookup_nodeWithAssumedHostPart_isFound() throws Exception {
         mesh.register(2, MeshState.assumed("x@h2", x.getLocalPort()));
         PeerRelay h1 = start(1, Map.of(ConfigurationKey.MESH_HOST, "mesh,mesh.local"));
         start(2, Map.of(ConfigurationKey.MESH_HOST, "mesh"));
@@ -115,7 +115,7 @@ class PeerRelayTest {
     }
 
     @Test
-    void node_ofAnOrdinaryHost_isNoneOfTheMeshHost() throws Exception {
+    void meshHostLookup_nodeOfOrdinaryHost_isNotFound() throws Exception {
         mesh.register(2, MeshState.verified("x@h2", x.getLocalPort()));
         start(1, Map.of(ConfigurationKey.MESH_HOST, "mesh"));
 
@@ -126,7 +126,7 @@ class PeerRelayTest {
 
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
-    void relays_ofOneKey_reachEachOther_othersDoNot() throws Exception {
+    void tunnel_betweenRelays_needsTheSameKey() throws Exception {
         mesh.register(2, MeshState.verified("x@mesh", x.getLocalPort()));
         MeshKey theirs = newKey("key");
         TunnelKey key = TunnelKey.of(Optional.of(theirs));
@@ -173,7 +173,7 @@ class PeerRelayTest {
     }
 
     @Test
-    void node_ofAPeerThatIsSilent_isDialledWhereEverybodyDialsIt() throws Exception {
+    void open_nodeOfOrphanedPeer_isDialledWithoutTunnel() throws Exception {
         mesh.register(2, MeshState.verified("x@h2", x.getLocalPort()));
         start(2, Map.of(ConfigurationKey.RELAY, "all")).close();
         mesh.phase(2, Phase.ORPHANED);
@@ -185,7 +185,7 @@ class PeerRelayTest {
     }
 
     @Test
-    void clientOfTheModule_isTheSource_whateverItsHandshakeSays() throws Exception {
+    void endpoint_namedSource_overridesTheHandshakeName() throws Exception {
         mesh.register(2, MeshState.verified("x@h2", x.getLocalPort()));
         PeerRelay h1 = start(1, Map.of(ConfigurationKey.RELAY, "module"));
         Endpoint way = between(h1, "x@h2");
@@ -198,7 +198,7 @@ class PeerRelayTest {
     }
 
     @Test
-    void relayForTheMeshHostAlone_leadsOtherNodesPastIt() throws Exception {
+    void endpoint_relayOnlyForMeshHost_otherNodesAreDirect() throws Exception {
         mesh.register(2, MeshState.verified("x@h2", 4_711));
         mesh.register(2, MeshState.verified("y@mesh", 4_712));
         PeerRelay h1 = start(1, Map.of(ConfigurationKey.MESH_HOST, "mesh"));
@@ -222,7 +222,7 @@ class PeerRelayTest {
     }
 
     @Test
-    void policy_treatsTheCablesOfThisRelay() throws Exception {
+    void govern_resetPolicy_resetsMatchingCable() throws Exception {
         mesh.register(2, MeshState.verified("x@h2", x.getLocalPort()));
         PeerRelay h1 = start(1, Map.of(ConfigurationKey.RELAY, "module"));
         get(
@@ -238,7 +238,7 @@ class PeerRelayTest {
     }
 
     @Test
-    void relayPort_thatIsTaken_isRefusedInASentence() {
+    void start_relayPortInUse_failsWithAClearMessage() {
         String taken = "" + x.getLocalPort();
         assertThatIOException()
                 .isThrownBy(() ->

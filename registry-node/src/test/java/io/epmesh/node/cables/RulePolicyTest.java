@@ -47,7 +47,7 @@ class RulePolicyTest {
     }
 
     @Test
-    void cableBetweenTwoHostsThatOneRelayHas_isSlowedThere() {
+    void cableThroughOneRelay_isSlowedThereInBothDirections() {
         assertThat(policy.between("a@h1", "b@h2", Span.WHOLE))
                 .isEqualTo(new Treatment(DELAYED, DELAYED));
     }

@@ -21,7 +21,7 @@ class RuleRemarksTest {
     private final MeshState mesh = new MeshState();
 
     @Test
-    void remarks_patternMatchesOnlyTheTrueHostPartOfAnAssumedNode_sayItIsNotAttributed() {
+    void warnings_patternMatchesOnlyUnlistedHostPart_reportUnattributed() {
         assertThat(remarks("*@db.test"))
                 .containsExactly(new Remark(Remark.Kind.UNATTRIBUTED, "a@db.test", "b@h2"));
         assertThat(remarks("a@db.test")).isEmpty();
@@ -29,7 +29,7 @@ class RuleRemarksTest {
     }
 
     @Test
-    void remarks_orphanedRelay_isSilentIfTheRuleMayMeanOneOfItsNodes() {
+    void warnings_orphanedRelayWithMatchingNode_reportSilent() {
         mesh.describe(
                 3,
                 new PeerDescription(4369, "1", "10.0.0.3:4370", List.of("h3"), List.of("10.0.0.3"))

@@ -55,7 +55,7 @@ class StreamEligibilityTest {
     }
 
     @Test
-    void outage_peerIsDown_leadsPastNoRule_andToNoContainer() {
+    void outage_peerIsDown_isDirectOnlyWithoutRuleOrTunnel() {
         mesh.register(2, withStreams(ORDINARY));
         mesh.phase(2, Phase.ORPHANED);
 

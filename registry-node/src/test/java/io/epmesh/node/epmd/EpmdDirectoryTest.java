@@ -80,7 +80,7 @@ class EpmdDirectoryTest {
     }
 
     @Test
-    void fullName_fromAfar_isAnsweredToPeersOnly() {
+    void fullName_remoteClient_isAnsweredToPeersOnly() {
         assertThat(lookup("a@h2", PEER)).isPresent();
         assertThat(lookup("a@h2", STRANGER)).isEmpty();
     }
@@ -95,7 +95,7 @@ class EpmdDirectoryTest {
     /// The name table can lag behind registrations (by 80 ms under load), but a lookup right after
     /// a registration must succeed.
     @Test
-    void fullName_ofANodeHere_isAnsweredAsItWasRegistered_whateverTheTableShows() {
+    void fullName_localNodeAndStaleTable_usesTheRegistration() {
         nodes.put(Nodes.held(node(1, "b", 9001)));
         PortInfo answer = lookup("b@h1", LOOPBACK).orElseThrow();
         assertThat(answer.port()).isEqualTo(9001);
@@ -119,7 +119,7 @@ class EpmdDirectoryTest {
     }
 
     @Test
-    void fullName_thatAnotherPeerHoldsToo_isTheWinnersAsTheTableShows() {
+    void fullName_conflictWithAnotherPeer_returnsTheWinner() {
         mesh.register(2, MeshState.verified("b@mesh", 9002));
         nodes.put(Nodes.held(node(1, "b", 9001)));
         nodes.put(Nodes.named(node(1, "b", 9001), "mesh", Optional.of(5L)));
@@ -144,7 +144,7 @@ class EpmdDirectoryTest {
     }
 
     @Test
-    void staticPort_isForShortNamesNobodyHas() {
+    void staticPort_unknownShortName_isTheFallback() {
         EpmdDirectory withRules =
                 directory(
                         List.of(

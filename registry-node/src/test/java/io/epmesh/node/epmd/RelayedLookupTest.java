@@ -82,7 +82,7 @@ class RelayedLookupTest {
     }
 
     @Test
-    void ownLookup_whereAllAreLed_leadsToTheNodeThroughTheRelay() throws Exception {
+    void localLookup_relayModeAll_isRedirected() throws Exception {
         start(Map.of(ConfigurationKey.RELAY, "all"));
         assertThat(directory.redirects(LOOPBACK, LOOPBACK)).isTrue();
         PortInfo found = lookup("x", Optional.of(x), LOOPBACK).orElseThrow();
@@ -98,7 +98,7 @@ class RelayedLookupTest {
     }
 
     @Test
-    void lookup_fromAnotherHost_whereAllAreLed_leadsThroughTheRelay() throws Exception {
+    void remoteLookup_relayModeAll_isRedirected() throws Exception {
         start(Map.of(ConfigurationKey.RELAY, "all"));
         assertThat(directory.redirects(PEER, LOOPBACK)).isTrue();
         PortInfo found = lookup("x", Optional.of(x), PEER, LOOPBACK).orElseThrow();
@@ -113,26 +113,26 @@ class RelayedLookupTest {
     }
 
     @Test
-    void fullNameLookup_fromAnotherHost_isAnsweredAsEver() throws Exception {
+    void remoteLookup_fullName_isNotRedirected() throws Exception {
         start(Map.of(ConfigurationKey.RELAY, "all"));
         PortInfo found = lookup("x@h1", Optional.empty(), PEER, LOOPBACK).orElseThrow();
         assertThat(found.port()).isEqualTo(listening.getLocalPort());
     }
 
     @Test
-    void lookup_fromAnotherHost_whereOnlyTheMeshHostIsLed_isAnsweredAsEver() throws Exception {
+    void remoteLookup_relayModeModuleWithMeshHost_isNotRedirected() throws Exception {
         start(Map.of(ConfigurationKey.RELAY, "module", ConfigurationKey.MESH_HOST, "mesh"));
         assertThat(directory.redirects(PEER, InetAddress.ofLiteral("10.0.0.1"))).isFalse();
     }
 
     @Test
-    void ownLookup_whereOnlyTheModuleIsLed_isAnsweredAsEver() throws Exception {
+    void localLookup_relayModeModule_isNotRedirected() throws Exception {
         start(Map.of(ConfigurationKey.RELAY, "module"));
         assertThat(directory.redirects(LOOPBACK, LOOPBACK)).isFalse();
     }
 
     @Test
-    void lookup_ofNobody_isNotFound() throws Exception {
+    void lookup_unknownNode_isNotFound() throws Exception {
         start(Map.of(ConfigurationKey.RELAY, "all", ConfigurationKey.MESH_HOST, "mesh"));
         assertThat(lookup("nobody", Optional.empty(), LOOPBACK)).isEmpty();
         assertThat(lookup("nobody", Optional.empty(), MESH)).isEmpty();
@@ -141,14 +141,14 @@ class RelayedLookupTest {
     }
 
     @Test
-    void nodeWithoutAPort_isAnsweredAsItIs() throws Exception {
+    void lookup_nodeWithPortZero_isNotRedirected() throws Exception {
         start(Map.of(ConfigurationKey.RELAY, "all"));
         Registration silent = node(2, "silent", 0);
         assertThat(lookup("silent", Optional.of(silent), LOOPBACK)).hasValue(silent.info());
     }
 
     @Test
-    void mapping_thatLeadsHere_isLedToo() throws Exception {
+    void lookup_mappingToThisHost_isRedirected() throws Exception {
         mesh.map("m@h1", "127.0.0.1", listening.getLocalPort());
         start(Map.of(ConfigurationKey.RELAY, "all"));
         PortInfo found = lookup("m", Optional.empty(), LOOPBACK).orElseThrow();
@@ -172,7 +172,7 @@ class RelayedLookupTest {
     }
 
     @Test
-    void fullName_isAnsweredWithTheAddressWhereItIsLed() throws Exception {
+    void localLookup_fullName_returnsTheRelayAddress() throws Exception {
         start(Map.of(ConfigurationKey.RELAY, "all", ConfigurationKey.MESH_HOST, "mesh"));
         PortInfo found = lookup("y@mesh", Optional.empty(), LOOPBACK).orElseThrow();
         assertThat(new String(found.extra().toBytes(), StandardCharsets.UTF_8))
@@ -196,7 +196,7 @@ class RelayedLookupTest {
     }
 
     @Test
-    void addresses_ofEachNameOfTheMeshHost_tellWhichIsMeant() throws Exception {
+    void meshHost_twoNames_areDistinguishedByAddress() throws Exception {
         mesh.register(2, MeshState.verified("y@mesh.local", 9_003));
         start(Map.of(ConfigurationKey.MESH_HOST, "mesh,mesh.local"));
         assertThat(directory.namesAt(DOTTED).orElseThrow().getFirst().port()).isEqualTo(9_003);

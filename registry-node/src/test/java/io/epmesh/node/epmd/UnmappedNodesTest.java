@@ -92,7 +92,7 @@ class UnmappedNodesTest {
     }
 
     @Test
-    void node_nextToARunningMappedOne_isFoundWithoutAQuestion() {
+    void node_epmdListsAMappedNode_isFoundWithoutAProbe() {
         register("m", 9000);
         assertFound();
         assertThat(questions).hasValue(0);

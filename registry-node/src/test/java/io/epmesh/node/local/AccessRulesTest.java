@@ -102,7 +102,7 @@ class AccessRulesTest {
                 "any | ::/0 | fe80::1%1 | true | false",
                 "any | ::/0 | 2001:db8::9 | true | true",
             })
-    void allows_whatTheKeysSay(
+    void allows_eachSource_followsTheAllowLists(
             String lookups, String registrations, String source, boolean ask, boolean register)
             throws Exception {
         AccessRules rules = rules(lookups, registrations);
@@ -113,7 +113,7 @@ class AccessRulesTest {
     }
 
     @Test
-    void peers_silentOnes_countUntilTheyLeave() throws Exception {
+    void peers_orphaned_areAllowedUntilTheyLeave() throws Exception {
         AccessRules rules = rules("peers", "local");
         InetAddress h2 = InetAddress.ofLiteral("10.0.0.2");
 
@@ -139,7 +139,7 @@ class AccessRulesTest {
     }
 
     @Test
-    void refused_sourceIsNamedOnceForEachWish_withTheHint() throws Exception {
+    void refused_sameSource_isLoggedOncePerOperation() throws Exception {
         AccessRules rules = rules("local", "local");
         for (int i = 0; i < 3; i++) {
             rules.refused(Wish.ASK, STRANGER);
@@ -156,7 +156,7 @@ class AccessRulesTest {
     }
 
     @Test
-    void refused_manySources_areOneLineASecond_andNoneIsMissedThatComesAgain() throws Exception {
+    void refused_manySources_areRateLimitedAndLoggedOnRetry() throws Exception {
         AccessRules rules = rules("local", "local");
         for (int i = 1; i <= 100; i++) {
             rules.refused(Wish.ASK, InetAddress.ofLiteral("10.0.1." + i));
@@ -187,7 +187,7 @@ class AccessRulesTest {
     }
 
     @Test
-    void admitsMeshReader_aStranger_isLoggedWithTheKey() throws Exception {
+    void admitsMeshReader_unlistedHost_isLoggedWithTheKey() throws Exception {
         assertThat(rules("any", "peers", "local").admitsMeshReader(STRANGER)).isFalse();
 
         assertThat(lines)

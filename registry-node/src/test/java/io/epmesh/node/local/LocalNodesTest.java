@@ -88,7 +88,7 @@ class LocalNodesTest {
     }
 
     @Test
-    void put_announcesOnlyWhatOthersSee_andEndsTheWaitForTheName() {
+    void put_notifiesOnlyOfPublishedChanges_andEndsTheNameWait() {
         AtomicInteger changes = new AtomicInteger();
         nodes.onChange(changes::incrementAndGet);
         Registration a = node(1, "a", 9001);
@@ -106,7 +106,7 @@ class LocalNodesTest {
     }
 
     @Test
-    void adoptedNode_hasFlagTwo_andAnUndecidedOneIsNotShown() {
+    void put_adoptedNodeIsFlagged_andUndecidedNodeIsHidden() {
         Registration a = node(1, "a", 9001);
         int flags = 2 + 1 + 1 + 2 + 2 + 8 + 8;
 
@@ -118,7 +118,7 @@ class LocalNodesTest {
     }
 
     @Test
-    void namesake_isPublishedAndFoundNextToTheFirst() {
+    void put_duplicateShortName_publishesBothNodes() {
         Registration namesake = node(2, "a@pod", 9002);
         nodes.put(Nodes.held(node(1, "a", 9001)));
         nodes.put(Nodes.held(namesake));
@@ -161,7 +161,7 @@ class LocalNodesTest {
     }
 
     @Test
-    void registered_fromAnotherOfThisHostsAddresses_isDialledWhereThisHostIs() {
+    void registered_fromAnotherLocalAddress_publishesNoAddress() {
         nodes.put(Nodes.held(node(1, "a", 9001, InetAddress.ofLiteral("127.0.0.2"))));
         nodes.put(Nodes.held(node(2, "b", 9002, InetAddress.ofLiteral("::1"))));
 
@@ -170,7 +170,7 @@ class LocalNodesTest {
     }
 
     @Test
-    void registered_nameThatNoNodeCanHave_staysBetweenThisHostAndEpmd() {
+    void registered_invalidNodeName_isAcceptedButNotPublished() {
         assertThat(nodes.put(Nodes.held(node(1, "a b", 9001)))).isTrue();
         assertThat(nodes.entries()).hasSize(1);
         nodes.remove(node(1, "a b", 9001).name());
@@ -215,7 +215,7 @@ class LocalNodesTest {
     }
 
     @Test
-    void verified_withoutCreation_keepsTheOneGivenOut() {
+    void verified_withoutCreation_keepsTheAssignedCreation() {
         Registration first = node(1, "a", 9001);
         nodes.put(Nodes.held(first));
         nodes.put(Nodes.named(first, "h1", Optional.empty()));

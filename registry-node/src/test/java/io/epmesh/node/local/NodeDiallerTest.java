@@ -44,7 +44,7 @@ class NodeDiallerTest {
     }
 
     @Test
-    void refusal_afterTheDeadline_counts() throws Exception {
+    void dial_refusalAfterTheDeadline_isReportedAsDeclined() throws Exception {
         ManualTimers timers = new ManualTimers();
         try (DistributionHandshake handshake = Handshakes.timedBy(timers::sleep)) {
             dial(handshake, true);
@@ -61,7 +61,7 @@ class NodeDiallerTest {
     }
 
     @Test
-    void knock_atARunningNode_sendsNothing() throws Exception {
+    void portCheck_runningNode_sendsNothing() throws Exception {
         try (DistributionHandshake handshake = new DistributionHandshake(HANG)) {
             dial(handshake, false);
             try (Socket knock = node.accept()) {
@@ -73,7 +73,7 @@ class NodeDiallerTest {
     }
 
     @Test
-    void knock_atAPausedNode_isSilent() {
+    void portCheck_pausedNode_reportsSilent() {
         try (DistributionHandshake handshake = new DistributionHandshake(Duration.ofMillis(20))) {
             dial(handshake, false);
 

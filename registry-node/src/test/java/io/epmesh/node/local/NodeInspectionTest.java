@@ -44,7 +44,7 @@ class NodeInspectionTest {
     }
 
     @Test
-    void clearTextNode_withAHostPartOfItsOwn_isAskedWithoutALookup(@TempDir Path directory)
+    void inspect_clearTextNodeWithCustomHost_isProbedAtOnce(@TempDir Path directory)
             throws Exception {
         assumeTrue(
                 Stream.of(System.getenv("PATH").split(":", -1))
@@ -69,7 +69,7 @@ class NodeInspectionTest {
     }
 
     @Test
-    void nodeWithUnknownFlags_thatALookupMisses_isAsked() throws Exception {
+    void inspect_unknownFlags_isProbedOnDemand() throws Exception {
         try (ListeningNode node =
                 ListeningNode.at(
                         new InetSocketAddress(Nodes.LOOPBACK, 0),

@@ -115,7 +115,7 @@ class ConvergenceTest {
 
     /// A status request must not start background polling, even if the peers disagree.
     @Test
-    void status_ofASickMesh_isOneSurvey() throws Exception {
+    void status_divergedMesh_sendsOnlyOneQuery() throws Exception {
         BlockingQueue<Reach> surveys = new LinkedBlockingQueue<>();
         var sick =
                 Map.of(
@@ -141,7 +141,7 @@ class ConvergenceTest {
     }
 
     @Test
-    void ask_peerComesUpDuringTheSurvey_isSilent() throws Exception {
+    void ask_peerComesUpDuringTheQuery_isSilent() throws Exception {
         mesh.phase(2, Phase.ORPHANED);
         mesh.phase(3, Phase.ORPHANED);
         var survey = new CompletableFuture<Map<PeerId, Optional<PeerReport>>>();

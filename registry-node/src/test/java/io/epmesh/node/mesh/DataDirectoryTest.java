@@ -26,7 +26,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void open_clockSetBack_stillRises() throws Exception {
+    void open_clockSetBack_stillRaisesTheIncarnation() throws Exception {
         Identity first = identityOf(temp);
         Path file = temp.resolve("identity");
         long ahead = first.incarnation() + 1_000_000_000_000L;
@@ -68,7 +68,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void open_whereNoDirectoryCanBe_goesWithoutOne() throws Exception {
+    void open_unusablePath_usesATemporaryIdentity() throws Exception {
         Path file = Files.writeString(temp.resolve("file"), "in the way");
         Identity first = identityWithout(file);
         Identity second = identityWithout(file.resolve("below"));
@@ -157,7 +157,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void renew_isAnotherPeerFromThenOn() throws Exception {
+    void renew_existingIdentity_persistsANewPeerId() throws Exception {
         Identity first = identityOf(temp);
         DataDirectory.renew(temp);
         Identity second = identityOf(temp);

@@ -15,7 +15,7 @@ class DataModesTest {
     @TempDir private Path data;
 
     @Test
-    void mend_everyFileOfAPeerIsOpen_closesThem_andKeepsTheGroupBit() throws Exception {
+    void fix_worldWritableFiles_restrictsThemAndKeepsSetgid() throws Exception {
         try (DataDirectory directory = DataDirectory.open(data, "epmesh")) {
             directory.journal().orElseThrow().journal().close();
         }
@@ -36,7 +36,7 @@ class DataModesTest {
     }
 
     @Test
-    void mend_whatIsNotThePeers_staysAsItIs() throws Exception {
+    void fix_foreignFileOrSharedDirectory_isUnchanged() throws Exception {
         Path foreign = chmod(Files.createFile(data.resolve("notes")), 0666);
         Files.createSymbolicLink(data.resolve("hosts"), foreign);
         Path closed = chmod(Files.createFile(data.resolve("identity")), 0600);

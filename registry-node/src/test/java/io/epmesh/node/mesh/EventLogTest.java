@@ -50,7 +50,7 @@ class EventLogTest {
     }
 
     @Test
-    void events_areLogged_thoseOfSingleNodesQuietly() {
+    void add_logsPeerEventsAtInfo_andNodeEventsAtDebug() {
         log.add(
                 List.of(
                         Draft.of(Kind.PEER_UP).with("host", "h2"),
@@ -62,7 +62,7 @@ class EventLogTest {
     }
 
     @Test
-    void followers_areCalled_whenTheHistoryHasIt_untilTheyEnd() {
+    void listeners_runAfterTheHistoryIsUpdated_untilRemoved() {
         List<Integer> seen = new ArrayList<>();
         Runnable end = log.onChange(() -> seen.add(log.history().after(Optional.empty()).size()));
         log.add(List.of(Draft.of(Kind.LOST), Draft.of(Kind.LOST)));

@@ -70,7 +70,7 @@ class IntroductionTest {
     }
 
     @Test
-    void restart_amongStrangers_isNew() {
+    void restart_onlyUnknownPeers_waitsLikeANewHost() {
         facts = JOINED;
         assertEndsInSixSeconds(knownTo(new PeerId(0, 9)));
     }

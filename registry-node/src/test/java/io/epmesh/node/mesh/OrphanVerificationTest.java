@@ -77,14 +77,14 @@ class OrphanVerificationTest {
     }
 
     @Test
-    void probe_nobodyWasAsked_isNone() {
+    void probe_outOfSockets_hasNoResult() {
         assertThat(OrphanVerification.probe(VERIFIED, new OutOfSockets("no socket"))).isEmpty();
     }
 
     /// An address that does not resolve must not abort the round, which would leave all of the
     /// owner's nodes without a check result.
     @Test
-    void round_overAllKindsOfAddresses_judgesEachNode() throws Exception {
+    void round_unusableAddresses_stillChecksEachNode() throws Exception {
         MeshState mesh = new MeshState();
         mesh.describe(1, "10.0.0.1", "h1");
         mesh.describe(2, "127.0.0.1", "h2");
@@ -122,7 +122,7 @@ class OrphanVerificationTest {
     /// A node that uses `net_kernel:allow/1` logs each handshake from a name that is not on its
     /// list.
     @Test
-    void rounds_ofANodeThatAdmitsOnlySome_greetItOnce() throws Exception {
+    void rounds_nodeWithAllowList_sendOnlyOneHandshake() throws Exception {
         MeshState mesh = new MeshState();
         mesh.describe(1, "10.0.0.1", "h1");
         mesh.describe(2, "127.0.0.1", "h2");

@@ -49,7 +49,7 @@ class PendingNamesTest {
     }
 
     @Test
-    void await_nameThatNoAnswerCanChange_doesNotWait() {
+    void await_noProbeCouldChangeTheResult_doesNotWait() {
         for (String name : List.of("app", "app@h1", "app@h2", "other@web")) {
             assertThat(pending.await(name)).as(name).isEmpty();
         }

@@ -47,7 +47,7 @@ class PredecessorsTest {
     }
 
     @Test
-    void find_stoppedPeerThatKnewThisOneAsItsNamesake_isNone() {
+    void find_orphanThatReportedOurNameAsDuplicate_isSkipped() {
         mesh.restart(1);
         mesh.describe(1, "10.0.0.1", "h1");
         mesh.describe(2, "10.0.0.2", "h1");

@@ -60,7 +60,7 @@ class RememberedMembersTest {
     }
 
     @Test
-    void absentPeer_givesWayToItsSuccessor() {
+    void absentPeer_newPeerHasItsHostName_isDropped() {
         restart();
         mesh.describe(4, "10.0.0.44", "h2");
         publish();

@@ -85,7 +85,7 @@ class ReplicatedMeshTest {
     }
 
     @Test
-    void names_ofScopes() {
+    void names_eachScope_listsItsNodes() {
         mesh.register(1, MeshState.verified("a@h1", 1));
         mesh.register(2, MeshState.verified("b@h2", 2));
 
@@ -94,7 +94,7 @@ class ReplicatedMeshTest {
     }
 
     @Test
-    void lookup_shortName_isThisHostsOwnFirst() {
+    void lookup_shortName_prefersTheLocalNode() {
         mesh.register(1, MeshState.verified("a@localhost", 1));
         mesh.register(2, MeshState.verified("a@h1", 2));
         mesh.register(2, MeshState.verified("b@h1", 3));
@@ -107,7 +107,7 @@ class ReplicatedMeshTest {
 
     /// A new node must be found even before it appears in the name table.
     @Test
-    void lookup_ofANodeHere_isAsItWasRegistered_whateverTheTableShows() {
+    void lookup_localNodeAndStaleTable_usesTheRegistration() {
         view = view(List.of(), nodes::entry);
         Registration a = node(1, "a", 9_001);
         nodes.put(Nodes.held(a));
@@ -123,14 +123,14 @@ class ReplicatedMeshTest {
     }
 
     @Test
-    void lookup_whatIsNoName_isRefused() {
+    void lookup_invalidName_throws() {
         assertThatIllegalArgumentException().isThrownBy(() -> view.lookup(""));
         assertThatIllegalArgumentException().isThrownBy(() -> view.lookup("a b"));
         assertThatIllegalArgumentException().isThrownBy(() -> view.lookup("a@b@c"));
     }
 
     @Test
-    void lookup_nobodyHasIt_takesTheFirstStaticRule() {
+    void lookup_unknownNode_usesTheFirstStaticRule() {
         mesh.register(2, MeshState.verified("db1@h2", 9002));
         ReplicatedMesh withRules =
                 view(
@@ -153,7 +153,7 @@ class ReplicatedMeshTest {
     }
 
     @Test
-    void peers_tellTheirStateAndWhoAnswers() throws Exception {
+    void peers_listTheirStates_andMarkThisPeer() throws Exception {
         replication.start();
         mesh.register(2, MeshState.verified("a@h2", 1));
         mesh.phase(2, Phase.ORPHANED);
@@ -214,7 +214,7 @@ class ReplicatedMeshTest {
     }
 
     @Test
-    void forget_whatIsNotOnePeer_isRefused() {
+    void forget_unknownAmbiguousOrSelf_isRefused() {
         mesh.describe(4, "10.0.0.4", "h2"); // as if h2 had lost its data directory
         mesh.phase(3, Phase.LEFT);
 
@@ -262,7 +262,7 @@ class ReplicatedMeshTest {
     }
 
     @Test
-    void addMapping_leadsWhereItIsTold_elseToThePeerOfItsHost() throws Exception {
+    void addMapping_usesTheGivenHost_orThePeersAddress() throws Exception {
         replication.start();
 
         assertDone(view.addMapping(request("a@h2", Optional.empty(), 8001)));

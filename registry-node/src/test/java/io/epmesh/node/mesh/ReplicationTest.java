@@ -51,7 +51,7 @@ class ReplicationTest {
     }
 
     @Test
-    void publish_isOfThisHostAlone_untilStarted() throws Exception {
+    void publish_beforeStart_doesNotUseTheNetwork() throws Exception {
         Replication replication = open(temp);
         replication.publish();
 
@@ -62,7 +62,7 @@ class ReplicationTest {
     }
 
     @Test
-    void ownChanged_isInTheTable() throws Exception {
+    void ownChanged_newLocalNode_appearsInTheTable() throws Exception {
         Replication replication = open(temp);
         replication.start();
         nodes.put(Nodes.held(node(1, "a", 9001)));
@@ -122,7 +122,7 @@ class ReplicationTest {
     }
 
     @Test
-    void identityTaken_goesOnUnderANewOneWithAllThatIsHere() throws Exception {
+    void identityTaken_takesANewId_andKeepsNodesAndMappings() throws Exception {
         Replication replication = open(temp);
         replication.start();
         put(replication);
@@ -146,7 +146,7 @@ class ReplicationTest {
 
     /// The name table must not be empty between the two identities, or lookups would fail.
     @Test
-    void identityTaken_answersAllTheWhile() throws Exception {
+    void identityTaken_duringTheChange_stillAnswersLookups() throws Exception {
         Replication replication = open(temp);
         replication.start();
         put(replication);
@@ -162,7 +162,7 @@ class ReplicationTest {
     }
 
     @Test
-    void identityTaken_withoutDirectory_goesOnToo() throws Exception {
+    void identityTaken_withoutDirectory_takesANewId() throws Exception {
         Replication replication = open(Files.writeString(temp.resolve("file"), ""));
         replication.start();
         Identity first = replication.identity();
@@ -175,7 +175,7 @@ class ReplicationTest {
 
     /// The new identity must not open the journal while the old one may still be writing it.
     @Test
-    void identityTaken_diskHangs_goesOnWithoutItUntilItIsBack() throws Exception {
+    void identityTaken_diskHangs_usesATemporaryIdUntilItRecovers() throws Exception {
         CountDownLatch disk = new CountDownLatch(1);
         AtomicBoolean hangs = new AtomicBoolean();
         Replication replication =

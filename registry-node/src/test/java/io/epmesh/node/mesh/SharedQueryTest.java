@@ -42,7 +42,7 @@ class SharedQueryTest {
     }
 
     @Test
-    void first_isAskedAtOnce() {
+    void ask_firstCaller_queriesAtOnce() {
         CompletableFuture<Integer> first = ask();
         asked.getFirst().complete(1);
 
@@ -52,7 +52,7 @@ class SharedQueryTest {
     /// Unauthenticated clients may request the status over a mesh session. A hundred concurrent
     /// requests must not cause a hundred messages to every peer.
     @Test
-    void manyAtOnce_areTwoRounds_andLateCallersGetAFreshAnswer() {
+    void ask_callersDuringAQuery_shareTheNextQuery() {
         CompletableFuture<Integer> first = ask();
         List<CompletableFuture<Integer>> others = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
@@ -70,7 +70,7 @@ class SharedQueryTest {
     }
 
     @Test
-    void oneAfterTheOther_areTwoQueries_andNoneFollows() {
+    void ask_twoSequentialCallers_causeExactlyTwoQueries() {
         CompletableFuture<Integer> first = ask();
         asked.getFirst().complete(1);
         assertThat(first).isDone();

@@ -19,7 +19,7 @@ class TlsGroupTest {
     private static final int NODES = 54_321;
 
     @Test
-    void certificate_afterAPeerOutsideTheGroupMendedTheMode_hasTheGroup(@TempDir Path data)
+    void certificate_modeFixedByPeerOutsideTheGroup_keepsTheGroup(@TempDir Path data)
             throws Exception {
         assumeTrue(System.getProperty("user.name").equals("root"), "needs root");
         Path tls = Files.createDirectory(data.resolve("tls"));

@@ -25,7 +25,7 @@ final class ReportedMistakes {
     boolean put(Channel session, List<Mistake> mistakes) {
         if (mistakes.size() > MAX_PER_SESSION) {
             throw new IllegalArgumentException(
-                    "mistakes: %d (expected: 0..%d)".formatted(mistakes.size(), MAX_PER_SESSION));
+                    "problems: %d (expected: 0..%d)".formatted(mistakes.size(), MAX_PER_SESSION));
         }
         mistakes.forEach(ReportedMistakes::check);
         bySession.keySet().removeIf(it -> !it.isOpen());
@@ -44,14 +44,14 @@ final class ReportedMistakes {
             int length = text.codePointCount(0, text.length());
             if (length > MAX_CHARACTERS) {
                 throw new IllegalArgumentException(
-                        "mistake: a text of %d characters (expected: at most %d)"
+                        "problem: a text of %d characters (expected: at most %d)"
                                 .formatted(length, MAX_CHARACTERS));
             }
         }
         var _ = FullName.parse(mistake.node());
         if (!mistake.cause().matches("[a-z_]{1,32}")) {
             throw new IllegalArgumentException(
-                    "mistake: cause is not valid (expected: 1..32 of a-z and _)");
+                    "problem: cause is not valid (expected: 1..32 of a-z and _)");
         }
     }
 

@@ -53,12 +53,12 @@ final class SessionReports {
     private Answer keep(List<Mistake> all) {
         if (!registrar.mayRegister()) {
             return Answer.Failure.of(
-                    ErrorCode.NOT_ALLOWED, "only clients that may register can report mistakes");
+                    ErrorCode.NOT_ALLOWED, "only clients that may register can report problems");
         }
         return mistakes.put(channel, all)
                 ? new Answer.Done()
                 : Answer.Failure.of(
-                        ErrorCode.LIMIT, "too many nodes report mistakes. Try again later.");
+                        ErrorCode.LIMIT, "too many nodes report problems. Try again later.");
     }
 
     private Answer stops(boolean isStopping) {

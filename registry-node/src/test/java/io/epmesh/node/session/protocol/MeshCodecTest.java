@@ -371,7 +371,7 @@ public class MeshCodecTest {
     }
 
     @Test
-    void encodeNode_everyEnumValue_comesBack() {
+    void encodeNode_everyEnumValue_roundTrips() {
         for (NodeEntry.Source source : NodeEntry.Source.values()) {
             for (NodeEntry.Standing standing : NodeEntry.Standing.values()) {
                 NodeEntry node =

@@ -87,7 +87,7 @@ class MeshClientTest {
     }
 
     @Test
-    void connect_nothingThere_saysWhere() throws Exception {
+    void connect_closedPort_namesTheAddress() throws Exception {
         int port;
         try (ServerSocket socket = listen()) {
             port = socket.getLocalPort();

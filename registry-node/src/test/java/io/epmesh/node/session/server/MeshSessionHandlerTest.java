@@ -52,7 +52,7 @@ class MeshSessionHandlerTest extends SessionFixture {
     }
 
     @Test
-    void accepted_helloOfRangeAroundOurs_isWelcomed() {
+    void accepted_versionRangeIncludesOurs_isWelcomed() {
         open(new SessionHello(0, 9, "a@h1", "", 0));
 
         assertThat(MeshCodec.decodeWelcome(read()).version()).isEqualTo(1);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 class SendSchedulerTest {
     @Test
-    void turns_thatNeverEnd_leaveTimeForTheSockets() throws Exception {
+    void enqueue_endlessTasks_leavesTimeForTheSockets() throws Exception {
         var _ = acceptClientsDuringEndlessTurns();
     }
 
@@ -30,7 +30,7 @@ class SendSchedulerTest {
     /// second.
     @Tag("timing")
     @Test
-    void turns_thatNeverEnd_delayNoClientForLong() throws Exception {
+    void enqueue_endlessTasks_delaysNoClientForLong() throws Exception {
         assertThat(acceptClientsDuringEndlessTurns()).isLessThan(Duration.ofSeconds(5));
     }
 

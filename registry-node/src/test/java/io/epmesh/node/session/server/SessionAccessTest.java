@@ -20,7 +20,7 @@ class SessionAccessTest extends SessionFixture {
             "connect: with other requests (expected: as the only one of its session)";
 
     @Test
-    void hello_fromAHostThatMayNotRead_getsOneSentenceAndNoWelcome() {
+    void hello_fromAHostThatMayNotRead_getsAnError() {
         MeshSessions sessions = withoutReaders(false);
 
         accept(sessions, channel, SessionHello.of(""));

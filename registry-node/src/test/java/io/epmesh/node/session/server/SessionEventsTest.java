@@ -32,7 +32,7 @@ class SessionEventsTest {
     }
 
     @Test
-    void events_areThoseThatAreRemembered() {
+    void events_withoutFollow_returnsOnlyTheHistory() {
         client.send(7, new Request.Events(Optional.empty(), false));
         assertThat(nodes(7)).containsExactly("a@h1", "b@h1");
         happens("c@h1");
@@ -59,7 +59,7 @@ class SessionEventsTest {
     }
 
     @Test
-    void events_clientDoesNotRead_waitInTheHistoryAlone() {
+    void events_clientDoesNotRead_areNotQueuedBeyondTheHistory() {
         client.send(7, new Request.Events(Optional.of(mesh.events.last()), true));
         nodes(7);
         client.reads(false);

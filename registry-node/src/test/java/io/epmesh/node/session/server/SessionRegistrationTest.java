@@ -75,7 +75,7 @@ class SessionRegistrationTest {
     }
 
     @Test
-    void sessionEndsWhileItWaits_isWithdrawn() {
+    void register_sessionEndsWhilePending_isWithdrawn() {
         client.send(1, register("a@h1"));
         registered(client, 1);
         SessionClient other = new SessionClient(sessions, registrar);
@@ -126,7 +126,7 @@ class SessionRegistrationTest {
     }
 
     @Test
-    void register_full_isALimit() {
+    void register_registryFull_failsWithLimit() {
         client.send(1, register("a@h1"));
         registered(client, 1);
         SessionClient other = new SessionClient(sessions, registrar);
@@ -185,7 +185,7 @@ class SessionRegistrationTest {
     }
 
     @Test
-    void register_whatIsNoNameOrCreation_isRefused() {
+    void register_invalidNameOrCreation_isRefused() {
         for (String name : List.of("", "@h1", "a@", "a b@h1", "a@b@c", "x".repeat(256))) {
             client.send(1, register(name));
             assertThat(client.error(1)).isEqualTo(ErrorCode.BAD_ARGUMENT);
@@ -196,7 +196,7 @@ class SessionRegistrationTest {
     }
 
     @Test
-    void register_fromAnotherHost_isGrantedWhereItMay() {
+    void register_allowedRemoteHost_isGranted() {
         local = false;
         SessionClient remote = new SessionClient(sessions, registrar);
         remote.send(1, register("a@h1"));
@@ -207,7 +207,7 @@ class SessionRegistrationTest {
     }
 
     @Test
-    void register_fromAnotherHost_isOtherwiseNotAllowed() {
+    void register_unlistedRemoteHost_isNotAllowed() {
         local = false;
         registrar.allowed = false;
         SessionClient remote = new SessionClient(sessions, registrar);
@@ -219,7 +219,7 @@ class SessionRegistrationTest {
     }
 
     @Test
-    void register_moreFromOneSourceThanItMay_isALimit() {
+    void register_tooManyFromOneSource_failsWithLimit() {
         client.send(1, register("a@h1"));
         registered(client, 1);
         SessionClient other = new SessionClient(sessions, registrar);
@@ -231,7 +231,7 @@ class SessionRegistrationTest {
     }
 
     @Test
-    void sessions_ofOneSourceThatMayNotRegister_areSixtyFour() {
+    void sessions_readOnlySource_areLimitedTo64() {
         local = false;
         registrar.allowed = false;
         List<SessionClient> held =

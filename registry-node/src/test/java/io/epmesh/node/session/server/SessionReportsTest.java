@@ -51,7 +51,7 @@ class SessionReportsTest {
     }
 
     @Test
-    void mistakes_atAllLimits_fitAFrame_andEndWithTheirSession() {
+    void problems_atAllLimits_fitAFrame_andEndWithTheirSession() {
         String longest = Character.toString(0x1f600).repeat(ReportedMistakes.MAX_CHARACTERS);
         Mistake large = new Mistake("a@b", "cookie", longest, longest);
         for (int i = 0; i < ReportedMistakes.MAX_SESSIONS; i++) {
@@ -71,7 +71,7 @@ class SessionReportsTest {
     }
 
     @Test
-    void mistakes_notValid_areRefused() {
+    void problems_invalid_areRefused() {
         for (List<Mistake> bad :
                 List.of(
                         nCopies(9, COOKIE),

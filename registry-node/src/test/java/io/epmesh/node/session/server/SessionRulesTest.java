@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class SessionRulesTest extends SessionFixture {
     @Test
-    void rules_reachTheMeshAndAreRemarkedOn() {
+    void rules_valid_reachTheMeshAndReturnWarnings() {
         welcome();
         Request.Sides sides = new Request.Sides(List.of("a@h1", "h3"), List.of("*@h2"));
         send(1, new Request.Cut(sides, true, Request.Cut.Treatment.STALL, Optional.of(60_000L)));
@@ -34,7 +34,7 @@ class SessionRulesTest extends SessionFixture {
     }
 
     @Test
-    void rules_withManyRemarks_areAnsweredInParts() {
+    void rules_withManyWarnings_areAnsweredInParts() {
         welcome();
         RuleResult.Remark remark = Samples.REMARKS.getFirst();
         mesh.ruleResult =

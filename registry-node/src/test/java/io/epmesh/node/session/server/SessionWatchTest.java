@@ -39,7 +39,7 @@ class SessionWatchTest {
     }
 
     @Test
-    void watch_beginsWithAll() {
+    void watch_new_beginsWithASnapshot() {
         client.send(7, ALL);
 
         assertUpdate(client.update(7), Kind.SNAPSHOT, "[a@h1 1, b@h2 2] []");
@@ -157,7 +157,7 @@ class SessionWatchTest {
     }
 
     @Test
-    void resume_versionOfAnotherRunOrOfTheFuture_beginsWithAll() {
+    void resume_unknownVersion_beginsWithASnapshot() {
         client.send(1, new Request.Watch(Optional.empty(), Optional.of(new NameVersion(8, 1))));
         client.send(2, new Request.Watch(Optional.empty(), Optional.of(new NameVersion(7, 9))));
 
@@ -210,7 +210,7 @@ class SessionWatchTest {
     }
 
     @Test
-    void unwatch_whatIsNoWatch_isDoneAllTheSame() {
+    void unwatch_unknownWatch_succeeds() {
         client.send(8, new Request.Unwatch(7));
 
         assertThat(client.answer(8)).isEqualTo(new Answer.Done());

@@ -66,7 +66,7 @@ class UnreadSessionTest {
     }
 
     @Test
-    void answers_clientReadsNothing_areNotMade() {
+    void answers_clientReadsNothing_areNotBuiltInAdvance() {
         open(client);
         for (int i = 0; i < 100; i++) {
             send(client, i, NAMES);
@@ -143,7 +143,7 @@ class UnreadSessionTest {
     /// A result collected from all peers cannot be produced part by part, so it stays in memory
     /// until it is sent.
     @Test
-    void answers_heldWhole_areFewUntilTheirClientsReadThem() {
+    void retainedAnswers_overTheLimit_areRefusedUntilReleased() {
         SendScheduler turns = new SendScheduler(Long.MAX_VALUE);
         SessionOutput unread = new SessionOutput(client, turns, SessionHello.of(""));
         unread.write(frame(), new Answer.Nodes(false, FakeMesh.many(2_000)));
