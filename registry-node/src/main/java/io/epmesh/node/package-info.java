@@ -1,4 +1,5 @@
-/// The peer: joins the replicated registry with the EPMD server, wired by hand.
+/// The epmesh daemon (a peer), which connects the replicated registry to the EPMD server.
+/// Components are wired without a dependency injection framework.
 @NullMarked
 package io.epmesh.node;
 

@@ -38,8 +38,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// A node was not found by its real name until its peer had asked it, a second after it registered.
-/// Each test looks up a new node exactly once.
+/// Regression test: a node could not be found by its full name in the first second after it
+/// registered, until its peer had probed it. Each test looks up a new node exactly once.
 @Tag("integration")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class FirstSecondTest {

@@ -119,7 +119,7 @@ class MetricsTest {
                 .orElseThrow();
     }
 
-    /// The one that `bin/verify` has fetched, or the one on the PATH.
+    /// The promtool that `bin/verify` has fetched, or otherwise the one on the PATH.
     private static String promtool() {
         Path fetched = ROOT.resolve("target/otp/prometheus/usr/bin/promtool");
         return Files.isExecutable(fetched) ? fetched.toString() : "promtool";

@@ -7,8 +7,8 @@ import org.awaitility.core.ConditionFactory;
 public final class Polling {
     private Polling() {}
 
-    /// It stays in the caller's thread, and leaves the handler of uncaught exceptions to the code
-    /// under test.
+    /// Starts a named wait. It polls in the caller's thread, and does not replace the handler for
+    /// uncaught exceptions, which the code under test may use.
     public static ConditionFactory await(String what) {
         return Waits.await().alias(what).pollInSameThread().dontCatchUncaughtExceptions();
     }

@@ -4,7 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-/// Runs a main class of the tests in surroundings that this process cannot have.
+/// Runs a test's main class in a separate JVM, for example with another locale, no network or fewer
+/// privileges.
 public final class RestrictedJvm {
     private RestrictedJvm() {}
 

@@ -54,7 +54,7 @@ public final class Samples {
                     NodeEntry.Protocol.MODERN,
                     NodeEntry.Standing.SOLE);
 
-    /// A mapping as a node.
+    /// A node entry that comes from a mapping.
     public static final NodeEntry MAPPED =
             new NodeEntry(
                     FullName.parse("b@h2"),
@@ -77,7 +77,7 @@ public final class Samples {
     public static final Event.Draft REGISTERED =
             Event.Draft.of(Event.Kind.REGISTERED).with("node", "a@h1").with("port", 40001);
 
-    /// Remarks on what an order does not affect yet.
+    /// Warnings about the connections that a new rule does not affect yet.
     public static final List<RuleResult.Remark> REMARKS =
             List.of(
                     new RuleResult.Remark(RuleResult.Remark.Kind.NO_CABLE, "a@h1", "b@h2"),
@@ -158,7 +158,7 @@ public final class Samples {
                     Optional.empty(),
                     false);
 
-    /// A peer that publishes more than it may.
+    /// A peer that is quarantined because it publishes more data than is allowed.
     public static final PeerEntry QUARANTINED =
             new PeerEntry(
                     ID_2,
@@ -231,7 +231,7 @@ public final class Samples {
 
     private Samples() {}
 
-    /// {@return the result of a fix}
+    /// {@return the result of a successful `fix` request, which removes rules}
     public static CompletionStage<RuleResult> fixed(
             int removed, RuleResult.Remaining... remaining) {
         RuleResult.Report report =

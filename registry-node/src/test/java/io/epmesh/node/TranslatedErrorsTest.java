@@ -19,7 +19,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Errors of the system were recognized by their English text, which only the launcher ensures.
+/// Regression test: system errors were recognised by their English text, so they were missed in
+/// other locales unless the launcher had started the JVM.
 @Tag("integration")
 class TranslatedErrorsTest {
     @Test

@@ -39,8 +39,8 @@ public sealed interface AddressSelector {
         return matches.isEmpty() ? Optional.empty() : Optional.of(preference.best(matches));
     }
 
-    /// Selects an address for each item, and keeps the first of each family. Empty unless all items
-    /// match.
+    /// Selects an address for each item, and keeps the first IPv4 and the first IPv6 address.
+    /// Returns empty if any item matches no address.
     static Optional<List<InetAddress>> selectAll(
             List<AddressSelector> items, AddressPreference preference) {
         List<InetAddress> selected = new ArrayList<>();

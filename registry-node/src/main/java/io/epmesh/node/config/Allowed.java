@@ -18,7 +18,8 @@ public record Allowed(boolean any, boolean peers, List<Subnet> subnets) {
         subnets = List.copyOf(subnets);
     }
 
-    /// {@return whether an address is allowed even if it is not a peer's}
+    /// {@return whether `any` or `subnets` allows an address} The caller must check `peers`
+    /// separately.
     public boolean contains(InetAddress address) {
         return any || subnets.stream().anyMatch(subnet -> subnet.contains(address));
     }

@@ -51,7 +51,7 @@ public record Configuration(
     /// EPMD's registered port.
     public static final int EPMD_PORT = 4369;
 
-    /// What users must know about a peer that gossips on loopback because it has no key.
+    /// The message for a peer that gossips only on loopback because it has no mesh key.
     public static final String WITHOUT_KEY =
             "no other host can join this peer, because it has no key. For a mesh, run 'epmesh keys new FILE', and start each peer with a copy in --key-file";
 
@@ -88,8 +88,9 @@ public record Configuration(
             boolean relaxedCommandCheck,
             boolean stopsOnKill,
             boolean asksNodes) {
-        /// Whether this peer may connect to a node of its host, to ask who it is. Any other node
-        /// than the BEAM would take that for a caller, and many C nodes accept only one.
+        /// Whether this peer may connect to a local node to ask for its full name. Only BEAM nodes
+        /// are probed: other implementations would treat the probe as a real client, and many C
+        /// nodes accept only one connection.
         public boolean mayAsk(PortInfo node) {
             return asksNodes && node.isBeam() && node.port() != 0;
         }
@@ -123,12 +124,14 @@ public record Configuration(
             Optional<KeySource> key,
             boolean insecure,
             Optional<StackSettings> stack) {
-        /// {@return the file with the key; empty without a key, or if a variable or pipe has it}
+        /// {@return the key file; empty if there is no key, or if it comes from an environment
+        /// variable or a pipe}
         public Optional<Path> keyFile() {
             return key.flatMap(KeySource::file);
         }
 
-        /// {@return whether `join` names peers, and these accept connections at their gossip ports}
+        /// {@return whether the gossip stack connects directly to the gossip ports of the peers in
+        /// `join`}
         public boolean dialsPeers() {
             return stack.isEmpty() || stack.get().dialsPeers();
         }
@@ -139,10 +142,12 @@ public record Configuration(
         }
     }
 
-    /// The relay, which carries cables between nodes.
+    /// Settings of the relay, which proxies connections between Erlang nodes. A relayed connection
+    /// is called a cable.
     ///
-    /// @param meshHost host part of nodes that are found on any host
-    /// @param port the tunnel's port on the gossip address: 1..65535, or 0 for any free one
+    /// @param meshHost a virtual host name, as in `x@mesh`, for nodes that may run on any host
+    /// @param port the port for tunnels between relays, on the gossip address: 1..65535, or 0 for
+    ///   any free port
     /// @param cablePorts the ports at which other hosts reach this host's nodes
     public record Relay(
             RelayMode mode, Optional<MeshHost> meshHost, int port, PortRange cablePorts) {
@@ -199,7 +204,8 @@ public record Configuration(
         return isDefault(key) ? with(host, gossip, Map.of(key.key(), "" + port)) : this;
     }
 
-    /// A copy for after the interface or network of `advertise` has got other addresses.
+    /// Returns a copy with new advertised addresses. Used when the addresses of the interface or
+    /// network in `advertise` change.
     public Configuration advertising(List<InetAddress> addresses) {
         return with(new Host(host.names(), addresses), gossip, Map.of());
     }
@@ -219,7 +225,7 @@ public record Configuration(
                 .value();
     }
 
-    /// A copy for after the host was renamed. Its addresses stay in `host-name`.
+    /// Returns a copy with new host names. The IP literals in `host-name` are kept.
     public Configuration renamed(List<String> hostNames) {
         List<String> names =
                 Stream.concat(

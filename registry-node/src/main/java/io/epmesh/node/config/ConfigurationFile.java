@@ -56,14 +56,16 @@ final class ConfigurationFile {
         }
     }
 
-    /// Whether a line begins with a key whose value is never a secret.
+    /// Whether an error message may quote the line, because it begins with a key whose value is
+    /// never a secret.
     private static boolean isHarmless(String line) {
         return ConfigurationKey.of(line.split(":?\\s", 2)[0])
                 .filter(it -> it != ConfigurationKey.JOIN && !it.key().endsWith("-file"))
                 .isPresent();
     }
 
-    /// A token may have a `=` too, usually at its end, but it has no spaces.
+    /// Whether the line looks like a setting with a misspelled key, rather than a pasted secret. A
+    /// secret token may contain `=` too, usually at its end, but it has no spaces.
     private static boolean isMeantAsKey(String name, String line) {
         return name.matches("[A-Za-z_. -]{1,40}")
                 && (line.contains(" =")

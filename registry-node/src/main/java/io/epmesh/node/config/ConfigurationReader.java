@@ -100,7 +100,8 @@ final class ConfigurationReader {
         Optional<Path> password = file(ConfigurationKey.JOIN_PASSWORD_FILE);
         boolean insecure = value(ConfigurationKey.INSECURE_GOSSIP, Syntax.BOOLEAN);
         Optional<StackSettings> stack = stack(insecure);
-        // A stack file may bind another port, so the network fills it in.
+        // A JGroups stack file may bind a port other than gossip-port. 0 stands for the bound port,
+        // and is replaced once that is known.
         int ownPort = stack.filter(StackSettings::isFile).isPresent() ? 0 : port;
         OptionalInt otherPort =
                 port == 0 || port == base
@@ -162,7 +163,8 @@ final class ConfigurationReader {
                 mesh, address, follows, port, advertised, join, key, insecure, stack);
     }
 
-    /// Reads no file: a bad stack must not cost the host its port mapper.
+    /// Parses the settings of the JGroups stack. The stack file is not read here, because an
+    /// invalid file must not keep the EPMD server from starting.
     private Optional<StackSettings> stack(boolean insecure) throws ConfigurationException {
         Optional<Path> plugins = file(ConfigurationKey.GOSSIP_PLUGINS);
         ConfigurationKey key = ConfigurationKey.GOSSIP_STACK;
@@ -257,7 +259,7 @@ final class ConfigurationReader {
                 .collect(Collectors.joining(","));
     }
 
-    /// For a key whose default is the same everywhere.
+    /// Parses a key whose default is a constant, and does not depend on the host or on other keys.
     private <T> T value(ConfigurationKey key, Syntax<T> syntax) throws ConfigurationException {
         return value(key, key.byDefault(), syntax);
     }

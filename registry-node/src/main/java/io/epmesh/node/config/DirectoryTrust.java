@@ -11,18 +11,20 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Judges a directory that only the program at the EPMD port has named. While no peer runs, any
-/// user can answer there.
+/// Checks whether a directory can be trusted when its path was reported by the process on the EPMD
+/// port. While no peer runs, any local user can listen on that port and report a directory under
+/// their control.
 public final class DirectoryTrust {
-    /// Only root can create it.
+    /// Trusted without further checks, because only root can create this directory.
     private static final Path SYSTEM_DATA_DIR = Path.of("/var/lib/epmesh");
 
     private DirectoryTrust() {}
 
-    /// {@return why others than root and this user can choose the files in a directory; empty if
-    /// they cannot} The owner of any link or directory on the way can replace what follows it.
+    /// {@return the reason why someone other than root and the current user could control the files
+    /// in a directory; empty if nobody can} All ancestors are checked, because the owner of a link
+    /// or directory in the path can replace everything below it.
     ///
-    /// @param directory absolute; it need not exist
+    /// @param directory an absolute path, which need not exist
     public static Optional<String> doubt(Path directory) throws IOException {
         if (directory.startsWith(SYSTEM_DATA_DIR) && directory.equals(directory.normalize())) {
             return Optional.empty();

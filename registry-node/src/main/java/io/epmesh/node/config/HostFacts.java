@@ -28,7 +28,8 @@ public record HostFacts(
         Path stateDir) {
     private static final int MAX_ALIASES = 16;
 
-    /// Loopback addresses that many names share, so they cannot identify the mesh host.
+    /// 127.0.0.1 and ::1. Many names resolve to these addresses, so they cannot identify the
+    /// virtual host of the `mesh-host` setting.
     private static final Set<InetAddress> SHARED_LOOPBACKS =
             Set.of(Addresses.LOOPBACK_V4, Addresses.LOOPBACK_V6);
 
@@ -64,8 +65,8 @@ public record HostFacts(
         return names(HostName.read(), HostsLine.read(HostsLine.SYSTEM_FILE), ResolvConf.read());
     }
 
-    /// {@return a fingerprint of the sources of [#names]} It is cheaper than they are, because
-    /// `/etc/hosts` may be long.
+    /// {@return a value that changes when the sources of [#names] change} Polling this is cheaper
+    /// than reading the names, because `/etc/hosts` may be long.
     public static List<Object> namesVersion() {
         return List.of(
                 HostName.read(),

@@ -6,11 +6,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The host part of nodes that are found on any host, and the loopback addresses that it resolves
-/// to. Immutable.
+/// A virtual host name, as in `x@mesh`, for nodes that may run on any host, and the loopback
+/// addresses that it resolves to. Immutable.
 ///
-/// @param names the short one, then the dotted one if there is one; never empty
-/// @param addresses of each name, from the hosts file; never empty
+/// @param names the short name, optionally followed by a dotted name; never empty
+/// @param addresses the addresses of each name, from the hosts file; never empty
 public record MeshHost(List<String> names, Map<String, List<InetAddress>> addresses) {
     public MeshHost {
         names = List.copyOf(names);

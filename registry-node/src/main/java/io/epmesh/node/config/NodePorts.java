@@ -10,14 +10,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The ports to which a running Erlang node confines its distribution. They are read from its
-/// command line, which includes `vm.args` and the variables with flags, but not `sys.config`.
+/// The range of ports in which a running Erlang node may listen for distribution. The range is read
+/// from the node's command line, which reflects `vm.args` and variables such as `ERL_FLAGS`, but
+/// not `sys.config`.
 ///
-/// @param node its name, or its process id if the command line has no name
+/// @param node the node's name, or its process id if the command line has no name
 public record NodePorts(String node, int first, int last) {
     private static final Path PROCESSES = Path.of("/proc");
 
-    /// The nodes with a range in this network namespace, as far as Linux shows them to this user.
+    /// Finds the nodes in this network namespace that have a port range, among the processes that
+    /// this user can see in `/proc`.
     public static List<NodePorts> read() {
         List<NodePorts> found = new ArrayList<>();
         try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROCESSES, "[1-9]*")) {
@@ -30,7 +32,8 @@ public record NodePorts(String node, int first, int last) {
 
     private static Optional<NodePorts> read(Path process) {
         try {
-            // Each namespace has its own net/tcp. Unlike ns/net, it is visible to other users.
+            // Compares network namespaces by the identity of net/tcp, because ns/net is not
+            // accessible for processes of other users.
             if (!Files.readString(process.resolve("comm")).startsWith("beam")
                     || !Files.isSameFile(
                             process.resolve("net/tcp"), PROCESSES.resolve("self/net/tcp"))) {

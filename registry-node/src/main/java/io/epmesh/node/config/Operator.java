@@ -20,7 +20,8 @@ public final class Operator {
     /// Requires no token.
     public static final Operator ANY_USER = new Operator("");
 
-    /// How a user gets the token of the packages' service.
+    /// Tells a user how to get access to the token when the peer runs as the packaged system
+    /// service.
     public static final String SERVICE_ADVICE =
             "If the peer runs as a service, use sudo, or join the group epmesh.";
 

@@ -21,8 +21,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
-/// Chooses the default of `port-base`. Erlang nodes with fixed ports often use the usual one, so a
-/// new peer gives way to them, and keeps that choice in the file `port-base` of its data directory.
+/// Chooses the default of `port-base`, the first of the peer's four ports. Erlang nodes with fixed
+/// ports often use 4370 too. In that case a new peer moves to 14370, and saves this choice in the
+/// file `port-base` of its data directory.
 public final class PortBase {
     private static final System.Logger LOG = System.getLogger(PortBase.class.getName());
 
@@ -38,7 +39,7 @@ public final class PortBase {
 
     private PortBase() {}
 
-    /// The second base at which a peer looks for the hosts of `join`.
+    /// Returns the alternative to a port base. A peer tries the hosts in `join` at both bases.
     static int other(int base) {
         return base == USUAL ? SPARE : USUAL;
     }
@@ -94,7 +95,7 @@ public final class PortBase {
         return moved;
     }
 
-    /// Saves the move that [#giveWay] has made, if it has made one.
+    /// Saves the spare port base in the data directory, if [#giveWay] has selected it.
     public static void saveMove(Configuration peer) {
         Path file = file(peer.dataDir());
         if (!peer.settings().contains(setting("" + SPARE, file)) || Files.exists(file)) {
@@ -114,11 +115,13 @@ public final class PortBase {
 
     private static void save(Path dataDir) throws IOException {
         Files.createDirectories(dataDir);
-        // While the peer is down, 'epmesh env' of any user needs it.
+        // World-readable, because any user's 'epmesh env' reads the file while the peer is down.
         AtomicFile.write(file(dataDir), SPARE + "\n", PosixFilePermissions.fromString("rw-r--r--"));
     }
 
-    /// The peer writes its identity once the disk has room, so the next start will not move again.
+    /// Retries until the port base is saved. Once the disk has room, the peer also writes its
+    /// identity file, and a peer with that file never moves to the spare base. Without the saved
+    /// base, the next start would therefore return to the usual ports.
     private static void saveLater(Path dataDir) {
         while (!Files.exists(file(dataDir))) {
             LockSupport.parkNanos(SAVE_RETRY.toNanos());
@@ -156,7 +159,7 @@ public final class PortBase {
         return ports;
     }
 
-    /// Binds without listening, so that no client can connect.
+    /// Whether a port is in use. The test binds without listening, so that no client can connect.
     private static boolean isTaken(ConfigurationKey key, InetSocketAddress address) {
         if (!address.getAddress().isAnyLocalAddress()
                 && !OwnAddresses.contains(address.getAddress())) {

@@ -7,10 +7,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// A running node that competes with its peer for ports, in words for the log and `doctor`.
+/// An overlap between the ports of a running Erlang node and those of the local peer, described for
+/// the log and for `epmesh doctor`.
 ///
-/// @param isBlocking whether the node's range has no room for a second node, such as a release's
-///   `rpc`
+/// @param isBlocking whether the node's range has no room left for a second node, such as the one
+///   that a release's `rpc` command starts
 public record PortConflict(String text, String advice, boolean isBlocking) {
     /// The conflicts with nodes whose ranges are known.
     public static List<PortConflict> ofRanges(Configuration peer, List<NodePorts> nodes) {
@@ -30,8 +31,9 @@ public record PortConflict(String text, String advice, boolean isBlocking) {
         return found;
     }
 
-    /// The conflict with a node of which only the port is known. Erlang takes the first free port
-    /// of a range, so such a node ends up between the peer's ports or right after them.
+    /// Infers a conflict from a node's listening port, when its port range is unknown. Erlang takes
+    /// the first free port of the range, so a conflicting node ends up between the peer's ports or
+    /// right after them.
     public static Optional<PortConflict> ofPort(Configuration peer, String node, int port) {
         int base = base(peer);
         if (peer.gossip().port() != base || port < base || port > base + PortBase.DNS + 1) {
@@ -43,8 +45,9 @@ public record PortConflict(String text, String advice, boolean isBlocking) {
         return Optional.of(new PortConflict(text, advice(peer), false));
     }
 
-    /// Explains the conflict that nobody can see, because a node without a free port exits at once.
-    /// Empty if the peer is not at the ports that nodes commonly use.
+    /// Returns a general hint about conflicts that cannot be detected, because a node that finds no
+    /// free port exits at once. Empty if the peer does not use the default ports, which nodes
+    /// commonly use too.
     public static Optional<String> hint(Configuration peer) {
         if (base(peer) != PortBase.USUAL || peer.gossip().port() != PortBase.USUAL) {
             return Optional.empty();

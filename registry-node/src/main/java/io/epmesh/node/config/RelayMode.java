@@ -1,6 +1,7 @@
 package io.epmesh.node.config;
 
-/// Which lookups lead through the relay. Lookups of the mesh host always do.
+/// Selects which node lookups are answered with a port of the relay instead of the node's own port.
+/// Lookups for the virtual host of `mesh-host` are always relayed.
 public enum RelayMode {
     OFF,
     /// Lookups by nodes that use `epmesh_epmd`.

@@ -16,24 +16,27 @@ import java.util.regex.Pattern;
 /// Finds secrets that were given in the wrong place, before a message or `config show` repeats
 /// them.
 public final class Secrets {
-    /// The value of `key-file` in the settings if a variable or a pipe has the key.
+    /// Displayed as the value of `key-file` if the key comes from an environment variable or a
+    /// pipe.
     public static final String NOT_SHOWN = "(not shown)";
 
     /// The only variable that may hold the text of the mesh's key.
     static final String KEY_VARIABLE = "EPMESH_KEY";
 
-    /// A PEM header, its start in base64, and how the body of a P-256 key in PKCS #8 begins, in its
-    /// short and its long form.
+    /// Matches key material: a PEM header, a base64-encoded PEM header, or the start of a base64
+    /// P-256 key in either the short or the long PKCS #8 encoding.
     private static final Pattern KEY =
             Pattern.compile("-----BEGIN|LS0tLS1CRUdJT|CAQAwEwYHKoZIzj0|AgEAMBMGByqGSM49");
 
-    /// Begins at a directory, ends with an extension, or has only words and slashes.
+    /// Matches text that looks like a file path: it starts like `/`, `./` or `~/`, ends with an
+    /// extension, or consists of lower-case words and slashes.
     private static final Pattern PATH =
             Pattern.compile("[.~]*/.*[^=]|.*\\.[a-z]{2,8}|[a-z_-]+/[a-z_/-]+");
 
     private static final int MIN_TOKEN_LENGTH = 16;
 
-    /// One long word, unless it is only a rule of punctuation, or an Erlang term in a comment.
+    /// Matches text that looks like a token: 16 to 256 printable characters without spaces.
+    /// Excludes separator lines made of punctuation, and commented-out Erlang terms.
     private static final Pattern TOKEN =
             Pattern.compile("(?!%++\\{.*}\\.)(?=\\p{Punct}*+\\p{Alnum})[!-~]{16,256}\\s*+");
 
@@ -41,10 +44,10 @@ public final class Secrets {
 
     private Secrets() {}
 
-    /// Checks a text that a message may repeat.
+    /// Rejects text that contains key material, before an error message can quote it.
     ///
-    /// @param place names the text in the message
-    /// @throws ConfigurationException if the text has a key in it
+    /// @param place where the text came from, for the error message
+    /// @throws ConfigurationException if the text contains a key
     public static void refuseKey(String text, String place) throws ConfigurationException {
         if (KEY.matcher(text).find()) {
             throw new ConfigurationException(
@@ -88,8 +91,8 @@ public final class Secrets {
         }
     }
 
-    /// A token or a password has no form to know it by. So where the file of a secret is expected,
-    /// a value must name a file or look like a path.
+    /// Rejects a secret that was given instead of the path of its file. Tokens and passwords have
+    /// no recognisable format, so the value must name an existing file or look like a path.
     ///
     /// @throws ConfigurationException if the value may be the secret itself
     static void refuseInPlaceOfFile(ConfigurationKey key, Setting setting)

@@ -115,8 +115,9 @@ public final class Sources {
         return copy;
     }
 
-    /// Where the mesh's key is; empty if there is none. In the settings of a running peer, a key
-    /// that is not shown counts as a variable without a value.
+    /// Returns the source of the mesh key; empty if there is no key. The placeholder
+    /// [Secrets#NOT_SHOWN] stands for the variable `EPMESH_KEY`. If these settings were reported by
+    /// a running peer, the variable's text is empty.
     Optional<KeySource> key() throws ConfigurationException {
         if (setting(ConfigurationKey.KEY_FILE, "").value().equals(Secrets.NOT_SHOWN)) {
             return Optional.of(new KeySource.Variable(Secrets.KEY_VARIABLE, keyText));

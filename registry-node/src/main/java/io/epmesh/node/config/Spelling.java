@@ -9,7 +9,7 @@ import java.util.Optional;
 public final class Spelling {
     private static final int MAX_SUGGESTIONS = 3;
 
-    /// Fewer letters begin too many words.
+    /// The minimum length of an abbreviation. A shorter prefix would match too many words.
     private static final int MIN_ABBREVIATION = 3;
 
     private static final int UNRELATED = Integer.MAX_VALUE;
@@ -26,7 +26,7 @@ public final class Spelling {
                 : known.stream().filter(it -> cost(typed, plain(it)) == least).toList();
     }
 
-    /// {@return the question that offers the first few of these words; empty if there are none}
+    /// {@return a "Did you mean" sentence with the first few words; empty if there are none}
     public static Optional<String> question(List<String> words) {
         List<String> quoted =
                 words.stream().limit(MAX_SUGGESTIONS).map(it -> "'" + it + "'").toList();
@@ -43,8 +43,10 @@ public final class Spelling {
         return word.toLowerCase(Locale.ROOT).replace('_', '-').replaceFirst("^(-+|epmesh-)", "");
     }
 
-    /// An abbreviation, such as `cookie` for `cookie-file`, counts as one slip. Otherwise less than
-    /// 40 % of the letters may be wrong: with more, `save` would suggest `leave`.
+    /// Returns the number of edits between two words, or `UNRELATED`. An abbreviation, such as
+    /// `cookie` for `cookie-file`, counts as one edit. Otherwise, unless `typed` starts with
+    /// `known`, less than 40 % of the letters may differ: with a higher limit, `save` would suggest
+    /// `leave`.
     private static int cost(String typed, String known) {
         int slips = distance(typed, known);
         if (typed.length() >= MIN_ABBREVIATION && ("-" + known).contains("-" + typed)) {

@@ -50,8 +50,8 @@ public record Subnet(InetAddress base, int prefix) {
                 && bitsEqual(base.getAddress(), bytes, 0, prefix);
     }
 
-    /// Whether the Internet does not route an address: RFC 1918, 4193, and 6598, which Tailscale
-    /// uses.
+    /// Whether an address is in a private range: RFC 1918, RFC 4193, or RFC 6598 (which Tailscale
+    /// uses).
     public static boolean isPrivate(InetAddress address) {
         return address.isSiteLocalAddress()
                 || new Subnet(InetAddress.ofLiteral("fc00::"), 7).contains(address)

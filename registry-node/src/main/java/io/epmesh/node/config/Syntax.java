@@ -198,8 +198,11 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
                 : Optional.empty();
     }
 
-    /// @param defaultPort 0 stands for the port that gets bound
-    /// @param otherPort where hosts without a port are tried too
+    /// The syntax of `join`.
+    ///
+    /// @param defaultPort the port for hosts that are given without one; 0 stands for the gossip
+    ///   port that this peer binds
+    /// @param otherPort a second port to try for such hosts
     static Syntax<List<JoinTarget>> join(
             int defaultPort, OptionalInt otherPort, Optional<Path> passwordFile) {
         Function<String, Optional<JoinTarget>> target =
@@ -251,8 +254,8 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
         if (text.contains("/")) {
             return Subnet.parse(text).map(AddressSelector.Network::new);
         }
-        // Host names and keywords are refused where possible, or the peer would wait for them
-        // forever.
+        // Keywords and obvious host names are not accepted as interface names. Otherwise the peer
+        // would wait forever for such an interface to appear.
         boolean isInterface =
                 text.matches("(?=.{1,15}$)[A-Za-z][\\w-]*(\\.[0-9]+)*")
                         && !List.of("localhost", ALL, ANY, NONE, OFF, GOSSIP_ADDRESS)
@@ -262,7 +265,8 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
                 : bindable(text).map(AddressSelector.Fixed::new);
     }
 
-    /// The family of an interface is not known in advance.
+    /// Whether there is at most one item each for IPv4 and IPv6. An interface may count as either,
+    /// because its addresses are not known in advance.
     private static boolean isOnePerFamily(List<AddressSelector> items) {
         List<InetAddress> known =
                 items.stream()

@@ -12,7 +12,8 @@ import io.epmesh.node.mesh.Replication;
 import io.epmesh.relay.RelayLimits;
 import java.util.function.Consumer;
 
-/// The parts of a peer that carry cables, and cut them.
+/// The components of a peer that relay connections between nodes (cables) and apply the rules that
+/// cut them.
 record CableParts(
         ConnectionSources sources,
         PeerRelay relay,

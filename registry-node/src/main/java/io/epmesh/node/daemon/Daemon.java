@@ -60,14 +60,15 @@ public final class Daemon {
     /// How often the system's host name is read.
     private static final long HOST_NAME_SECONDS = 2;
 
-    /// How often the peer checks whether it has joined, until its [Introduction] is over.
+    /// How often the peer polls its [Introduction], the startup phase in which it waits for the
+    /// other peers to learn of this host.
     private static final long INTRODUCTION_MILLIS = 200;
 
     /// How long the thread `epmd` may take to end, if no server has started on it.
     private static final Duration EPMD_STOP = Duration.ofSeconds(5);
 
     static {
-        // otherwise Netty tries three other libraries first
+        // Selects JDK logging. Otherwise Netty first tries three other logging libraries.
         InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
     }
 
@@ -89,7 +90,8 @@ public final class Daemon {
 
     /// Preloads slow classes on a background thread, while the configuration is being read.
     public static void load() {
-        // Read at the first lookup. By default a changed DNS record would go unnoticed for 30 s.
+        // Shortens the JDK's DNS cache, which by default hides a changed record for 30 s. The JDK
+        // reads these properties at its first lookup, so they must be set early.
         Security.setProperty("networkaddress.cache.ttl", "2");
         Security.setProperty("networkaddress.cache.negative.ttl", "2");
         Thread.ofPlatform()
@@ -245,7 +247,8 @@ public final class Daemon {
                 onKill);
     }
 
-    /// Subscribes the parts to the changes of those that were built before them.
+    /// Registers the change listeners that connect the components. They cannot be passed to the
+    /// constructors, because each listener is built after the component that it observes.
     private void addListeners() {
         Replication replication = registry.replication();
         registry.nodes().onChange(replication::ownChanged);
@@ -349,7 +352,8 @@ public final class Daemon {
         }
     }
 
-    /// Ends the cables first, or each other peer would end its own when it hears of the leave.
+    /// Leaves the mesh. The relay closes all its connections first; otherwise each remote peer
+    /// would close its share separately, when it learns that this peer has left.
     private void leave() {
         cables.relay().close();
         lifetime.leave(mesh);
@@ -364,8 +368,8 @@ public final class Daemon {
         schedule(lifetime::stop, LEAVE_GRACE_MILLIS);
     }
 
-    /// An [Introduction] starts its clock when it is first asked after the join, so this keeps
-    /// asking.
+    /// Polls the [Introduction] until it is over. Its timer starts only at the first `isOver` call
+    /// after the peer has joined, so without polling it would start late.
     private void followIntroduction() {
         if (!introduction.isOver()) {
             schedule(this::followIntroduction, INTRODUCTION_MILLIS);
@@ -433,8 +437,9 @@ public final class Daemon {
         }
     }
 
-    /// The relay comes first, because the EPMD server would close the cables that came through its
-    /// port. Nodes would report that over the others, and `global` would part more nodes.
+    /// Closes all components, starting with the relay. Closing the EPMD server first would end only
+    /// the relayed connections that came in through its port. Nodes would report that loss over
+    /// their remaining connections, and OTP's `global` would then disconnect more nodes.
     private void close(List<AutoCloseable> servers) {
         cables.relay().close();
         for (AutoCloseable server : servers) {

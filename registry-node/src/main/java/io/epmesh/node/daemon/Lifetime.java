@@ -14,10 +14,10 @@ import java.util.concurrent.TimeUnit;
 final class Lifetime {
     private static final System.Logger LOG = System.getLogger(Lifetime.class.getName());
 
-    /// How long a signal waits for the peer to close its parts.
+    /// How long the shutdown hook waits for the peer to close its components.
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(8);
 
-    /// How much of that time leaving the mesh may take.
+    /// How long leaving the mesh may take during shutdown.
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(3);
 
     private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();
@@ -74,7 +74,7 @@ final class Lifetime {
                     .addShutdownHook(
                             Thread.ofPlatform().name("shutdown").unstarted(() -> endAndWait(end)));
         } catch (IllegalStateException _) {
-            stop(); // the signal came first
+            stop(); // the JVM is already shutting down
         }
     }
 
@@ -87,7 +87,7 @@ final class Lifetime {
     }
 
     private void endAndWait(Runnable end) {
-        if (!exitCode.isDone()) { // otherwise not a signal: the JVM runs its hooks at every exit
+        if (!exitCode.isDone()) { // the hook also runs at a normal exit, when the code is set
             end.run();
         }
         Duration timeout = deadlines.of("stop", CLOSE_TIMEOUT);

@@ -11,7 +11,8 @@ import io.epmesh.node.local.PeerAddresses;
 import io.epmesh.node.lookup.Resolver;
 import io.epmesh.node.lookup.ThisHost;
 
-/// The parts of a peer that decide who may ask, and where a lookup leads.
+/// The components of a peer that check which clients may look up nodes, and that resolve those
+/// lookups.
 record LookupParts(
         PeerAddresses peers,
         AccessRules access,

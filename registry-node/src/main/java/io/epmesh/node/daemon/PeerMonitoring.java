@@ -12,7 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 
-/// Checks this peer from outside, as a node would reach it. Thread-safe.
+/// Provides the readiness check and metrics for the HTTP interface. The check connects to the
+/// peer's own EPMD port, as a node would. Thread-safe.
 final class PeerMonitoring implements Monitoring {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
@@ -51,7 +52,8 @@ final class PeerMonitoring implements Monitoring {
         return current.minimalCompletionStage();
     }
 
-    /// Opens a session, since an EPMD request would count in the metrics of lookups.
+    /// Whether the EPMD port responds. Opens a mesh client session, because a plain EPMD request
+    /// would be counted in the lookup metrics.
     private boolean acceptsSession() {
         try (MeshClient _ =
                 MeshClient.connect(OwnAddresses.loopback().getHostAddress(), epmdPort, timeout)) {

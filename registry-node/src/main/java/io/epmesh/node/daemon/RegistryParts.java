@@ -97,13 +97,14 @@ record RegistryParts(
                 adoption);
     }
 
-    /// Call it once, before gossip starts.
+    /// Creates the tracker of the startup phase in which this peer waits for the others to learn of
+    /// its host. Call this once, before gossip starts.
     Introduction introduction(PeerDns dns, LongSupplier clock) {
         return new Introduction(
                 replication.acquaintances(),
                 () -> {
                     boolean hasJoined =
-                            replication.hasJoined(); // first: the table must not be older
+                            replication.hasJoined(); // read first, so the table is at least as new
                     NameTable table = replication.table();
                     return new Introduction.Facts(
                             hasJoined,

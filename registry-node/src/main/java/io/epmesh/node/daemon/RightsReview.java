@@ -12,9 +12,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Ends the sessions and tunnels of hosts that are no longer peers. Owned by the gossip thread.
+/// Closes the client sessions and relay tunnels of hosts that are no longer peers. Owned by the
+/// gossip thread.
 ///
-/// A new key alone ends no tunnel, since nodes must stay connected while the key is changed.
+/// A change of the mesh key does not close tunnels, because nodes must stay connected during key
+/// rotation.
 final class RightsReview {
     private final PeerAddresses peers;
     private final MeshSessions sessions;
@@ -27,7 +29,7 @@ final class RightsReview {
         this.relay = relay;
     }
 
-    @SuppressWarnings("ReferenceEquality") // the table keeps its map while only nodes change
+    @SuppressWarnings("ReferenceEquality") // the map instance is reused if no peer changed
     void published(NameTable table) {
         Map<PeerId, PeerDescription> now = table.descriptions();
         if (now == last) {

@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// The files of a data directory that bind later starts, as they were before this one. A start
-/// writes them early, so that they agree after a crash, and restores them if it fails.
+/// A snapshot, taken before startup, of the files in the data directory that determine how later
+/// starts behave (identity, mesh name, ports, addresses). Startup writes these files early, so that
+/// they are consistent after a crash. If startup fails, it restores the snapshot.
 final class SavedChoices {
     private static final System.Logger LOG = System.getLogger(SavedChoices.class.getName());
 
@@ -21,7 +22,8 @@ final class SavedChoices {
     private final Map<Path, String> texts = new HashMap<>();
 
     SavedChoices(Path dataDir) {
-        // An identity binds too: a peer that has one never moves its ports.
+        // The identity file is included because a peer that has one never moves to the spare port
+        // base.
         absent =
                 Stream.of("identity", "port-base", "mesh", "epmd-port")
                         .map(dataDir::resolve)
@@ -40,10 +42,11 @@ final class SavedChoices {
         }
     }
 
-    /// Restores the files. The caller has the lock of the directory.
+    /// Restores the files. The caller must hold the lock of the data directory.
     ///
-    /// @param hasEndedEpmd keeps the addresses of that epmd, since the next start could not learn
-    ///   them again, and would open the port on all addresses
+    /// @param hasEndedEpmd whether this start has stopped a running epmd to take over its port. If
+    ///   so, that epmd's saved listen addresses are kept: the next start could not discover them
+    ///   again, and would listen on all addresses
     void restore(boolean hasEndedEpmd) {
         try {
             for (Path file : absent) {

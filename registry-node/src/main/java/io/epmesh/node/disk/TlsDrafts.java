@@ -7,11 +7,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/// Where the files of `tls` are written, so that they get the group of that directory.
+/// Chooses where temporary files for the `tls` directory are created, so that they inherit the
+/// group of that directory.
 ///
-/// Usually its set-group-ID bit does that. But Linux clears the bit when a user outside the group
-/// changes the directory's mode, and that user can neither set it again nor give a file to the
-/// group. A subdirectory that was made before keeps the bit, so later files are written there.
+/// Usually the set-group-ID bit of `tls` is enough. But Linux clears the bit when a user outside
+/// the group changes the directory's mode, and that user can neither set it again nor assign a file
+/// to the group. A subdirectory that was created earlier keeps the bit, so new files are written
+/// there.
 public final class TlsDrafts {
     private static final String NAME = "drafts";
 
@@ -28,7 +30,8 @@ public final class TlsDrafts {
         }
     }
 
-    /// {@return the subdirectory, or `tls` if it has none that only its owner can write}
+    /// {@return the `drafts` subdirectory if it is usable, otherwise `tls`} It is usable if it has
+    /// the set-group-ID bit, has the owner and group of `tls`, and is writable only by its owner.
     public static Path directory(Path tls) throws IOException {
         Path drafts = tls.resolve(NAME);
         boolean isUsable =

@@ -12,7 +12,7 @@ import java.util.Locale;
 /// @param reason as the system gave it, possibly translated
 /// @param effect what goes wrong meanwhile
 public record UnwrittenFile(String kind, String path, String reason, String effect) {
-    /// The same for all files.
+    /// What the operator should do about any file that cannot be written.
     public static final String ADVICE =
             "make room on that disk, or let the peer's user write there; the peer tries again"
                     + " every few seconds";
@@ -34,7 +34,7 @@ public record UnwrittenFile(String kind, String path, String reason, String effe
             this.effect = effect;
         }
 
-        /// {@return its name in JSON and in the metrics}
+        /// {@return the name of this kind in JSON and in the metrics}
         public String label() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
@@ -45,7 +45,7 @@ public record UnwrittenFile(String kind, String path, String reason, String effe
         }
     }
 
-    /// {@return whether it is of this kind}
+    /// {@return whether this file is of the given kind}
     public boolean is(Kind other) {
         return kind.equals(other.label());
     }

@@ -1,4 +1,5 @@
-/// Files that the peer keeps for nodes and for its next start, and cannot write.
+/// Support for the files that the peer writes: reports of failed writes, and the directory for
+/// temporary TLS files.
 @NullMarked
 package io.epmesh.node.disk;
 

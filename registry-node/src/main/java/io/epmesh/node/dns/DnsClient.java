@@ -22,7 +22,7 @@ public record DnsClient(InetSocketAddress server, int timeoutMillis) {
         this(server, TIMEOUT_MILLIS);
     }
 
-    /// {@return whether a name is in the domain where applications discover their nodes}
+    /// {@return whether a name is in `epmesh.internal`, the DNS zone for node discovery}
     public static boolean isInMeshZone(String name) {
         return DomainNames.isInMeshZone(DomainNames.lower(name));
     }

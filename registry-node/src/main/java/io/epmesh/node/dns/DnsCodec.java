@@ -151,7 +151,7 @@ final class DnsCodec {
         };
     }
 
-    /// Returns how many records fit before the offset `end`.
+    /// Writes as many records as fit before the offset `end`, and returns their number.
     private static int records(ByteBuf out, List<DnsAnswer.Data> records, int end) {
         int written = 0;
         for (DnsAnswer.Data data : records) {
@@ -192,7 +192,7 @@ final class DnsCodec {
         out.setShort(start - Short.BYTES, out.writerIndex() - start);
     }
 
-    /// @param name see [DomainNames#isValid]
+    /// Writes a domain name without compression. The name must satisfy [DomainNames#isValid].
     private static void name(ByteBuf out, String name) {
         for (String label : name.split("\\.", -1)) {
             ByteBufUtil.writeAscii(out.writeByte(label.length()), label);
@@ -214,7 +214,8 @@ final class DnsCodec {
                 && (message.getShort(FLAGS_AT) & RESPONSE) != 0;
     }
 
-    /// Copies the response to an equal query, and gives it the id of `query`.
+    /// Copies a response that was received for an identical query, and sets its id to that of
+    /// `query`.
     static ByteBuf asResponseTo(Query query, ByteBuf response) {
         return Unpooled.copiedBuffer(response).setShort(0, query.message().getShort(0));
     }

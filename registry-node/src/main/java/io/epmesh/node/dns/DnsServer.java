@@ -27,7 +27,8 @@ final class DnsServer implements AutoCloseable {
     private static final long CLOSE_MILLIS = 2_000;
     private static final int DATAGRAMS_PER_READ = 16;
 
-    /// A port that is free for TCP may be taken for UDP.
+    /// How often binding is tried for port 0. The port that the system picks for TCP may be in use
+    /// for UDP.
     private static final int FREE_PORT_ATTEMPTS = 8;
 
     private final IoThread group = new IoThread("dns");
@@ -103,7 +104,8 @@ final class DnsServer implements AutoCloseable {
         group.stop(Duration.ofMillis(CLOSE_MILLIS));
     }
 
-    /// Sets up connections, up to the limit. Each message follows its length in 16 bits.
+    /// Sets up TCP connections, and closes those beyond the limit. Each message has a 16-bit length
+    /// prefix.
     private final class Connections extends ChannelInitializer<Channel> {
         @Override
         protected void initChannel(Channel channel) {

@@ -63,7 +63,8 @@ final class Forwarder {
         this.timeoutMillis = timeoutMillis;
     }
 
-    /// The future fails only on a bug.
+    /// Forwards a query, or shares the outcome of an identical query that is in flight or was
+    /// recently slow. The future completes exceptionally only on a bug.
     CompletableFuture<Outcome> forward(Query query, Query.Transport transport) {
         ByteBuf message = query.message();
         CacheKey question =

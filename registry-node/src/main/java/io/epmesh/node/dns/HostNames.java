@@ -14,7 +14,9 @@ import java.util.stream.Stream;
 
 /// What the mesh knows about host names and their addresses. Used on the thread `dns`.
 record HostNames(NameIndex index) {
-    /// @param name in lower case
+    /// Finds how to reach a host; empty if the mesh does not know it.
+    ///
+    /// @param name the host name, in lower case
     Optional<HostRoute> route(String name) {
         return DomainNames.isHostName(name)
                 ? HostLocator.route(index.peers(name), nodes(name), index.table())
@@ -43,7 +45,9 @@ record HostNames(NameIndex index) {
                 .orElse(true);
     }
 
-    /// The index has only winners, and registrations may hide mappings there.
+    /// Returns the nodes with this host part. The index holds only the highest-priority entry of
+    /// each node name, so a live registration may hide a manually added mapping. If the host has
+    /// registrations and is not a peer's, the full table is read instead.
     private HostNodes nodes(String name) {
         HostNodes winners = HostNodes.of(index.onHost(name).stream());
         return isOfPeer(name) || winners.registered().isEmpty()

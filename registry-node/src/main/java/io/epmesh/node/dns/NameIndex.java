@@ -19,10 +19,12 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// Indexes the winning entries and the peers of a name table by name, host and address. Names are
-/// in lower case. Owned by the thread `dns`.
+/// Indexes the nodes and peers of a name table by name, host and address. If a node has several
+/// entries, only the one that lookups return (the winner) is indexed. Names are in lower case.
+/// Owned by the thread `dns`.
 ///
-/// The index is updated when a query arrives, so a peer that gets no queries keeps none.
+/// The index is built and updated only when a query arrives, so it costs nothing on a peer that
+/// gets no queries.
 final class NameIndex {
     private final Groups byName = new Groups(entry -> DomainNames.lower(entry.node().name()));
     private final Groups byHost = new Groups(entry -> DomainNames.lower(entry.node().host()));
@@ -40,7 +42,7 @@ final class NameIndex {
         indexPeers();
     }
 
-    @SuppressWarnings("ReferenceEquality") // unchanged parts are shared, and equals would walk them
+    @SuppressWarnings("ReferenceEquality") // unchanged maps are reused, and equals is slow
     void follow(NameHistory newest) {
         if (newest == indexed) {
             return;
@@ -71,7 +73,7 @@ final class NameIndex {
         return byAddress.get(address.getHostAddress());
     }
 
-    /// The peers with a host name or an address literal.
+    /// Returns the peers that have `host` as a host name or an advertised address.
     List<PeerId> peers(String host) {
         return peers.getOrDefault(host, List.of());
     }
@@ -86,7 +88,7 @@ final class NameIndex {
         add(name);
     }
 
-    /// Nodes with port 0 take no connections.
+    /// Indexes a node, unless its port is 0, which means that it accepts no connections.
     private void add(FullName name) {
         indexed.winner(name)
                 .filter(entry -> entry.port() != 0)
@@ -109,7 +111,7 @@ final class NameIndex {
                                                 .add(id)));
     }
 
-    /// Invariant: no group is empty.
+    /// Node entries grouped by a key. Invariant: no group is empty.
     private record Groups(
             Function<NodeEntry, String> key, Map<String, Map<FullName, NodeEntry>> byKey) {
         Groups(Function<NodeEntry, String> key) {

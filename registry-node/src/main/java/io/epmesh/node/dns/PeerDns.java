@@ -74,7 +74,8 @@ public final class PeerDns implements AutoCloseable {
         running = Optional.of(new Running(files, server));
     }
 
-    /// The hosts file needs no name server, so it is kept even if the port is taken.
+    /// Whether the peer lists the mesh's hosts in the hosts file for its nodes. The file works
+    /// without the name server, so it is maintained even if the DNS port could not be bound.
     private boolean listsHosts() {
         return configuration.dns().isPresent();
     }
@@ -122,7 +123,7 @@ public final class PeerDns implements AutoCloseable {
         return running.map(it -> it.files().unwritten()).orElse(List.of());
     }
 
-    /// {@return how many hosts the file has no room for}
+    /// {@return how many hosts were left out of the hosts file because of its size limit}
     public int omittedHosts() {
         return running.map(it -> it.files().selection().omitted()).orElse(0);
     }

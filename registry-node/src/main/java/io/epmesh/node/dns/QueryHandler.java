@@ -107,7 +107,7 @@ final class QueryHandler extends SimpleChannelInboundHandler<Object> {
         disconnect(context);
     }
 
-    /// All UDP clients share one channel, which stays open.
+    /// Closes a TCP connection. Does nothing for UDP, where all clients share one channel.
     private static void disconnect(ChannelHandlerContext context) {
         if (context.channel().parent() != null) {
             var _ = context.close();

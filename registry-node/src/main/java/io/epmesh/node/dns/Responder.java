@@ -26,7 +26,8 @@ import java.util.stream.Stream;
 /// queries outside [MeshZone] go to the servers that the file names now, and the mesh only fills in
 /// hosts that those do not know. A refusal makes the node ask the system's servers itself.
 final class Responder {
-    /// Queries that may wait for the network at a time. Further ones are refused.
+    /// The maximum number of queries that wait for the network at the same time. Further queries
+    /// are refused.
     static final int MAX_WAITING = 128;
 
     /// How long a query for a host of the mesh waits for the system's servers: long enough to try a
@@ -46,8 +47,9 @@ final class Responder {
 
     /// The mesh's answer for a host.
     ///
-    /// @param mayBlock whether it needs the network
-    /// @param holdsInOutage whether it also counts if the system's servers fail
+    /// @param mayBlock whether computing the answer may wait for the network
+    /// @param holdsInOutage whether the answer may also be used when the system's name servers fail
+    ///   or time out
     private record MeshAnswer(Supplier<DnsAnswer> answer, boolean mayBlock, boolean holdsInOutage) {
         MeshAnswer(DnsAnswer answer) {
             this(() -> answer, false, true);
@@ -87,7 +89,7 @@ final class Responder {
         if (query.edns().filter(edns -> edns.version() != 0).isPresent()) {
             return respondNow(query, DnsAnswer.UNKNOWN_EDNS, transport);
         }
-        boolean isJoined = mesh.hasJoined(); // read first: the index must not be older
+        boolean isJoined = mesh.hasJoined(); // read first, so the index is at least as new
         index.follow(mesh.history());
         if (DomainNames.isInMeshZone(query.name())) {
             MeshZone zone = new MeshZone(index, isJoined);
@@ -134,7 +136,8 @@ final class Responder {
                     .map(host -> List.of(new DnsAnswer.Pointer(host)))
                     .map(records -> new MeshAnswer(DnsAnswer.of(query.type(), records)));
         }
-        // The file comes first, so that both agree. It also knows the peers of an earlier run.
+        // The hosts file takes precedence, so that DNS answers agree with it. The file also lists
+        // peers that were known before this peer restarted.
         List<InetAddress> listed = hosts.get().file().addresses(query.name());
         if (!listed.isEmpty()) {
             return Optional.of(new MeshAnswer(DnsAnswer.ofAddresses(query.type(), listed)));
@@ -153,7 +156,8 @@ final class Responder {
         return hosts.get().resolved().hosts().containsKey(query.name());
     }
 
-    /// The system's last answer for a host, and the address family that the hosts file adds.
+    /// Answers with the addresses that the system last returned for a host, plus any that the hosts
+    /// file adds for the other address family.
     private DnsAnswer lastKnown(Query query) {
         HostsSelection.Result now = hosts.get();
         return DnsAnswer.ofAddresses(
@@ -186,7 +190,7 @@ final class Responder {
         return switch (outcome) {
             case Forwarder.Answered(ByteBuf response) ->
                     Optional.of(DnsCodec.asResponseTo(query, response));
-            // Erlang's own answer in this case
+            // Erlang's resolver also reports NXDOMAIN when it has no name servers.
             case Forwarder.NoServers _ ->
                     Optional.of(DnsCodec.encode(query, DnsAnswer.NO_SUCH_NAME, transport));
             case Forwarder.TimedOut _ when transport == Query.Transport.UDP -> Optional.empty();

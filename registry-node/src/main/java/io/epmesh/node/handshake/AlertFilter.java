@@ -4,8 +4,9 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
 
-/// Holds back the alert with which TLS would reject a node's certificate. A node logs an alert, but
-/// not a connection that just ends. Goes between the socket and `tls`.
+/// Suppresses the TLS alert that is sent when a node's certificate is rejected. An Erlang node logs
+/// an alert, but not a connection that simply closes. In the pipeline, this handler goes between
+/// the socket and the [SslHandler].
 final class AlertFilter extends ChannelOutboundHandlerAdapter {
     private final SslHandler tls;
 
@@ -13,7 +14,8 @@ final class AlertFilter extends ChannelOutboundHandlerAdapter {
         this.tls = tls;
     }
 
-    // The alert may be written before the failure is known, but it is flushed after that.
+    // Filters flushes, not writes: SslHandler may write the alert before it fails the handshake
+    // future, but flushes it only afterwards.
     @Override
     public void flush(ChannelHandlerContext context) {
         if (tls.handshakeFuture().cause() == null) {

@@ -9,7 +9,8 @@ import java.util.HexFormat;
 ///
 /// The bytes are fixed, since no handshake follows. So a peer without a key need not load TLS.
 public final class ClientHello {
-    /// What a node without TLS waits for: two bytes, and the length that they spell.
+    /// The size of the padded record. A node without TLS reads the first two bytes, 0x1603, as a
+    /// length prefix, and waits for that many more bytes.
     public static final int BYTES = 2 + 0x1603;
 
     private static final String HEAD =
@@ -68,8 +69,8 @@ public final class ClientHello {
         return out.putShort((short) (out.remaining() - Short.BYTES));
     }
 
-    /// Whether a node that begins its answer with this byte speaks TLS. In clear text the byte
-    /// would start a length that no message of the handshake has.
+    /// Whether the first byte of a node's answer shows that it speaks TLS. In clear text, these
+    /// values would begin a length prefix that is too large for any distribution handshake message.
     public static boolean isAnswer(int firstByte) {
         return firstByte == ALERT || firstByte == HANDSHAKE;
     }

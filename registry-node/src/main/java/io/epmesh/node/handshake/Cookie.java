@@ -36,7 +36,8 @@ public final class Cookie {
         try (InputStream in = Files.newInputStream(file)) {
             bytes = in.readNBytes(MAX_FILE_BYTES);
         } catch (NoSuchFileException e) {
-            // The name is left out: a user who has typed the cookie itself gets here.
+            // The message omits the file name, because the user may have passed the cookie itself
+            // instead of a path.
             throw new IOException("no such file (expected: a file that has the cookie)", e);
         } catch (AccessDeniedException e) {
             throw new IOException(
@@ -53,8 +54,8 @@ public final class Cookie {
         return new Cookie(content.group(1), false);
     }
 
-    /// {@return the same cookie, whose digest is never sent in clear text} A digest lets its
-    /// receiver search for the cookie offline.
+    /// {@return a copy of this cookie that may be checked only over TLS} Anyone who sees a digest
+    /// can try to brute-force the cookie offline.
     public Cookie onlyOverTls() {
         return new Cookie(secret, true);
     }
@@ -63,7 +64,8 @@ public final class Cookie {
         return needsTls;
     }
 
-    /// The answer to a challenge, which is unsigned.
+    /// Computes the handshake's MD5 digest of the cookie and a challenge. The challenge is treated
+    /// as an unsigned number.
     byte[] digest(int challenge) {
         try {
             return MessageDigest.getInstance("MD5")

@@ -14,11 +14,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// The whole handshake on one connection, which it closes afterwards. Owned by the event loop.
-/// Receives whole messages without their length.
+/// Checks a cookie by running the complete Erlang distribution handshake on one connection, and
+/// then closes the connection. Owned by the event loop. Receives whole messages without their
+/// length prefix.
 final class CookieHandler extends SimpleChannelInboundHandler<ByteBuf> {
-    /// After its last message a node asks the socket for its address. With TLS, OTP 25 and older
-    /// log a crash if the caller has left by then.
+    /// How long a TLS connection stays open after the handshake. After its last message the node
+    /// reads the socket's remote address, and OTP 25 and older log a crash if the TLS connection is
+    /// closed by then.
     private static final int LINGER_MILLIS = 200;
 
     private enum Expecting {
@@ -36,8 +38,9 @@ final class CookieHandler extends SimpleChannelInboundHandler<ByteBuf> {
     private Expecting expecting = Expecting.STATUS;
     private CookieResult result = CookieResult.UNKNOWN;
 
-    /// @param node no other node gets a digest of the cookie
-    /// @param end is completed when [#result] is final; also by others, at the deadline
+    /// @param node the expected node; the cookie's digest is not sent to a node with another name
+    /// @param end completed by this handler when [#result] is final, or by the caller at the
+    ///   deadline
     CookieHandler(
             String ownName,
             HandshakeResult.Identified node,

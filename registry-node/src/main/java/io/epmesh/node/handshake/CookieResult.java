@@ -1,16 +1,17 @@
 package io.epmesh.node.handshake;
 
-/// Whether a node has a cookie.
+/// The result of checking whether an Erlang node uses a given cookie.
 public enum CookieResult {
-    /// It accepted the cookie, and proved that it has the same.
+    /// The node accepted the cookie, and proved that it has the same cookie.
     ACCEPTED,
 
-    /// It disconnected after the cookie's digest, or answered with a wrong one.
+    /// The node disconnected after it received the cookie's digest, or answered with a wrong
+    /// digest.
     REJECTED,
 
-    /// It uses clear text, and the cookie is [Cookie#onlyOverTls]. Nothing was sent.
+    /// Nothing was sent, because the node uses clear text and the cookie is [Cookie#onlyOverTls].
     WITHHELD,
 
-    /// The handshake did not get that far, or the node did not answer in time.
+    /// The handshake ended before the cookie was checked, or the node did not answer in time.
     UNKNOWN
 }

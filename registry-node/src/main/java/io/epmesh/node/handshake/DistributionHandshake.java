@@ -55,16 +55,19 @@ import java.util.function.Supplier;
 ///
 /// One thread per instance, `handshake`, owns all connections. Thread-safe.
 public final class DistributionHandshake implements AutoCloseable {
-    /// The time from the first packet to the challenge. A node on the same host needs less than a
-    /// millisecond.
+    /// The default time limit from connecting until the node's challenge arrives. A node on the
+    /// same host needs less than a millisecond.
     public static final Duration DEFAULT_DEADLINE = Duration.ofSeconds(2);
 
-    /// The kernel accepts a connection even for a busy node, so a longer deadline need not be spent
-    /// on a port that a firewall hides. Only this limit ends an attempt to connect. The deadline
-    /// may pass while this process stalls, and an open port must not count as refused then.
+    /// The TCP connect timeout. It can be short, because the kernel accepts connections even for a
+    /// busy node; waiting longer would only waste time on firewalled ports.
+    ///
+    /// The handshake's deadline does not abort a pending connect. The deadline may pass while this
+    /// process is stalled, and an open port must not be reported as refused then.
     private static final int CONNECT_MILLIS = 2_000;
 
-    /// Far more than the handshakes that ever run with one node at the same time.
+    /// How many node names an instance cycles through. This is far more than the number of
+    /// concurrent handshakes with any one node.
     static final int NAME_POOL_SIZE = 1_024;
 
     private final IoThread group =
@@ -90,7 +93,7 @@ public final class DistributionHandshake implements AutoCloseable {
         this(deadline, tls, NioSocketChannel::new, DistributionHandshake::sleep);
     }
 
-    /// @param sleep completes after that time
+    /// @param sleep returns a future that completes after the given duration; tests replace it
     DistributionHandshake(
             Duration deadline,
             Supplier<Optional<SslContext>> tls,
@@ -121,8 +124,9 @@ public final class DistributionHandshake implements AutoCloseable {
         return ask(address, highestVersion, Duration.ZERO);
     }
 
-    /// The same, but waits longer once `send_name` has been sent. A node with an allow list logs
-    /// that message, so a caller that misses the refusal and asks again makes it log twice.
+    /// Like [#ask(InetSocketAddress,int)], but waits longer once `send_name` has been sent. A node
+    /// with an allow list logs that message, so a caller that gives up before the refusal and
+    /// retries would make the node log twice.
     ///
     /// @param grace how long to wait for the answer after the deadline
     public CompletionStage<HandshakeResult> ask(
@@ -143,7 +147,9 @@ public final class DistributionHandshake implements AutoCloseable {
                 });
     }
 
-    /// With a certificate they ask for the name; without one they only provoke the first byte.
+    /// Returns the handlers for the TLS attempt. With a client certificate, they run the handshake
+    /// and read the node's name. Without a certificate, they only send a [ClientHello] to detect
+    /// whether the node speaks TLS.
     private ChannelHandler[] tlsHandlers(
             FirstByte answer,
             int highestVersion,
@@ -194,7 +200,8 @@ public final class DistributionHandshake implements AutoCloseable {
         }
         CompletableFuture<?> end = begin(address);
         CompletableFuture<HandshakeResult> done = new CompletableFuture<>();
-        // A made-up name tests the node's default cookie, not one set for a certain caller.
+        // Connecting under a random name tests the node's default cookie, rather than a cookie that
+        // is set for a specific remote node.
         CookieHandler handler = new CookieHandler(nextName(), node, cookie, done);
         ChannelHandler[] handlers =
                 node.usesTls()
@@ -231,14 +238,14 @@ public final class DistributionHandshake implements AutoCloseable {
                 });
     }
 
-    /// Like [#reach], but waits until the other side has closed too. A running node does that at
-    /// once, and a paused one lets the deadline pass.
+    /// Like [#reach], but waits until the node closes its side too. A running node does so at once;
+    /// for a suspended node, the stage completes only at the deadline.
     public CompletionStage<HandshakeResult> knock(InetSocketAddress address) {
         CompletableFuture<HandshakeResult> result = new CompletableFuture<>();
         return connect(address, begin(address), result, new KnockHandler(result));
     }
 
-    /// {@return the time that a silent node takes at least}
+    /// {@return how long a handshake waits for a node that does not answer}
     public Duration deadline() {
         return deadline;
     }

@@ -27,7 +27,7 @@ final class HandshakeCodec {
     /// Size of the length field before each message, in bytes.
     static final int LENGTH_BYTES = 2;
 
-    /// The same over TLS.
+    /// Size of the length field when the handshake runs over TLS, in bytes.
     static final int TLS_LENGTH_BYTES = 4;
 
     /// The longest message that is read, in bytes: a challenge with the longest name, doubled for
@@ -48,7 +48,8 @@ final class HandshakeCodec {
     private static final long MANDATORY_25 =
             0x4 | 0x10 | 0x80 | 0x100 | 0x200 | 0x400 | 0x800 | 0x10000 | 0x20000 | 0x40000
                     | 0x1000000;
-    // Stands for all of them since OTP 25. Later releases require it.
+    // A single flag, introduced in OTP 25, that implies all of MANDATORY_25. Later releases require
+    // it.
     private static final long MANDATORY_25_DIGEST = 0x4000000;
     // Flags that OTP 26 also requires: UNLINK_ID and V4_NC.
     private static final long MANDATORY_26 = 0x2000000 | 0x4L << 32;
@@ -96,7 +97,7 @@ final class HandshakeCodec {
                 : "";
     }
 
-    /// The challenge in `message`, if it is one.
+    /// Parses `send_challenge`; empty if `message` is malformed or of another type.
     static Optional<Challenge> readChallenge(ByteBuf message) {
         if (!message.isReadable()) {
             return Optional.empty();

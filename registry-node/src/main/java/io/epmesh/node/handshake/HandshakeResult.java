@@ -34,13 +34,16 @@ public sealed interface HandshakeResult {
         }
     }
 
-    /// The node uses TLS and did not give its name: we have no certificate, it has another
-    /// authority, or its allow list excludes this host. We only know that it accepts connections.
+    /// The node uses TLS and did not give its name: this peer has no certificate, the node uses
+    /// another certificate authority, or its allow list excludes this host. All that is known is
+    /// that the node accepts connections.
     record Encrypted() implements HandshakeResult {}
 
-    /// The node has an allow list, usually from `net_kernel:allow/1`.
+    /// The node rejected the handshake because of its allow list, usually set with
+    /// `net_kernel:allow/1`.
     ///
-    /// @param usesTls whether it said so over TLS, after it had accepted this host's certificate
+    /// @param usesTls whether the rejection came over TLS, after the node had accepted this host's
+    ///   certificate
     record NotAllowed(boolean usesTls) implements HandshakeResult {}
 
     /// Something accepted the connection but sent no plain challenge before the deadline: a

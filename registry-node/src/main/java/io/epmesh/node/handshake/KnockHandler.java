@@ -7,8 +7,8 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.DuplexChannel;
 import java.util.concurrent.CompletableFuture;
 
-/// Closes its side of a connection without a byte, and waits for the other side to close. Owned by
-/// the event loop.
+/// Half-closes a new connection without sending anything, and waits for the remote side to close.
+/// Owned by the event loop.
 final class KnockHandler extends ChannelInboundHandlerAdapter {
     private final CompletableFuture<HandshakeResult> result;
 
@@ -28,7 +28,7 @@ final class KnockHandler extends ChannelInboundHandlerAdapter {
         result.complete(new HandshakeResult.Accepts());
     }
 
-    /// A reset is the other side's way to close.
+    /// Treats an error, usually a connection reset, as a close by the remote side.
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         ChannelFuture _ = context.close();

@@ -19,7 +19,8 @@ import java.util.stream.Stream;
 /// The owner works in rounds. In each it requests the results that it needs, most urgent first, and
 /// all other checks are dropped. A result stays in use while its check is repeated.
 final class BackgroundChecks {
-    /// If a name server is down, a hundred hosts then take only a few resolver timeouts.
+    /// The maximum number of concurrent checks. It is high enough that checking a hundred hosts
+    /// takes only a few resolver timeouts when a name server is down.
     static final int MAX_RUNNING = 64;
 
     /// A query to the system or the network. Equal checks share one result.
@@ -28,8 +29,11 @@ final class BackgroundChecks {
         Result run();
     }
 
-    /// @param hasFailed all failed checks are repeated as soon as one of them gets an answer
-    /// @param addresses what a lookup has found
+    /// The outcome of a check.
+    ///
+    /// @param hasFailed whether the check got no answer. All failed checks are repeated as soon as
+    ///   one of them gets an answer
+    /// @param addresses the addresses that a name lookup found
     record Result(boolean isYes, boolean hasFailed, List<InetAddress> addresses) {
         static final Result YES = new Result(true, false, List.of());
         static final Result NO = new Result(false, false, List.of());
@@ -39,7 +43,8 @@ final class BackgroundChecks {
             return answer ? YES : NO;
         }
 
-        /// Sorts the addresses, so that a server that rotates them changes nothing.
+        /// The result of a name lookup. The addresses are sorted, so that round-robin DNS does not
+        /// look like a change.
         static Result of(List<InetAddress> found) {
             Comparator<InetAddress> order = Comparator.comparing(InetAddress::getHostAddress);
             return new Result(!found.isEmpty(), false, found.stream().sorted(order).toList());
@@ -59,7 +64,7 @@ final class BackgroundChecks {
     private final Executor owner;
     private final Runnable changed;
 
-    /// In the order in which they were last started.
+    /// All current checks, the least recently started first.
     private final SequencedMap<Check, State> checks = new LinkedHashMap<>();
 
     /// Checks without a result. They start before any check is repeated.
@@ -81,7 +86,8 @@ final class BackgroundChecks {
         checks.values().forEach(state -> state.isWanted = false);
     }
 
-    /// Empty until the check has ended for the first time.
+    /// Returns the cached result of a check, and keeps the check for this round. If there is no
+    /// result yet, queues the check and returns empty.
     Optional<Result> result(Check check) {
         State state = checks.computeIfAbsent(check, _ -> new State());
         if (!state.isWanted && state.result.isEmpty()) {
@@ -152,7 +158,7 @@ final class BackgroundChecks {
         running--;
         state.isRunning = false;
         state.result = Optional.of(result);
-        if (state.isOutdated) { // the system's settings changed while it ran
+        if (state.isOutdated) { // a repeat was requested while the check ran
             outdated.add(check);
         }
         if (before.equals(FAILED) && !result.hasFailed() && outdated.isEmpty()) {

@@ -36,7 +36,7 @@ public record HostsFile(SequencedMap<String, Host> hosts) {
     /// @param name in the letter case that its nodes use
     public record Host(String name, List<InetAddress> addresses) {}
 
-    /// Lines that are not valid are left out.
+    /// Parses a hosts file that epmesh wrote, and skips invalid lines.
     public static HostsFile parse(String text) {
         SequencedMap<String, Host> hosts = new LinkedHashMap<>();
         for (HostsLine line : HostsLine.parse(text)) {
@@ -55,19 +55,20 @@ public record HostsFile(SequencedMap<String, Host> hosts) {
                 .add(address);
     }
 
-    /// The addresses of a name in lower case; none if the file lacks it.
+    /// Returns the addresses of `name`, which must be in lower case; empty if the file does not
+    /// list it.
     public List<InetAddress> addresses(String name) {
         Host host = hosts.get(name);
         return host == null ? List.of() : host.addresses();
     }
 
-    /// The text depends on the order of the hosts only as far as Erlang's answers do, so that a
-    /// restart of the peer does not change it.
+    /// Renders the file. Lines are sorted by name except where their order affects Erlang's
+    /// answers, so that the text stays the same when the peer restarts.
     String text() {
         return text(HEADER);
     }
 
-    /// @param header a line of comment
+    /// @param header the comment line at the top of the file
     String text(String header) {
         Set<InetAddress> named = new HashSet<>();
         List<Host> first = new ArrayList<>();
@@ -86,8 +87,10 @@ public record HostsFile(SequencedMap<String, Host> hosts) {
         return text.toString();
     }
 
-    /// For each address, how many addresses of its family a host prefers to it. Erlang orders the
-    /// addresses of a name by their first lines, even if those lines belong to other names.
+    /// Ranks each address by its position among a host's addresses of the same family, taking the
+    /// highest position over all hosts. Lines are sorted by this rank, because Erlang orders the
+    /// addresses of a name by where each address first appears in the file, even on another name's
+    /// line.
     private Map<InetAddress, Long> ranks() {
         Map<InetAddress, Long> ranks = new HashMap<>();
         for (Host host : hosts.values()) {

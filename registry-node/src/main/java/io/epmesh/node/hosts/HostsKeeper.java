@@ -43,8 +43,8 @@ final class HostsKeeper {
             return new State(HostsSelection.Result.restored(file, resolved), Map.of(), Map.of());
         }
 
-        /// Whether the file may still change for a host, or for the host of any peer or registered
-        /// node.
+        /// Whether the hosts file may still change for `host`. If `host` is empty, checks the hosts
+        /// of all peers and registered nodes.
         boolean isPending(Optional<String> host, NameTable table) {
             if (host.isEmpty()) {
                 return selection.arePeersPending() || !peers.equals(table.descriptions());
@@ -56,10 +56,10 @@ final class HostsKeeper {
         }
     }
 
-    /// The peers that the name table may lack.
+    /// The peers that may be missing from the name table.
     ///
-    /// @param hasJoined until this peer has joined, any host may be missing
-    /// @param peers those that an earlier run knew
+    /// @param hasJoined whether this peer has joined the mesh; until then, any host may be missing
+    /// @param peers the missing peers that were known before this peer restarted
     private record Absent(boolean hasJoined, List<PeerDescription> peers) {
         Set<String> names() {
             return peers.stream()
@@ -118,7 +118,7 @@ final class HostsKeeper {
         return state;
     }
 
-    /// Starts from the files of the last run.
+    /// Initialises the state from the files that were saved before the peer restarted.
     void restore(HostsFile file, HostsFile resolved) {
         state = State.of(file, resolved);
     }
@@ -137,7 +137,8 @@ final class HostsKeeper {
         update();
     }
 
-    /// Repeats one or two checks, however large the mesh is.
+    /// Runs the periodic update. It repeats at most two checks, so the DNS load does not grow with
+    /// the mesh.
     void tick() {
         checks.repeatOldest();
         update();
@@ -152,10 +153,10 @@ final class HostsKeeper {
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // unchanged parts are shared, and equals would walk them
+    @SuppressWarnings("ReferenceEquality") // unchanged maps are reused, and equals is slow
     private void update() {
         Absent absentNow = new Absent(mesh.hasJoined(), mesh.absentPeers());
-        NameHistory newest = mesh.history(); // read last: it must not predate the join
+        NameHistory newest = mesh.history(); // read last, so it is as new as hasJoined
         boolean hasChanged =
                 nodes.follow(newest)
                         || newest.table().descriptions() != state.peers()
@@ -170,7 +171,8 @@ final class HostsKeeper {
         }
     }
 
-    /// Visits all hosts, so it is the costly part of an update.
+    /// Recomputes and writes the hosts file. This visits all hosts, so it is the costly part of an
+    /// update.
     private void select(NameTable table) {
         HostsSelection.Input input =
                 new HostsSelection.Input(

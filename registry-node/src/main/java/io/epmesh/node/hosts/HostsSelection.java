@@ -41,11 +41,13 @@ import java.util.function.Predicate;
 /// Single use. It does no I/O: checks run in the background, and an empty `Optional<Boolean>` is
 /// one that has no answer yet.
 public final class HostsSelection {
-    /// Each node loads the whole file.
+    /// Limits the size of the hosts file, because each node loads all of it into memory.
     static final int MAX_HOSTS = 10_000;
 
-    /// A line cannot give an address a name without also resolving that name. So a host that the
-    /// system resolves gets its reverse name in this domain; RabbitMQ takes only the first label.
+    /// The domain of names that exist only for reverse lookups. A line in a hosts file always
+    /// defines the forward lookup too, so listing a host's real name would override the system's
+    /// answer. Such a host is listed in this domain instead. That is enough for RabbitMQ, which
+    /// uses only the first label of a reverse name.
     static final String REVERSE_NAMES = ".hosts." + DomainNames.MESH_ZONE;
 
     private static final Comparator<NodeEntry> BY_AGE =
@@ -65,19 +67,19 @@ public final class HostsSelection {
             Set<String> excluded,
             ResolvConf conf) {}
 
-    /// All names are in lower case.
+    /// The selected hosts file, and the state of its checks. All names are in lower case.
     ///
     /// @param resolved the hosts that the system resolves, with the addresses of its last answer
-    /// @param pending names whose checks have not ended
-    /// @param arePeersPending whether one of these belongs to a peer or a registered node
-    /// @param omitted how many hosts had no room
+    /// @param pending the names whose checks have not finished
+    /// @param arePeersPending whether a pending name belongs to a peer or a registered node
+    /// @param omitted how many hosts were left out because of the file's size limits
     public record Result(
             HostsFile file,
             HostsFile resolved,
             Set<String> pending,
             boolean arePeersPending,
             int omitted) {
-        /// The files of an earlier run, before this one has selected anything.
+        /// The initial result after a restart, made from the saved files.
         public static Result restored(HostsFile file, HostsFile resolved) {
             return new Result(file, resolved, Set.of(), true, 0);
         }
@@ -125,7 +127,7 @@ public final class HostsSelection {
         mesh.nodes().values().stream()
                 .filter(nodes -> !nodes.mapped().isEmpty())
                 .map(nodes -> nodes.mapped().stream().max(BY_AGE).orElseThrow())
-                .sorted(BY_AGE.reversed()) // so that add-node works when the file is full
+                .sorted(BY_AGE.reversed()) // newest first, so a full file omits old mappings
                 .forEach(newest -> add(newest.node().host()));
         reverseNames.putAll(listed);
         HostsFile resolved = system.resolved(it -> !seen.contains(it.name()));
@@ -148,8 +150,9 @@ public final class HostsSelection {
         groups.computeIfAbsent(key, _ -> new ArrayList<>()).add(value);
     }
 
-    /// Each line changes the reverse name of its address. So if the system resolves a host, its
-    /// other names are listed only when nodes use them.
+    /// Adds the names of a peer's host. Any added line changes the reverse lookup of its address.
+    /// So if the system resolves the host's main name, its other names are listed only when nodes
+    /// use them.
     private void addPeer(PeerId id, PeerDescription peer) {
         List<String> used =
                 hostPartsByOwner.getOrDefault(id, List.of()).stream()
@@ -191,7 +194,8 @@ public final class HostsSelection {
                 && all.contains(address);
     }
 
-    /// Gives an address the name of its host, unless the file or the system does that already.
+    /// Adds a line for the reverse lookup of an address, unless the file or the system already
+    /// provides a name for it.
     private void addReverseName(InetAddress address, String host, boolean isSelf) {
         String name = DomainNames.firstLabel(host) + REVERSE_NAMES;
         String key = DomainNames.lower(name);
@@ -259,9 +263,12 @@ public final class HostsSelection {
         }
     }
 
-    /// Whether the mesh may have a name for which the system has no address; empty while that is
-    /// being checked. Any user can start a node with any host part, so such a claim does not get a
-    /// name that an outage of DNS may hide.
+    /// Whether the file may list a name for which the system returned no address; empty while that
+    /// is being checked.
+    ///
+    /// Any user can start a node with any host part. So if the lookup failed and only node names
+    /// use the name, it is listed only if it cannot exist in DNS. Otherwise a node could hijack a
+    /// real host name during a DNS outage.
     private Optional<Boolean> isFree(String key, HostRoute route) {
         if (system.isPending(key)) {
             return Optional.empty();
@@ -271,8 +278,9 @@ public final class HostsSelection {
                 : Optional.of(true);
     }
 
-    /// Lists a host that the system resolves, where a node would get no other answer from it: in an
-    /// address family that the system lacks, and during an outage at the system's own addresses.
+    /// Adds lines for a host that the system resolves, without contradicting the system. An address
+    /// from the mesh is listed in two cases: the system has no address of that family, or DNS is
+    /// down and the system returned the same address earlier.
     private void addBesides(List<InetAddress> known, String name, HostRoute route) {
         String key = DomainNames.lower(name);
         List<InetAddress> ofMesh =
@@ -303,8 +311,9 @@ public final class HostsSelection {
         return isOfPeer(key) || shared.hasRoom(key, addresses);
     }
 
-    /// An address that no other name has, for a host whose own address has more names than
-    /// [SharedAddresses] allows. Nodes then connect through this peer, which they can only by IPv4.
+    /// Returns a unique loopback alias for a host whose real address has more names than
+    /// [SharedAddresses] allows. Nodes then connect through this peer. Aliases work only over IPv4,
+    /// so an IPv6-only host is omitted.
     private List<InetAddress> alias(String name, List<InetAddress> crowded) {
         if (crowded.stream().anyMatch(Inet4Address.class::isInstance)) {
             return List.of(mapped.alias(name));

@@ -44,7 +44,7 @@ public final class Inetrc {
             Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*+\"|%[^\\n]*+");
     private static final Pattern TERM = Pattern.compile("(?s)\\{.*}|'?clear_\\w+'?");
 
-    /// How the settings of Erlang's resolver begin.
+    /// Matches the start of any known inetrc setting.
     private static final Pattern SETTING =
             Pattern.compile(
                     "'?clear_|\\{\\s*+'?(file|resolv_conf|hosts_file|registry|host"
@@ -72,9 +72,9 @@ public final class Inetrc {
         this.system = system;
     }
 
-    /// {@return an application's own settings, followed by these}
+    /// {@return the text of an inetrc: the application's settings, followed by those of epmesh}
     ///
-    /// @param own see [#ownPart]; may be empty
+    /// @param own the application's settings, see [#ownPart]; may be empty
     public String after(String own) {
         StringBuilder text = new StringBuilder(own);
         text.append(own.isEmpty() || own.endsWith("\n") ? "" : "\n").append(MARK);
@@ -127,13 +127,14 @@ public final class Inetrc {
                 && !(file.equals("/etc/hosts") && methods.contains("native"));
     }
 
-    /// The hosts file that a peer's inetrc names, if a node would not find it, because it sees the
-    /// data directory at another path. Erlang takes only an absolute path, and treats a missing
-    /// file as empty.
+    /// Detects that a node cannot find the hosts file named in the peer's inetrc, because the node
+    /// sees the data directory at another path, as in a container. Erlang accepts only an absolute
+    /// path, and silently treats a missing file as empty.
     ///
     /// @param root the root directory of the node
-    /// @param inetrc as the node sees it, absolute
-    /// @return empty also if the inetrc cannot be read, or is not in a data directory
+    /// @param inetrc the absolute path of the inetrc, as the node sees it
+    /// @return the missing path; empty if the file exists, or if the inetrc is unreadable or not in
+    ///   a data directory
     public static Optional<String> missedHostsFile(Path root, Path inetrc) {
         Path file = Path.of(root + "/" + inetrc);
         if (!Files.isRegularFile(file) || !Files.exists(file.resolveSibling(HOSTS_FILE_NAME))) {
@@ -152,7 +153,8 @@ public final class Inetrc {
     private String servers(InetSocketAddress peer) {
         StringBuilder text = new StringBuilder("{resolv_conf, \"\"}.\n");
         text.append(server("nameserver", peer));
-        // If these fail, both the peer and the node ask them, which takes twice as long.
+        // The system's servers are the fallback for when the peer is down. The cost is that when
+        // they fail, both the peer and the node query them, which takes twice as long.
         system.conf().servers().stream()
                 .filter(it -> !it.equals(peer))
                 .forEach(it -> text.append(server("nameserver", it)));

@@ -16,16 +16,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// Decides where the name of a host without a peer leads: to the host if an epmd there knows its
-/// mapped nodes, otherwise to an alias, and so through the relay. Thread-safe.
+/// Resolves the name of a host that runs no peer, and is known only from manually added node
+/// mappings. If an epmd on that host knows the mapped nodes, the name resolves to the host's
+/// address. Otherwise it resolves to a loopback alias, so that connections go through this peer's
+/// relay. Thread-safe.
 public final class MappedHosts {
-    /// Erlang's resolver gives a server 666 ms before it asks the next one.
+    /// The timeout for querying a host's epmd. It is below the 666 ms that Erlang's resolver waits
+    /// for this peer's DNS answer.
     private static final Duration EPMD_TIMEOUT = Duration.ofMillis(500);
 
     private final HostAliases aliases;
     private final int epmdPort;
 
-    /// Entries live long enough to serve a client's retry.
+    /// Caches the results of [#hasEpmd] long enough to serve a DNS client's retry.
     private final Cache<HostRoute.Mapped, Boolean> direct =
             Caffeine.newBuilder()
                     .executor(Runnable::run)
@@ -39,7 +42,8 @@ public final class MappedHosts {
         this.epmdPort = epmdPort;
     }
 
-    /// Blocks while it asks the host.
+    /// Returns the address that the host's name resolves to. May block while it queries the host's
+    /// epmd.
     public InetAddress address(HostRoute.Mapped host) {
         return address(host, direct.get(host, this::hasEpmd));
     }
@@ -59,8 +63,8 @@ public final class MappedHosts {
         return aliases.of(host);
     }
 
-    /// Whether an epmd at the mapped address knows all of the host's nodes. Blocks. False from
-    /// [HostNodes#SAMPLE] mapped nodes on, so such a host always gets an alias.
+    /// Whether an epmd at the mapped address knows all of the host's nodes. Blocks. Always false
+    /// for a host with [HostNodes#SAMPLE] or more mapped nodes, which therefore gets an alias.
     boolean hasEpmd(HostRoute.Mapped host) {
         List<NodeEntry> nodes = host.nodes();
         Optional<InetAddress> address = Addresses.parseRemote(nodes.getFirst().address());

@@ -14,13 +14,13 @@ import java.util.Set;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
-/// The nodes of each host part in the mesh. It follows the history, so an update costs only as much
-/// as has changed. Owned by the thread `resolver-files`.
+/// The mesh's nodes, grouped by the host part of their names. Updated incrementally from the
+/// [NameHistory]. Owned by the thread `resolver-files`.
 final class NodesByHost {
     private Optional<NameHistory> followed = Optional.empty();
     private PMap<String, HostNodes> nodes = HashTreePMap.empty();
 
-    /// Immutable; no value is empty.
+    /// Returns an immutable snapshot. Hosts without nodes are not in it.
     Map<String, HostNodes> current() {
         return nodes;
     }
@@ -46,8 +46,10 @@ final class NodesByHost {
         return hasChanged;
     }
 
-    /// The history has only changes of winners, so it lacks a mapping that a registration hides.
-    @SuppressWarnings("ReferenceEquality") // unchanged parts are shared, and equals would walk them
+    /// Finds the hosts with registered nodes whose mappings have changed. The history records only
+    /// changes of the entry that a lookup returns, so it misses a mapping that is hidden by a
+    /// registration of the same name.
+    @SuppressWarnings("ReferenceEquality") // unchanged maps are reused, and equals is slow
     private List<String> withOtherMappings(NameTable before, NameTable table) {
         if (before.snapshot().mappings() == table.snapshot().mappings()
                 && before.peerHosts() == table.peerHosts()) {

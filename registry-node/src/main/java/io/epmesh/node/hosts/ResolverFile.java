@@ -25,9 +25,9 @@ public record ResolverFile(Path path) {
     private static final Set<PosixFilePermission> PUBLIC =
             PosixFilePermissions.fromString("rw-r--r--");
 
-    /// {@return its text}
+    /// {@return the text of the file}
     ///
-    /// @throws IOException also if it is larger than 8 MiB
+    /// @throws IOException if the file cannot be read, or is larger than 8 MiB
     public String read() throws IOException {
         try (InputStream in = Files.newInputStream(path)) {
             byte[] bytes = in.readNBytes(MAX_BYTES + 1);
@@ -38,7 +38,7 @@ public record ResolverFile(Path path) {
         }
     }
 
-    /// {@return whether this user can read it, and it has this text}
+    /// {@return whether the file is readable and contains exactly `text`}
     public boolean has(String text) throws IOException {
         return Files.isReadable(path) && Files.size(path) == text.length() && read().equals(text);
     }
@@ -62,14 +62,15 @@ public record ResolverFile(Path path) {
             }
             Files.writeString(
                     draft, text, StandardCharsets.ISO_8859_1, CREATE, TRUNCATE_EXISTING, DSYNC);
-            // A copy that may not set the owner, as under systemd, skips the mode too.
+            // Set the mode explicitly: Files.copy skips it if it is not allowed to set the owner,
+            // as under systemd.
             Files.setPosixFilePermissions(
                     draft, model.isPresent() ? Files.getPosixFilePermissions(model.get()) : PUBLIC);
             atomic.commit();
         }
     }
 
-    /// Whether it exists with the size of this text, and the nodes of all users can read it.
+    /// Whether the file exists, is as long as `text`, and is world-readable.
     boolean isPublished(String text) {
         try {
             return Files.size(path) == text.length()
@@ -84,7 +85,8 @@ public record ResolverFile(Path path) {
         if (Files.isReadable(path) && Files.isWritable(path)) {
             write(text);
         }
-        // Only root could copy a closed file, or change the mode of another user's.
+        // Create a new file with default permissions. Only root could copy an unreadable file, or
+        // change the mode of another user's file.
         if (!isPublished(text) || (!Files.isWritable(path) && !has(text))) {
             replace(text, Optional.empty());
         }

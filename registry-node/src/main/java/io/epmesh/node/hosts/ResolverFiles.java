@@ -44,7 +44,7 @@ public final class ResolverFiles implements AutoCloseable {
     /// What each file should hold.
     private final Map<Kind, Wanted> wanted = new EnumMap<>(Kind.class);
 
-    /// The writes to repeat. Any thread may read it.
+    /// The files whose last write failed and must be retried. Any thread may read this map.
     private final Map<Kind, UnwrittenFile> failed = new ConcurrentSkipListMap<>();
 
     private List<Object> systemVersion = List.of();
@@ -65,9 +65,11 @@ public final class ResolverFiles implements AutoCloseable {
         hostsFile = new ResolverFile(directory.resolve(Inetrc.HOSTS_FILE_NAME));
         resolvedFile = new ResolverFile(directory.resolve(Inetrc.HOSTS_FILE_NAME + ".system"));
         thread = new TaskThread("resolver-files", onBug);
-        thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy()); // after close
+        // drops tasks after close
+        thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        // The system's resolver would block the carrier of a virtual thread.
+        // Platform threads, because a native resolver call would pin the carrier of a virtual
+        // thread.
         Executor workers = Thread.ofPlatform().name("host-check").daemon()::start;
         hosts = new HostsKeeper(mesh, mapped, thread, workers, this::write);
     }
@@ -108,8 +110,8 @@ public final class ResolverFiles implements AutoCloseable {
         });
     }
 
-    /// Takes the place of [#start] and keeps the files empty, so nodes that name them resolve as
-    /// usual.
+    /// Called instead of [#start] when DNS is off. Keeps the files empty, so that nodes configured
+    /// to read them still resolve names as usual.
     public void startEmpty() {
         thread.execute(this::clear);
         repeat(this::mendAll);

@@ -11,7 +11,8 @@ import java.util.Map;
 /// With each name Erlang stores a copy of all names at the same address, at 16 bytes a character.
 /// So the memory grows with the square of their number.
 final class SharedAddresses {
-    /// 16 MB in each node: about 180 names of 30 characters at one address.
+    /// Limits the copies to 16 MB in each node. That allows about 180 names of 30 characters at one
+    /// address.
     static final long MAX_COPIED_CHARACTERS = 1_000_000;
 
     private record Names(int count, long characters) {
@@ -25,7 +26,7 @@ final class SharedAddresses {
         return names.containsKey(address);
     }
 
-    /// There is always room for the first name of an address.
+    /// Whether adding the name stays within the limit. The first name of an address always fits.
     boolean hasRoom(String name, List<InetAddress> addresses) {
         long cost = addresses.stream().mapToLong(it -> cost(name, it)).sum();
         return cost == 0 || copiedCharacters + cost <= MAX_COPIED_CHARACTERS;
@@ -37,7 +38,8 @@ final class SharedAddresses {
         names.put(address, new Names(others.count() + 1, others.characters() + name.length()));
     }
 
-    /// The new name gets a copy of the others, and each of them a copy of the new one.
+    /// How many more characters Erlang copies if the name is added: the new name stores all
+    /// existing names of the address, and each of those stores the new name.
     private long cost(String name, InetAddress address) {
         Names others = names.getOrDefault(address, Names.NONE);
         return others.characters() + (long) others.count() * name.length();

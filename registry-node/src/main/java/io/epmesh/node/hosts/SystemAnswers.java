@@ -49,10 +49,12 @@ final class SystemAnswers {
         return check(name).filter(Result::hasFailed).isPresent();
     }
 
-    /// Whether DNS lacks a name whose check [#hasFailed]; empty while that is being checked.
+    /// Whether a name whose lookup [#hasFailed] is known not to exist in DNS; empty while that is
+    /// being checked.
     ///
-    /// A failure need not be an outage: the host may have no name server, and systemd-resolved
-    /// fails for every name without a dot. DNS has such a name only in a search domain.
+    /// A failed lookup need not mean an outage: the host may have no name server, and
+    /// systemd-resolved fails for every name without a dot. Such a name can exist in DNS only under
+    /// a search domain, so each search domain is checked.
     Optional<Boolean> isOutsideDns(String name) {
         if (conf.servers().isEmpty() || name.contains(".")) {
             return Optional.of(conf.servers().isEmpty());
@@ -67,10 +69,11 @@ final class SystemAnswers {
                 : Optional.of(results.stream().allMatch(Optional.of(Result.NO)::equals));
     }
 
-    /// The hosts that the system resolves, with its addresses. A name may leave the mesh and return
-    /// during an outage, so earlier answers stay as far as there is room.
+    /// Returns the hosts that the system resolves, with their addresses. Earlier answers are kept
+    /// up to the size limit, because a host may leave the mesh and return during a DNS outage.
     ///
-    /// @param isKept which hosts of the last selection stay, although this one did not ask for them
+    /// @param isKept selects the hosts of the previous selection to keep even if they were not
+    ///   looked up this time
     HostsFile resolved(Predicate<Host> isKept) {
         before.hosts().values().stream()
                 .filter(isKept)

@@ -35,11 +35,12 @@ record SystemResolver(ResolvConf conf, String hostName, Optional<String> canonic
                 .findFirst();
     }
 
-    /// The domain that a node would give this host when it needs one; empty if the node knows it
-    /// anyway, or if it depends on how the node is started.
+    /// The DNS domain that an Erlang node would determine for this host. Empty if the host name
+    /// already includes a domain, or if the result would depend on how the node is started.
     ///
-    /// A node that looks for its domain by itself changes what the inetrc has set:
-    /// `net_kernel:start` resets the lookup methods, and newer releases add a search domain.
+    /// The inetrc states this domain, because a node that has to determine it overrides other
+    /// inetrc settings: `net_kernel:start` resets the lookup methods, and newer releases add a
+    /// search domain.
     Optional<String> domain() {
         if (hostName.contains(".")) {
             return Optional.empty();
@@ -53,8 +54,9 @@ record SystemResolver(ResolvConf conf, String hostName, Optional<String> canonic
                 .filter(domain -> conf.domain().orElse(domain).equals(domain));
     }
 
-    /// The names, in lower case, that a node resolves to loopback if the system does not know them.
-    /// Nodes that listen only there rely on that.
+    /// This host's own names, in lower case. A node resolves them to loopback if the system does
+    /// not know them. Nodes that listen only on loopback rely on that, so the peer's hosts file
+    /// must not list these names.
     Set<String> ownNames() {
         String label = DomainNames.firstLabel(hostName);
         return Stream.concat(

@@ -22,7 +22,8 @@ sealed interface AccessPolicy {
     /// The configuration key of the port, and the name of its thread.
     String key();
 
-    /// Whether a new connection fits next to the open ones, which are given by their sources.
+    /// Whether another connection from `client` is within the limits. `open` has the remote address
+    /// of each open connection.
     boolean hasRoomFor(InetAddress client, Stream<InetAddress> open);
 
     /// Whether the client may keep its connection. The answer can change at any time.
@@ -30,7 +31,8 @@ sealed interface AccessPolicy {
         return true;
     }
 
-    /// Whether the sender of a request could change the mesh, given the token.
+    /// Whether the sender of a request may change the mesh, provided that it presents the
+    /// operator's token.
     default boolean allowsWrites(InetAddress client, HttpRequest request) {
         return false;
     }
@@ -44,7 +46,8 @@ sealed interface AccessPolicy {
 
     /// For programs and browsers on this host, which may use all resources.
     record Local(AllowedHosts hosts, WriteGuard guard) implements AccessPolicy {
-        /// A wildcard is no allowed `Host`, since browsers let any page reach 0.0.0.0.
+        /// Creates the policy for a bound address. The wildcard address is not accepted as a `Host`
+        /// header, because browsers let any web page reach 0.0.0.0.
         static Local of(InetAddress bound, Operator operator) {
             InetAddress host = bound.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : bound;
             return new Local(new AllowedHosts(host), new WriteGuard(operator));
@@ -74,13 +77,15 @@ sealed interface AccessPolicy {
         }
     }
 
-    /// For a port beyond loopback. Clients on loopback keep their rights, and others only read.
+    /// The policy for a port that other hosts can reach. Loopback clients have full access, and
+    /// other clients may only read.
     ///
     /// @param hostNames the values of `host-name`
     /// @param readers which clients may read the mesh
     record Published(Local local, Supplier<List<String>> hostNames, Predicate<InetAddress> readers)
             implements AccessPolicy {
-        /// Leaves connections and event streams for this host.
+        /// Limits remote clients, so that some connections and event streams remain for local
+        /// clients.
         static final int MAX_REMOTE_CONNECTIONS = EventStreams.MAX_STREAMS - 4;
 
         @Override
@@ -88,7 +93,8 @@ sealed interface AccessPolicy {
             return local.key();
         }
 
-        /// Strangers get only a few connections for their error, so they cannot lock readers out.
+        /// Clients without read access are accepted only up to half the limit. They can receive
+        /// their error response, but cannot lock out permitted readers.
         @Override
         public boolean hasRoomFor(InetAddress client, Stream<InetAddress> open) {
             return client.isLoopbackAddress()
@@ -135,7 +141,8 @@ sealed interface AccessPolicy {
                                     .formatted(host));
         }
 
-        /// Whether no web site can have this name, and make it resolve to the peer (DNS rebinding).
+        /// Whether a `Host` header is safe from DNS rebinding, because an attacker's web site
+        /// cannot have this name.
         private boolean isSafe(String host) {
             return !host.contains(".")
                     || Addresses.parse(host).isPresent()
@@ -143,7 +150,8 @@ sealed interface AccessPolicy {
         }
     }
 
-    /// For monitoring systems on any host. They get counts but no names, so any `Host` is allowed.
+    /// The policy for the metrics port, which any host may use. Its responses contain no node or
+    /// host names, so any `Host` header is allowed.
     record Monitoring() implements AccessPolicy {
         private static final Set<String> PATHS = Set.of("/metrics", "/livez", "/readyz");
 

@@ -34,7 +34,8 @@ final class Api {
 
     private static final String NODES = "/api/v1/nodes/";
 
-    /// Serializes results from the gossip and relay threads, which must not be kept busy.
+    /// Renders responses, so that this work does not run on the gossip or relay thread that
+    /// delivers the result.
     private static final Executor WRITER = Thread.ofVirtual().name("http-writer")::start;
 
     private final Mesh mesh;
@@ -83,7 +84,8 @@ final class Api {
         }
     }
 
-    /// Whether the answer depends on what other peers have written, so that it waits for them.
+    /// Whether the response depends on other peers' writes, so that the request must wait until
+    /// this peer has caught up with them.
     private static boolean needsMesh(String path, Map<String, List<String>> query) {
         return path.startsWith("/api/v1/mappings")
                 || path.startsWith("/api/v1/cables")

@@ -35,7 +35,7 @@ public final class HttpInterface implements AutoCloseable {
     static final int MAX_LINE_BYTES = 4_096;
     static final int MAX_HEADER_BYTES = 8_192;
 
-    /// Enough for a cut that names a thousand nodes.
+    /// Large enough for a request to `/api/v1/cables/cut` that lists a thousand nodes.
     static final int MAX_BODY_BYTES = 65_536;
 
     static final int MAX_CONNECTIONS = 64;
@@ -149,7 +149,9 @@ public final class HttpInterface implements AutoCloseable {
                     .addLast(new BoundedBody(handler), handler);
         }
 
-        /// An event stream must not outlive its right, as after `forget`.
+        /// Periodically checks that the client still has access, and closes the connection if not.
+        /// Otherwise an event stream would continue after `epmesh forget` has removed the client's
+        /// host.
         private void closeWhenNotAdmitted(Channel channel, InetAddress client) {
             Runnable review =
                     () -> {

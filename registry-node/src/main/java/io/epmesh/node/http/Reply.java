@@ -124,7 +124,8 @@ record Reply(HttpResponseStatus status, Content content, Map<String, String> hea
                 headers);
     }
 
-    /// Makes `{a,b}` of `{a}` and `{b}`, without parsing a body that may still be incomplete.
+    /// Merges the JSON objects `{a}` and `{b}` into `{a,b}`. It works on the bytes, because
+    /// `second` may be only the first chunk of a body.
     private static ByteBuf merged(byte[] first, ByteBuf second) {
         return Unpooled.wrappedBuffer(
                 Unpooled.wrappedBuffer(first).setByte(first.length - 1, ','), second.skipBytes(1));

@@ -11,7 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/// The resources that cut, slow and fix cables. Thread-safe.
+/// The HTTP endpoints that cut, slow down and restore relayed connections between nodes (cables).
+/// Thread-safe.
 
 record RuleResource(Rules rules) {
     static final String CUT = "/api/v1/cables/cut";

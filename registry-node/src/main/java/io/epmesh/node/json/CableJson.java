@@ -13,14 +13,16 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 
-/// Writes cables and cuts as JSON.
+/// Writes as JSON the relayed connections between nodes (cables), and the rules that cut or slow
+/// them.
 public final class CableJson {
     private CableJson() {}
 
     /// Writes `{"cuts":[…],"cables":[…],"silent":[…]}`, and `"orphaned":[…]` unless that is empty.
     ///
-    /// @param orphaned the dead peers that may have a relay. They are not asked, so they are not
-    ///   among the silent ones, but their cables are missing too.
+    /// @param orphaned the dead peers that may have a relay. They are not queried, so they are not
+    ///   in `silent` (the peers that did not answer), but their cables are missing from the list
+    ///   too
     public static void cables(OutputStream out, CableList list, List<Status.PeerRef> orphaned)
             throws IOException {
         try (JsonGenerator json = MeshJson.generator(out)) {

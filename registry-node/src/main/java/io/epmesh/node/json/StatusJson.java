@@ -13,16 +13,18 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 
-/// Writes as JSON whether the peers agree.
+/// Writes the mesh's [Status] as JSON, which shows whether all peers have the same data.
 public final class StatusJson {
     private StatusJson() {}
 
     /// Writes the status together with the queried peer's own state.
     ///
     /// @param joined whether the queried peer has joined its mesh
-    /// @param orphaned see [Status#orphaned]
-    /// @param unwritten left out if empty, since an older peer does not say whether it has any
-    /// @param mistakes likewise
+    /// @param orphaned the dead peers, see [Status#orphaned]
+    /// @param unwritten the files that the peer cannot write; omitted if empty, because older peers
+    ///   do not report them
+    /// @param mistakes the configuration problems of the peer's nodes; omitted if empty, for the
+    ///   same reason
     public static void write(
             OutputStream out,
             Status status,

@@ -57,9 +57,9 @@ public final class PeerMetrics {
         this.sources = sources;
     }
 
-    /// The metrics as text. It waits for the digests of the neighbours, about a second at most.
-    /// Each host is scraped every few seconds, so querying all peers would make the cost of a
-    /// scrape grow with the mesh.
+    /// Returns the metrics as text. Waits up to about a second for the state digests of this peer's
+    /// gossip neighbours. Only the neighbours are queried, because every host is scraped every few
+    /// seconds, and the cost of a scrape must not grow with the mesh.
     public CompletionStage<String> text() {
         return sources.mesh()
                 .statusNearby()
@@ -158,7 +158,7 @@ public final class PeerMetrics {
                 if (source == NodeEntry.Source.STATIC
                         || (source == NodeEntry.Source.MAPPING
                                 && state == NodeEntry.State.ORPHANED)) {
-                    continue; // no such names exist
+                    continue; // these combinations never occur in the list
                 }
                 out.sample(
                         counts.getOrDefault(lower(source) + lower(state), 0L),

@@ -12,19 +12,22 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// Finds the default of `gossip-address`, which is usually the address that leads to the hosts of
-/// `join`. One thread at a time may use it.
+/// Finds the default of `gossip-address`, which is usually the source address of the route to the
+/// hosts in `join`. One thread at a time may use an instance.
 ///
-/// The host that all others join has no such route, and may know its own name only as loopback. It
-/// listens on its other addresses too, and takes the one to which the first peer connects.
+/// The seed host that all others join has no such route, and its own name may resolve only to
+/// loopback. That host listens on its other addresses too, and adopts the address to which the
+/// first peer connects.
 final class DefaultGossipAddress {
-    /// Each one costs a route lookup every few seconds.
+    /// How many previously seen peer hosts are used to find the route. Each host costs a route
+    /// lookup every few seconds.
     private static final int MAX_REMEMBERED_HOSTS = 3;
 
     private final ReachableAddress reachable;
     private List<InetAddress> seeds = List.of();
 
-    /// At most one address of each family, in the order of the first calls.
+    /// The local addresses to which other peers first connected, oldest first, and at most one for
+    /// each address family.
     private final List<InetAddress> calledAt = new ArrayList<>();
 
     DefaultGossipAddress(InetAddress initial) {
@@ -46,7 +49,8 @@ final class DefaultGossipAddress {
                     calledAt.add(address);
                 }
             }
-            // After a restart, the route to former peers usually saves a move.
+            // Until a peer connects, use the route to the peers known before the restart. That
+            // usually avoids a later change of address.
             seeds =
                     calledAt.stream()
                             .findFirst()
@@ -62,8 +66,8 @@ final class DefaultGossipAddress {
         return reachable.find();
     }
 
-    /// The default of `advertise`. A node listens on one family only, so a host that is called over
-    /// both must name both.
+    /// Returns the default of `advertise`. An Erlang node listens on only one address family, so a
+    /// host that peers reach over both IPv4 and IPv6 must advertise both addresses.
     List<InetAddress> forNodes(InetAddress gossip) {
         return calledAt.contains(gossip)
                 ? calledAt.stream()

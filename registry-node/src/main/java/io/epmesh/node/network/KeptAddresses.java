@@ -25,13 +25,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// The addresses that a peer had in its mesh before it first chose by [AddressPreference], for one
-/// key. It keeps them, because firewalls and the `join` of other hosts may name them. All methods
-/// block.
+/// Preserves a peer's addresses across an upgrade from a version that selected them differently
+/// from [AddressPreference]. The old addresses are kept because firewalls and the `join` settings
+/// of other hosts may name them. An instance serves one configuration key, `gossip-address` or
+/// `advertise`. All methods block.
 ///
 /// The file `KEY.kept` has the value of the key, and then one address a line, usually none.
-/// Versions up to 0.3.0 saved no address, so a peer without that file asks the peers that it has
-/// met.
+/// Versions up to 0.3.0 saved no address, so a peer without that file asks the peers that it knew
+/// before.
 record KeptAddresses(Configuration configuration, ConfigurationKey key) {
     private static final System.Logger LOG = System.getLogger(KeptAddresses.class.getName());
     private static final int MAX_ASKED = 3;
@@ -41,7 +42,10 @@ record KeptAddresses(Configuration configuration, ConfigurationKey key) {
         return configuration.dataDir().resolve(key.key() + ".kept");
     }
 
-    /// @param met the hosts where earlier runs met peers
+    /// Returns the addresses to keep: from the file, from another peer, or as a last resort by
+    /// guessing.
+    ///
+    /// @param met the hosts of the peers that were known before this start
     List<InetAddress> load(PeerId self, List<InetAddress> met) {
         try {
             if (Files.exists(file())) {
@@ -58,7 +62,8 @@ record KeptAddresses(Configuration configuration, ConfigurationKey key) {
         if (met.isEmpty() || matches.stream().allMatch(it -> it.size() == 1)) {
             return List.of();
         }
-        // The others do not know on which address a peer behind NAT listens.
+        // With gossip-advertise set, as behind NAT, other peers do not know this peer's listen
+        // address, so asking them is useless.
         boolean isPublished =
                 key == ConfigurationKey.ADVERTISE || configuration.gossip().advertised().isEmpty();
         return met.stream()
@@ -78,8 +83,8 @@ record KeptAddresses(Configuration configuration, ConfigurationKey key) {
         return matches.stream().flatMap(it -> lowest(it, met).stream()).toList();
     }
 
-    /// The answer is not authenticated, but can only choose among the addresses that the key
-    /// allows.
+    /// Asks the peer on `host` for its record of this peer. The answer is not authenticated, but it
+    /// can only select among the addresses that the setting matches.
     private Optional<PeerEntry> ask(InetAddress host, PeerId self) {
         try (MeshClient client =
                 MeshClient.connect(host.getHostAddress(), configuration.epmd().port(), TIMEOUT)) {
@@ -107,7 +112,8 @@ record KeptAddresses(Configuration configuration, ConfigurationKey key) {
                         .toList();
     }
 
-    /// The rule of those versions, without the interfaces that lead to no peer.
+    /// Selects an address as versions up to 0.3.0 did: the lowest, with IPv4 first. Interfaces
+    /// without a route to a known peer are skipped.
     private static Optional<InetAddress> lowest(List<InetAddress> matches, List<InetAddress> met) {
         return AddressPreference.onRoute(matches, met).stream()
                 .min(
@@ -119,7 +125,8 @@ record KeptAddresses(Configuration configuration, ConfigurationKey key) {
         return literals.stream().flatMap(it -> Addresses.parseRemote(it).stream()).toList();
     }
 
-    /// After a failure, the next start asks the other peers again.
+    /// Writes the file. A failure is only logged, because without the file the next start asks the
+    /// other peers again.
     void save(List<InetAddress> addresses) {
         String text =
                 addresses.stream()

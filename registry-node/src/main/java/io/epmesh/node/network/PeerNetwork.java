@@ -38,8 +38,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// Creates the gossip network of each identity of this peer, and follows this host's address as it
-/// changes. Thread-safe.
+/// Creates this peer's gossip network, again whenever the peer takes a new identity, and tracks
+/// changes of this host's address. Thread-safe.
 public final class PeerNetwork {
     private static final Logger LOG = System.getLogger(PeerNetwork.class.getName());
 
@@ -113,7 +113,7 @@ public final class PeerNetwork {
                 .withAddresses(addresses(now));
     }
 
-    /// Makes the network for one run of the gossip.
+    /// Creates the gossip network for one identity (peer id and incarnation).
     ///
     /// @param onNewKey called when the key file has changed
     public Network create(Identity identity, Consumer<MeshKey> onNewKey) {
@@ -144,8 +144,8 @@ public final class PeerNetwork {
         return new NetworkSettings.Place(chosen, gossip.port(), gossip.advertised());
     }
 
-    /// A peer that waits for an address stays on loopback, so that no other host learns a wrong
-    /// one.
+    /// Chooses the gossip address. Until a configured interface or network has an address, the peer
+    /// stays on loopback, so that no other host learns a wrong address.
     private InetAddress chooseAddress() {
         if (forGossip.awaitsFirstMatch() || forNodes.awaitsFirstMatch()) {
             return OwnAddresses.loopback();
@@ -172,7 +172,7 @@ public final class PeerNetwork {
     /// have changed since the start, and a stack file may have chosen both.
     private void gossipBound(InetSocketAddress bound, InetSocketAddress listens) {
         InetAddress address = bound.getAddress();
-        if (configuration.gossip().stack().isEmpty() // a stack logs its own address
+        if (configuration.gossip().stack().isEmpty() // a custom stack logs its address itself
                 && !address.isLoopbackAddress()
                 && !address.equals(effective().gossip().address())) {
             LOG.log(
@@ -199,7 +199,8 @@ public final class PeerNetwork {
                 .withAddresses(addresses(configuration));
     }
 
-    /// The default of `host-name` has them already.
+    /// This host's non-loopback addresses, for the peer's description. Empty if `host-name` has its
+    /// default value, which already includes them.
     private static List<String> addresses(Configuration configuration) {
         return configuration.isDefault(ConfigurationKey.HOST_NAME)
                 ? List.of()

@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Follows the interfaces and networks that one key names. One thread at a time may call [#follow];
-/// any thread may read the results.
+/// Tracks this host's addresses in the interfaces and networks that `gossip-address` or `advertise`
+/// names. One thread at a time may call [#follow]; any thread may read the results.
 final class SelectedAddresses {
     private static final System.Logger LOG = System.getLogger(SelectedAddresses.class.getName());
 
@@ -25,6 +25,7 @@ final class SelectedAddresses {
     private final JoinProblem noMatch;
     private final KeptAddresses saved;
 
+    /// The addresses that the peer used before an upgrade and still prefers, see [KeptAddresses].
     /// Null before the first [#follow].
     private @Nullable List<InetAddress> kept;
 
@@ -84,7 +85,8 @@ final class SelectedAddresses {
                         first, network.search().namedHosts(), others, current.orElse(List.of())));
     }
 
-    /// An address that has left this host is a floating one, so the peer does not return to it.
+    /// Drops the kept addresses that were in use and are no longer selected. An address that has
+    /// left this host is assumed to be a floating IP, so the peer does not switch back to it.
     private List<InetAddress> stillKept(List<InetAddress> before, List<InetAddress> selected) {
         return before.stream()
                 .filter(it -> selected.contains(it) || !current.orElse(List.of()).contains(it))

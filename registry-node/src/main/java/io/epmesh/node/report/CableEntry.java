@@ -2,7 +2,8 @@ package io.epmesh.node.report;
 
 import io.epmesh.relay.listing.CableView;
 
-/// A cable of the mesh, as a relay reports it. A cable between two hosts is in two relays.
+/// A relayed connection between two nodes (a cable), as one relay reports it. A cable between two
+/// hosts is reported by the relays of both.
 ///
-/// @param peer host of the relay
+/// @param peer the host of the reporting relay
 public record CableEntry(String peer, CableView cable) {}

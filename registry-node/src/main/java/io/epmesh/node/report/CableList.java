@@ -3,11 +3,11 @@ package io.epmesh.node.report;
 import io.epmesh.names.rules.RuleEntry;
 import java.util.List;
 
-/// The cables of the mesh and the rules for them.
+/// The mesh's relayed connections between nodes (cables), and the rules that cut or slow them.
 ///
-/// @param rules the rules that apply, sorted by pair
-/// @param cables grouped by relay, the oldest of each first
-/// @param silent peers whose relay did not answer
+/// @param rules the active rules, sorted by pair of nodes
+/// @param cables grouped by relay, and oldest first within each group
+/// @param silent the peers whose relay did not answer
 public record CableList(List<RuleEntry> rules, List<CableEntry> cables, List<String> silent) {
     public CableList {
         rules = List.copyOf(rules);

@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// How long the peers' data has differed. A spell begins with the first check that finds a
-/// difference and ends with the first that finds none. Checks happen only on request, so there may
-/// be long gaps between them. Immutable.
+/// Tracks the periods during which the peers' data differed. A period begins with the first check
+/// that finds a difference, and ends with the first that finds none. Checks happen only on request,
+/// so there may be long gaps between them. Immutable.
 ///
-/// @param begunAt when the current spell began; empty: the last check found no difference
-/// @param checkedAt when the last check was
-/// @param digests what it found
-/// @param past lengths of the newest [#MAX_SPELLS] spells, oldest first
+/// @param begunAt when the current period began; empty if the last check found no difference
+/// @param checkedAt the time of the last check
+/// @param digests the state digests that the last check found
+/// @param past the lengths of the last [#MAX_SPELLS] periods, oldest first
 public record DivergenceTimes(
         Optional<Long> begunAt, long checkedAt, Set<String> digests, List<Duration> past) {
     public static final DivergenceTimes NONE =
@@ -21,12 +21,13 @@ public record DivergenceTimes(
 
     private static final int MAX_SPELLS = 100;
 
-    /// If two checks are further apart, a spell may have ended at any time between them. A
-    /// dashboard checks every 3 s, and a survey takes up to 1.5 s.
+    /// If two checks are further apart than this, the current period is discarded, because it may
+    /// have ended at any time between them. The dashboard checks every 3 s, and a status query
+    /// takes up to 1.5 s.
     private static final long GAP_NANOS = 5_000_000_000L;
 
-    /// A spell continues across a gap of up to this length if both checks find the same differing
-    /// digests.
+    /// A period of divergence continues across a gap of up to this length if both checks find the
+    /// same differing digests.
     private static final long STUCK_GAP_NANOS = 60_000_000_000L;
 
     public DivergenceTimes {
@@ -34,12 +35,12 @@ public record DivergenceTimes(
         past = List.copyOf(past);
     }
 
-    /// A summary of the spells.
+    /// A summary of the periods of divergence.
     ///
-    /// @param differing how long the peers have differed by now; empty: they agree
-    /// @param count how many spells are remembered
-    /// @param last length of the newest; empty: there was none
-    /// @param p99 99th percentile of the lengths
+    /// @param differing how long the peers have differed so far; empty if they agree
+    /// @param count how many finished periods are recorded
+    /// @param last the length of the latest finished period; empty if there was none
+    /// @param p99 the 99th percentile of the lengths
     public record Summary(
             Optional<Duration> differing,
             int count,

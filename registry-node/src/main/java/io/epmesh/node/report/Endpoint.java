@@ -7,15 +7,16 @@ import java.util.Optional;
 ///
 /// @param address address literal or host name
 /// @param port 1..65535
-/// @param takesStreams whether the client can have a stream to the node instead
+/// @param takesStreams whether the Erlang client may instead open a stream to the node, that is, a
+///   relayed connection that can be resumed
 public record Endpoint(String address, int port, boolean takesStreams, Outage outage) {
-    /// What a client that wants a stream does about a restart of the node's peer. The order is that
-    /// of the codes on the wire.
+    /// Tells a client that wants a stream what to do while the target node's peer is restarting.
+    /// The ordinals are the codes on the wire.
     public enum Outage {
         NONE,
-        /// It asks again for a few seconds, and then takes this endpoint.
+        /// The client retries the lookup for a few seconds, and then connects to this endpoint.
         THEN_RELAY,
-        /// It asks again for a few seconds, and then dials the node itself.
+        /// The client retries the lookup for a few seconds, and then connects directly to the node.
         THEN_DIRECT
     }
 
@@ -24,7 +25,7 @@ public record Endpoint(String address, int port, boolean takesStreams, Outage ou
         this(address, port, takesStreams, Outage.NONE);
     }
 
-    /// The endpoint of a node to which the client can have no stream.
+    /// The endpoint of a node that cannot be reached by a stream.
     public Endpoint(String address, int port) {
         this(address, port, false);
     }

@@ -1,10 +1,10 @@
 package io.epmesh.node.report;
 
-/// A mistake that keeps a node from connecting by itself. All fields are the node's own words, and
-/// so untrusted.
+/// A configuration problem that keeps a node from connecting to other nodes automatically. The node
+/// reports all fields itself, so they are untrusted.
 ///
-/// @param node its full name
-/// @param cause a word for programs, such as `cookie`; newer clients may have more
+/// @param node the node's full name
+/// @param cause a machine-readable code, such as `cookie`; newer clients may send unknown codes
 /// @param text what fails, without a full stop
 /// @param advice what to do, in whole sentences
 public record Mistake(String node, String cause, String text, String advice) {

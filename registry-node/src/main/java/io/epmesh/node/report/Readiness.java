@@ -6,17 +6,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// Whether a peer knows enough of the mesh for nodes to rely on its answers.
+/// Whether a peer knows enough of the mesh for nodes to rely on its answers. Older peers do not
+/// report the last four components, which are then empty or false.
 ///
-/// @param joined whether the peer holds another one's state, or has nobody to wait for
-/// @param problems what keeps it from finding others
+/// @param joined whether the peer has received another peer's state, or has no peer to wait for
+/// @param problems what keeps the peer from finding other peers
 /// @param hostsPending whether the hosts file may still lack the hosts that were requested
-/// @param hostsOmitted how many hosts the file has no room for
-/// @param unwritten the files that it cannot write; older peers name none
-/// @param refused the nodes that it has just refused; older peers name none
-/// @param hostIsNew whether the nodes of other hosts may not resolve this host yet: see
-///   `Introduction`. Older peers say no
-/// @param mistakes what keeps its nodes from connecting; older peers name none
+/// @param hostsOmitted how many hosts were left out of the hosts file because of its size limit
+/// @param unwritten the files that the peer cannot write
+/// @param refused the nodes whose registration the peer recently refused
+/// @param hostIsNew whether this host joined so recently that nodes on other hosts may not resolve
+///   its name yet
+/// @param mistakes the configuration problems that keep the peer's nodes from connecting
 public record Readiness(
         boolean joined,
         List<JoinProblem> problems,
@@ -33,7 +34,8 @@ public record Readiness(
         mistakes = List.copyOf(mistakes);
     }
 
-    /// The readiness of a peer on a known host that names no refused node.
+    /// Creates a readiness with no refused nodes and no configuration problems, for a host that is
+    /// not new.
     public Readiness(
             boolean joined,
             List<JoinProblem> problems,
@@ -43,7 +45,7 @@ public record Readiness(
         this(joined, problems, hostsPending, hostsOmitted, unwritten, List.of(), false, List.of());
     }
 
-    /// The readiness of a peer that names no unwritten file.
+    /// Like the constructor with five arguments, with no unwritten files.
     public Readiness(
             boolean joined, List<JoinProblem> problems, boolean hostsPending, int hostsOmitted) {
         this(joined, problems, hostsPending, hostsOmitted, List.of());
@@ -62,7 +64,7 @@ public record Readiness(
                 mistakes);
     }
 
-    /// {@return this readiness with these mistakes}
+    /// {@return a copy with these configuration problems}
     public Readiness withMistakes(List<Mistake> reported) {
         return new Readiness(
                 joined,

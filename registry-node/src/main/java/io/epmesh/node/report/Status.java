@@ -46,7 +46,7 @@ public record Status(
         this(self, converged, groups, silent, divergence, NetworkReport.EMPTY);
     }
 
-    /// {@return the dead peers} A survey does not ask them, so no status lists them.
+    /// {@return the dead peers} A status query skips dead peers, so a [Status] does not list them.
     public static List<PeerRef> orphaned(Iterator<PeerEntry> peers) {
         List<PeerRef> orphaned = new ArrayList<>();
         peers.forEachRemaining(peer -> {
@@ -57,8 +57,9 @@ public record Status(
         return orphaned;
     }
 
-    /// Adds the peers that have come up since the survey, as silent. Give [#orphaned] the same
-    /// list, or a peer may be in neither result.
+    /// Returns a copy in which the peers that have come up since the status query count as
+    /// `silent`. Pass the same list to [#orphaned]; otherwise a peer that changes state in between
+    /// may appear in neither result.
     public Status withUnasked(List<PeerEntry> peers) {
         Set<String> asked = new HashSet<>();
         groups.forEach(group -> group.peers().forEach(it -> asked.add(it.id())));
@@ -93,9 +94,9 @@ public record Status(
     ///
     /// @param id 32 lower-case hexadecimal digits
     /// @param host canonical host name; empty while unknown
-    /// @param measurement what it says about itself; empty: nothing
-    /// @param lags how it differs from the asking peer, largest first; cut short if there are very
-    ///   many
+    /// @param measurement the figures from the peer's answer, if any
+    /// @param lags how the peer's data differs from the asking peer's, largest first; truncated if
+    ///   there are very many
     public record PeerRef(
             String id, String host, Optional<Measurement> measurement, List<Lag> lags) {
         public PeerRef {
@@ -113,23 +114,24 @@ public record Status(
         }
     }
 
-    /// What a peer says about itself.
+    /// The figures obtained from a peer's answer to a status query.
     ///
-    /// @param uptime since its process was started
-    /// @param residentBytes its memory; 0: its system does not report it
-    /// @param roundTrip of the question and its answer, including the queues of both peers
-    /// @param clockAhead how far its clock is ahead of the asking peer's, negative: behind; off by
-    ///   at most half the round trip and a millisecond
+    /// @param uptime the time since the peer's process started
+    /// @param residentBytes the peer's resident memory; 0 if its system does not report it
+    /// @param roundTrip the time from request to answer, including queueing in both peers
+    /// @param clockAhead how far the peer's clock is ahead of the asking peer's, negative if
+    ///   behind; accurate to half the round trip plus a millisecond
     public record Measurement(
             Duration uptime, long residentBytes, Duration roundTrip, Duration clockAhead) {}
 
-    /// A difference between a peer and the asking peer. If both numbers are 0, the two judge the
-    /// owner differently: whether it is dead, or which of its nodes still run.
+    /// A difference between the data of a peer and of the asking peer. If both counts are 0, the
+    /// two disagree on whether the owner is dead, or on which of its nodes still run.
     ///
-    /// @param owner id of the peer whose names differ; empty: the mappings and cuts
-    /// @param host of the owner; empty while unknown
-    /// @param missing changes that the peer does not have
-    /// @param ahead changes that the asking peer does not have
+    /// @param owner the id of the peer whose registrations differ; empty if the difference is in
+    ///   the mappings and cuts, which have no owner
+    /// @param host the owner's host; empty while unknown
+    /// @param missing how many changes the peer lacks
+    /// @param ahead how many changes the asking peer lacks
     public record Lag(String owner, String host, long missing, long ahead) {
         /// {@return the owner's host, or its id while that is not known}
         public String name() {

@@ -1,4 +1,5 @@
-/// What a peer reports about itself and its mesh. Commands share these values with it.
+/// Value types for what a peer reports about itself and its mesh, used by both the daemon and the
+/// command line.
 @NullMarked
 package io.epmesh.node.report;
 

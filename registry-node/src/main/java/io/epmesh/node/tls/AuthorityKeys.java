@@ -26,7 +26,8 @@ final class AuthorityKeys {
 
     private AuthorityKeys() {}
 
-    /// One key for each identity in the key file. The first one issues; all are trusted.
+    /// Derives one authority key for each key in the mesh's key file. The first authority issues
+    /// certificates, and all are trusted.
     static List<ECPrivateKey> of(MeshKey mesh) throws GeneralSecurityException {
         AlgorithmParameters parameters = AlgorithmParameters.getInstance("EC");
         parameters.init(new ECGenParameterSpec(Issuer.CURVE));

@@ -33,12 +33,14 @@ public final class CertificateKeeper implements AutoCloseable {
 
     private Optional<Issued> issued = Optional.empty();
 
-    /// Why the last attempt failed. It is repeated, but logged only once.
+    /// Why the last update of the files failed. The update is retried, but the failure is logged
+    /// only once.
     private volatile Optional<Exception> failure = Optional.empty();
 
     private record Issued(MeshKey key, CertifiedHosts hosts, NodeCertificate certificate) {}
 
-    /// @param configuration gives the one with this host's current names, from [#start] on
+    /// @param configuration supplies the configuration with this host's current names; not called
+    ///   before [#start]
     public CertificateKeeper(
             Path dataDir,
             Supplier<Configuration> configuration,
@@ -76,8 +78,9 @@ public final class CertificateKeeper implements AutoCloseable {
                         this::check, CHECK_SECONDS, CHECK_SECONDS, TimeUnit.SECONDS);
     }
 
-    /// Takes the place of [#start] in a peer that keeps no certificate. The files of an earlier run
-    /// would go on trusting a key that the mesh has retired.
+    /// Removes the nodes' TLS arguments. Called instead of [#start] when `node-tls` is off.
+    /// Otherwise nodes would keep starting with old files, which may trust a key that the mesh has
+    /// retired.
     public static void withdraw(Path dataDir) {
         try {
             new TlsFiles(dataDir).removeArguments();
@@ -89,7 +92,8 @@ public final class CertificateKeeper implements AutoCloseable {
         }
     }
 
-    /// Issues with another key from the next check on. Any thread.
+    /// Sets the mesh key from which the next check issues the certificate. Any thread may call
+    /// this.
     public void use(MeshKey fresh) {
         key = fresh;
     }
@@ -105,7 +109,8 @@ public final class CertificateKeeper implements AutoCloseable {
         return failure.map(it -> UnwrittenFile.Kind.CERTIFICATES.failed(files.directory(), it));
     }
 
-    /// A failure does not stop the peer, since all nodes of the host need its lookups.
+    /// Updates the files if needed. A failure does not stop the peer, because all nodes of the host
+    /// depend on the peer for lookups.
     void check() {
         try {
             update();
@@ -153,7 +158,7 @@ public final class CertificateKeeper implements AutoCloseable {
         try {
             return Optional.of(files.read());
         } catch (IOException missingOrDamaged) {
-            return Optional.empty(); // all is written again
+            return Optional.empty(); // all files will be rewritten
         }
     }
 

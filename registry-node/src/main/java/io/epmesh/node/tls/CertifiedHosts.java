@@ -9,13 +9,14 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The host parts that this host's nodes may have. Immutable.
+/// The host names and addresses that this host's node certificate must cover, because nodes may use
+/// them after the `@`. Immutable.
 ///
 /// @param all names and address literals, in lower case and without duplicates
 record CertifiedHosts(List<String> all) {
     private static final List<String> LOOPBACK = List.of("localhost", "127.0.0.1", "::1");
 
-    /// A certificate holds only ASCII, and must not get a wildcard.
+    /// Matches the names that may go into a certificate: ASCII only, and no wildcards.
     private static final Pattern CERTIFIABLE = Pattern.compile("[a-z0-9_.:-]+");
 
     private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|.*:.*");
@@ -35,7 +36,8 @@ record CertifiedHosts(List<String> all) {
                         .flatMap(hosts -> hosts));
     }
 
-    /// Erlang compares text, so an IPv6 address is also listed in its usual short form.
+    /// Normalises the hosts and adds loopback. Erlang compares a certificate's names as text, so an
+    /// IPv6 address is also listed in its compressed form.
     static CertifiedHosts of(Stream<String> hosts) {
         return new CertifiedHosts(
                 Stream.concat(hosts, LOOPBACK.stream())
@@ -46,8 +48,9 @@ record CertifiedHosts(List<String> all) {
                         .toList());
     }
 
-    /// Whether a certificate for `certified` can stay. It may have further addresses: a peer often
-    /// starts before the network, and nodes would cache a certificate without them for minutes.
+    /// Whether an existing certificate for `certified` is still suitable. Extra addresses in it are
+    /// tolerated: a peer often starts before the network is up, and if it issued a certificate
+    /// without those addresses, nodes would cache that for minutes.
     boolean areServedBy(Set<String> certified) {
         return certified.containsAll(all)
                 && certified.stream()

@@ -23,9 +23,12 @@ public final class ErlFlags {
     /// `erl` adds all three to its command line.
     private static final List<String> VARIABLES = List.of(AFLAGS, "ERL_FLAGS", "ERL_ZFLAGS");
 
-    /// Given `-proto_dist` twice, as by a `vm.args`, OTP 25 ignores both and uses clear text
-    /// without a warning. This ends such a node, and `%s` says who has set the first one. It runs
-    /// after the boot and any earlier `-eval` or `-s`. Until then, the node has no TLS.
+    /// An `-eval` flag that halts a node with two `-proto_dist` flags, for example because its
+    /// `vm.args` has one too. OTP 25 would ignore both and use clear text without a warning. `%s`
+    /// names the source of epmesh's flag in the error message.
+    ///
+    /// The check runs only after the boot and any earlier `-eval` or `-s`. Until then, such a node
+    /// runs without TLS.
     private static final String GUARD =
             "-eval 'case init:get_argument(proto_dist) of {ok,[_,_|_]} -> io:put_chars("
                     + "standard_error, \"%s sets -proto_dist: remove the other one\""
@@ -33,7 +36,8 @@ public final class ErlFlags {
 
     private static final String ENV_GUARD = GUARD.formatted("epmesh env --tls");
 
-    /// No node can read this, so none starts.
+    /// An options file that cannot exist, so that a distributed node that is given this path fails
+    /// to start.
     private static final Path NO_OPTIONS =
             Path.of("/dev/null/epmesh-env-failed/tls", TlsFiles.OPTIONS_NAME);
 
@@ -74,17 +78,19 @@ public final class ErlFlags {
                         escaped(inetrc));
     }
 
-    /// The variables to set for a node or a tool.
+    /// Returns the environment variables that make a node or a tool use TLS.
     ///
     /// @param peer the configuration of this host's peer
-    /// @param ownDataDir the data directory by the user's own flags, variables and file
+    /// @param ownDataDir the data directory according to the user's own configuration. If the peer
+    ///   reports a different directory, its ownership is checked first
     /// @param ipv6 whether nodes use IPv6; they also do if the user's flags say so
     /// @param environment the variables that are set now
     /// @throws IOException says why this user's nodes cannot use TLS, and what to do
     public static Map<String, String> variables(
             Configuration peer, Path ownDataDir, boolean ipv6, Map<String, String> environment)
             throws IOException {
-        // A stopped peer's configuration may be unknown. Then its files decide.
+        // Fail only if node-tls is explicitly off. If the peer is stopped, its real configuration
+        // may be unknown, so the presence of the TLS files decides.
         if (!peer.nodeTls() && !peer.isDefault(ConfigurationKey.NODE_TLS)) {
             throw new IOException(
                     "the peer keeps no certificate for nodes. Set node-tls = true and restart it");
@@ -117,8 +123,9 @@ public final class ErlFlags {
         return variables;
     }
 
-    /// {@return variables with which no distributed node starts} A shell that evaluates the output
-    /// of a failed command goes on, and its node would use clear text.
+    /// {@return variables that keep any distributed node from starting} They are for when `epmesh
+    /// env --tls` fails: a shell that evaluates the command's output continues after the failure,
+    /// and would otherwise start its node in clear text.
     public static Map<String, String> refusing(Map<String, String> environment) {
         boolean ipv6 = protocols(environment).stream().anyMatch(it -> it.startsWith("inet6"));
         return with(NO_OPTIONS, ipv6, environment);
@@ -139,7 +146,8 @@ public final class ErlFlags {
                 .anyMatch(it -> it.endsWith("_tls"));
     }
 
-    /// Also reads the files of `-args_file`, since an application's `vm.args` may name ours.
+    /// Finds the `-proto_dist` values in `text`. Follows `-args_file` up to `files` levels deep,
+    /// because an application's `vm.args` may include epmesh's arguments file.
     private static Stream<String> protocols(String text, int files) {
         String flags = withOwnProtocol(text);
         return Stream.concat(
@@ -158,7 +166,7 @@ public final class ErlFlags {
                     ? Files.readString(path, ISO_8859_1).replaceAll("(?m)(?<!\\\\)#.*", "")
                     : "";
         } catch (IOException | InvalidPathException unreadable) {
-            return ""; // erl does not start then
+            return ""; // erl would fail on this file anyway
         }
     }
 
@@ -168,7 +176,8 @@ public final class ErlFlags {
         for (String variable : VARIABLES) {
             String flags = flags(environment, variable);
             if (variable.equals(AFLAGS)) {
-                // Ours come first, because the user's may end with -extra.
+                // Our flags come first, because the user's may contain -extra, after which erl
+                // parses no more flags.
                 variables.put(
                         variable,
                         "%s -proto_dist %s -ssl_dist_optfile %s %s"
@@ -195,7 +204,8 @@ public final class ErlFlags {
         return OWN_IPV6_ARGUMENTS.matcher(flags).replaceAll("-proto_dist inet6_tls ");
     }
 
-    /// `erl` splits its variables and its arguments files by the same rules.
+    /// Escapes a path for use in `ERL_FLAGS` and similar variables, or in an arguments file. `erl`
+    /// splits both by the same rules.
     public static String escaped(Path path) {
         return path.toString().replaceAll("[\\s'\"\\\\#]", "\\\\$0");
     }

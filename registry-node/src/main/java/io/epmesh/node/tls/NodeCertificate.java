@@ -41,7 +41,7 @@ public record NodeCertificate(
                             .map(name -> name.get(1).toString().toLowerCase(Locale.ROOT))
                             .collect(Collectors.toUnmodifiableSet());
         } catch (CertificateParsingException e) {
-            return Set.of(); // no node would accept any name in it
+            return Set.of(); // a malformed certificate covers no host
         }
     }
 
@@ -54,8 +54,9 @@ public record NodeCertificate(
         }
     }
 
-    /// {@return the context to connect to nodes} It accepts any certificate of the authorities,
-    /// since a node's name is not known before it is asked.
+    /// {@return the TLS context for connecting to nodes} It accepts any certificate from the
+    /// trusted authorities without checking the host name, because the node's name is not known
+    /// before the handshake.
     public SslContext forClient() throws SSLException {
         return NodeClient.builder().keyManager(key, certificate).trustManager(authorities).build();
     }

@@ -15,8 +15,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Works out a host's certificate and authorities, and keeps what still fits. If everything does,
-/// as after most restarts, the certificate library is not loaded.
+/// Computes a host's node certificate and trusted authorities, and reuses the existing ones where
+/// they are still valid. If nothing must be issued, as after most restarts, the certificate library
+/// is not loaded.
 final class Renewal {
     private static final String AUTHORITY_NAME = "epmesh nodes";
     private static final String NODE_NAME = "epmesh node";
@@ -41,10 +42,12 @@ final class Renewal {
                                 : library.issuer().authority(AUTHORITY_NAME, key));
             }
             X509Certificate issuer = authorities.getFirst();
-            // The order of the key file changes during a key change; this file need not.
+            // Sorted, so that the authorities file stays the same when key rotation reorders the
+            // mesh's key file.
             authorities.sort(Comparator.comparing(it -> it.getSubjectX500Principal().getName()));
 
-            // A new authority certifies a new key, so a key change also retires a stolen node key.
+            // The node key is reused only under the same authority, so that rotating the mesh key
+            // also replaces a stolen node key.
             Optional<NodeCertificate> kept =
                     old.filter(
                             it -> it.isIssuedBy(issuer) && Pem.isPair(it.key(), it.certificate()));

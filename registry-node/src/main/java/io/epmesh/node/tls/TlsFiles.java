@@ -37,8 +37,9 @@ public final class TlsFiles {
     private static final Set<PosixFilePermission> FILE_MODE =
             PosixFilePermissions.fromString("rw-r-----");
 
-    /// Erlang evaluates this once, when the distribution starts. Every way to use the certificate
-    /// leads here, so it also prepares the programs that would otherwise break TLS.
+    /// The content of the `-ssl_dist_optfile`, which Erlang evaluates once, when distribution
+    /// starts. Every node that uses the certificate loads this file, so it also holds the
+    /// workarounds for Mix and RabbitMQ.
     private static final String OPTIONS =
             """
             % Written by epmesh, for -ssl_dist_optfile. It finds the other files next to itself,
@@ -128,11 +129,12 @@ public final class TlsFiles {
         }
     }
 
-    /// Checks a directory that only the program at the EPMD port has named, since Erlang runs the
-    /// options file as code.
+    /// Checks that no other user controls the directory, because Erlang runs the options file as
+    /// code. Needed when the path was reported by the process on the EPMD port, which any user
+    /// could have started.
     ///
     /// @return the same files, by a path without links that another user could change
-    /// @throws IOException if [DirectoryTrust] has a doubt
+    /// @throws IOException if [DirectoryTrust] rejects the directory
     TlsFiles trusted() throws IOException {
         Optional<String> doubt = DirectoryTrust.doubt(directory);
         if (doubt.isPresent()) {

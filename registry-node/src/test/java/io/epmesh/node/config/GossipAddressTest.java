@@ -50,7 +50,8 @@ class GossipAddressTest {
                 .hasSize(1);
     }
 
-    /// Otherwise a host with no address yet would gossip in clear text once it gets one.
+    /// Without this check, a host with no address yet would gossip in clear text once it gets an
+    /// address.
     @Test
     void of_joinWhileTheHostHasNoAddress_needsConsentToo() throws Exception {
         HostFacts offline = new HostFacts(List.of("h1"), List.of(), Map.of(), Path.of("/state"));

@@ -121,7 +121,8 @@ final class KubernetesManifestsTest {
                         Manifests.at(workload(file), "spec.selector.matchLabels").toList());
     }
 
-    /// Checks references, which Kubernetes' server would refuse but a model cannot know.
+    /// Checks references between objects. The Kubernetes server validates these, but the client's
+    /// models do not.
     @ParameterizedTest
     @MethodSource("withPeers")
     void references_nameExistingObjects(Path file) throws Exception {

@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Kubernetes describes each service in variables, whose names may begin like ours.
+/// Kubernetes sets environment variables for each service, and their names may start with
+/// `EPMESH_`. They must not be read as settings.
 class ServiceLinksTest {
     @ParameterizedTest
     @ValueSource(strings = {"EPMESH", "EPMESH_GOSSIP", "EPMESH_METRICS"})

@@ -118,7 +118,7 @@ class SourcesTest {
     private Configuration read(String defaults, String own) throws Exception {
         Files.writeString(directory.resolve("epmesh.conf.defaults"), defaults);
         Path file = Files.writeString(directory.resolve("epmesh.conf"), own);
-        // The client's variable is no key, and must not stop a command in the same shell.
+        // EPMESH_VIA configures the Erlang client, and must not be rejected as an unknown setting.
         Map<String, String> environment = Map.of("EPMESH_VIA", "127.0.0.1:14369");
         return Configuration.of(Sources.read(Map.of(), Optional.of(file), environment), FACTS);
     }

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 class SystemdUnitsTest {
     @TempDir private Path root;
 
-    /// Its socket takes connections meanwhile, and nodes give up after ten seconds.
+    /// The socket unit already accepts connections while the service waits, and nodes give up
+    /// registering after ten seconds.
     @Test
     void service_doesNotWaitForTheNetworkToBeOnline() throws IOException {
         assertThat(Files.readAllLines(Path.of("../packaging/systemd/epmesh.service")))

@@ -49,7 +49,8 @@ class DaemonTest {
     private final Logger logger = Logger.getLogger("io.epmesh.node");
     private final Handler handler = new LogLines();
 
-    /// Set in [#run], and so in the threads of that peer. Another peer may log at any time.
+    /// Marks the threads of the peer that [#run] starts, so that log lines from other peers are not
+    /// recorded.
     private final ThreadLocal<Boolean> isRecorded = new InheritableThreadLocal<>();
 
     private Optional<RunningPeer> peer = Optional.empty();
@@ -77,7 +78,7 @@ class DaemonTest {
         EpmdResult.OfAlive alive = epmd().alive(new NodeName("a"), PortInfo.ofErlangNode(9001));
         try (AliveConnection _ = ((EpmdResult.Registered) alive).connection();
                 MeshClient session = MeshClient.connect("127.0.0.1", epmdPort, HANG)) {
-            // Lookups find it at once, lists once it is published.
+            // Lookups find the node at once, but listings only after it is published.
             await("a is listed").until(() -> !namesHere(session).isEmpty());
             assertThat(lookup("a")).hasValue(9001);
             assertThat(lookup("a@here")).hasValue(9001);

@@ -19,9 +19,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A stopping peer once closed the cables that had come through its EPMD port long before the
-/// others. Its nodes reported the loss over those, and `global` then parted the nodes of other
-/// hosts from each other.
+/// Regression test: a stopping peer closed the relayed connections that had come through its EPMD
+/// port long before the others. Its nodes reported the loss over the remaining connections, and
+/// OTP's `global` then disconnected the nodes of other hosts from each other.
 class PeerStopTest {
     private static final byte[] SEND_NAME = HexFormat.of().parseHex("000a6e000500000004614068");
 

@@ -47,7 +47,7 @@ public final class RunningPeer implements AutoCloseable {
         return start(directory, settings, _ -> HANG);
     }
 
-    /// The same, for a test that needs a deadline to pass.
+    /// Starts a peer with the given deadlines, for a test that needs a timeout.
     public static RunningPeer start(
             Path directory, Map<ConfigurationKey, String> settings, Deadlines deadlines)
             throws Exception {
@@ -75,7 +75,7 @@ public final class RunningPeer implements AutoCloseable {
         flags.put(ConfigurationKey.EPMD_ADDRESS, "127.0.0.1");
         flags.put(ConfigurationKey.GOSSIP_PORT, "0");
         flags.put(ConfigurationKey.HTTP, "127.0.0.1:0");
-        flags.put(ConfigurationKey.DNS, "off"); // or it would probe each mapped address
+        flags.put(ConfigurationKey.DNS, "off"); // DNS would probe each mapped address
         flags.put(ConfigurationKey.HOST_NAME, "here");
         flags.put(ConfigurationKey.DATA_DIR, directory.toString());
         flags.putAll(settings);
@@ -93,17 +93,17 @@ public final class RunningPeer implements AutoCloseable {
         }
     }
 
-    /// {@return its EPMD port}
+    /// {@return the peer's EPMD port}
     public int epmdPort() {
         return ports.epmd();
     }
 
-    /// {@return its HTTP port}
+    /// {@return the peer's HTTP port}
     public int httpPort() {
         return ports.http().orElseThrow().getPort();
     }
 
-    /// {@return a client of its EPMD server}
+    /// {@return a client for the peer's EPMD server}
     public EpmdClient epmd() {
         return new EpmdClient(new InetSocketAddress(Nodes.LOOPBACK, epmdPort()), HANG);
     }
@@ -123,7 +123,6 @@ public final class RunningPeer implements AutoCloseable {
         }
     }
 
-    /// {@return whether it has ended}
     boolean hasEnded() {
         return exit.isDone();
     }
@@ -134,7 +133,7 @@ public final class RunningPeer implements AutoCloseable {
         awaitEnd();
     }
 
-    /// Waits until it ends by itself, with exit code 0.
+    /// Waits until the peer exits, and checks that the exit code is 0.
     public void awaitEnd() {
         assertThat(exit.orTimeout(HANG.toSeconds(), TimeUnit.SECONDS).join()).isZero();
     }

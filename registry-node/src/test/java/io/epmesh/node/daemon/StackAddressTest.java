@@ -17,7 +17,8 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A stack file bound one address and port, while the peer listed, advertised and joined others.
+/// Regression test: when a JGroups stack file chose the address and port, the peer still listed,
+/// advertised and joined with the configured values.
 @Tag("integration")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
 class StackAddressTest {

@@ -90,7 +90,7 @@ final class Browser implements AutoCloseable {
         driver.executeCdpCommand("Page.addScriptToEvaluateOnNewDocument", Map.of("source", script));
     }
 
-    /// Leaves the page, and forgets its complaints.
+    /// Leaves the page, and clears the browser's log.
     void leave() {
         open("about:blank");
         forgive();
@@ -142,7 +142,8 @@ final class Browser implements AutoCloseable {
         await(script).until(() -> watch("Boolean(" + script + ")", "it").equals("true"));
     }
 
-    /// Waits, because rows are painted a frame after the texts above them.
+    /// Waits until the matching elements have these texts. Waiting is needed because table rows are
+    /// painted a frame after the rest of the page.
     void awaitTexts(String selector, String expected) {
         String test = "it === " + quote(expected);
         await(selector)
@@ -156,9 +157,9 @@ final class Browser implements AutoCloseable {
                 .untilAsserted(() -> assertThat(watch(textsOf(selector), test)).contains(expected));
     }
 
-    /// Looks at a value once a frame, until it passes a test or half a second is over. Then it has
-    /// the page poll its peer, which is what the value may be waiting for. The loop runs in the
-    /// page, because that costs far less than a call of the driver for each frame.
+    /// Evaluates `value` once a frame, until `test` holds or half a second has passed. On a timeout
+    /// it makes the page poll its peer, because the value may depend on that. The loop runs in the
+    /// page, which is far cheaper than a driver call for each frame.
     private String watch(String value, String test) {
         String script =
                 """

@@ -33,8 +33,9 @@ import org.openqa.selenium.Keys;
 
 /// Tests the dashboard of a mesh of three peers in a real browser.
 ///
-/// Each load of the page asks for the status and the cables, and after five such requests a peer
-/// answers only every 2 s. So tests load it once, and at h2 if they need neither.
+/// Each page load requests the status and the cables, and after five such requests a peer answers
+/// only every 2 s. So each test loads the page once, and uses h2 if it needs neither answer, which
+/// spares the other peers' rate limits.
 @Tag("integration")
 @ExtendWith(SharedBrowser.class)
 class DashboardTest {
@@ -206,7 +207,7 @@ class DashboardTest {
         }
     }
 
-    /// @param cable the only one, between h1 and h3
+    /// @param cable the only connection in the mesh, between h1 and h3
     /// @param host where the dashboard is opened
     private static void cutAndHeal(MeshOfThree.Connection cable, String host) throws Exception {
         assertThat(cable.carries()).isTrue();
@@ -242,8 +243,9 @@ class DashboardTest {
         }
     }
 
-    /// The relay of h1 still has the cable from h6, as it would after h6 was unplugged. The cable
-    /// to h6 was only in the relay of h6, and once vanished with that peer.
+    /// Covers both directions after h6 has stopped. The relay of h1 still lists the cable from h6,
+    /// as it would if h6 were unplugged. Only the relay of h6 listed the cable to h6, and the page
+    /// must not drop that cable.
     @Test
     void cables_ofASilentHost_areUnknown_whoeverOpenedThem() throws Exception {
         try (MeshOfThree.Connection _ = mesh.dial("x@h6", "a@h1")) {
@@ -275,8 +277,8 @@ class DashboardTest {
         browser.until("!document.querySelector('.map .cable.unknown')");
     }
 
-    /// A cable between two hosts with a third in between once ran behind that one, with its tag,
-    /// and seemed to connect it to both.
+    /// A cable between two hosts must not be drawn behind a third host, which would then appear to
+    /// be connected to both.
     @Test
     void cables_leadThroughTheGaps_onWideScreensAndNarrowOnes() throws Exception {
         List<String> others = List.of("x@far1", "x@far2", "x@far3", "x@far4");

@@ -127,7 +127,8 @@ class LargeMeshTest {
                 .contains("mq-7 and 28 hosts: ✂ 28 cables cut", "378 cables inside");
     }
 
-    /// The header once counted rules and the panel cables, and both called them "cut".
+    /// The header and the panel must both distinguish the number of cut rules from the number of
+    /// cut cables.
     @Test
     void headerAndPanel_countTheSame() throws Exception {
         show(
@@ -143,7 +144,7 @@ class LargeMeshTest {
                 .contains("|Cuts in force✂ 1|Cables6 (3 cut, 3 open)|");
         assertThat(browser.texts(".panel h2"))
                 .contains("|Cables: 6 (3 cut, 3 open)|Cuts in force: ✂ 1|");
-        browser.go("/names"); // which does not poll the cables
+        browser.go("/names"); // this view does not poll the cables
         browser.until("!document.querySelector('#strip').textContent.includes('Cables')");
     }
 
@@ -232,7 +233,7 @@ class LargeMeshTest {
                 .isEqualTo("99 events from 12:00:00 to 12:00:10|1 event from 12:08:20 to 12:08:30");
     }
 
-    /// On a busy mesh most surveys find a change that is still on its way.
+    /// On a busy mesh, most status queries see a change that is still propagating.
     @Test
     void hostOutOfSync_leavesItsGroup_onlyIfThatLasts() throws Exception {
         String differs = FORTY + "differs('mq-7'); status.spells.differingMs = ";
@@ -319,7 +320,7 @@ class LargeMeshTest {
         browser.click("th button"); // the page remembers the column
     }
 
-    /// The other tests rely on this when they find no complaints.
+    /// Shows that the check for an empty browser log after each test can fail.
     @Test
     void errorsAndWarningsOfThePage_areComplaints() {
         browser.eval(

@@ -48,7 +48,8 @@ final class MeshOfThree implements AutoCloseable {
     private final Map<String, ServerSocket> listeners = new HashMap<>();
     private final Socket closed = new Socket();
 
-    /// Peers go on dialling a stopped member, whose port may go to a test in another process.
+    /// Unique to this process, because peers keep dialling a stopped member, and a test in another
+    /// process may have taken its port.
     private final String meshName = "test" + ProcessHandle.current().pid();
 
     /// Peers with relays.
@@ -56,7 +57,8 @@ final class MeshOfThree implements AutoCloseable {
         this(directory, Map.of(ConfigurationKey.RELAY, "all"));
     }
 
-    /// Peers without relays, and with name servers. These probe what is mapped: map only loopback.
+    /// Starts peers with DNS and without relays. Such peers probe mapped addresses, so tests must
+    /// map only loopback addresses.
     static MeshOfThree plain(Path directory) throws Exception {
         return new MeshOfThree(directory, Map.of(ConfigurationKey.DNS, "127.0.0.1:0"));
     }
@@ -86,7 +88,8 @@ final class MeshOfThree implements AutoCloseable {
                 Files.createDirectories(directory.resolve(host)), all, MeshOfThree::deadline);
     }
 
-    /// The nodes never give their names, and a lookup waits until the handshake gives up.
+    /// Keeps the real handshake timeout, and lengthens all others. The fake nodes never give their
+    /// names, so a lookup waits until the handshake times out.
     private static Duration deadline(Duration usual) {
         return usual.equals(DistributionHandshake.DEFAULT_DEADLINE) ? usual : HANG;
     }

@@ -59,7 +59,7 @@ class NoticesTest {
         assertThat(browser.complaints()).isEmpty();
     }
 
-    /// The words are the node's, so their markup stays text.
+    /// The text comes from the node, so HTML in it must not be rendered.
     @Test
     void nodeThatCannotConnect_isShownWithItsRemedy() throws Exception {
         try (RegisteringClient node = new RegisteringClient(mesh.peer(1).epmdPort())) {

@@ -67,8 +67,8 @@ class PlainMeshTest {
         return MeshClient.connect("127.0.0.1", peer.epmdPort(), HANG);
     }
 
-    /// Waits for the status. After five in a row a peer answers only every 2 s, so tests load the
-    /// page once where they can.
+    /// Loads a view and waits for the status. After five status requests in a row a peer answers
+    /// only every 2 s, so tests load the page as rarely as possible.
     private static void show(RunningPeer peer, String hash) throws Exception {
         browser.load(peer, hash);
         browser.until("/Peers agree[^–]/.test(document.querySelector('#strip')?.textContent)");
@@ -188,7 +188,8 @@ class PlainMeshTest {
         assertThat(browser.eval(script)).isEqualTo("3,0,0,0,0,0");
     }
 
-    /// A directory stands where the peer wants its inetrc. The path has markup, which stays text.
+    /// A directory named `inetrc` makes the write fail. The path contains HTML, which must not be
+    /// rendered.
     @Test
     void peerThatHasNotJoined_andCannotWriteAFile_saysBoth() throws Exception {
         String nobody = "127.0.0.1:" + mesh.closedPort();

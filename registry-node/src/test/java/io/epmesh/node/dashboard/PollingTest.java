@@ -93,8 +93,9 @@ class PollingTest {
         assertThat(count("/api/v1/cables")).as("this page shows no cables").isZero();
     }
 
-    /// Several windows, or a few reloads, ask for the status together. Sent one after the other,
-    /// each request would wait for a survey of its own, and the last ones would time out.
+    /// Several windows or reloads request the status at the same time. If the browser sent the
+    /// requests one by one, each would wait for its own query of all peers, and the last would time
+    /// out.
     @Test
     void requestsThatComeTogether_areNotQueuedByTheBrowser() throws Exception {
         show("h3", "/names");
@@ -160,7 +161,7 @@ class PollingTest {
     private static void showSick(String host, String view) throws Exception {
         show(host, view);
         browser.eval(RECORD_ON_A_SICK_MESH);
-        // Each may wait for an earlier one.
+        // These requests may be delayed until earlier requests finish.
         browser.until("requests.includes('/api/v1/cables') && requests.includes('/metrics')");
         browser.awaitText("#strip", "◐ no");
     }

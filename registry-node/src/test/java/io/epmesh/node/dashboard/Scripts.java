@@ -2,8 +2,8 @@ package io.epmesh.node.dashboard;
 
 /// Scripts that tests run in the page.
 final class Scripts {
-    /// Gives a page a clock that stands still, and requests that never time out. Timers of less
-    /// than a second only merge work, so they also run by themselves.
+    /// Gives a page a frozen clock, and requests that never time out. Timers of less than a second
+    /// only batch updates, so they still fire in real time.
     ///
     /// - `clock.pass(millis)` advances the clock, and runs the timers that are due.
     /// - `clock.poll()` runs each longer timer once, as a wait for the page's next poll would.
@@ -125,8 +125,9 @@ final class Scripts {
               .map(e => e.outerHTML).join('\\n')
             """;
 
-    /// Shows the page a mesh with relays, which the script in place of `%s` builds. The first host
-    /// is the page's own. Each node is also listed as a mapping. Ends when the page has it all.
+    /// Feeds the page a fake mesh with relays, built by the script that replaces `%s`. The first
+    /// host is the one that serves the page. Each node is also listed as a mapping. The promise
+    /// resolves when the page has loaded all the data.
     static final String FLEET =
             """
             import('/mesh.js').then(({mesh, listen}) => {

@@ -157,7 +157,8 @@ class DnsServerTest {
         }
     }
 
-    /// The server would wait for the dead one until after `dig` has given up.
+    /// The forwarder's timeout is longer than that of `dig`, so the test fails if the peer waits
+    /// for the dead server.
     @Test
     void deadServer_holdsUpNeitherTheNextOneNorTheMesh() throws Exception {
         deadlines = Deadlines.USUAL;

@@ -55,7 +55,8 @@ class PeerDnsTest {
         }
     }
 
-    /// Under the unit of systemd, earlier versions closed the inetrc at its first change.
+    /// Under systemd, earlier versions made the inetrc unreadable to other users when they first
+    /// rewrote it.
     @Test
     void start_opensItsFilesToAllUsers(@TempDir Path directory) throws Exception {
         Path inetrc = Files.writeString(directory.resolve("inetrc"), "old");

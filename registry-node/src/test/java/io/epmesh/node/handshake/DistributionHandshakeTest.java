@@ -191,7 +191,7 @@ final class DistributionHandshakeTest {
         }
     }
 
-    /// A peer that had stalled took the open port for a closed one, and dropped its node.
+    /// Regression test: a stalled peer reported an open port as closed, and dropped the node.
     @Test
     void ask_deadlinePassesBeforeTheConnectionIsMade_accepts() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());

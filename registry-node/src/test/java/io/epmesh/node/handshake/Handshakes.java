@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/// Handshakes whose result no real clock decides.
+/// Creates handshakes whose results do not depend on the speed of the machine.
 public final class Handshakes {
     private Handshakes() {}
 

@@ -82,7 +82,7 @@ final class TlsNodeTest {
         }
     }
 
-    /// So does a node with an allow list, and logs it each time.
+    /// A real node with an allow list disconnects like this, and logs each attempt.
     @Test
     void ask_nodeDisconnectsAfterTls_isEncrypted() throws Exception {
         try (ServerSocket node = listenWithTls(own)) {
@@ -118,7 +118,7 @@ final class TlsNodeTest {
         reply.release();
 
         channel.writeInbound(Unpooled.buffer().writeByte('a').writeBytes(digest));
-        channel.writeInbound(Unpooled.EMPTY_BUFFER); // a tick
+        channel.writeInbound(Unpooled.EMPTY_BUFFER); // a distribution keepalive
         assertThat(channel.isOpen()).isTrue();
         assertThat(end).isNotDone();
 

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/// A node that listened on one address of its host was missed if an earlier line had the other.
+/// Regression test: a node that listened only on its host's preferred address was unreachable if
+/// the host's other address came first in the hosts file.
 class HostsFileOrderTest {
     @Test
     void text_otherNameHasTheSecondAddress_listsThePreferredAddressFirst() {

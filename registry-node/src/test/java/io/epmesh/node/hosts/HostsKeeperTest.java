@@ -15,8 +15,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// When the keeper of h1 selects, and with which inputs. No check ever ends here, so the system's
-/// resolver is not asked; [HostsSelectionTest] covers what its answers change.
+/// Tests when the [HostsKeeper] of h1 recomputes the hosts file, and from which inputs. Background
+/// checks never run here, so the system's resolver is not queried; [HostsSelectionTest] covers the
+/// effect of its answers.
 class HostsKeeperTest {
     private static final HostsFile WITH_H9 = HostsFile.parse("10.0.0.9 h9");
 

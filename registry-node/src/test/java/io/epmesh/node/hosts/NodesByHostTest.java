@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class NodesByHostTest {
-    /// Otherwise the hosts file would count as pending forever.
+    /// If the index differed from the table, the hosts file would count as pending forever.
     @Test
     void follow_mappingIsWrittenAgain_agreesWithTheTable() {
         MeshState mesh = new MeshState();

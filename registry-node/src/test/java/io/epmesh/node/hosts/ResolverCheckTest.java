@@ -18,7 +18,7 @@ class ResolverCheckTest {
         String printed =
                 RestrictedJvm.run("env LC_ALL=C unshare --map-root-user --net", Lookups.class, "");
 
-        // Java's own lookup decides the skip, so that a fault of the checks cannot cause it.
+        // Skipping depends on Java's own lookup, so that a bug in the checks cannot skip the test.
         assumeTrue(
                 printed.toLowerCase(Locale.ROOT).contains("temporary failure"),
                 "the resolver answers without a network");

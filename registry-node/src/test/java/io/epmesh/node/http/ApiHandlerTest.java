@@ -45,7 +45,8 @@ class ApiHandlerTest {
         channel.finishAndReleaseAll();
     }
 
-    /// Clients that sent a byte now and then once kept their connections forever; 64 took them all.
+    /// Without a deadline, 64 clients that send an occasional byte could hold all connections
+    /// forever.
     @Test
     void request_neverWhole_endsTheConnection() {
         send("GET /livez HTTP/1.1\r\n");
@@ -88,7 +89,7 @@ class ApiHandlerTest {
         assertThat(channel.isOpen()).isFalse();
     }
 
-    /// This was once a 500, with a stack trace in the log.
+    /// Overload is expected, so it must not cause a 500 and a stack trace in the log.
     @Test
     void status_peerIsBusy_is503() {
         mesh.status =

@@ -19,7 +19,8 @@ class HttpCloseTest {
     private static final byte[] REQUEST =
             "GET /livez HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
-    /// Many times: a loop that is shut down at the wrong moment leaves its channels open.
+    /// Repeats many times to hit a race: an event loop that is shut down at the wrong moment leaves
+    /// its channels open.
     @Test
     void close_justAfterAnAnswer_endsTheConnection() throws IOException {
         InetAddress loopback = InetAddress.ofLiteral("127.0.0.1");

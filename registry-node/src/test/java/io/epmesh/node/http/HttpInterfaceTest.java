@@ -404,7 +404,8 @@ class HttpInterfaceTest {
         try {
             for (int i = 0; i < HttpInterface.MAX_CONNECTIONS; i++) {
                 sockets.add(connect());
-                // Once answered, a connection has been counted before the next one opens.
+                // Wait for the answer, so that the server counts this connection before the next
+                // opens.
                 write(sockets.getLast(), "GET /livez HTTP/1.1\r\nHost: localhost\r\n\r\n");
                 assertThat(sockets.getLast().getInputStream().read()).isEqualTo('H');
             }

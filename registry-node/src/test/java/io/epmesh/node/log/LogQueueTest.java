@@ -27,7 +27,7 @@ class LogQueueTest {
             say("line " + i);
         }
         long dropped = log.dropped();
-        assertThat(dropped).isBetween(99L, 100L); // one may be on its way out
+        assertThat(dropped).isBetween(99L, 100L); // the writer may already hold one line
 
         pipe.read.countDown();
         awaitText("dropped");

@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
-/// The threads of gossip and of the relay supply the figures. They once wrote the text too, and
-/// sorted all names of the mesh for it.
+/// Tests the metrics text. The gossip and relay threads supply the figures, but must not format
+/// them, because that visits all names of the mesh.
 class PeerMetricsTest {
     private final FakeMesh mesh = new FakeMesh();
     private final AtomicReference<Optional<Thread>> writer =

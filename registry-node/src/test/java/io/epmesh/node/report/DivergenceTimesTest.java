@@ -37,7 +37,7 @@ class DivergenceTimesTest {
         assertThat(divergence.summary()).isEqualTo(DivergenceTimes.Summary.NONE);
     }
 
-    /// In a busy mesh, any check may meet a change on its way.
+    /// In a busy mesh, any check may see a change that is still propagating.
     @Test
     void differences_farApart_areNotOneSpell() {
         check(false, 1);
@@ -53,7 +53,8 @@ class DivergenceTimesTest {
         assertThat(divergence.summary().differing()).contains(Duration.ZERO);
     }
 
-    /// A peer that had not answered at all in between would be dead, and no longer be asked.
+    /// The late peer must have answered in between. Otherwise it would have been declared dead, and
+    /// no longer be queried.
     @Test
     void peerThatIsLateTwice_isNotOneSpell() {
         divergence = divergence.checked(false, Set.of("a"), 0);
@@ -82,7 +83,7 @@ class DivergenceTimesTest {
         assertThat(divergence.summary().p99()).contains(Duration.ofMillis(100));
     }
 
-    /// Each difference is a new one.
+    /// Records a check. Each disagreement gets digests that no earlier check had.
     private void check(boolean agree, long seconds) {
         divergence =
                 divergence.checked(

@@ -8,25 +8,25 @@ import java.time.Instant;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/// One run of a simulated node.
+/// A simulated Erlang node, from its start to its exit.
 final class Life {
-    /// Also the inode of its socket.
+    /// The node's serial number, which also serves as the inode of its listening socket.
     final int number;
 
     final NodeName name;
 
-    /// On loopback, or in a container.
+    /// The listening address: loopback, or the address of a container.
     final InetSocketAddress place;
 
     final boolean hasClient;
 
-    /// When it first got its name.
+    /// When the node's registration was first granted.
     Instant start = Instant.MAX;
 
     boolean hasAllowList;
     boolean isPaused;
 
-    /// 0 until it has registered. It listens before that, but is silent.
+    /// 0 until the node has registered. Before that, the node listens but answers no probes.
     long creation;
 
     long endedAt = Long.MAX_VALUE;

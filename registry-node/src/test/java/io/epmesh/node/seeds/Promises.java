@@ -13,14 +13,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Compares the table's effects with what really happens to the nodes.
+/// Checks the guarantees of the [NodeTable] by comparing its effects with the true state of the
+/// simulated nodes.
 final class Promises {
-    /// What the peer owes the node to which it has given a name.
+    /// The state that the peer must preserve for a node whose registration it has granted.
     private static final class Owed {
         final Life life;
         NodeRecord last;
 
-        /// Whether it has started under this run of the peer.
+        /// Whether the node started after the peer's latest restart.
         boolean isNew;
 
         boolean isOfThisRun = true;
@@ -32,7 +33,8 @@ final class Promises {
             this.isNew = life.creation == 0;
         }
 
-        /// Whether it has the record of its predecessor in a container.
+        /// Whether the node has inherited the record of an earlier node at the same container
+        /// address.
         boolean isHeir() {
             return last.registration().since().isBefore(life.start);
         }
@@ -121,7 +123,8 @@ final class Promises {
         check(owner(node.name()).isEmpty(), "a living node lost its name", node.name());
     }
 
-    /// A refusal needs a node that was alive when the claim was made.
+    /// Checks that a refused registration was blocked by another node that was alive when the
+    /// request was made.
     void refused(Link link, NodeRecord obstacle) {
         // Until it has registered, another node at a container's address looks like the old one.
         boolean hasReason =
@@ -151,7 +154,8 @@ final class Promises {
         living(life.name).filter(it -> it.life.equals(life)).ifPresent(it -> it.hasDeclined = true);
     }
 
-    /// A registration does not wait for the disk, so a killed peer owes only what it had saved.
+    /// Lowers the expectations after the peer is killed. Registrations are granted before they are
+    /// saved, so only the saved ones must survive.
     void killed(Map<NodeName, SimulatedPeer.Saved> disk, Set<NodeName> unsaved) {
         beingAsked.clear();
         owed.values()

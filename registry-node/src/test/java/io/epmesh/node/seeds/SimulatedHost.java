@@ -17,15 +17,16 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Plays one seed: nodes start, pause, end and return at a few ports of a host and two containers,
-/// while their peer stalls, is killed or takes over. [Promises] judges it.
+/// Runs the simulation for one random seed. Nodes start, pause, exit and restart on a few ports of
+/// a host and two containers, while their peer stalls, is killed or takes over from an epmd.
+/// [Promises] checks the results.
 final class SimulatedHost {
     private static final List<NodeName> NAMES = List.of(new NodeName("a"), new NodeName("b"));
     private static final List<String> ADDRESSES =
             List.of("127.0.0.1", "127.0.0.1", "192.0.2.1", "192.0.2.2");
     private static final int STEPS = 120;
 
-    /// The times of `erl_epmd`.
+    /// The retry interval and the registration timeout of OTP's `erl_epmd`.
     private static final long RETRY_MILLIS = 2_000;
 
     private static final long GIVE_UP_MILLIS = 10_000;
@@ -36,7 +37,8 @@ final class SimulatedHost {
     private final Promises promises = new Promises(lives);
     private final Map<NodeName, SimulatedPeer.Saved> disk = new LinkedHashMap<>();
 
-    /// Whether claims wait while the peer is down, as under a socket unit.
+    /// Whether registration requests queue up while the peer is down, as with systemd socket
+    /// activation.
     private final boolean holdsPort;
 
     private @Nullable SimulatedPeer peer;
@@ -47,14 +49,16 @@ final class SimulatedHost {
         trace = prints ? it -> System.out.println(time.now + " " + it) : _ -> {};
     }
 
-    /// For `bin/mutants`: fails unless one of the seeds from 1 to the argument does.
+    /// Runs the seeds from 1 to the argument for `bin/mutants`. Exits with 0 if a seed fails, which
+    /// means that the mutant was caught.
     public static void main(String[] arguments) {
         Optional<String> failure = firstFailure(1, Long.parseLong(arguments[0]));
         System.out.println(failure.map(it -> "caught by " + it).orElse("survived"));
         System.exit(failure.isPresent() ? 0 : 1);
     }
 
-    /// A single seed prints all that happens.
+    /// Runs a range of seeds, and describes the first failure. Prints a trace if the range has only
+    /// one seed.
     static Optional<String> firstFailure(long first, long last) {
         for (long seed = first; seed <= last; seed++) {
             try {
@@ -170,7 +174,8 @@ final class SimulatedHost {
                 });
     }
 
-    /// A node that cannot register fails to start, or tries again.
+    /// Handles a failed or lost registration. A node that has never registered exits, and any other
+    /// node retries.
     private void lost(Life life) {
         hangUp(life);
         if (life.creation == 0) {
@@ -212,8 +217,8 @@ final class SimulatedHost {
         }
     }
 
-    /// As if an epmd had served until now: the next peer knows only the names and sockets on the
-    /// host itself.
+    /// Simulates a takeover from epmd: the new peer knows only the names and sockets of the nodes
+    /// outside containers.
     private void takeOver() {
         startPeer();
         List<Life> listed =

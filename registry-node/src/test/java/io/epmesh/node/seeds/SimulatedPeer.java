@@ -24,7 +24,8 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
-/// One run of a peer: the real table of nodes, whose effects take virtual time.
+/// A simulated peer from its start until it is killed. Runs the real [NodeTable], and performs its
+/// effects in virtual time.
 final class SimulatedPeer {
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long HANDSHAKE_MILLIS = 2_000;
@@ -93,7 +94,9 @@ final class SimulatedPeer {
         }
     }
 
-    /// Like `Registry`, it keeps claims that were given up away from a node's record.
+    /// Passes an event to the table. Like the real `Registry`, it first discards the registration
+    /// requests of disconnected clients, so that they cannot take over a record that no connection
+    /// holds.
     private void step(Event event) {
         if (table.node(event.name()).filter(it -> it.tenure() != Tenure.HELD).isPresent()) {
             if (event instanceof Event.Claimed(Claim claim) && claim.holder().hasHungUp()) {
@@ -226,7 +229,7 @@ final class SimulatedPeer {
                                 .toList());
     }
 
-    /// Like `Recorder`, it adds the socket of a new node.
+    /// Saves a node's record. Like the real `Recorder`, it adds the inode of a new node's socket.
     private void save(NodeRecord node) {
         Optional<Life> owner = promises.owner(node.name());
         Optional<Link> holder =

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 
-/// The clock, the agenda and the dice of one seed. Times are milliseconds.
+/// The virtual clock, task queue and random generator of one simulation. Times are in milliseconds.
 final class VirtualTime {
     private record Task(long at, long order, Runnable action) {}
 
@@ -36,7 +36,8 @@ final class VirtualTime {
         tasks.add(new Task(now + Math.max(0, millis), ++order, action));
     }
 
-    /// Usually in a moment, but sometimes as on a starved host.
+    /// Schedules an action after a random delay: usually up to 20 ms, but sometimes up to 700 ms,
+    /// as on an overloaded host.
     void soon(Runnable action) {
         after(1 + random.nextInt(oneIn(6) ? 700 : 20), action);
     }

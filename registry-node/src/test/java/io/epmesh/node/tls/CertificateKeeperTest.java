@@ -56,8 +56,8 @@ class CertificateKeeperTest {
         assertThat(connects(trustingAll(foreign), server(one))).isFalse();
     }
 
-    /// Gossip and tunnels both use the contexts of [MeshKey]. The side under test meets one that
-    /// accepts anything.
+    /// Gossip and tunnels both use the contexts of [MeshKey]. In each handshake the other side
+    /// accepts any certificate, so a failure comes from the side under test.
     @Test
     void certificates_ofNodesAndOfPeers_neverPassForEachOther() throws Exception {
         MeshKey mesh = key(first);
