@@ -85,7 +85,7 @@ class FirstSecondTest {
     }
 
     @AfterEach
-    void bePatient() {
+    void resetDeadlines() {
         deadlines = _ -> HANG;
     }
 

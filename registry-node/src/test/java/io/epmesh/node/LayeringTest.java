@@ -29,7 +29,7 @@ class LayeringTest {
     }
 
     @Test
-    void packages_knowOnlyThoseBelow() {
+    void packages_dependOnlyOnLowerLayers() {
         mayKnow("disk");
         mayKnow("config");
         mayKnow("handshake");
@@ -98,7 +98,7 @@ class LayeringTest {
     }
 
     @Test
-    void resolver_opensNothing() {
+    void lookupPackage_usesNoIoOrConcurrency() {
         noClasses()
                 .that()
                 .resideInAPackage(ROOT + ".lookup")

@@ -56,7 +56,7 @@ class MetricsTest {
     }
 
     @Test
-    void counts_areWhatHappened() {
+    void metrics_afterThreeFailedLookups_haveExpectedValues() {
         assertThat(text)
                 .contains("\nepmesh_lookups_total{result=\"missing\"} 3\n")
                 .contains("\nepmesh_lookups_total{result=\"found\"} 0\n")
@@ -79,7 +79,7 @@ class MetricsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"prometheus/epmesh.rules.yml", "grafana/epmesh.json"})
-    void alertsAndDashboard_askForMetricsThatThereAre(String file) throws IOException {
+    void alertsAndDashboard_useOnlyExistingMetrics(String file) throws IOException {
         Set<String> asked = names(Files.readString(ROOT.resolve("packaging/" + file)));
         assertThat(asked)
                 .isNotEmpty()

@@ -143,7 +143,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void of_everythingGiven_isTyped() throws Exception {
+    void of_allKeysSet_parsesEachValue() throws Exception {
         Configuration configuration =
                 of(
                         Map.of(),
@@ -272,7 +272,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void of_sameKeyFromAllSides_flagWinsOverEnvironmentOverFile() throws Exception {
+    void of_keyInAllSources_flagOverridesEnvironmentOverridesFile() throws Exception {
         String file = "epmd-port = 1\nmesh-name = file\ngossip-port = 3\n";
         Map<String, String> environment =
                 Map.of("EPMESH_EPMD_PORT", "2", "EPMESH_MESH_NAME", "env", "ERL_EPMD_PORT", "9");

@@ -21,7 +21,7 @@ class GossipAddressTest {
                     Path.of("/state"));
 
     @Test
-    void of_gossipBeyondLoopback_needsConsent() throws Exception {
+    void of_gossipBeyondLoopback_needsKeyOrInsecureFlag() throws Exception {
         Map<ConfigurationKey, String> join = Map.of(ConfigurationKey.JOIN, "h2");
 
         assertThatExceptionOfType(ConfigurationException.class)
@@ -53,7 +53,7 @@ class GossipAddressTest {
     /// Without this check, a host with no address yet would gossip in clear text once it gets an
     /// address.
     @Test
-    void of_joinWhileTheHostHasNoAddress_needsConsentToo() throws Exception {
+    void of_joinOnHostWithoutAddress_needsKeyOrInsecureFlag() throws Exception {
         HostFacts offline = new HostFacts(List.of("h1"), List.of(), Map.of(), Path.of("/state"));
         Sources join =
                 Sources.read(Map.of(ConfigurationKey.JOIN, "h2"), Optional.empty(), Map.of());
@@ -75,7 +75,7 @@ class GossipAddressTest {
     }
 
     @Test
-    void movedTo_anotherAddress_changesTheDefaultsThatAreMadeOfIt() throws Exception {
+    void movedTo_newAddress_updatesDerivedDefaults() throws Exception {
         Map<String, String> consent = Map.of("EPMESH_INSECURE_GOSSIP", "true");
         List<InetAddress> now = List.of(address("10.9.0.1"));
         Configuration free =
@@ -103,7 +103,7 @@ class GossipAddressTest {
     }
 
     @Test
-    void of_interfaceOrNetworkWithoutAKey_needsConsentEvenBeforeItExists() {
+    void of_absentInterfaceOrNetwork_needsKeyOrInsecureFlag() {
         for (String value : List.of("absent0", "198.51.100.0/24")) {
             assertThatThrownBy(() -> of(Map.of(ConfigurationKey.GOSSIP_ADDRESS, value), Map.of()))
                     .hasMessageStartingWith(

@@ -35,7 +35,7 @@ class HandwrittenValuesTest {
                 "host\u2011name\u00a0=\u00a0h7",
                 "host-name = \u201ch7\u201d"
             })
-    void of_fileAsPeopleSaveIt_isReadAsMeant(String line) throws Exception {
+    void of_quotesBomOrTypographicCharacters_areNormalised(String line) throws Exception {
         assertThat(read(Map.of(), line).host().names()).containsExactly("h7");
     }
 
@@ -79,7 +79,7 @@ class HandwrittenValuesTest {
 
     @ParameterizedTest
     @CsvSource({"yes, true", "ON, true", "True, true", "No, false", "off, false"})
-    void boolean_inOtherWords_isReadAsMeant(String text, boolean meant) {
+    void boolean_synonymsInAnyCase_areAccepted(String text, boolean meant) {
         assertThat(Syntax.BOOLEAN.read(text)).contains(meant);
     }
 

@@ -75,7 +75,7 @@ final class HelmChartTest {
         "shop, 'epmesh: {enabled: true, fullnameOverride: shop}', shop",
         "epmesh, '', epmesh"
     })
-    void subchart_leavesTheReleasesNameToTheApplication(
+    void subchart_byDefault_doesNotTakeTheApplicationsName(
             String release, String values, String name, @TempDir Path parent) throws Exception {
         Files.writeString(
                 parent.resolve("Chart.yaml"), "{apiVersion: v2, name: shop, version: 1.0.0}");

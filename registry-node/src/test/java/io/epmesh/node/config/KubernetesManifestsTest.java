@@ -51,7 +51,7 @@ final class KubernetesManifestsTest {
 
     @ParameterizedTest
     @MethodSource("files")
-    void manifest_isWhatKubernetesKnows(Path file) throws IOException {
+    void manifest_matchesKubernetesSchema(Path file) throws IOException {
         List<JsonObject> objects = Manifests.parse(Files.readString(file));
         objects.forEach(Manifests::check);
         assertThat(objects).isNotEmpty();
@@ -108,7 +108,7 @@ final class KubernetesManifestsTest {
 
     @ParameterizedTest
     @MethodSource("withPeers")
-    void joinedService_isThereBeforeThePeersAreReady(Path file) throws Exception {
+    void joinService_publishesPodsThatAreNotReady(Path file) throws Exception {
         String join = environment(peer(file)).get(ConfigurationKey.JOIN.variable());
         JsonObject service = named(file, "Service");
         assertThat(join).isEqualTo("dns:" + text(service, "metadata.name"));

@@ -18,7 +18,7 @@ class PortBaseTest {
     }
 
     @Test
-    void portBase_given_movesThePortsThatHaveNoKey() throws Exception {
+    void portBase_set_movesPortsThatAreNotSetExplicitly() throws Exception {
         Configuration peer = of(Map.of("EPMESH_PORT_BASE", "5000", "EPMESH_RELAY_PORT", "7"));
 
         assertThat(PortBase.ports(peer).values())

@@ -69,7 +69,7 @@ class SourcesTest {
 
     @ParameterizedTest
     @CsvSource({"PERR, PEER", "KYE, KEY", "JAVA_OPTS, JAVA_OPTIONS", "join, JOIN"})
-    void read_misspeltVariable_getsWhatWasMeant_withoutItsValue(String typed, String meant) {
+    void read_misspeltVariable_suggestsNameAndHidesValue(String typed, String meant) {
         assertThatExceptionOfType(ConfigurationException.class)
                 .isThrownBy(() -> of(Map.of(), Map.of("EPMESH_" + typed, "Zq81")))
                 .withMessageEndingWith("Did you mean 'EPMESH_%s'?", meant)

@@ -190,7 +190,7 @@ class DaemonTest {
     }
 
     @Test
-    void start_epmdPortInUse_isASentenceAndExit1() throws Exception {
+    void start_epmdPortInUse_logsErrorAndExitsWith1() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, Nodes.LOOPBACK)) {
             assertThat(run(Map.of(ConfigurationKey.EPMD_PORT, "" + taken.getLocalPort())))
                     .isEqualTo(1);
@@ -206,7 +206,7 @@ class DaemonTest {
     }
 
     @Test
-    void start_httpPortInUse_isASentenceAndExit1() throws Exception {
+    void start_httpPortInUse_logsErrorAndExitsWith1() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, Nodes.LOOPBACK)) {
             String http = "127.0.0.1:" + taken.getLocalPort();
             assertThat(run(Map.of(ConfigurationKey.HTTP, http))).isEqualTo(1);
@@ -216,7 +216,7 @@ class DaemonTest {
     }
 
     @Test
-    void start_inTheDirectoryOfAnotherPeer_isASentenceAndExit1() throws Exception {
+    void start_dataDirInUse_logsErrorAndExitsWith1() throws Exception {
         start(Map.of());
 
         assertThat(run(Map.of())).isEqualTo(1);
@@ -248,7 +248,7 @@ class DaemonTest {
     }
 
     @Test
-    void start_operatorFileThatEverybodyMayRead_isASentenceAndExit1() throws Exception {
+    void start_worldReadableOperatorFile_logsErrorAndExitsWith1() throws Exception {
         Path file = Files.writeString(temp.resolve("operator"), "0123456789abcdef");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
 
@@ -262,7 +262,7 @@ class DaemonTest {
     }
 
     @Test
-    void write_whereThereIsAnOperator_needsItsToken() throws Exception {
+    void write_withOperatorFile_needsToken() throws Exception {
         Path file = Files.writeString(temp.resolve("operator"), "0123456789abcdef");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         start(Map.of(ConfigurationKey.OPERATOR_FILE, file.toString()));

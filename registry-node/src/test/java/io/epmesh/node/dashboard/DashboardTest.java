@@ -72,7 +72,7 @@ class DashboardTest {
     }
 
     @AfterEach
-    void nothingWasComplainedOf() {
+    void assertBrowserLogIsEmpty() {
         assertThat(browser.complaints()).isEmpty();
     }
 
@@ -132,7 +132,7 @@ class DashboardTest {
     }
 
     @Test
-    void peers_tellHowTheyAre_andThatTheyAgree() throws Exception {
+    void peersView_healthyMesh_showsMeasurementsAndAgreement() throws Exception {
         show("h3", "/peers");
         browser.until(
                 """
@@ -280,7 +280,7 @@ class DashboardTest {
     /// A cable between two hosts must not be drawn behind a third host, which would then appear to
     /// be connected to both.
     @Test
-    void cables_leadThroughTheGaps_onWideScreensAndNarrowOnes() throws Exception {
+    void cables_atAnyScreenWidth_areNotDrawnBehindHosts() throws Exception {
         List<String> others = List.of("x@far1", "x@far2", "x@far3", "x@far4");
         try {
             for (String other : others) {
@@ -341,7 +341,7 @@ class DashboardTest {
     }
 
     @Test
-    void fixButton_endsItsRuleAlone() throws Exception {
+    void fixButton_removesOnlyItsOwnRule() throws Exception {
         show("h3", "/");
         browser.eval(
                 """
@@ -384,7 +384,7 @@ class DashboardTest {
     }
 
     @Test
-    void tenThousandNames_areAFewRows() throws Exception {
+    void namesView_tenThousandNames_rendersFewRows() throws Exception {
         show("h2", "/names");
         browser.awaitText("td.node", "a@h1");
         Object names =
@@ -410,7 +410,7 @@ class DashboardTest {
     }
 
     @Test
-    void rule_whereThereIsAnOperator_needsItsToken() throws Exception {
+    void rule_withOperatorFile_needsToken() throws Exception {
         Path file = Files.writeString(temp.resolve("operator"), "0123456789abcdef");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         RunningPeer guarded =
@@ -443,7 +443,7 @@ class DashboardTest {
     }
 
     @Test
-    void landmarksAndNames_areThere() throws Exception {
+    void views_haveAriaLandmarksAndLabels() throws Exception {
         show("h2", "/");
         browser.awaitText(".map .title", "h3");
         for (String view : List.of("/", "/names", "/peers", "/events", "/node/a@h1")) {
@@ -459,7 +459,7 @@ class DashboardTest {
     }
 
     @Test
-    void page_isStrict() throws Exception {
+    void page_hasStrictContentSecurityPolicy() throws Exception {
         show("h2", "/");
         assertThat(browser.eval("fetch('/').then(r => r.headers.get('content-security-policy'))"))
                 .asString()

@@ -47,7 +47,7 @@ class LargeMeshTest {
     }
 
     @AfterEach
-    void nothingWasComplainedOf() {
+    void assertBrowserLogIsEmpty() {
         assertThat(browser.complaints()).isEmpty();
     }
 
@@ -102,7 +102,7 @@ class LargeMeshTest {
     }
 
     @Test
-    void whatIsWrong_comesFirst() throws Exception {
+    void map_hostsWithProblems_comeFirst() throws Exception {
         show(
                 "/",
                 FORTY
@@ -198,7 +198,7 @@ class LargeMeshTest {
     }
 
     @Test
-    void rule_isToldInWords() throws Exception {
+    void ruleEvent_isShownAsSentence() throws Exception {
         show(
                 "/names",
                 """
@@ -322,7 +322,7 @@ class LargeMeshTest {
 
     /// Shows that the check for an empty browser log after each test can fail.
     @Test
-    void errorsAndWarningsOfThePage_areComplaints() {
+    void pageErrorsAndWarnings_appearInBrowserLog() {
         browser.eval(
                 """
                 import('/fold.js').then(({fold}) => new Promise((done) => {

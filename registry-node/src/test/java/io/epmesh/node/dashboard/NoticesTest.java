@@ -55,7 +55,7 @@ class NoticesTest {
     }
 
     @AfterEach
-    void nothingWasComplainedOf() {
+    void assertBrowserLogIsEmpty() {
         assertThat(browser.complaints()).isEmpty();
     }
 
@@ -63,19 +63,19 @@ class NoticesTest {
     @Test
     void nodeThatCannotConnect_isShownWithItsRemedy() throws Exception {
         try (RegisteringClient node = new RegisteringClient(mesh.peer(1).epmdPort())) {
-            assertThat(node.reports(new Mistake("a@h1", "cookie", "<img src=x>", "Mend it.")))
+            assertThat(node.reports(new Mistake("a@h1", "cookie", "<img src=x>", "Fix it.")))
                     .isTrue();
             browser.load(mesh.peer(1), "/");
             browser.awaitText("main .mistakes li", "<img src=x>.");
             browser.awaitText("#strip dd.alarm", "1 cannot connect");
             browser.go("/peers");
-            browser.awaitText("main .mistakes", "Mend it.");
+            browser.awaitText("main .mistakes", "Fix it.");
         }
     }
 
     /// Other hosts list a node under an assumed name, until it turns out to have a loopback name.
     @Test
-    void loopbackNodeOfAnotherHost_endsOnlyWhenItEnds() throws Exception {
+    void remoteLoopbackNode_isShownAsLostOnlyAfterItExits() throws Exception {
         browser.load(mesh.peerOf("h1"), "/events");
         browser.awaitText("#strip dl", "Hosts3 up");
         try (ListeningNode node =
@@ -145,7 +145,7 @@ class NoticesTest {
     }
 
     @Test
-    void notesOfMappings_nameOnlyWhatIsThere() throws Exception {
+    void mappingNotes_missingFields_areNotShownAsUndefined() throws Exception {
         mesh.register("both@h1");
         try (MeshClient session = session(mesh.peerOf("h1"))) {
             session.addMapping("both@h1", Optional.of("127.0.0.1"), mesh.closedPort());

@@ -59,7 +59,7 @@ class PlainMeshTest {
     }
 
     @AfterEach
-    void nothingWasComplainedOf() {
+    void assertBrowserLogIsEmpty() {
         assertThat(browser.complaints()).isEmpty();
     }
 
@@ -113,7 +113,7 @@ class PlainMeshTest {
     }
 
     @Test
-    void mapping_isNeverCalledUp() throws Exception {
+    void mapping_isShownAsMappedRatherThanUp() throws Exception {
         show(mesh.peer(2), "/");
         browser.awaitText(".map title", "db@h3: mapped to 127.0.0.1:");
         browser.awaitText(".map .note", "1 node, 1 mapping");
@@ -150,7 +150,7 @@ class PlainMeshTest {
     }
 
     @Test
-    void shortLivedNodes_areOneQuietLine_thatOpens() throws Exception {
+    void shortLivedNodes_areCollapsedIntoOneExpandableLine() throws Exception {
         show(mesh.peer(0), "/events");
         for (int i = 1; i <= 3; i++) {
             NodeName tool = new NodeName("cli" + i);
@@ -216,7 +216,7 @@ class PlainMeshTest {
     }
 
     @Test
-    void events_thatComeIn_doNotMoveWhatIsRead() throws Exception {
+    void eventsView_newEvents_keepScrollPosition() throws Exception {
         browser.load(mesh.peer(1), "/events");
         browser.awaitText("ol.events li", "started");
         String more =

@@ -77,7 +77,7 @@ class PollingTest {
     }
 
     @Test
-    void visibleTab_onASickAndBusyMesh_keepsItsPace() throws Exception {
+    void visibleTab_divergedAndBusyMesh_keepsPollingRate() throws Exception {
         showSick("h2", "/names");
         letPass(1); // for the requests that are under way
         browser.eval("requests.length = 0");

@@ -203,7 +203,7 @@ class DnsServerTest {
     }
 
     @Test
-    void outage_movesNoNameOfTheSystem_andGivesNoneToANode() throws Exception {
+    void dnsOutage_systemNamesAndNodeHostParts_areRefused() throws Exception {
         resolved = HostsFile.parse("10.9.9.9 h2.example");
         mesh.register(1, MeshState.verified("x@db.example", 9001));
         try (DatagramSocket closed = new DatagramSocket(ANY_PORT)) {
@@ -215,7 +215,7 @@ class DnsServerTest {
     }
 
     @Test
-    void noNameServers_movesNoNameOfTheSystem() throws Exception {
+    void noNameServers_resolvedName_keepsLastSystemAddress() throws Exception {
         resolved = HostsFile.parse("10.9.9.9 db.example");
         mesh.register(1, MeshState.verified("x@db.example", 9001));
 

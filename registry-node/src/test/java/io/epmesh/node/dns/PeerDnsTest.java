@@ -72,7 +72,7 @@ class PeerDnsTest {
     }
 
     @Test
-    void fileThatIsDeletedOrClosed_isRestored(@TempDir Path directory) throws Exception {
+    void resolverFile_deletedOrUnreadable_isRestored(@TempDir Path directory) throws Exception {
         Path inetrc = directory.resolve("inetrc");
         Path hosts = directory.resolve("hosts");
         Path answers = Files.writeString(directory.resolve("hosts.system"), "10.0.0.9 db");

@@ -59,7 +59,7 @@ final class DistributionHandshakeTest {
     /// An exception here, when the process has no file descriptors left, would stop a peer that is
     /// checking orphans, and keep it from learning names.
     @Test
-    void ask_outOfSockets_isNoVerdictOnTheNode() throws Exception {
+    void ask_noFileDescriptors_returnsOutOfSockets() throws Exception {
         InetSocketAddress address = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 1);
         try (DistributionHandshake poor =
                 new DistributionHandshake(

@@ -33,7 +33,7 @@ final class HandshakeCodecTest {
     }
 
     @Test
-    void readStatus_isTheTextOfAStatusAlone() {
+    void readStatus_returnsTextOnlyForStatusMessages() {
         assertThat(HandshakeCodec.readStatus(ascii("sok_simultaneous")))
                 .isEqualTo("ok_simultaneous");
         for (String message : new String[] {"", "s", "ok", "xok"}) {

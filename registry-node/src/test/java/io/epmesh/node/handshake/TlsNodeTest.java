@@ -100,7 +100,7 @@ final class TlsNodeTest {
 
     /// OTP 25 and older log a crash if the caller has left when they ask for its address.
     @Test
-    void checkCookie_accepted_staysForAMoment() throws Exception {
+    void checkCookie_acceptedOverTls_delaysClose() throws Exception {
         Cookie cookie = Cookie.read(Files.writeString(directory.resolve("cookie"), "s3cret"));
         var node =
                 new HandshakeResult.Identified(

@@ -36,7 +36,7 @@ class BackgroundChecksTest {
     }
 
     @Test
-    void repetition_takesOneCheckInTurn_andReportsOnlyAChange() {
+    void repeatOldest_rerunsOneCheck_andReportsOnlyChanges() {
         complete(1_000);
         for (int tick = 0; tick < 2; tick++) {
             checks.repeatOldest();

@@ -45,7 +45,7 @@ class HostsKeeperTest {
     }
 
     @Test
-    void tick_nothingThatTheFileDependsOnHasChanged_selectsNoMore() throws Exception {
+    void tick_inputsUnchanged_doesNotRecomputeFile() throws Exception {
         view.mesh.register(1, MeshState.verified("a@h1", 9001));
         tick();
         view.mesh.register(1, MeshState.verified("b@h1", 9002));

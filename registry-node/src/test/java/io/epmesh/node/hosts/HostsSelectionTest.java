@@ -42,7 +42,7 @@ class HostsSelectionTest {
     }
 
     @Test
-    void hostThatTheSystemLacks_hasAllItsNames_butThisHostHasNone() {
+    void unresolvedHosts_remoteIsListedWithAllNames_localIsNot() {
         mesh.register(1, MeshState.verified("a@h1", 1));
         assertThat(lines()).containsExactly("10.0.0.2 h2", "10.0.0.2 h2.corp.test");
     }
@@ -99,7 +99,7 @@ class HostsSelectionTest {
     }
 
     @Test
-    void peerOnLoopback_leavesLocalhostItsAddress() {
+    void peerOnLoopback_reverseNameStaysLocalhost() {
         resolve("h2", "10.0.0.2");
         mesh.describe(3, "127.0.0.1", "next");
         assertThat(lines()).containsExactly("127.0.0.1 localhost", "127.0.0.1 next");
@@ -115,7 +115,7 @@ class HostsSelectionTest {
     }
 
     @Test
-    void restart_keepsTheFile_untilThePeerKnowsBetter() {
+    void restart_keepsSavedHostsWhileTheirPeersAreAbsent() {
         mesh.describe(3, "10.0.0.3", "h3");
         mesh.map("c@h4", "10.0.0.4", 9100);
         String text = select().file().text();
@@ -157,7 +157,7 @@ class HostsSelectionTest {
     }
 
     @Test
-    void peerOfAnEarlierRun_keepsItsName() {
+    void peerKnownBeforeRestart_keepsItsHostName() {
         List<String> before = lines();
         mesh.drop(2);
         isAbsent = InetAddress.ofLiteral("10.0.0.2")::equals;
@@ -193,7 +193,7 @@ class HostsSelectionTest {
     }
 
     @Test
-    void outage_givesANodeNoNewName_butLeavesItThoseItHas() {
+    void dnsOutage_keepsListedNodeHosts_andAddsNoNewOnes() {
         mesh.register(1, MeshState.verified("p@pod.corp.test", 1));
         List<String> before = lines();
         otherNames = Result.FAILED;
@@ -204,7 +204,7 @@ class HostsSelectionTest {
     }
 
     @Test
-    void failureThatIsNoOutage_givesANodeItsName() {
+    void failedLookup_nameCannotExistInDns_isListed() {
         otherNames = Result.FAILED;
         mesh.register(1, MeshState.verified("p@pod", 1));
         mesh.register(1, MeshState.verified("q@pod.other.test", 2));
@@ -225,7 +225,7 @@ class HostsSelectionTest {
     }
 
     @Test
-    void manyNamesAtOneAddress_theRestGetsAliases_butNoPeer() {
+    void tooManyNamesAtOneAddress_excessGetsAliases_exceptPeers() {
         for (int i = 0; i < 500; i++) {
             mesh.register(1, MeshState.verified("n%d@pod-%021d.test".formatted(i, i), 1));
         }

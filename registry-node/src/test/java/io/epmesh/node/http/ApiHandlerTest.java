@@ -48,7 +48,7 @@ class ApiHandlerTest {
     /// Without a deadline, 64 clients that send an occasional byte could hold all connections
     /// forever.
     @Test
-    void request_neverWhole_endsTheConnection() {
+    void request_incompleteAtDeadline_closesConnection() {
         send("GET /livez HTTP/1.1\r\n");
         for (int i = 1; i < ApiHandler.REQUEST_SECONDS; i++) {
             pass(1);
@@ -60,7 +60,7 @@ class ApiHandlerTest {
     }
 
     @Test
-    void request_whole_isGivenTheTimeAnew() {
+    void request_complete_resetsDeadline() {
         pass(ApiHandler.REQUEST_SECONDS - 1);
         send("GET /livez HTTP/1.1\r\nHost: localhost\r\n\r\n");
         assertThat(read()).startsWith("HTTP/1.1 200");
@@ -71,7 +71,7 @@ class ApiHandlerTest {
     }
 
     @Test
-    void list_long_isMadeAsTheClientTakesIt() throws IOException {
+    void list_long_isStreamedWithBackpressure() throws IOException {
         mesh.names = FakeMesh.many(1_000);
         ByteArrayOutputStream whole = new ByteArrayOutputStream();
         MeshJson.names(whole, mesh.names);

@@ -50,7 +50,7 @@ class ConditionalMappingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"read@h1", "read@localhost"})
-    void get_answersTheObjectOfTheList(String node) throws Exception {
+    void get_singleMapping_matchesItsListEntry(String node) throws Exception {
         assertThat(send("GET", node, 0).join().statusCode()).isEqualTo(404);
         assertThat(put(node, 9)).isEqualTo(200);
         assertThat(get(node)).startsWith("{\"node\":\"" + node).contains("\"port\":9,");

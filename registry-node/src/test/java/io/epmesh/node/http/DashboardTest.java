@@ -23,7 +23,7 @@ class DashboardTest {
             Pattern.compile("https?://(?!www\\.w3\\.org/2000/svg)");
 
     @Test
-    void everyFile_isServed_andStrict() throws IOException {
+    void everyFile_isServedWithStrictContentSecurityPolicy() throws IOException {
         for (Path file : files()) {
             String name = file.getFileName().toString();
             String path = name.equals("index.html") ? "/" : "/" + name;

@@ -45,7 +45,7 @@ class EventStreamTest {
     }
 
     @Test
-    void stream_beginsWithWhatIsRemembered_andGoesOn() {
+    void stream_sendsHistoryThenNewEvents() {
         request("/api/v1/events", "");
         assertThat(read())
                 .startsWith("HTTP/1.1 200 OK\r\n")
@@ -80,7 +80,7 @@ class EventStreamTest {
     }
 
     @Test
-    void names_areToldWhereAskedFor() {
+    void stream_namesRequested_sendsSnapshotAndChanges() {
         MeshState state = new MeshState();
         state.describe(1, "10.0.0.1", "h1");
         state.register(1, MeshState.verified("a@h1", 1));
@@ -119,7 +119,7 @@ class EventStreamTest {
     }
 
     @Test
-    void reader_thatDoesNotRead_getsWhatIsRemembered_ifItComesBackInTime() {
+    void stalledClient_resumesBeforeTimeout_getsRetainedEvents() {
         request("/api/v1/events", "");
         read();
         reads(false);
@@ -146,7 +146,7 @@ class EventStreamTest {
     }
 
     @Test
-    void streams_beyondTheirNumber_areRefused() {
+    void streams_overLimit_areRefused() {
         List<EmbeddedChannel> others =
                 Stream.generate(this::open).limit(EventStreams.MAX_STREAMS).toList();
         others.forEach(other -> request(other, "/api/v1/events", ""));

@@ -73,7 +73,7 @@ class HttpInterfaceTest {
         "/api/v1/names?match=*%40h1&scope=mesh, a",
         "/api/v1/names?match=z, none",
     })
-    void names_scopeAndMatch_choose(String uri, String expected) throws IOException {
+    void names_scopeAndMatch_filterTheList(String uri, String expected) throws IOException {
         String names =
                 switch (expected) {
                     case "both" -> LIVE + "," + MAPPED;
@@ -96,7 +96,7 @@ class HttpInterfaceTest {
     }
 
     @Test
-    void peers_haveTheirShape() throws IOException {
+    void peers_returnsExpectedJson() throws IOException {
         assertThat(get("/api/v1/peers").body())
                 .isEqualTo(
                         """
@@ -112,7 +112,7 @@ class HttpInterfaceTest {
     }
 
     @Test
-    void mappings_haveTheirShape() throws IOException {
+    void mappings_returnsExpectedJson() throws IOException {
         assertThat(get("/api/v1/mappings").body())
                 .isEqualTo(
                         """
@@ -124,7 +124,7 @@ class HttpInterfaceTest {
     }
 
     @Test
-    void status_hasItsShape() throws IOException {
+    void status_returnsExpectedJson() throws IOException {
         assertThat(get("/api/v1/status").body())
                 .isEqualTo(
                         """
@@ -146,7 +146,7 @@ class HttpInterfaceTest {
     }
 
     @Test
-    void probes_tellLifeAndReadiness() throws IOException {
+    void probes_reportLivenessAndReadiness() throws IOException {
         assertThat(get("/livez")).isEqualTo(get("/livez"));
         assertThat(get("/livez").body()).isEqualTo("{\"live\":true}");
         assertThat(get("/readyz").body()).isEqualTo("{\"ready\":true}");
@@ -191,7 +191,7 @@ class HttpInterfaceTest {
     }
 
     @Test
-    void otherMethods_whereThereIsAnOperator_needTheToken() throws IOException {
+    void writeMethods_withOperatorFile_needToken() throws IOException {
         Path file = Files.writeString(directory.resolve("operator"), "0123456789abcdef");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         http.close();
@@ -271,7 +271,7 @@ class HttpInterfaceTest {
     }
 
     @Test
-    void tooMuch_isRefused() throws IOException {
+    void request_oversizedOrMalformed_isRefused() throws IOException {
         assertThat(get("/" + "a".repeat(5_000)).status()).isEqualTo(414);
         assertThat(
                         exchange(
@@ -311,7 +311,7 @@ class HttpInterfaceTest {
     }
 
     @Test
-    void cables_haveTheirShape() throws IOException {
+    void cables_returnsExpectedJson() throws IOException {
         assertThat(get("/api/v1/cables").body())
                 .isEqualTo(
                         """
@@ -377,14 +377,14 @@ class HttpInterfaceTest {
                 "fix | {'all':true,'left':[]} | left, right and all (expected: two sides, or all)",
                 "fix | {'all':true,'rule':''} | rule with sides or all (expected: rule alone)",
             })
-    void rules_badBody_isSaid(String order, String body, String error) throws IOException {
+    void rules_invalidBody_returns400WithReason(String order, String body, String error) throws IOException {
         String text = body == null ? "" : body.replace('\'', '"');
         assertError(post(order, text), 400, error);
         assertThat(mesh.writes).isEmpty();
     }
 
     @Test
-    void rules_otherMethodsAndTooMuch_areRefused() throws IOException {
+    void rules_wrongMethodOrOversizedBody_areRefused() throws IOException {
         Response response = get("/api/v1/cables/cut");
         assertError(response, 405, "GET (expected: POST)");
         assertThat(response.head()).containsIgnoringCase("allow: POST");

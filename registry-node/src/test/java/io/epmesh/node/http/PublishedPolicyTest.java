@@ -50,7 +50,7 @@ class PublishedPolicyTest {
     }
 
     @Test
-    void connections_ofStrangersLeaveRoomForReaders_andThoseForThisHost() {
+    void connectionLimit_reservesRoomForReadersAndLocalClients() {
         int limit = AccessPolicy.Published.MAX_REMOTE_CONNECTIONS;
         assertThat(policy.hasRoomFor(STRANGER, nCopies(limit / 2, STRANGER).stream())).isFalse();
         assertThat(policy.hasRoomFor(READER, nCopies(limit / 2, STRANGER).stream())).isTrue();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class StatusApiTest {
     @Test
-    void status_peerComesUpAfterTheSurvey_isSilent() throws IOException {
+    void status_peerComesUpAfterTheQuery_isListedAsSilent() throws IOException {
         FakeMesh mesh = new FakeMesh();
         mesh.peers = List.of(Samples.SELF, Samples.NEWCOMER);
         var anyPort = new InetSocketAddress(LOOPBACK_V4, 0);

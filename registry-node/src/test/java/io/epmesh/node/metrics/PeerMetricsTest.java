@@ -25,7 +25,7 @@ class PeerMetricsTest {
             new AtomicReference<>(Optional.empty());
 
     @Test
-    void text_isNotWrittenByWhoBringsTheFigures() throws Exception {
+    void text_isNotFormattedOnTheSupplyingThread() throws Exception {
         assertThat(scrape()).contains("epmesh_sessions 0");
         assertThat(writer.get()).isPresent().get().isNotEqualTo(Thread.currentThread());
     }

@@ -13,14 +13,14 @@ class DivergenceTimesTest {
     private DivergenceTimes divergence = DivergenceTimes.NONE;
 
     @Test
-    void checks_thatFindAgreement_areNoSpell() {
+    void checks_allAgree_recordNoPeriod() {
         check(true, 1);
         check(true, 2);
         assertThat(divergence.summary()).isEqualTo(DivergenceTimes.Summary.NONE);
     }
 
     @Test
-    void spell_lastsFromTheFirstDifferenceToTheFirstAgreement() {
+    void period_lastsFromFirstDifferenceToFirstAgreement() {
         check(true, 1);
         check(false, 2);
         check(false, 3);
@@ -31,7 +31,7 @@ class DivergenceTimesTest {
     }
 
     @Test
-    void spell_whoseEndNobodySaw_doesNotCount() {
+    void period_endsDuringLongGap_isDiscarded() {
         check(false, 1);
         check(true, 60);
         assertThat(divergence.summary()).isEqualTo(DivergenceTimes.Summary.NONE);
@@ -39,14 +39,14 @@ class DivergenceTimesTest {
 
     /// In a busy mesh, any check may see a change that is still propagating.
     @Test
-    void differences_farApart_areNotOneSpell() {
+    void differences_farApart_areSeparatePeriods() {
         check(false, 1);
         check(false, 30);
         assertThat(divergence.summary().differing()).contains(Duration.ZERO);
     }
 
     @Test
-    void sameDifference_withinAMinute_isOneSpell() {
+    void sameDifference_withinAMinute_isOnePeriod() {
         divergence = divergence.checked(false, SPLIT, 0).checked(false, SPLIT, 60 * SECOND);
         assertThat(divergence.summary().differing()).contains(Duration.ofMinutes(1));
         divergence = divergence.checked(false, SPLIT, 121 * SECOND);
@@ -56,14 +56,14 @@ class DivergenceTimesTest {
     /// The late peer must have answered in between. Otherwise it would have been declared dead, and
     /// no longer be queried.
     @Test
-    void peerThatIsLateTwice_isNotOneSpell() {
+    void peerThatIsLateTwice_startsSeparatePeriods() {
         divergence = divergence.checked(false, Set.of("a"), 0);
         divergence = divergence.checked(false, Set.of("a"), 30 * SECOND);
         assertThat(divergence.summary().differing()).contains(Duration.ZERO);
     }
 
     @Test
-    void spell_atThePaceOfADashboard_isTimed() {
+    void period_checkedAtDashboardInterval_isMeasured() {
         check(false, 1);
         check(false, 4);
         check(true, 8);

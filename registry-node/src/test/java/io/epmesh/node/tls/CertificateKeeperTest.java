@@ -59,7 +59,7 @@ class CertificateKeeperTest {
     /// Gossip and tunnels both use the contexts of [MeshKey]. In each handshake the other side
     /// accepts any certificate, so a failure comes from the side under test.
     @Test
-    void certificates_ofNodesAndOfPeers_neverPassForEachOther() throws Exception {
+    void certificates_ofNodesAndPeers_areNotInterchangeable() throws Exception {
         MeshKey mesh = key(first);
         NodeCertificate node = issue("h1", mesh, "h1");
         NodeCertificate peer =
