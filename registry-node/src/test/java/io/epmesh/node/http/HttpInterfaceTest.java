@@ -404,8 +404,7 @@ class HttpInterfaceTest {
         try {
             for (int i = 0; i < HttpInterface.MAX_CONNECTIONS; i++) {
                 sockets.add(connect());
-                // Wait for the answer, so that the server counts this connection before the next
-                // opens.
+                // Wait for the answer, so that the server has counted this connection.
                 write(sockets.getLast(), "GET /livez HTTP/1.1\r\nHost: localhost\r\n\r\n");
                 assertThat(sockets.getLast().getInputStream().read()).isEqualTo('H');
             }
