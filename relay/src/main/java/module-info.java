@@ -1,4 +1,5 @@
-/// Cables between sockets, which can be cut, slowed and fixed. Independent of the mesh.
+/// A TCP proxy for Erlang distribution, whose connections can be cut, slowed and restored. It does
+/// not depend on the gossip mesh.
 module io.epmesh.relay {
     requires static transitive org.jspecify;
     requires transitive io.epmesh.base;

@@ -63,7 +63,8 @@ public final class ManualIoThread extends IoThread {
                 return clock;
             }
 
-            // Netty's pollers pass the system's time, by which every timer would be overdue.
+            // Netty's pollers pass the real time, which would make every timer on the manual clock
+            // appear overdue.
             @Override
             protected long delayNanos(long systemTime) {
                 return super.delayNanos(clock.nanoTime());
@@ -71,7 +72,8 @@ public final class ManualIoThread extends IoThread {
         };
     }
 
-    /// Each reading takes a nanosecond, because a loop does not shut down before time has passed.
+    /// The manual clock. Each reading advances it by a nanosecond, because Netty's loop does not
+    /// shut down until some time has passed.
     private static final class Clock implements Ticker {
         final AtomicLong nanos = new AtomicLong();
 

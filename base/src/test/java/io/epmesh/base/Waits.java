@@ -4,15 +4,17 @@ import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
-/// How tests wait. A wait only bounds a hang, so it never decides a verdict on a busy machine.
+/// Timeouts for tests. They are long enough that only a hung test reaches them, even on a busy
+/// machine.
 public final class Waits {
-    /// The bound of every wait. It also serves as a product's deadline that must not pass.
+    /// The timeout for all waits. Tests also use it for product timeouts that must not expire.
     public static final Duration HANG = Duration.ofMinutes(2);
 
-    /// [#HANG] for sockets and threads.
+    /// [#HANG] in milliseconds, for socket and thread APIs.
     public static final int HANG_MILLIS = (int) HANG.toMillis();
 
-    /// The option for `EPMESH_JAVA_OPTIONS` that makes [#HANG] each deadline of a peer or command.
+    /// An option for `EPMESH_JAVA_OPTIONS` that sets all overridable timeouts of a peer or command
+    /// to [#HANG].
     public static final String PATIENT_PROCESS = "-Depmesh.test.deadlines=all=" + HANG_MILLIS;
 
     private static final Duration POLL = Duration.ofMillis(10);

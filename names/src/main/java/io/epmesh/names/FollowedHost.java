@@ -5,19 +5,20 @@ import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.gossip.PeerId;
 import java.util.Optional;
 
-/// The host whose address a mapping follows. The id survives a renaming and tells namesakes apart.
-/// The name survives the loss of a data directory.
+/// Identifies the host whose current address a mapping tracks ("follows"). Both the peer id and the
+/// host name are stored: the id survives renaming the host and distinguishes hosts with the same
+/// name, while the name survives the loss of the peer's data directory.
 ///
 /// ```
 /// | name | has peer 8 | peer 128, if so | has loopback 8 | loopback, if so |
 /// | has kept 8 | kept, if so |
 /// ```
 ///
-/// @param peer empty if the host had none when the mapping was added
-/// @param loopback what the given name resolved to on that host, if that was loopback. It applies
-///   there alone, so that a tunnel keeps working
-/// @param kept an address that applies while the host has it, whatever its peer advertises. JSON
-///   calls it `second`
+/// @param peer the id of the host's peer; empty if the host ran no peer when the mapping was added
+/// @param loopback the loopback address, if any, that the user's host name resolved to on that
+///   host. Only that host uses this address, so that a local tunnel keeps working
+/// @param kept a pinned address, used instead of the peer's advertised address for as long as the
+///   host has it. Its JSON field is `second`
 public record FollowedHost(
         String name, Optional<PeerId> peer, Optional<String> loopback, Optional<String> kept) {
     public FollowedHost {
@@ -30,12 +31,12 @@ public record FollowedHost(
         }
     }
 
-    /// Follows the address that a host advertises.
+    /// Creates a value without a pinned address, so the mapping uses the host's advertised address.
     public FollowedHost(String name, Optional<PeerId> peer, Optional<String> loopback) {
         this(name, peer, loopback, Optional.empty());
     }
 
-    /// A copy that keeps an address, unless it has one already.
+    /// Returns a copy with `address` pinned, or this object if an address is already pinned.
     FollowedHost keeping(String address) {
         return kept.isPresent()
                 ? this

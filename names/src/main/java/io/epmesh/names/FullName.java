@@ -80,7 +80,8 @@ public record FullName(String name, String host) implements Comparable<FullName>
     }
 
     private static boolean isAllowed(int codePoint) {
-        if (codePoint > ' ' && codePoint < 0x7f) { // fast path: a mesh has many names
+        // Fast path for printable ASCII, because a large mesh has many names to validate.
+        if (codePoint > ' ' && codePoint < 0x7f) {
             return codePoint != '@';
         }
         return !Character.isISOControl(codePoint)
@@ -104,7 +105,7 @@ public record FullName(String name, String host) implements Comparable<FullName>
         return quoted.append(text.codePointCount(0, text.length()) > 80 ? "…'" : "'").toString();
     }
 
-    /// {@return whether a host part means the local host on every host}
+    /// {@return whether a host part is a loopback name or address, such as `localhost`}
     public static boolean isLoopback(String host) {
         return Hosts.isLoopback(host);
     }

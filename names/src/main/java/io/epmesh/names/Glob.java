@@ -35,8 +35,9 @@ public final class Glob {
         return matches(full ? node.toString() : node.name(), NO_WILDCARD);
     }
 
-    /// Whether all names that match another pattern match this one; `false` may also mean unknown.
-    /// For patterns of the same kind.
+    /// Whether every name that matches `other` also matches this pattern. The check is
+    /// conservative, and may return false although that holds. Either both patterns or neither must
+    /// contain `@`.
     boolean covers(Glob other) {
         return matches(other.text, '*');
     }

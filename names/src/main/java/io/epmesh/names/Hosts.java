@@ -3,11 +3,11 @@ package io.epmesh.names;
 import io.epmesh.base.network.Addresses;
 import java.net.InetAddress;
 
-/// Tells the kinds of hosts apart by their text.
+/// Classifies host strings as loopback, name or IP address, without DNS lookups.
 final class Hosts {
     private Hosts() {}
 
-    /// Whether a host part means the local host on every host.
+    /// Whether a host part is a loopback name or address, such as `localhost` or 127.0.0.1.
     static boolean isLoopback(String host) {
         return isLocalhost(host) || host.startsWith("127.") || host.equals("::1");
     }

@@ -9,9 +9,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Iterates over a sorted collection while it changes. Each element comes from the newest state,
-/// after the last one read, so a slow reader keeps neither a copy nor an old state in memory. An
-/// element that is there all the time is read once. One thread.
+/// Iterates over a sorted collection that may change during the iteration. Each step looks up the
+/// next higher key in the current version, so a slow reader holds neither a copy nor an old version
+/// in memory. An element that is present throughout is returned exactly once. Not thread-safe.
 ///
 /// @param <K> the sort key
 /// @param <T> the elements
@@ -19,13 +19,15 @@ public final class LiveIterator<K, T> implements Iterator<T> {
     private final Supplier<NavigableSet<K>> keys;
     private final Function<K, List<T>> elements;
 
-    /// Null before the first key.
+    /// The key visited last; null before the first key.
     private @Nullable K last;
 
     private Iterator<T> atLast = Collections.emptyIterator();
 
-    /// @param keys the newest keys
-    /// @param elements the newest elements of a key; none if it was removed
+    /// Creates an iterator that starts at the first key.
+    ///
+    /// @param keys supplies the current keys
+    /// @param elements returns the current elements for a key; an empty list if the key was removed
     public LiveIterator(Supplier<NavigableSet<K>> keys, Function<K, List<T>> elements) {
         this.keys = keys;
         this.elements = elements;

@@ -6,17 +6,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// One mapping: an entry that a person or program added.
+/// A mapping as shown in listings. A mapping is a node's address and port, added by a user or a
+/// program instead of being registered by the node.
 ///
-/// @param host the host as it was given, if any
-/// @param address where the node is reached now, from the host of the peer that lists it
+/// @param host the host that the user specified, if any
+/// @param address the node's current address, as seen from the peer that produced the listing
 /// @param port distribution port, 1..65535
-/// @param writer canonical host name of the peer where it was added; empty if no longer known
-/// @param when when it was added, by that peer's clock
-/// @param conflicts concurrent puts of the same name that lost, in the order in which they would
-///   win
-/// @param override whether other hosts prefer it to the node's registration
-/// @param target what it means on any host; empty from peers of version 0.4.0 and older
+/// @param writer canonical host name of the peer where the mapping was added; empty if no longer
+///   known
+/// @param when when the mapping was added, by that peer's clock
+/// @param conflicts concurrent writes for the same name that lost, highest precedence first
+/// @param override whether other hosts prefer the mapping to the node's own registration
+/// @param target the destination in a form that is valid on any host; empty from peers of version
+///   0.4.0 and older
 public record MappingEntry(
         FullName node,
         Optional<String> host,
@@ -46,8 +48,8 @@ public record MappingEntry(
         this(node, host, address, port, writer, when, conflicts, override, Optional.empty());
     }
 
-    /// Reads a replicated mapping; empty if this version cannot. Concurrent puts that agree with
-    /// the winner are no conflicts.
+    /// Decodes a replicated mapping; empty if this release cannot decode it. Concurrent writes with
+    /// the same address and port as the winning write are not listed as conflicts.
     public static Optional<MappingEntry> of(Mapping mapping, PeerHosts hosts) {
         return NodeMapping.decode(mapping.key(), mapping.winner().value())
                 .map(winner ->

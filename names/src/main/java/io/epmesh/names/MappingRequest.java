@@ -4,13 +4,14 @@ import io.epmesh.base.network.Addresses;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// A mapping that a person or program wants to add.
+/// A request to add a mapping, which gives a node name an address and a port.
 ///
-/// @param host name or address where the node listens; empty: the host of the node's name
-/// @param address the IP address of that host, as in a backup; empty: the peer finds it
+/// @param host name or address where the node listens; if empty, the host part of the node's name
+/// @param address the IP address of that host if already known, as in a backup; if empty, the peer
+///   resolves the host
 /// @param port distribution port, 1..65535
-/// @param override whether other hosts prefer it to the node's registration
-/// @param target where it leads, if a backup or an import has decided that already
+/// @param override whether other hosts prefer the mapping to the node's own registration
+/// @param target the resolved destination, if a backup or an import already supplies it
 public record MappingRequest(
         FullName node,
         Optional<String> host,
@@ -43,7 +44,8 @@ public record MappingRequest(
         return host.orElse(node.host());
     }
 
-    /// {@return whether it gives all hosts a loopback address, as for a tunnel on each of them}
+    /// Whether the mapping would make every host connect to a loopback address for this node, as is
+    /// intended when each host runs a local tunnel. False for names such as `x@localhost`.
     public boolean sharesLoopback() {
         String kept =
                 target.filter(it -> it.follows().isEmpty())
@@ -52,8 +54,9 @@ public record MappingRequest(
         return !node.hasLoopbackHost() && Hosts.isLoopbackAddress(kept);
     }
 
-    /// {@return the same request with its target} It also has an address, which older peers use. A
-    /// backup's target stays as it is, because the peer knows more about its host than a command.
+    /// Returns a copy with the resolved target, and with its address for older peers that ignore
+    /// targets. A target that the request already has, from a backup, is kept, because the peer
+    /// knows more about the target's host than the command-line client does.
     public MappingRequest to(MappingTarget decided, PeerHosts hosts) {
         return new MappingRequest(
                 node,

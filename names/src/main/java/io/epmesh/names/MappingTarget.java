@@ -8,23 +8,28 @@ import java.net.InetAddress;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Where a mapping leads, in terms that mean the same on every host. All ways of adding one decide
-/// that here.
+/// The destination of a mapping, in a form that is valid on every host. Every method of adding a
+/// mapping resolves its destination with this class.
 ///
-/// A name means a host: that of the peer with the name, or this one if it resolves to loopback. The
-/// mapping follows that host. An address, and any other name for one, means the address. It is
-/// replaced only if the peer that advertised it has lost it, and never if the node is named by it.
+/// If the user gives the host name of a peer, the mapping *follows* that host: it tracks the host's
+/// current address. A name that resolves to loopback makes the mapping follow the local host. If
+/// the user gives an IP address or any other name, the mapping keeps that address. The address is
+/// then replaced only if the peer that advertised it no longer has it, and never if it is the host
+/// part of the node's name.
 ///
 /// ```
 /// | address | follows 8 | followed host, if so |
 /// ```
 ///
-/// @param address as other hosts get it now. Older peers, which do not follow, always use it
+/// @param address the address that other hosts currently use. Older peers cannot follow hosts, and
+///   always use this value
 public record MappingTarget(String address, Optional<FollowedHost> follows) {
     /// Finds the target of a request.
     ///
-    /// @param resolver the system's: gives an address literal for a host, and may block
-    /// @param briefly the same, but soon gives up. It is for names that lead somewhere without it
+    /// @param resolver the system resolver, which returns an address literal for a host and may
+    ///   block
+    /// @param briefly the same resolver with a short timeout, used for names that have a fallback
+    ///   address
     /// @return empty if the host is not known
     public static Optional<MappingTarget> of(
             MappingRequest request,
@@ -32,7 +37,8 @@ public record MappingTarget(String address, Optional<FollowedHost> follows) {
             Function<String, Optional<String>> resolver,
             Function<String, Optional<String>> briefly) {
         String name = request.hostName();
-        // Any host may have `localhost` and its addresses among its names.
+        // Do not look for a peer by a loopback name or an IP address: any peer may list those among
+        // its host names.
         Optional<Host> named =
                 Hosts.isLoopback(name) || Hosts.isLiteral(name)
                         ? Optional.empty()
@@ -52,10 +58,11 @@ public record MappingTarget(String address, Optional<FollowedHost> follows) {
                 .map(it -> it.asGiven(request.node(), name).among(hosts));
     }
 
-    /// Holds on to an address that the user gave. Version 0.5.0 did not, so this also applies to
-    /// what is read from a journal, a backup or another peer.
+    /// Pins the address if the user specified it as a literal, either in the node's name or as
+    /// `host`. Version 0.5.0 did not pin such addresses, so this is also applied to targets read
+    /// from a journal, a backup or another peer.
     ///
-    /// @param host name or address, as given
+    /// @param host the name or address that the user specified
     MappingTarget asGiven(FullName node, String host) {
         if (follows.isEmpty()) {
             return this;
@@ -71,7 +78,7 @@ public record MappingTarget(String address, Optional<FollowedHost> follows) {
         return new MappingTarget(address, follows.map(it -> it.keeping(address)));
     }
 
-    /// {@return where it leads now from this host}
+    /// {@return the address that the local host should currently use for this target}
     public String addressHere(PeerHosts hosts) {
         return follows.filter(it -> it.loopback().isPresent())
                 .filter(it ->
@@ -81,7 +88,8 @@ public record MappingTarget(String address, Optional<FollowedHost> follows) {
                 .orElseGet(() -> among(hosts).address());
     }
 
-    /// The same target with its host's current address. The address stays if no peer is there.
+    /// Returns this target with the current address of the followed host. The address is unchanged
+    /// if the target follows no host, or no peer is known on that host.
     MappingTarget among(PeerHosts hosts) {
         return follows.flatMap(it -> hosts.followed(it, address))
                 .map(host ->
@@ -101,8 +109,9 @@ public record MappingTarget(String address, Optional<FollowedHost> follows) {
         return new MappingTarget(in.string("target"), in.optional("follows", FollowedHost::read));
     }
 
-    /// The mesh knows a living peer's addresses better than the resolver, which only chooses among
-    /// them. A dead peer's host may have any address.
+    /// Chooses the address for a peer's host name. For a live peer, the resolver's answer is used
+    /// only if it is one of the secondary addresses that the peer has published. For a dead peer
+    /// any answer is used, because the host may have moved. The fallback is the advertised address.
     private static String addressOf(
             Host host, String name, Function<String, Optional<String>> briefly) {
         Optional<String> resolved =
@@ -122,8 +131,9 @@ public record MappingTarget(String address, Optional<FollowedHost> follows) {
                 : Optional.empty();
     }
 
-    /// Empty if the address counts for more than the name. An older backup or command gives both,
-    /// and the address may be out of date.
+    /// Builds a target that follows the peer whose host name the request uses. Returns empty if the
+    /// address should determine the target instead. Requests from older backups and clients carry
+    /// both a name and an address, and the address may be out of date.
     private static Optional<MappingTarget> ofNamed(
             Host host, String address, MappingRequest request) {
         if (request.address().isEmpty() && host.hasSecond(address)) {
@@ -143,7 +153,8 @@ public record MappingTarget(String address, Optional<FollowedHost> follows) {
         String name = request.hostName();
         MappingTarget fixed = new MappingTarget(address, Optional.empty());
         if (Hosts.isLoopbackAddress(address)) {
-            // An address that comes with the name may have been resolved on any host.
+            // A loopback address identifies this host only if the name was resolved here. An
+            // address supplied in the request may have been resolved on any host.
             boolean meansThisHost = !Hosts.isLiteral(name) && request.address().isEmpty();
             return hosts.here()
                     .filter(_ -> meansThisHost && !request.node().hasLoopbackHost())

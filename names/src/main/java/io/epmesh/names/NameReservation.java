@@ -5,9 +5,9 @@ import io.epmesh.gossip.Key;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// The entry that a restarted peer publishes for a node that may still run but has not answered,
-/// such as a paused container. Lookups do not find the node. The entry tells the nodes that are
-/// connected to it that it is not known to have ended.
+/// A placeholder that a restarted peer publishes for a node that may still be running but has not
+/// answered, such as a node in a paused container. Lookups do not find the node. The placeholder
+/// tells other nodes that are connected to that node not to assume that it has exited.
 ///
 /// The key has the same name as the key of the node's [NodeRegistration]. The value is the node's
 /// full name in UTF-8.

@@ -5,9 +5,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 
-/// The order of lists for people: numbers in names count as numbers, so h2 comes before h10.
+/// Natural sort order for human-readable output: digits are compared as numbers, so h2 comes before
+/// h10.
 ///
-/// Protocols and JSON keep the order of plain text, on which peers of all versions agree.
+/// Protocols and JSON use plain lexicographic order, on which peers of all versions agree.
 public final class NaturalOrder {
     /// Consistent with `equals`: texts that differ only in leading zeros are ordered as plain text.
     public static final Comparator<String> TEXTS = NaturalOrder::compare;

@@ -4,24 +4,25 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// An immutable entry of the published snapshot: a name and its node.
+/// An immutable entry of the name table: a node's full name, and how to reach the node. The entry's
+/// *owner* is the peer with which the node registered.
 ///
-/// @param hostIs how the host part is known
+/// @param hostIs whether the host part of the name is verified or assumed
 /// @param address where the node is reached: an address literal, or a host name if no address is
 ///   known; never empty
-/// @param port distribution port, 0..65535; 0 takes no connections
-/// @param state whether its owner is alive
-/// @param peer id of the peer that owns it, as in [PeerEntry#id()]; empty for mappings
-/// @param creation from the node itself or from its peer, 0..2^32-1; empty if unknown (mappings,
-///   static ports)
-/// @param since when it appeared, by the clock of its owner or writer
-/// @param protocol what a client needs to connect
-/// @param standing its place among entries of the same full name
-/// @param mayAsk whether peers and checks may connect to the node to ask who it is: it is not known
-///   to be other than the BEAM, and `ask-nodes` is not off on its host
-/// @param localAddress where the nodes of its own host reach it, if not at `address`
-/// @param hasExplicitHost whether it is a mapping that was given another host than the one in the
-///   node's name
+/// @param port distribution port, 0..65535; 0 if the node accepts no connections
+/// @param state whether the owner is alive
+/// @param peer the owner's id, as in [PeerEntry#id()]; empty for mappings
+/// @param creation Erlang's creation number, from the node or its peer, 0..2^32-1; empty if unknown
+///   (mappings, static ports)
+/// @param since when the entry was created, by the clock of the peer that created it
+/// @param protocol the protocol fields that a client needs to connect
+/// @param standing the entry's rank among entries with the same full name
+/// @param mayAsk whether peers and diagnostics may connect to the node to probe for its name. False
+///   if the node is known not to be an Erlang VM, or `ask-nodes` is off on its host
+/// @param localAddress the address for nodes on the same host, if it differs from `address`
+/// @param hasExplicitHost whether this is a mapping whose specified host differs from the host part
+///   of the node's name
 public record NodeEntry(
         FullName node,
         HostIs hostIs,
@@ -47,7 +48,8 @@ public record NodeEntry(
         }
     }
 
-    /// Creates an entry that may be asked unless its type is hidden.
+    /// Creates an entry without a local address or explicit host. Probing the node is allowed
+    /// unless its type is hidden.
     public NodeEntry(
             FullName node,
             HostIs hostIs,
@@ -79,7 +81,7 @@ public record NodeEntry(
                 false);
     }
 
-    /// {@return this entry with another standing}
+    /// {@return a copy of this entry with the given rank}
     public NodeEntry as(Standing other) {
         return standing == other
                 ? this
@@ -101,7 +103,7 @@ public record NodeEntry(
                         hasExplicitHost);
     }
 
-    /// {@return this entry for another kind of node}
+    /// {@return a copy of this entry with the given node type and permission to probe}
     public NodeEntry withKind(Type otherType, boolean otherMayAsk) {
         return new NodeEntry(
                 node,
@@ -121,7 +123,8 @@ public record NodeEntry(
                 hasExplicitHost);
     }
 
-    /// {@return this entry, but a mapping without its time} Each repetition of a write renews that.
+    /// Returns this entry in a form for detecting changes. A mapping's timestamp is cleared,
+    /// because writing the same mapping again updates the timestamp.
     public NodeEntry forComparison() {
         return source != Source.MAPPING
                 ? this
@@ -157,27 +160,28 @@ public record NodeEntry(
     public enum HostIs {
         /// Given by the node itself, or by a mapping.
         VERIFIED,
-        /// Taken from the peer's `host-name`.
+        /// The node has not reported its host part, so its peer's `host-name` setting is used.
         ASSUMED
     }
 
     /// EPMD's node type.
     public enum Type {
-        /// The BEAM, also with `-hidden`: `M`.
+        /// An Erlang VM, even one started with `-hidden`. EPMD's code is `M`.
         NORMAL,
-        /// A node that is not the BEAM, such as a C node: `H`.
+        /// A node that is not an Erlang VM, such as a C node. EPMD's code is `H`.
         HIDDEN
     }
 
     /// Where an entry comes from.
     public enum Source {
-        /// A node that holds its connection to the owner.
+        /// A registered node whose EPMD connection to its peer is open.
         LIVE,
-        /// A node that registered before its peer started and was proved to be the same.
+        /// A node that registered before the current peer process started, and that the peer has
+        /// verified to be still the same node.
         ADOPTED,
         /// Added by a person or program.
         MAPPING,
-        /// The `static-port` rule.
+        /// Derived from the `static-port` setting, which gives unregistered nodes a fixed port.
         STATIC
     }
 
@@ -185,17 +189,19 @@ public record NodeEntry(
     public enum State {
         /// The owner is alive.
         UP,
-        /// The owner is dead. Lookups still return the entry, which is being verified.
+        /// The owner is dead. Lookups still return the entry, while other peers check whether the
+        /// node is running.
         ORPHANED
     }
 
     /// An entry's rank among those with its full name.
     public enum Standing {
-        /// The only one.
+        /// No other entry has this name.
         SOLE,
-        /// It wins on every peer that knows the same entries.
+        /// Several entries have this name, and lookups return this entry. All peers that know the
+        /// same entries choose the same winner.
         WINNER,
-        /// Another one wins.
+        /// Lookups return another entry with this name.
         LOSER
     }
 

@@ -42,7 +42,7 @@ public record NodeMapping(
         }
     }
 
-    /// Creates a mapping that keeps its address.
+    /// Creates a mapping with a fixed address.
     public NodeMapping(
             FullName node,
             int port,
@@ -53,13 +53,13 @@ public record NodeMapping(
         this(node, port, address, host, writer, override, Optional.empty());
     }
 
-    /// Creates a mapping that keeps its address, and yields to the node's registration.
+    /// Creates a mapping with a fixed address that does not override the node's registration.
     public NodeMapping(
             FullName node, int port, String address, Optional<String> host, String writer) {
         this(node, port, address, host, writer, false);
     }
 
-    /// {@return the mapping that a request makes on a host}
+    /// {@return the mapping to store for a request that was made on the host `writer`}
     public static NodeMapping of(MappingRequest request, MappingTarget target, String writer) {
         return new NodeMapping(
                 request.node(),
@@ -80,8 +80,10 @@ public record NodeMapping(
         return new MappingTarget(address, followed()).asGiven(node, host.orElse(node.host()));
     }
 
-    /// The host that it follows. The mappings of older peers keep their address, unless that is the
-    /// loopback address that a peer's name had on its own host.
+    /// The host whose address this mapping tracks. Older peers store no such host, so their
+    /// mappings have a fixed address. The exception is a real host name that was stored with a
+    /// loopback address: that address is valid only on the named host, so the mapping tracks that
+    /// host.
     private Optional<FollowedHost> followed() {
         return follows.or(() ->
                 host.filter(name -> !Hosts.isLoopback(name) && !Hosts.isLiteral(name))
@@ -95,7 +97,7 @@ public record NodeMapping(
         return key(node, writer);
     }
 
-    /// The key under which a host writes a name.
+    /// The key under which the host `writer` stores the mapping for `node`.
     public static Key key(FullName node, String writer) {
         return node.hasLoopbackHost() ? new Key(KIND, Bytes.utf8(node + "@" + writer)) : key(node);
     }
@@ -125,12 +127,12 @@ public record NodeMapping(
         return out.toBytes();
     }
 
-    /// Whether another mapping leads to the same place.
+    /// Whether `other` currently has the same address and port.
     boolean agreesWith(NodeMapping other, PeerHosts hosts) {
         return port == other.port && addressAmong(hosts).equals(other.addressAmong(hosts));
     }
 
-    /// Whether this mapping changes nothing if it replaces another, whoever has written the two.
+    /// Whether replacing `other` with this mapping would change nothing except the writer.
     public boolean repeats(NodeMapping other, PeerHosts hosts) {
         return agreesWith(other, hosts) && override == other.override && host.equals(other.host);
     }

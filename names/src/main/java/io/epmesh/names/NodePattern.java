@@ -2,14 +2,15 @@ package io.epmesh.names;
 
 import java.util.List;
 
-/// A pattern for full node names: one name, or wildcards as in `*@h1`. A host name alone, `h1`,
-/// means the same.
+/// A pattern for full node names: either an exact name, or a name with wildcards such as `*@h1`. A
+/// bare host name such as `h1` is short for `*@h1`.
 ///
 /// Invariant: the text has one `@`.
 ///
 /// @param glob compared with full names
 public record NodePattern(Glob glob) implements Comparable<NodePattern> {
-    /// Matches every node. As a side of a cut it stands for all nodes that are not on the other.
+    /// Matches every node. In a rule that cuts the connections between two sides, this pattern
+    /// stands for all nodes that are not on the opposite side.
     public static final NodePattern ANY = parse("*");
 
     /// Parses a pattern.
@@ -26,12 +27,12 @@ public record NodePattern(Glob glob) implements Comparable<NodePattern> {
         return new NodePattern(Glob.parse(node.toString()));
     }
 
-    /// {@return whether it is [#ANY]}
+    /// {@return whether this pattern is [#ANY]}
     public boolean isAny() {
         return compareTo(ANY) == 0;
     }
 
-    /// {@return whether it is a full name, without wildcards}
+    /// {@return whether this pattern is an exact node name, without wildcards}
     public boolean isName() {
         return isPlain(toString());
     }
@@ -58,9 +59,8 @@ public record NodePattern(Glob glob) implements Comparable<NodePattern> {
         return matches(node) || (name().equals("*") && hostNames.contains(host()));
     }
 
-    /// Whether all nodes that match another pattern match this one too.
-    ///
-    /// @return false also if unknown
+    /// Whether every node that matches `other` also matches this pattern. The check is
+    /// conservative, and may return false although that holds.
     public boolean covers(NodePattern other) {
         return glob.covers(other.glob);
     }

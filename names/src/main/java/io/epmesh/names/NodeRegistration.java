@@ -12,9 +12,9 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// A registration, as its peer publishes it under a key of kind [#KIND] and the short name. A
-/// *namesake*, a node in a container whose short name another node of the same peer has, is
-/// published under its full name. Peers that predate namesakes pass it on without showing it.
+/// A node's registration, which its peer publishes under a key of kind [#KIND] and the node's short
+/// name. A node in a container may have the same short name as another node of the same peer. Such
+/// a duplicate is published under its full name, and older peers replicate it without listing it.
 ///
 /// ```
 /// | port 16 | nodeType 8 | protocol 8 | highestVersion 16 | lowestVersion 16 | creation 64 |
@@ -24,21 +24,23 @@ import java.util.OptionalLong;
 /// | Extra: length 16, bytes | local address: as the host; may be absent or empty |
 /// ```
 ///
-/// @param name short name, or the full name of a namesake
-/// @param host part of the full name
-/// @param hostIs how the host part is known
+/// @param name the short name, or the full name if the short name is a duplicate
+/// @param host the host part of the full name
+/// @param hostIs whether the host part is verified or assumed
 /// @param address where the node is reached, if not at its peer's address
-/// @param port 0..65535; 0 takes no connections
+/// @param port 0..65535; 0 if the node accepts no connections
 /// @param nodeType EPMD's NodeType
 /// @param protocol EPMD's versions and protocol
-/// @param creation 0..2^32-1: the node's own if known, otherwise the one from its peer
-/// @param creationVerified whether the node's own is known
-/// @param since when it registered, on the peer's clock
+/// @param creation 0..2^32-1: the number that the node reported, otherwise the one its peer
+///   assigned
+/// @param creationVerified whether `creation` was reported by the node
+/// @param since when the node registered, by the peer's clock
 /// @param extra EPMD's Extra field
-/// @param adopted whether it registered before its peer started, and holds no connection
-/// @param declined whether it has refused to give its name, and would log each further question
-/// @param takesStreams whether its Erlang client has a stream port at its peer
-/// @param localAddress where the nodes of its own host reach it, if other hosts cannot use that
+/// @param adopted whether the node registered before its peer started, and has no EPMD connection
+/// @param declined whether the node has rejected a probe for its name, and would log each further
+///   probe
+/// @param takesStreams whether the node's Erlang client has registered a port for incoming streams
+/// @param localAddress the address for nodes on the same host, if other hosts cannot use it
 public record NodeRegistration(
         String name,
         String host,
@@ -102,7 +104,7 @@ public record NodeRegistration(
 
     /// {@return the key of a registration}
     ///
-    /// @param name short name, or the full name of a namesake
+    /// @param name the short name, or the full name if the short name is a duplicate
     public static Key key(String name) {
         return new Key(KIND, Bytes.utf8(name));
     }
@@ -116,32 +118,34 @@ public record NodeRegistration(
         return name.endsWith("@" + host) ? name.substring(0, name.indexOf('@')) : name;
     }
 
-    /// Whether peers may connect to the node by themselves.
+    /// Whether peers may open a connection to the node to probe it.
     ///
-    /// @param owner the description of its peer
+    /// @param owner the description of the node's peer
     public boolean mayAsk(PeerDescription owner) {
         return nodeType == 'M' && owner.asksNodes();
     }
 
-    /// The address in the node's own name, unless that means the caller's host. Ordinary nodes dial
-    /// it, so it decides which network a connection takes. A node can put any address there.
+    /// The IP address in the node's verified name, as in `a@10.0.0.1`, unless it is a loopback or
+    /// wildcard address. Standard Erlang nodes connect to this address, so it determines which
+    /// network they use. The value is untrusted: a node can put any address in its name.
     public Optional<InetAddress> namedAddress() {
         return Addresses.parseRemote(host)
                 .filter(_ -> hostIs == HostIs.VERIFIED)
                 .filter(it -> !it.isLoopbackAddress() && !it.isAnyLocalAddress());
     }
 
-    /// {@return where its peer has seen the node, whatever its name says}
+    /// {@return the address that the peer recorded for the node, ignoring any address in its name}
     public String registeredAddress(PeerDescription owner) {
         return address.orElse(owner.advertise().getFirst());
     }
 
-    /// The entry for this registration.
+    /// Converts this registration to an entry of the name table.
     ///
-    /// @param owner its peer
-    /// @param state of the owner
-    /// @param description of the owner
-    /// @return empty if no node can have this name, which then stays on its host
+    /// @param owner the peer with which the node registered
+    /// @param state the owner's state
+    /// @param description the owner's description
+    /// @return empty if the name is not a valid node name. Such a registration is visible only on
+    ///   its own host
     public Optional<NodeEntry> entry(
             PeerId owner, NodeEntry.State state, PeerDescription description) {
         try {

@@ -11,27 +11,29 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// A peer's description of itself: the value under [#KEY].
+/// The metadata that a peer publishes about itself under [#KEY].
 ///
 /// ```
 /// | epmdPort 16 | version | gossipAddress | hosts: count 16, texts | advertise: the same |
-/// | relayPort 16 | flags 8: 1 do not ask the nodes, 2 adds rules up, 4 has the next line |
-/// | addresses: count 16, texts | namesakes: count 32, ids of 128 |
+/// | relayPort 16 | flags 8: 1 do not probe nodes, 2 combines rules, 4 the next line is present |
+/// | addresses: count 16, texts | peers with the same name: count 32, ids of 128 |
 /// ```
 ///
-/// A text is a 16-bit length and UTF-8. Fields after `advertise` are absent if the rest is zero.
+/// A text is a 16-bit length and UTF-8. Trailing fields after `advertise` are omitted if they are
+/// all zero.
 ///
-/// @param epmdPort of its EPMD server, 1..65535
-/// @param version of its software
+/// @param epmdPort the port of the peer's EPMD server, 1..65535
+/// @param version the peer's software version
 /// @param gossipAddress `host:port`
-/// @param hosts host parts of its nodes, the first one canonical
+/// @param hosts the host parts that its nodes' names may have; the first is canonical
 /// @param advertise where its nodes are reached: address literals, at least one
-/// @param relayPort of its relay's tunnel, on the host of `gossipAddress`; 0: none
-/// @param asksNodes whether peers may connect to its Erlang nodes by themselves
-/// @param addsRules whether its relay follows all rules for a pair; older ones follow the newest
-/// @param addresses literals of its host, if `hosts` was configured and so may lack them
-/// @param namesakes the peers of other hosts that have its canonical name. A machine cannot know
-///   the one that replaces it, so none of these is its successor
+/// @param relayPort the relay's tunnel port, on the host of `gossipAddress`; 0 without a relay
+/// @param asksNodes whether peers may connect to its Erlang nodes to probe them
+/// @param addsRules whether its relay combines all fault rules for a pair of nodes; older relays
+///   apply only the newest rule
+/// @param addresses the host's IP addresses, if `hosts` was configured and so may lack them
+/// @param namesakes the peers on other hosts that have the same canonical host name. They have
+///   coexisted with this peer, so none of them may later be treated as its replacement
 public record PeerDescription(
         int epmdPort,
         String version,
@@ -61,7 +63,7 @@ public record PeerDescription(
         }
     }
 
-    /// Describes a peer as version 0.5.0 does, without addresses and namesakes.
+    /// Creates a description with only the fields that version 0.5.0 publishes.
     public PeerDescription(
             int epmdPort,
             String version,
@@ -128,7 +130,7 @@ public record PeerDescription(
                 namesakes);
     }
 
-    /// {@return a copy whose relay adds rules up}
+    /// {@return a copy that says that the relay combines all rules for a pair of nodes}
     public PeerDescription withAddsRules() {
         return new PeerDescription(
                 epmdPort,
@@ -143,7 +145,7 @@ public record PeerDescription(
                 namesakes);
     }
 
-    /// {@return a copy whose nodes may be asked, or not}
+    /// {@return a copy that allows or forbids probing the peer's nodes}
     public PeerDescription withAsksNodes(boolean asks) {
         return new PeerDescription(
                 epmdPort,
@@ -220,7 +222,8 @@ public record PeerDescription(
                 others);
     }
 
-    /// {@return the value} It lacks [#addresses] and [#namesakes] if they do not fit into it.
+    /// Encodes the description. [#addresses] and [#namesakes] are omitted if the result would
+    /// exceed the size limit of a gossip value.
     public Bytes encode() {
         Bytes all = encode(addresses.isEmpty() && namesakes.isEmpty() ? 0 : HAS_LISTS);
         return all.length() <= Limits.VALUE_BYTES ? all : encode(0);
@@ -270,7 +273,7 @@ public record PeerDescription(
                 (flags & HAS_LISTS) == 0 ? List.of() : in.list("namesakes", PeerId::read));
     }
 
-    /// Unlike other lists, these have a count of 16 bits.
+    /// Writes a list with a 16-bit count. `FieldWriter.list` would write a 32-bit count.
     private static void write(FieldWriter out, List<String> texts) {
         out.u16(texts.size());
         texts.forEach(out::string);

@@ -4,22 +4,24 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// One peer, as this peer knows it.
+/// One row in the list of peers, as seen by the peer that produces the list.
 ///
 /// @param id 32 lower-case hexadecimal digits
-/// @param hosts host parts of its nodes, canonical one first; empty until it has described itself
-/// @param state whether it is alive
+/// @param hosts host parts of the peer's nodes, canonical one first; empty until its metadata
+///   arrives
+/// @param state whether the peer is alive
 /// @param advertise addresses where its nodes are reached, one per family
-/// @param epmdPort its EPMD port, 0..65535, 0 until it has described itself
-/// @param gossipAddress its gossip `address:port`; empty until it has described itself
-/// @param version its software version; empty until it has described itself
-/// @param incarnation rises at each start
+/// @param epmdPort its EPMD port, 0..65535; 0 until its metadata arrives
+/// @param gossipAddress its gossip `address:port`; empty until its metadata arrives
+/// @param version its software version; empty until its metadata arrives
+/// @param incarnation increases each time the peer starts
 /// @param names number of its registrations
-/// @param lastHeard time since it was last heard or reported, which may be long for a peer that is
-///   no neighbour; zero for itself; empty: not heard in this run
-/// @param self whether it is the peer that answers
-/// @param relayPort of its relay, on the host of `gossipAddress`; 0: it has none, or the peer that
-///   answers is too old to say
+/// @param lastHeard time since the last direct or indirect sign of life, which may be long if the
+///   peer is not a gossip neighbour. Zero for the listing peer; empty if there was none since the
+///   listing peer started
+/// @param self whether this row describes the listing peer
+/// @param relayPort its relay's port, on the host of `gossipAddress`; 0 if it has no relay, or the
+///   listing peer is too old to report the port
 public record PeerEntry(
         String id,
         List<String> hosts,
@@ -80,13 +82,15 @@ public record PeerEntry(
 
     /// Whether a peer is alive.
     public enum State {
-        /// It is alive, or only suspect.
+        /// The peer is alive, or is suspected but not yet declared dead.
         UP,
-        /// It was declared dead. Crash, stop and partition look alike.
+        /// The peer was declared dead. It may have crashed, stopped, or been cut off by a
+        /// partition.
         ORPHANED,
-        /// It left or was forgotten.
+        /// The peer left the mesh, or was removed from it.
         LEFT,
-        /// It publishes more than a peer may, and is ignored until it publishes less.
+        /// The peer's published data exceeds the limits, and is ignored until it is within them
+        /// again.
         QUARANTINED
     }
 }

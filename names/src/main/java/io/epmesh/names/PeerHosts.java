@@ -15,7 +15,8 @@ import org.pcollections.PMap;
 /// The hosts that have a peer, by name and address. Dead peers count, because their nodes may still
 /// run. Immutable; any thread.
 public final class PeerHosts {
-    /// Bounds the gossip when very many clones have one name.
+    /// The maximum number of same-named peers that a peer publishes. This bounds the gossip traffic
+    /// when many cloned machines share a host name.
     private static final int MAX_NAMESAKES = 16;
 
     private static final Comparator<Host> LIVING_FIRST =
@@ -24,10 +25,11 @@ public final class PeerHosts {
     private final PeerId self;
     private final PMap<PeerId, Host> byPeer;
 
-    /// Invariant: the same hosts under each of their names; no list is empty.
+    /// An index of `byPeer` that lists each host under each of its names. No list is empty.
     private final PMap<String, List<Host>> byName;
 
-    /// See [PeerDescription#namesakes]. It includes peers that have left; no list is empty.
+    /// For each peer, the other peers that it has seen with its own host name: see
+    /// [PeerDescription#namesakes]. Peers that have left are included. No list is empty.
     private final PMap<PeerId, List<PeerId>> namesakes;
 
     /// One peer's host.
@@ -49,7 +51,8 @@ public final class PeerHosts {
                     || names.contains(Addresses.compress(address));
         }
 
-        /// Whether an address is among the names, but on another network than the advertised one.
+        /// Whether `address` is a secondary address of this host: a non-loopback IP address that is
+        /// listed in `names` but not advertised.
         boolean hasSecond(String address) {
             return (names.contains(address) || names.contains(Addresses.compress(address)))
                     && Hosts.isLiteral(address)
@@ -61,7 +64,8 @@ public final class PeerHosts {
             return names.stream().anyMatch(this::hasSecond);
         }
 
-        /// The address that replaces an earlier one: of the same family, if there is one.
+        /// The advertised address that replaces an outdated `address`, preferably of the same IP
+        /// family.
         String successorOf(String address) {
             return advertise.stream()
                     .filter(it -> it.contains(":") == address.contains(":"))
@@ -86,7 +90,7 @@ public final class PeerHosts {
                 self, HashTreePMap.empty(), HashTreePMap.empty(), HashTreePMap.empty());
     }
 
-    /// {@return the hosts in a peer's list, for a command}
+    /// Builds the index from a listing of peers, as the command-line client receives it.
     public static PeerHosts of(List<PeerEntry> peers) {
         PeerHosts hosts =
                 empty(
@@ -109,7 +113,7 @@ public final class PeerHosts {
         return hosts;
     }
 
-    /// The hosts of the next snapshot; this object if none has changed.
+    /// Updates the hosts of `peers` from a newer snapshot. Returns this object if nothing changed.
     public PeerHosts next(
             Snapshot newer, PMap<PeerId, PeerDescription> descriptions, Set<PeerId> peers) {
         PeerHosts next = this;
@@ -141,13 +145,14 @@ public final class PeerHosts {
         return next;
     }
 
-    /// {@return the host with a name; of several, a living one, then the one of least id}
+    /// Finds the host with a name. If there are several, live peers win, then the lowest peer id.
     public Optional<Host> named(String name) {
         return withName(name).stream().min(LIVING_FIRST);
     }
 
-    /// {@return the one host whose living peer advertises an address} Several hosts may share that
-    /// of a gateway, and a dead peer's may have gone to another host.
+    /// Finds the host whose live peer advertises `address`. Returns empty unless there is exactly
+    /// one, because several hosts may advertise a shared gateway. Dead peers are ignored, because
+    /// their address may have been reassigned.
     public Optional<Host> advertising(String address) {
         List<Host> hosts =
                 byPeer.values().stream()
@@ -156,8 +161,8 @@ public final class PeerHosts {
         return hosts.size() == 1 ? Optional.of(hosts.getFirst()) : Optional.empty();
     }
 
-    /// {@return what this peer has to publish as [PeerDescription#namesakes]} Peers with the same
-    /// address count as one host.
+    /// Lists the peers on other hosts that have this host's canonical name, for publishing as
+    /// [PeerDescription#namesakes]. Peers that share an advertised address count as the same host.
     public List<PeerId> namesakesHere() {
         return here().stream()
                 .flatMap(here ->
@@ -178,14 +183,14 @@ public final class PeerHosts {
         return Optional.ofNullable(byPeer.get(peer));
     }
 
-    /// The host that a mapping follows now: that of its peer, otherwise the one that has replaced
-    /// it. Empty if there is none.
+    /// Finds the host whose address a mapping should use now: normally the host of the recorded
+    /// peer, otherwise the host that has taken over its name. Empty if there is none.
     ///
     /// @param stored the mapping's address when it was added
     Optional<Host> followed(FollowedHost followed, String stored) {
         Optional<Host> same = followed.peer().flatMap(this::ofPeer);
-        // A host that is still at the stored address has not moved, whoever else has its name or,
-        // after a data directory was copied, its id.
+        // Prefer a host that still advertises the stored address. That host has not moved, even if
+        // another host has the same name or, through a copied data directory, the same peer id.
         return Stream.concat(same.stream(), withName(followed.name()).stream())
                 .filter(it -> it.advertise().contains(stored))
                 .min(
@@ -195,7 +200,8 @@ public final class PeerHosts {
                 .or(() -> successor(followed));
     }
 
-    /// The one host that has the name now, and did not have it at the same time as the peer.
+    /// Finds the replacement for a peer that is gone: the only host that has the peer's host name
+    /// now, not counting hosts that already had that name while the peer existed.
     private Optional<Host> successor(FollowedHost followed) {
         List<PeerId> others = followed.peer().map(namesakes::get).orElse(List.of());
         List<Host> hosts =

@@ -1,9 +1,9 @@
 package io.epmesh.names;
 
-/// Selects the names of a listing.
+/// Selects which node names a listing includes.
 public enum Scope {
-    /// All names.
+    /// The names from all hosts of the mesh.
     MESH,
-    /// Only those of this peer's host.
+    /// Only the names on this peer's host.
     LOCAL
 }

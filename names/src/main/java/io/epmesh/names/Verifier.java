@@ -8,9 +8,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// Chooses the peer that verifies an orphaned owner's nodes. Peers that see the same living peers
-/// choose the same one; owners are spread over all (highest random weight; Thaler, Ravishankar,
-/// 1998).
+/// Chooses the peer that checks whether the nodes of a dead peer (their `owner`) are still running.
+/// The choice uses rendezvous hashing (Thaler and Ravishankar, 1998), so peers that see the same
+/// live peers agree on it, and the work is spread evenly.
 public final class Verifier {
     private static final int WITNESSES = 2;
 
@@ -21,7 +21,8 @@ public final class Verifier {
         return withWitnesses(owner, snapshot).stream().findFirst();
     }
 
-    /// {@return the verifier, and then the peers that probe the nodes that it cannot reach}
+    /// Returns the verifier, followed by up to two witnesses. The witnesses are peers that probe
+    /// any nodes that the verifier cannot reach.
     public static List<PeerId> withWitnesses(PeerId owner, Snapshot snapshot) {
         return snapshot.owners().values().stream()
                 .filter(view -> view.phase() == Phase.LIVING)

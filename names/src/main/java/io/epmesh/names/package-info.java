@@ -1,5 +1,5 @@
-/// Names as a peer knows them: nodes, peers and mappings as immutable values. The rules for them
-/// are pure: they use no clock, thread or I/O.
+/// Immutable values that describe nodes, peers and mappings. The code in this package is pure: it
+/// uses no clock, thread or I/O.
 @NullMarked
 package io.epmesh.names;
 

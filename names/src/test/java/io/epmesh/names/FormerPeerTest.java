@@ -11,7 +11,7 @@ import io.epmesh.names.table.PeerRuns;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// A peer that left has no description any more, and used to be listed as `?`.
+/// A peer that has left publishes no description, but must still be listed by its host name.
 class FormerPeerTest {
     private final MeshState mesh = new MeshState();
     private NameTable table = NameTable.empty(MeshState.id(1));

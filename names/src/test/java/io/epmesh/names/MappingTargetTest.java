@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Where a mapping leads when it is added on h2, and after hosts have changed. h1 reads it, in a
-/// table that is updated with each change.
+/// Tests the address of a mapping when it is added on h2, and after hosts have changed. The mapping
+/// is read on h1, from an incrementally updated table.
 class MappingTargetTest {
     private static final FullName APP = FullName.parse("app@web");
 
@@ -44,7 +44,7 @@ class MappingTargetTest {
 
     @ParameterizedTest
     @CsvSource({
-        // node, host, address as from an import, at first, after h2 has moved
+        // Columns: node, host, imported address, expected address before and after h2 moves.
         "app@h2,       ,          ,          10.0.0.2,  10.0.0.22",
         "app@10.0.0.2, ,          ,          10.0.0.2,  10.0.0.2",
         "app@10.0.0.2, h2,        ,          10.0.0.2,  10.0.0.2",
@@ -102,7 +102,8 @@ class MappingTargetTest {
 
     @ParameterizedTest
     @CsvSource({
-        // node, host as given, after h2 advertises another address, after it has lost the first
+        // Columns: node, given host, expected address after h2 advertises another address, and
+        // after h2 has lost its first address.
         "app@10.0.0.2, ,         10.0.0.2, 10.0.0.2",
         "app@10.0.0.2, 10.0.0.2, 10.0.0.2, 10.0.0.2",
         "app@web,      10.0.0.2, 10.0.0.2, 10.1.0.2",

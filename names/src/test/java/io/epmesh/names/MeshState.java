@@ -231,17 +231,17 @@ public final class MeshState {
         ownersChanged.add(id(peer));
     }
 
-    /// Restarts a peer: its next beats have a higher incarnation.
+    /// Restarts a peer: its next heartbeats have a higher incarnation.
     ///
-    /// @param peer number
+    /// @param peer the peer's number
     public void restart(int peer) {
         incarnations.merge(peer, 1L, Long::sum);
     }
 
-    /// Sets the findings about the entries of a peer.
+    /// Sets the results of checking whether a peer's nodes are still running.
     ///
-    /// @param peer number
-    /// @param findings by short name
+    /// @param peer the peer's number
+    /// @param findings the check results, by short name
     public void judge(int peer, Map<String, Finding> findings) {
         OwnerView was = owner(peer);
         PMap<Key, Finding> byKey = HashTreePMap.empty();

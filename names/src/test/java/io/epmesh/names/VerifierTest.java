@@ -43,8 +43,7 @@ class VerifierTest {
         }
 
         assertThat(loads.keySet()).containsExactlyInAnyOrderElementsOf(living);
-        // With 100 on average, a fair draw leaves 60..140 once in some thousand runs; the seed is
-        // fixed.
+        // The mean is 100. A uniform hash would rarely fall outside 60..140, and the seed is fixed.
         assertThat(loads.values()).allMatch(load -> load >= 60 && load <= 140);
     }
 

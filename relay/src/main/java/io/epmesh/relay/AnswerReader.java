@@ -13,8 +13,11 @@ final class AnswerReader<T> extends ByteToMessageDecoder {
     private final Function<ByteBuf, Optional<T>> decoder;
     private final CompletableFuture<Optional<T>> answer;
 
-    /// @param decoder reads the answer from its first byte; empty while it is incomplete
-    /// @param answer gets the answer, or empty if there is none
+    /// Creates a reader for one answer.
+    ///
+    /// @param decoder decodes the bytes received so far; returns empty while the answer is
+    ///   incomplete
+    /// @param answer completed with the answer, or with empty if the connection closes first
     AnswerReader(Function<ByteBuf, Optional<T>> decoder, CompletableFuture<Optional<T>> answer) {
         this.decoder = decoder;
         this.answer = answer;
@@ -29,7 +32,7 @@ final class AnswerReader<T> extends ByteToMessageDecoder {
         }
     }
 
-    /// The connection was closed, possibly by the deadline.
+    /// Reports that no answer came if the connection closes early, for example after a timeout.
     @Override
     protected void handlerRemoved0(ChannelHandlerContext context) {
         answer.complete(Optional.empty());

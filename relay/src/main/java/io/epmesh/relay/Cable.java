@@ -25,31 +25,33 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// One connection between two Erlang nodes, as it passes through the relay: two sockets, and a
-/// [Direction] each way, which a rule can delay or stall. Owned by the event loop.
+/// One connection between two Erlang nodes, as it passes through the relay: two sockets (the
+/// *ends*), and a [Direction] each way, which a fault rule can delay or stall. Confined to the
+/// event loop.
 ///
 /// ```
 /// calling node ─► sourceEnd ═══ toTarget ══► targetEnd ─► called node, or the relay of its host
 ///                           ◄══ toSource ═══
 /// ```
 ///
-/// It begins with the source alone, and gets its target in [#join]. No byte passes until the
-/// [HandshakeCheck] has seen a node's first message. A *stream* needs no such check: its nodes have
-/// our client, and resume it on a new cable if this one is reset.
+/// A cable starts with only the source's socket, and gets the target's in [#join]. No byte is
+/// forwarded until the [HandshakeCheck] has recognized the start of a distribution handshake. A
+/// *stream* is a resumable connection between two nodes that run the epmesh Erlang client. It needs
+/// no such check, and the nodes resume it on a new cable if this cable is reset.
 ///
-/// It ends when both directions have finished, or when a socket breaks. A stall imitates an
-/// unplugged network, so it hides even the end of one node from the other: the reset follows when
-/// the stall ends.
+/// The cable ends when both directions have finished, or when a socket fails. A stall imitates an
+/// unplugged network, so it even hides from one node that the other has closed. The cable is then
+/// reset when the stall ends.
 final class Cable {
-    /// Keeps the cables of a relay.
+    /// Callbacks to the object that manages all cables of a relay.
     interface Owner {
-        /// The cable is about to be reset for what it carries.
+        /// The cable is about to be reset, because its traffic failed the handshake or TLS check.
         void refused(Cable cable, Refusal why);
 
-        /// All cables together hold too much memory.
+        /// Frees buffer memory, because all cables together have exceeded the hard limit.
         void makeRoom();
 
-        /// Nothing of the cable is left. Called once.
+        /// The cable has ended and released its buffers. Called once.
         void ended(Cable cable);
     }
 
@@ -67,10 +69,13 @@ final class Cable {
     private final Channel sourceEnd;
     private final HeldBytes held;
     private final Direction toTarget;
-    private @Nullable Channel targetEnd; // null while waiting, like toSource
+    // This field and toSource are null until the target is connected.
+    private @Nullable Channel targetEnd;
     private @Nullable Direction toSource;
-    private @Nullable HandshakeCheck check = new HandshakeCheck(); // null once it has passed
-    private @Nullable Supplier<CompletionStage<Boolean>> allowsTls; // null while waiting
+    // Null once the handshake has passed the check, and for streams.
+    private @Nullable HandshakeCheck check = new HandshakeCheck();
+    // Null until the target is connected.
+    private @Nullable Supplier<CompletionStage<Boolean>> allowsTls;
     private boolean wantsTls;
     private Treatment treatment;
     private boolean seeking;
@@ -78,7 +83,9 @@ final class Cable {
     private NotResumableReason obstacle = NotResumableReason.UNKNOWN;
     private boolean isOver;
 
-    /// @param seek called once, to connect the target
+    /// Creates a cable whose target is not connected yet.
+    ///
+    /// @param seek called at most once, to start connecting to the target
     Cable(
             long id,
             String source,
@@ -135,21 +142,22 @@ final class Cable {
         return isStream;
     }
 
-    /// The target has accepted a stream. Called just before [#join].
+    /// Marks the cable as carrying a stream, which the target has accepted. Called just before
+    /// [#join].
     void carryStream() {
         isStream = true;
         check = null;
     }
 
-    /// Notes why it carries no stream. The first known reason stays.
+    /// Records why the cable is not resumable, unless a reason is already recorded.
     void explain(NotResumableReason found) {
         if (obstacle == NotResumableReason.UNKNOWN) {
             obstacle = found;
         }
     }
 
-    /// Connects the target, unless the direction to it is stalled: a cut network lets no connection
-    /// through.
+    /// Starts connecting to the target, unless the direction towards the target is stalled. A real
+    /// network outage would block new connections too.
     void seekTarget() {
         if (!isOver && !seeking && !toTarget.isStalled()) {
             seeking = true;
@@ -174,7 +182,7 @@ final class Cable {
         }
     }
 
-    /// Applies a new treatment.
+    /// Applies the effects that the fault rules now require for this cable.
     void govern(Treatment fresh) {
         if (fresh.equals(Treatment.RESET)) {
             resetForGood();
@@ -229,7 +237,8 @@ final class Cable {
             }
             case ANSWER -> {
                 if (toTarget.passedBytes() == 0) {
-                    refuse(Refusal.TARGET_IS_NO_NODE); // it has not been sent anything yet
+                    // The target spoke before it received anything, which a node never does.
+                    refuse(Refusal.TARGET_IS_NO_NODE);
                 } else {
                     check = null;
                     direction.allow();
@@ -240,7 +249,8 @@ final class Cable {
         }
     }
 
-    /// Asks once both the source's first message and the target's address are known.
+    /// Checks whether TLS to the target is allowed. Does nothing until the source has sent a
+    /// ClientHello and the target is connected, which can happen in either order.
     private void askAboutTls() {
         if (wantsTls && allowsTls != null) {
             var _ = allowsTls.get().whenCompleteAsync(this::decided, sourceEnd.eventLoop());
@@ -265,7 +275,7 @@ final class Cable {
         }
     }
 
-    /// The memory of the data that it has read and not yet sent.
+    /// The buffer memory, in bytes, of data that this cable has read but not yet sent.
     long heldBytes() {
         return toTarget.heldBytes() + (toSource == null ? 0 : toSource.heldBytes());
     }
@@ -277,7 +287,8 @@ final class Cable {
         }
     }
 
-    /// An end can take more data.
+    /// Called when the writability of one of the two sockets changes, to resume or pause
+    /// forwarding.
     void writable(Channel end) {
         Direction direction = to(end);
         if (!isOver && direction != null) {
@@ -285,7 +296,7 @@ final class Cable {
         }
     }
 
-    /// An end will send no more data.
+    /// Called when no more data will arrive from the socket `end`.
     void ended(Channel end, CloseReason why) {
         Direction incoming = from(end);
         Direction outgoing = to(end);
@@ -296,14 +307,17 @@ final class Cable {
         } else if (why == CloseReason.RESET) {
             resetForGood();
         } else if (outgoing.discards()) {
-            abort(end); // really a reset: the kernel reported it only to our failed write
+            // This end of input is really a connection reset. The kernel reports the error only
+            // once, and an earlier failed write has consumed it.
+            abort(end);
         } else {
             incoming.ended(why);
         }
     }
 
-    /// An end has closed. That breaks the cable, unless both directions have ended, or it is a node
-    /// with a stream.
+    /// Called when the socket `end` has closed. Normally this resets the cable, unless both
+    /// directions have already ended. During a stall the reset is postponed. If the socket led to a
+    /// node with a stream, the node is first probed to see whether it is still running.
     void closed(Channel end) {
         Direction incoming = from(end);
         if (isOver || incoming == null) {
@@ -315,7 +329,9 @@ final class Cable {
         if (outgoing == null || other == null || !other.isOpen()) {
             reset();
         } else if (incoming.isStalled() && isStream && node.isEmpty()) {
-            reset(); // the nodes notice nothing, and resume when the stall ends
+            // The tunnel to the other relay broke. A reset is invisible to the applications, and
+            // the nodes resume the stream when the stall ends.
+            reset();
         } else if (incoming.isStalled() && !(incoming.isFinished() && outgoing.isFinished())) {
             incoming.lost();
             outgoing.pump(); // stops reading the other end
@@ -351,7 +367,7 @@ final class Cable {
         end(Cable::abort);
     }
 
-    /// Ends the connection between the nodes, even if it is a stream.
+    /// Resets the cable, and tells the nodes of a stream not to resume it.
     void resetForGood() {
         end(isStream ? Cable::sendReset : Cable::abort);
     }
@@ -366,7 +382,8 @@ final class Cable {
         return toTarget.passedBytes() + (toSource == null ? 0 : toSource.passedBytes());
     }
 
-    /// Whether one end has closed, and no rule keeps that from the other.
+    /// Whether the cable is only waiting to finish closing: one sender has closed, and no delay or
+    /// stall is hiding that from the other node. During a stall, both senders must have closed.
     boolean awaitsSecondEnd() {
         if (toSource == null || toTarget.isDelaying() || toSource.isDelaying()) {
             return false;
@@ -376,8 +393,9 @@ final class Cable {
                 : toTarget.hasSenderClosed() || toSource.hasSenderClosed();
     }
 
-    /// Stops waiting for the second end. If the kernel has all data for an end, it goes on
-    /// delivering that.
+    /// Ends a half-closed cable whose other side never closed. A socket whose outgoing data is all
+    /// in the kernel is closed normally, so that the kernel still delivers the data. Any other
+    /// socket is reset.
     void abandon() {
         boolean isAllSent = heldBytes() == 0;
         List<Channel> served =
@@ -395,7 +413,7 @@ final class Cable {
         });
     }
 
-    /// Its connections: one while it waits, then two.
+    /// The cable's sockets: the source's, and the target's once it is connected.
     Stream<Channel> ends() {
         return Stream.concat(Stream.of(sourceEnd), Stream.ofNullable(targetEnd));
     }
@@ -416,7 +434,8 @@ final class Cable {
         owner.ended(this);
     }
 
-    /// Keeps reading for a while, because closing with unread data would destroy the notice.
+    /// Sends a reset marker, and aborts the socket a few seconds later. Reading continues
+    /// meanwhile, because closing with unread data sends a TCP RST, which could discard the marker.
     private static void sendReset(Channel channel) {
         if (channel.isOpen()) {
             FrameWriter.finish(channel, CloseReason.RESET);
@@ -427,8 +446,8 @@ final class Cable {
         }
     }
 
-    /// Closes a connection so that the other side sees a reset. It skips the handlers, because TLS
-    /// would keep the unsent data for seconds.
+    /// Closes a connection with a TCP RST. This bypasses the pipeline's handlers, because the TLS
+    /// handler would hold on to unsent data for several seconds.
     static void abort(Channel channel) {
         if (channel.isOpen()) {
             channel.config().setOption(ChannelOption.SO_LINGER, 0);

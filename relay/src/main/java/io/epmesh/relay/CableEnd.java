@@ -8,7 +8,8 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 
-/// Reports the events of one end to its cable. Last in the pipeline of that end.
+/// Forwards the Netty events of one of a [Cable]'s two sockets to the cable. This is the last
+/// handler in the socket's pipeline.
 final class CableEnd extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = System.getLogger(CableEnd.class.getName());
 
@@ -47,7 +48,8 @@ final class CableEnd extends ChannelInboundHandlerAdapter {
         cable.closed(context.channel());
     }
 
-    /// A reset or a broken tunnel; [#channelInactive] does the rest.
+    /// Closes the socket after an error, such as a connection reset or a corrupt tunnel frame.
+    /// [#channelInactive] then notifies the cable.
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (!(cause instanceof IOException)) {

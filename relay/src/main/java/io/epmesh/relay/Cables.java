@@ -17,7 +17,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// All cables, and the policy that they follow. Owned by the event loop.
+/// All cables (relayed connections) of a relay, and the policy that decides whether each is open,
+/// delayed, stalled or reset. Confined to the event loop.
 final class Cables implements Cable.Owner {
     private final int limit;
     private final Map<Long, Cable> cables = new LinkedHashMap<>();
@@ -48,10 +49,11 @@ final class Cables implements Cable.Owner {
         return true;
     }
 
-    /// Turns an admitted connection into a cable, treated as the policy says.
+    /// Creates a cable for an admitted connection, and applies the current policy to it.
     ///
-    /// @param seek called once, to connect the target
-    /// @return empty if the policy says reset, or the relay closes; the connection is then reset
+    /// @param seek called at most once, to start connecting to the target
+    /// @return empty if the policy requires a reset or the relay is closing; the connection is then
+    ///   reset
     Optional<Cable> add(
             Channel sourceEnd,
             String source,
@@ -75,7 +77,8 @@ final class Cables implements Cable.Owner {
         keeper.refused(cable.source(), cable.target(), why);
     }
 
-    /// Resets the cable that holds the most, which is one whose receiver has stalled.
+    /// Frees memory by resetting the cable that buffers the most data, typically because its
+    /// receiver has stopped reading.
     @Override
     public void makeRoom() {
         cables.values().stream()
@@ -116,7 +119,8 @@ final class Cables implements Cable.Owner {
         dead.sweep(List.copyOf(cables.values()));
     }
 
-    /// See [Relay#endCablesOf].
+    /// Resets the cables of `nodes`, except stalled cables, and completes `closed` when their
+    /// sockets have closed. See [Relay#endCablesOf].
     void endCablesOf(Set<String> nodes, Promise<Void> closed) {
         PromiseCombiner ends = new PromiseCombiner(ImmediateEventExecutor.INSTANCE);
         for (Cable cable : List.copyOf(cables.values())) {
@@ -136,7 +140,8 @@ final class Cables implements Cable.Owner {
         return views;
     }
 
-    /// Resets all cables within one task of the loop, so none carries the news of another's end.
+    /// Resets all cables in a single event loop task. A node that sees one cable fail therefore
+    /// cannot report that to other nodes over a cable that is still open.
     void close() {
         isClosed = true;
         List.copyOf(cables.values()).forEach(Cable::reset);

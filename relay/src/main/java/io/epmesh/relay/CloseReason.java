@@ -1,7 +1,7 @@
 package io.epmesh.relay;
 
-/// Why no more frames follow. It stands in the place of a frame's length. Only [#CLOSED] is used
-/// outside streams.
+/// The marker that ends a sequence of data frames. Its code is sent in place of a frame's length.
+/// Resumable connections (streams) use all values, and other connections use only [#CLOSED].
 enum CloseReason {
     /// The sending node has closed its connection, or has ended.
     CLOSED(0),

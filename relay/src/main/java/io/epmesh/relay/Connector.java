@@ -23,7 +23,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/// Connects waiting cables to their targets, directly or through a tunnel. Owned by the event loop.
+/// Connects new cables to their target nodes, either directly or through a tunnel to another host's
+/// relay. A *stream* is a resumable connection, which goes to the stream port of the node's epmesh
+/// client. A *plain* cable goes to the node's distribution port. Confined to the event loop.
 final class Connector {
     /// Receives the outcome.
     interface Listener {
@@ -34,13 +36,16 @@ final class Connector {
         void failed(Cable cable, TunnelAnswer why);
     }
 
-    /// Long enough for a busy node, and shorter than another relay waits for this one.
+    /// The timeout for a stream port's answer. It is long enough for a busy node, but shorter than
+    /// the timeout of a remote relay that is waiting for this relay.
     private static final Duration CALL_PATIENCE = Duration.ofMillis(3_500);
 
-    /// The news of a node's end waits for this at most.
+    /// The timeout for checking whether a node is still running after its connection broke. It is
+    /// short, because the other node is notified only after the check.
     private static final Duration PROBE_PATIENCE = Duration.ofMillis(500);
 
-    /// Nodes register again within 2 s of a peer's start. Another relay waits longer for this one.
+    /// How long to wait for the target node to register again after its peer has restarted. Nodes
+    /// do so within 2 s. A remote relay that is waiting for this relay has a longer timeout.
     private static final Duration RETURN_PATIENCE = Duration.ofMillis(2_500);
 
     private static final Duration RETURN_POLL = Duration.ofMillis(50);
@@ -52,8 +57,10 @@ final class Connector {
     private final Deadlines deadlines;
     private final ResumeQueue resumptions = new ResumeQueue();
 
-    /// @param bootstrap with group, channel and options
-    /// @param limits their `connect` is also how long another relay may take to answer
+    /// Creates a connector.
+    ///
+    /// @param bootstrap has its event loop group, channel type and options set
+    /// @param limits its `connect` timeout also limits the wait for another relay's answer
     Connector(Bootstrap bootstrap, TunnelClient tunnels, Gatekeeper keeper, RelayLimits limits) {
         this.bootstrap = bootstrap;
         this.tunnels = tunnels;
@@ -81,7 +88,9 @@ final class Connector {
         }
     }
 
-    /// A plain cable to a node that has not registered again yet would end at the next restart.
+    /// Polls for up to `left` until the target has registered with its restarted peer, so that a
+    /// stream can be opened. Connecting at once would give a plain cable, which would not survive
+    /// the peer's next restart.
     private void awaitReturn(Cable cable, Target.Direct before, Duration left, Listener listener) {
         Target.Direct place = before.later().orElseThrow().get();
         if (place.later().isEmpty()) {
@@ -105,7 +114,7 @@ final class Connector {
         }
     }
 
-    /// Asks a stream port whether its client is still there.
+    /// Creates a probe that checks whether the node's client still answers at its stream port.
     StreamEnd.Probe probe(StreamPort port, Duration patience) {
         return asker ->
                 StreamCall.start(
@@ -218,7 +227,8 @@ final class Connector {
         cable.join(channel, allowsTls);
     }
 
-    /// Another relay decides about TLS itself, and an Erlang client leads only to its own node.
+    /// Allows TLS without a local check. For a tunnel, the remote relay does the check. For a
+    /// stream none is needed, because a stream port leads only to its own node.
     private static CompletionStage<Boolean> decidedThere() {
         return CompletableFuture.completedFuture(true);
     }

@@ -6,23 +6,29 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Ends the cables that nobody else will end. Owned by the event loop.
+/// Detects and closes dead cables (relayed connections) that would otherwise stay open forever.
+/// Confined to the event loop.
 ///
-/// Silence alone proves nothing, since only the nodes know their tick time. But once one end has
-/// closed, the other follows at once unless it is gone or frozen.
+/// Being idle does not make a cable dead, because the relay does not know the nodes' tick interval.
+/// But when one node closes its side, the other node closes at once unless it is gone or frozen. So
+/// a cable that stays both half-closed and idle is dead.
 final class DeadCables {
     static final Duration SWEEP = Duration.ofSeconds(10);
 
-    /// A minute, Erlang's default tick time.
+    /// How many sweeps a cable may stay half-closed and idle. They add up to a minute, Erlang's
+    /// default `net_ticktime`.
     static final int STILL_SWEEPS = 6;
 
-    /// Probes find the ends that have vanished without closing. They give up after a quarter of an
-    /// hour, as Linux does with unacknowledged data on a direct connection.
+    /// TCP keepalive detects remote hosts that vanished without closing. With these settings it
+    /// gives up after 15 minutes, as Linux does with unacknowledged data on a direct connection.
     private static final Duration PROBE_INTERVAL = Duration.ofSeconds(30);
 
     private static final int PROBES = 30;
 
-    /// @param stillSweeps in a row that have found the cable half-closed, with these bytes
+    /// A cable's state at the previous sweep.
+    ///
+    /// @param stillSweeps how many consecutive sweeps found the cable half-closed, with
+    ///   `passedBytes` unchanged
     private record Seen(long passedBytes, int stillSweeps) {}
 
     private static final Seen NEW = new Seen(-1, 0);

@@ -6,7 +6,8 @@ import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Closes its channel, unless it is removed from the pipeline in time. Owned by the event loop.
+/// A timeout: this handler closes the channel unless the handler is removed from the pipeline in
+/// time. Confined to the event loop.
 final class Deadline extends ChannelInboundHandlerAdapter {
     private final long nanos;
     private @Nullable Future<?> end;

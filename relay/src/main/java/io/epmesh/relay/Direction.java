@@ -26,36 +26,43 @@ import org.jspecify.annotations.Nullable;
 /// be forwarded, so TCP slows it down, and the queue of an undelayed direction holds at most one
 /// read. Data counts towards [HeldBytes], the relay's memory, until the kernel has taken it.
 final class Direction {
-    /// Most bytes in flight in a delayed direction. With 50 ms of latency, that is 80 MiB/s.
+    /// The maximum number of bytes queued in a delayed direction. With 50 ms of latency, this
+    /// allows 80 MiB/s.
     private static final long MAX_DELAYED_BYTES = 4 << 20;
 
-    /// Most bytes queued in a stall. It exceeds the one read that may follow after reading stops.
+    /// The maximum number of bytes queued during a stall. It is larger than the one read that may
+    /// still arrive after reading has been switched off.
     private static final long MAX_HELD_BYTES = 2 << 20;
 
-    /// TLS delivers a read in records of 16 KiB. Up to this much of them goes into one write.
+    /// The maximum number of bytes to batch before flushing. The TLS handler splits one read into
+    /// records of 16 KiB, which would otherwise need several writes.
     private static final long MAX_GATHERED_BYTES = 256 << 10;
 
-    /// What a buffer costs besides its capacity: its objects here and in Netty's queue.
+    /// The estimated memory overhead of a buffer: its Java objects here and in Netty's write queue.
     private static final int BUFFER_OVERHEAD_BYTES = 256;
 
-    /// @param bytes empty for the end of the sender's data
-    /// @param due when it may be forwarded, by the event loop's clock
+    /// An element of the queue.
+    ///
+    /// @param bytes the data; empty for the end-of-input marker
+    /// @param due when the item may be forwarded, by the event loop's clock
     private record Item(Optional<ByteBuf> bytes, long due) {}
 
-    /// Invariant: the stage only moves down this list. The queue holds the end of the data exactly
-    /// in [#ENDING], as its last item, and is empty after that. So the receiver gets the end only
-    /// after all allowed data, and never from a direction that has lost some.
+    /// The life cycle of a direction, which only ever advances to later constants. Invariant: the
+    /// end-of-input marker is in the queue only during [#ENDING], as the last item, and the queue
+    /// is empty in all later stages. So the receiver sees a normal close only after all allowed
+    /// data, and never if data was lost.
     private enum Stage {
-        /// Data is queued until it is allowed.
+        /// Data is queued until the cable has checked the handshake and calls `allow`.
         WITHHELD,
         FLOWING,
         /// The sender has finished sending.
         ENDING,
-        /// All data and its end have been forwarded.
+        /// All data and the end-of-input marker have been forwarded.
         FINISHED,
-        /// Reached only during a stall. The cable is reset when that ends.
+        /// Data was dropped, because the sender closed or sent too much during a stall. The cable
+        /// is reset when the stall ends.
         LOST,
-        /// The cable is over, and nothing counts as held.
+        /// The cable has ended, and this direction no longer counts towards the relay's memory use.
         CLOSED
     }
 
@@ -72,17 +79,20 @@ final class Direction {
     private Stage stage = Stage.WITHHELD;
     private CloseReason ending = CloseReason.CLOSED;
 
-    /// Whether a write to the receiver is on the stack.
+    /// Whether a write or flush to the receiver is in progress. Guards against re-entrant calls.
     private boolean writing;
 
-    /// Whether the receiver is gone while the other direction still delivers its last data.
+    /// Whether data is dropped because the receiving node is gone. The opposite direction may still
+    /// be delivering that node's last data.
     private boolean discards;
 
     private long passedBytes;
 
-    /// @param held by all directions of the relay
-    /// @param whenFinished called after the end of the data was forwarded, and again when the
-    ///   kernel has taken all of it
+    /// Creates a direction that has no receiver yet.
+    ///
+    /// @param held the memory counter that all directions of the relay share
+    /// @param whenFinished called after the end-of-input marker was forwarded, and again when the
+    ///   kernel has accepted all data
     Direction(Channel from, Effect effect, HeldBytes held, Runnable whenFinished) {
         this.from = from;
         this.held = held;
@@ -113,7 +123,8 @@ final class Direction {
         }
     }
 
-    /// Goes on without the receiver, so that the sender is read to its end.
+    /// Drops all further data because the receiver is gone, but keeps reading until the sender
+    /// closes.
     void discard() {
         discards = true;
         pump();
@@ -151,7 +162,7 @@ final class Direction {
         return timer != null;
     }
 
-    /// Whether all data and its end have been forwarded.
+    /// Whether all data and the end-of-input marker have been forwarded.
     boolean isFinished() {
         return stage == Stage.FINISHED;
     }
@@ -171,8 +182,9 @@ final class Direction {
         pump();
     }
 
-    /// The data of a sender that has closed waits in the kernel. Only a stalled or unconnected
-    /// direction must learn of the end at once, and it never delivers that data.
+    /// Chooses when the sender's close is detected. Normally detection is deferred, so that the
+    /// sender's remaining data waits in the kernel and not in our buffers. A stalled or unconnected
+    /// direction must detect the close at once, and drops that data anyway.
     private void updateEnd() {
         IoThread.deferEndOfInput(from, to != null && !isStalled());
     }
@@ -215,8 +227,9 @@ final class Direction {
         held.add(change);
     }
 
-    /// Flushes to the receiver, at the latest at the end of a read. TLS reports changes of
-    /// writability while it encrypts, and to flush again then would split the write.
+    /// Flushes to the receiver; called at the latest when a read completes. Re-entrant calls are
+    /// ignored: the TLS handler fires writability events while it encrypts, and a nested flush
+    /// would split the write.
     void flush() {
         if (to != null && !writing) {
             writing = true;
@@ -240,7 +253,8 @@ final class Direction {
             return;
         }
         if (stage == Stage.WITHHELD) {
-            dropQueue(); // its first message stays incomplete, so only the end passes
+            // The queued data never passed the handshake check, so forward only the close.
+            dropQueue();
         }
         ending = why;
         advance(Stage.ENDING);
@@ -315,8 +329,9 @@ final class Direction {
         }
     }
 
-    /// Netty reports a change of writability within a write, even between the header and the body
-    /// of a frame. No other data may be written then, so the caller goes on afterwards.
+    /// Writes a buffer to the receiver. Netty may fire a writability event during the write, even
+    /// between a frame's header and its body. The `writing` flag stops that event from inserting
+    /// other data, and the caller continues forwarding afterwards.
     private void pass(Channel receiver, ByteBuf bytes) {
         if (discards) {
             hold(-cost(bytes));
@@ -331,7 +346,8 @@ final class Direction {
         write.addListener(sent);
     }
 
-    /// Not a lambda: C1 allocates those by a slow call into the virtual machine.
+    /// Accounts for a completed write. This is a class because code from the JVM's C1 compiler
+    /// allocates capturing lambdas through a slow runtime call.
     private final class Sent implements ChannelFutureListener {
         private final long cost;
 

@@ -12,14 +12,15 @@ import io.netty.channel.socket.DuplexChannel;
 /// Sends data as frames, `length:32 bytes[length]`, and a [CloseReason] after the last one. Owned
 /// by the event loop.
 sealed class FrameWriter extends ChannelDuplexHandler permits StreamEnd, TunnelFrames {
-    /// Far more than one read.
+    /// The maximum payload of a frame. It is far larger than a single socket read, so data rarely
+    /// needs splitting.
     static final int MAX_FRAME_BYTES = 1 << 20;
 
     /// Up to this size, copying the data is cheaper than writing its length separately.
     private static final int MAX_COPIED_BYTES = 4 << 10;
 
-    /// Ends the data for a channel, after all that was written before: with the notice if it has
-    /// frames, otherwise with TCP's FIN.
+    /// Signals the end of the output, after all pending writes. A channel that uses frames gets the
+    /// [CloseReason] marker, and any other channel gets a TCP FIN.
     static void finish(Channel channel, CloseReason notice) {
         if (channel.pipeline().get(FrameWriter.class) != null) {
             var _ = channel.writeAndFlush(notice);

@@ -11,16 +11,17 @@ import io.netty.channel.ChannelFutureListener;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// A connection that another server has accepted, to become the source of a cable. The relay sends
-/// its client one reply in that server's protocol, before any byte of the target.
+/// A connection that another server in this process has accepted, and hands to the relay to be
+/// forwarded to a node as a cable. Before any data from the target, the relay sends the client one
+/// reply in that server's protocol. A *stream* is a cable's resumable mode.
 ///
-/// @param channel has no handlers, does not read, and uses epoll if that is available, as the relay
-///   does
+/// @param channel must have no handlers, must not be reading, and must use epoll if available, as
+///   the relay does
 /// @param source name of the client's node, 1 to 1,500 bytes of UTF-8
 /// @param target name of the node to reach, with the same limits
-/// @param obstacle why the cable will carry no stream, if that is known already
-/// @param sourcePort the stream port of the client's node, if it has one at this peer
-/// @param reply makes the bytes of the reply, on the relay's thread
+/// @param obstacle why the cable will not be resumable, if that is already known
+/// @param sourcePort the stream port of the client's node, if it has registered one with this peer
+/// @param reply encodes the reply; called on the relay's thread
 public record Handover(
         Channel channel,
         String source,
@@ -30,14 +31,15 @@ public record Handover(
         NotResumableReason obstacle,
         Optional<StreamPort> sourcePort,
         Function<Outcome, byte[]> reply) {
-    /// What the reply says. A connection that a policy or a limit resets gets none.
+    /// The result that the reply reports. A connection that is reset by a policy or a limit gets no
+    /// reply.
     public enum Outcome {
         JOINED,
         /// Joined, and the cable carries a stream.
         STREAM,
         /// The stream must not be resumed. The connection is closed after the reply.
         ENDED,
-        /// The connection is closed after the reply.
+        /// The target could not be reached. The connection is closed after the reply.
         NOT_REACHED
     }
 

@@ -6,8 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Checks that a cable begins like a connection between two nodes. The source sends one message and
-/// waits, and the target is silent until it answers. Owned by the event loop.
+/// Checks that a relayed connection starts with an Erlang distribution handshake or a TLS
+/// handshake, so that the relay cannot be used to reach other services. The source must send
+/// exactly one message and wait, and the target must not speak first. Confined to the event loop.
 ///
 /// ```
 ///             source                        target
@@ -15,21 +16,23 @@ import java.util.stream.Stream;
 /// TLS         22 3 minor:8 length:16 1 …    22 3 …                   RFC 8446, section 5.1
 /// ```
 ///
-/// A target may also answer with one TLS alert, by which `doctor` recognizes a node with TLS.
+/// A target may also answer with one TLS alert, which `epmesh doctor` uses to recognize a node with
+/// TLS.
 final class HandshakeCheck {
-    /// What the bytes so far mean.
+    /// The result of checking the bytes received so far.
     enum Verdict {
-        /// Nothing new may pass yet.
+        /// More bytes are needed before anything further may be forwarded.
         INCOMPLETE,
-        /// The source's message may pass.
+        /// The source sent a valid `send_name` message, which may be forwarded.
         NAME,
-        /// The source's message may pass, if the target may be reached with TLS.
+        /// The source sent a TLS ClientHello, which may be forwarded if TLS to the target is
+        /// allowed.
         CLIENT_HELLO,
-        /// The target's alert may pass, and nothing after it.
+        /// The target sent a TLS alert. The alert may be forwarded, but nothing after it.
         ALERT,
-        /// Everything may pass from now on.
+        /// The target sent a valid answer, so all data may be forwarded from now on.
         ANSWER,
-        /// This is another protocol.
+        /// The bytes are not an expected handshake, so the connection must be rejected.
         FOREIGN
     }
 
@@ -46,7 +49,8 @@ final class HandshakeCheck {
                     .map(status -> "\0" + (char) (1 + status.length()) + "s" + status)
                     .toList();
 
-    /// This status continues with the name that the source gets, so its length varies.
+    /// The prefix of the status that assigns a dynamic node name to the source. The name follows,
+    /// so this status has no fixed length.
     private static final String NAMED = "snamed:";
 
     /// Enough for the longest status.
@@ -57,7 +61,7 @@ final class HandshakeCheck {
     private long openingBytes;
     private Verdict opened = Verdict.INCOMPLETE;
 
-    /// Judges the next bytes of the source, without consuming them.
+    /// Checks the next bytes from the source, without consuming them.
     Verdict fromSource(ByteBuf bytes) {
         if (opened != Verdict.INCOMPLETE) {
             return Verdict.FOREIGN;
@@ -86,7 +90,7 @@ final class HandshakeCheck {
         return openingBytes == size ? Verdict.CLIENT_HELLO : Verdict.INCOMPLETE;
     }
 
-    /// Judges the next bytes of the target, without consuming them.
+    /// Checks the next bytes from the target, without consuming them.
     Verdict fromTarget(ByteBuf bytes) {
         if (opened != Verdict.NAME && opened != Verdict.CLIENT_HELLO) {
             return Verdict.FOREIGN;

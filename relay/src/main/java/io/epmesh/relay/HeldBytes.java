@@ -1,14 +1,15 @@
 package io.epmesh.relay;
 
-/// The memory that all cables hold together: data that was read, and that the kernel has not yet
-/// taken for its receiver. Owned by the event loop.
+/// Tracks the buffer memory of all cables (relayed connections): data that has been read from a
+/// sender but not yet written to the receiver's socket. Confined to the event loop.
 ///
-/// At the limit, a direction that holds data waits until that is gone. One that holds none goes on
-/// in [small reads][ReadSizes]. So no cable waits for another, and a receiver that stalls then
-/// costs only one small read.
+/// At the soft limit, a direction of a cable that has buffered data stops reading until that data
+/// is sent. A direction with nothing buffered continues with [small reads][ReadSizes]. So cables
+/// never wait for each other, and each further blocked receiver ties up only one small buffer.
 ///
-/// Not every read can be put off: TLS delivers whole records, and a sender that closes during a cut
-/// is read to its end. So there is a second limit, twice as high, at which cables are reset.
+/// Some reads cannot be postponed: TLS delivers whole records, and a sender that closes while its
+/// cable is stalled is read to the end. So there is also a hard limit, twice as high, at which
+/// cables are reset.
 final class HeldBytes {
     private final long limit;
     private long bytes;
@@ -17,18 +18,19 @@ final class HeldBytes {
         this.limit = limit;
     }
 
-    /// @param change negative if data was sent or dropped
+    /// Adjusts the count. `change` is negative if data was sent or dropped.
     void add(long change) {
         bytes += change;
     }
 
-    /// Whether busy cables may use large buffers. A cable that stalls keeps its buffer, so they get
-    /// only the first quarter of the limit. Otherwise a few of them would slow down all others.
+    /// Whether busy cables may use large buffers, which is allowed only below a quarter of the
+    /// limit. A blocked cable keeps its buffer, so a few large buffers could otherwise exhaust the
+    /// limit and slow down all other cables.
     boolean hasRoomForLargeReads() {
         return bytes < limit / 4;
     }
 
-    /// Whether cables that hold data must wait with reading more.
+    /// Whether the soft limit is reached, so that cables with buffered data must stop reading.
     boolean isFull() {
         return bytes >= limit;
     }

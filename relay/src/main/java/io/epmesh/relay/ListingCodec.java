@@ -26,7 +26,8 @@ import java.util.Optional;
 /// A name is a 16-bit length and UTF-8; durations are in nanoseconds. A cable has a size because
 /// later versions append fields to it.
 final class ListingCodec {
-    /// Most bytes of cables in one answer. Further cables are only counted.
+    /// The maximum size of an answer. Cables that do not fit are omitted, but are included in
+    /// `total`.
     static final int MAX_BYTES = 4 << 20;
 
     private static final int STATUS_BYTES = 1;
@@ -38,7 +39,7 @@ final class ListingCodec {
 
     private ListingCodec() {}
 
-    /// @param cables by their ids
+    /// Encodes a listing of `cables`, which are keyed by id.
     static void encode(Map<Long, CableView> cables, ByteBuf out) {
         out.writeByte(TunnelAnswer.JOINED.code());
         int start = out.writerIndex();
@@ -117,7 +118,8 @@ final class ListingCodec {
     }
 
     private static CableView cable(ByteBuf in) {
-        in.skipBytes(Long.BYTES); // only the relay's log has a use for the id
+        // Skip the cable's id, which is used only in the remote relay's log.
+        in.skipBytes(Long.BYTES);
         return new CableView(
                 TunnelCodec.readName(in),
                 TunnelCodec.readName(in),

@@ -9,6 +9,7 @@ public sealed interface OpenResult {
 
     /// No listener could be opened.
     ///
-    /// @param reason for people: the operating system's message, or the limit that was reached
+    /// @param reason a message for users: the operating system's error, or the limit that was
+    ///   reached
     record Refused(String reason) implements OpenResult {}
 }

@@ -9,13 +9,14 @@ import io.netty.util.UncheckedBooleanSupplier;
 /// does not, so only busy cables get large ones. The largest size falls as [HeldBytes] fills up.
 ///
 /// Owned by the event loop.
-@SuppressWarnings("deprecation") // Handle is the only way to write an allocator
+@SuppressWarnings("deprecation") // a custom allocator must implement the deprecated Handle
 final class ReadSizes extends AdaptiveRecvByteBufAllocator {
     private static final int SMALL_BYTES = 1 << 10;
     private static final int MEDIUM_BYTES = 64 << 10;
     private static final int LARGE_BYTES = 256 << 10;
 
-    /// Netty's default for sockets, which it does not apply to other allocators.
+    /// The maximum number of reads per socket in one event loop iteration. This is Netty's default,
+    /// which Netty does not apply to a custom allocator.
     private static final int READS_PER_TURN = 16;
 
     private final HeldBytes held;
@@ -58,7 +59,8 @@ final class ReadSizes extends AdaptiveRecvByteBufAllocator {
             return !isBusy() && ((ExtendedHandle) delegate()).continueReading(mayHaveMore);
         }
 
-        /// A busy cable gets one read in a turn, because all other cables wait meanwhile.
+        /// Whether the last read was large. Such a socket gets no further read in this event loop
+        /// iteration, so that it does not delay the other sockets.
         private boolean isBusy() {
             return lastBytesRead() >= MEDIUM_BYTES;
         }

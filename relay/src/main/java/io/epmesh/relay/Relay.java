@@ -21,8 +21,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/// Joins connections into cables, and treats them as a policy says. The event loop `relay` owns all
-/// state. Any other thread may call the methods; those that return a stage never block.
+/// A TCP proxy for connections between Erlang nodes, which can delay, stall or reset them as a
+/// policy requires. Each proxied connection is a *cable*. Relays on different hosts reach each
+/// other through their *tunnel ports*.
+///
+/// All state is confined to the event loop `relay`. Any other thread may call the methods; those
+/// that return a stage never block.
 public final class Relay implements AutoCloseable {
     private static final String THREAD = "relay";
 
@@ -51,19 +55,22 @@ public final class Relay implements AutoCloseable {
         Future<?> _ =
                 loop.loop()
                         .scheduleAtFixedRate(listeners::sweep, sweep, sweep, TimeUnit.NANOSECONDS);
-        // Not at a fixed rate: a pause of this process must not count against the cables.
+        // Use a fixed delay. At a fixed rate, a burst of catch-up sweeps after a process pause
+        // would make cables look idle for longer than they were.
         long pause = limits.deadlines().of(DeadCables.SWEEP).toNanos();
         Future<?> _ =
                 loop.loop()
                         .scheduleWithFixedDelay(cables::sweep, pause, pause, TimeUnit.NANOSECONDS);
     }
 
-    /// Starts a relay and opens its tunnel port. Its cables are open until [#govern] is called.
+    /// Starts a relay and opens its tunnel port. All data passes unhindered until [#govern] sets a
+    /// policy.
     ///
-    /// @param tunnelSettings how relays reach each other; if empty, this one has no tunnel port and
-    ///   calls others in clear text
-    /// @param sources finds the node that opened a connection if its first message does not name it
-    /// @param keeper decides where TLS may lead
+    /// @param tunnelSettings how relays reach each other; if empty, this relay has no tunnel port,
+    ///   and connects to other relays in clear text
+    /// @param sources identifies the node that opened a connection, if the first message has no
+    ///   name
+    /// @param keeper decides which clients may connect, and which targets may be reached with TLS
     /// @throws IOException if the tunnel port cannot be opened, with the address and the reason
     public static Relay start(
             Optional<TunnelSettings> tunnelSettings,
@@ -75,10 +82,10 @@ public final class Relay implements AutoCloseable {
                 new IoThread(THREAD), tunnelSettings, TunnelVersions.OURS, limits, sources, keeper);
     }
 
-    /// Starts a relay that has no tunnel port, but calls those of others.
+    /// Starts a relay that has no tunnel port, but can connect to the tunnel ports of other relays.
     ///
-    /// @param tls for new connections to them; clear text if empty
-    /// @throws IOException as [#start] declares; no port is opened here
+    /// @param tls the TLS settings for new connections to other relays; clear text if empty
+    /// @throws IOException never in practice, because no port is opened; [#start] declares it
     public static Relay startWithoutTunnel(
             Supplier<Optional<TunnelSettings.Tls>> tls,
             RelayLimits limits,
@@ -113,7 +120,9 @@ public final class Relay implements AutoCloseable {
                 keeper);
     }
 
-    /// @param thread has the clock for all deadlines and delays; the relay stops it
+    /// Starts a relay on the given event loop.
+    ///
+    /// @param thread supplies the clock for all timeouts and delays; closing the relay stops it
     static Relay start(
             IoThread thread,
             Optional<TunnelSettings> tunnelSettings,
@@ -173,9 +182,10 @@ public final class Relay implements AutoCloseable {
         }
     }
 
-    /// Opens a listener for a route, or keeps it open for longer.
+    /// Opens a listener for a route, or restarts the idle timer of the existing listener.
     ///
-    /// @return where to connect, within [RelayLimits#listenerIdle] of the last call
+    /// @return the listener's port, which stays open for [RelayLimits#listenerIdle] after the last
+    ///   call, or the reason for a failure
     public CompletionStage<OpenResult> open(Route route) {
         CompletableFuture<OpenResult> result = new CompletableFuture<>();
         loop.run(
@@ -186,13 +196,14 @@ public final class Relay implements AutoCloseable {
         return result;
     }
 
-    /// Makes a cable of another server's connection, which belongs to the relay from now on. Call
-    /// it on the connection's event loop.
+    /// Takes over a connection that another server in this process has accepted, and turns it into
+    /// a cable. Must be called on the connection's current event loop.
     public void adopt(Handover handover) {
         loop.adopt(handover.channel(), () -> handover.start(cables, connector));
     }
 
-    /// {@return whether an Erlang client that knows the ticket answers at a stream port}
+    /// Checks whether a node's epmesh client answers at its port for resumable connections, when
+    /// greeted with the port's secret ticket.
     public CompletionStage<Boolean> answers(StreamPort port) {
         CompletableFuture<StreamCall.Result> result = new CompletableFuture<>();
         loop.run(
@@ -222,10 +233,12 @@ public final class Relay implements AutoCloseable {
         loop.run(() -> cables.resetTunnels(hosts), () -> {});
     }
 
-    /// Ends the connections of these nodes at once, even streams. Those in a cut stay, since a cut
-    /// hides ends.
+    /// Resets all connections of these nodes, and tells resumable connections not to resume.
+    /// Stalled cables are left alone, because a simulated outage must also hide that a connection
+    /// has closed.
     ///
-    /// @return completes when their sockets have closed, which takes up to 5 s if an end hangs
+    /// @return completes when the sockets have closed, which takes up to 5 s if a node is
+    ///   unresponsive
     public CompletionStage<Void> endCablesOf(Set<String> nodes) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         loop.run(

@@ -3,15 +3,17 @@ package io.epmesh.relay;
 import io.epmesh.base.threads.Deadlines;
 import java.time.Duration;
 
-/// Limits of a relay. `docs/internals/relay.md` says what happens beyond them.
+/// The resource limits and timeouts of a relay. `docs/internals/relay.md` says what happens when
+/// they are reached.
 ///
-/// @param cables most at a time, waiting ones included; at least 1
-/// @param heldBytes the memory at which all cables together wait for their receivers
-/// @param listeners most at a time; at least 1
+/// @param cables the maximum number of relayed connections, including those still connecting; at
+///   least 1
+/// @param heldBytes the total buffer memory at which the relay starts to apply backpressure
+/// @param listeners the maximum number of open listeners; at least 1
 /// @param listenerIdle how long a listener stays open after the last request for its route
-/// @param firstMessage how long a source may take to send its name
+/// @param firstMessage how long a connecting node may take to send its name
 /// @param connect how long connecting to the target may take
-/// @param deadlines for calls to other relays and to stream ports
+/// @param deadlines lets tests override the timeouts for calls to other relays and to nodes
 public record RelayLimits(
         int cables,
         long heldBytes,
@@ -20,11 +22,12 @@ public record RelayLimits(
         Duration firstMessage,
         Duration connect,
         Deadlines deadlines) {
-    /// 16,384 cables, a quarter of the largest heap, 4,096 listeners, 30 s, 15 s and 5 s. Java
-    /// allows as much memory for buffers as for the heap. A node gives up connecting after 7 s.
+    /// The production limits, whose values are in `of`. Buffers get a quarter of the maximum heap
+    /// size, which is also the JVM's default limit for direct memory. The connect timeout is below
+    /// the 7 s after which an Erlang node gives up.
     public static final RelayLimits DEFAULTS = of(Deadlines.USUAL);
 
-    /// With the usual deadlines for calls.
+    /// Creates limits with the default timeouts for calls to other relays and to nodes.
     public RelayLimits(
             int cables,
             long heldBytes,
@@ -35,7 +38,7 @@ public record RelayLimits(
         this(cables, heldBytes, listeners, listenerIdle, firstMessage, connect, Deadlines.USUAL);
     }
 
-    /// {@return the [#DEFAULTS], with all their times taken from `deadlines`}
+    /// {@return the [#DEFAULTS], with any timeout overrides from `deadlines` applied}
     public static RelayLimits of(Deadlines deadlines) {
         return new RelayLimits(
                 16_384,

@@ -38,7 +38,7 @@ final class RelayLoop {
         this.reads = reads;
     }
 
-    /// The thread `relay-tls`, which runs while there are handshakes.
+    /// Creates the executor for TLS handshakes. Its thread exits when idle.
     private static ExecutorService computingThread() {
         ThreadPoolExecutor made =
                 new ThreadPoolExecutor(
@@ -52,7 +52,8 @@ final class RelayLoop {
         return made;
     }
 
-    /// Runs TLS handshakes, since strangers can cause many.
+    /// The executor for the CPU-heavy part of TLS handshakes. They are kept off the event loop
+    /// because unauthenticated clients can start many.
     Executor computing() {
         return computing;
     }
@@ -86,7 +87,8 @@ final class RelayLoop {
         channel.config().setOption(ChannelOption.TCP_NODELAY, true);
         channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
         channel.config().setOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK);
-        // If the loop has ended, or the channel is closed, Netty closes it and fails the future.
+        // No cleanup is needed on failure: if the loop has stopped or the channel is closed, Netty
+        // closes the channel and fails the future.
         channel.deregister()
                 .addListener(_ ->
                         loop().register(channel)

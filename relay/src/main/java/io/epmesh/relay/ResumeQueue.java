@@ -9,14 +9,18 @@ import java.util.SequencedMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/// Lets only a few resumptions connect to another relay at a time. Owned by the event loop.
+/// Limits the concurrent connection attempts to each remote relay for resuming streams (resumable
+/// node connections). Confined to the event loop.
 ///
-/// All streams of a peer break at once, and each asks again while it waits. If every request began
-/// a TLS handshake, all of them would miss their deadlines.
+/// When a peer stops, all its streams break at once, and each keeps retrying. If every retry
+/// started a TLS handshake, all the handshakes would time out.
 final class ResumeQueue {
     static final int MAX_CONNECTING = 4;
 
-    /// @param call begins to connect, and tells on the event loop whether the request was sent
+    /// An attempt to resume one stream.
+    ///
+    /// @param call starts connecting; its result completes on the event loop, and says whether the
+    ///   request was sent
     /// @param refuse tells the client to try again
     record Attempt(Supplier<CompletionStage<Boolean>> call, Runnable refuse) {}
 
@@ -25,10 +29,11 @@ final class ResumeQueue {
         int connecting;
     }
 
-    /// Only those to which an attempt is connecting.
+    /// The queue for each remote relay. An entry exists only while an attempt is connecting.
     private final Map<InetSocketAddress, Tunnel> tunnels = new HashMap<>();
 
-    /// An attempt takes the place of one that waits with the same request, which is refused.
+    /// Queues an attempt. If an attempt with an equal request is already waiting, the older attempt
+    /// is refused, and the new one takes its position.
     void add(InetSocketAddress address, TunnelRequest.Join request, Attempt attempt) {
         Tunnel tunnel = tunnels.computeIfAbsent(address, _ -> new Tunnel());
         Attempt older = tunnel.waiting.put(request, attempt);
@@ -50,7 +55,9 @@ final class ResumeQueue {
 
     private void ended(InetSocketAddress address, Tunnel tunnel, boolean isSent) {
         tunnel.connecting--;
-        if (!isSent) { // the relay may never return to this address
+        // After a failure, refuse all waiting attempts, because the remote relay may have moved to
+        // another address.
+        if (!isSent) {
             List<Attempt> refused = List.copyOf(tunnel.waiting.values());
             tunnel.waiting.clear();
             refused.forEach(it -> it.refuse().run());

@@ -6,14 +6,15 @@ import io.epmesh.relay.policy.Policy;
 import java.net.InetAddress;
 import java.util.Optional;
 
-/// A way from a listener to a node. Immutable; equal routes share a listener.
+/// Describes a listener that forwards its connections to one node. Immutable; equal routes share a
+/// listener.
 ///
 /// @param listenOn address of the listener
 /// @param target name of the node to reach, 1 to 1,500 bytes of UTF-8
-/// @param source name of the node that will connect; if empty, the handshake tells it
-/// @param fallback name of the source if it cannot be found out
-/// @param ports the listener takes one of these that is free
-/// @param obstacle why a source takes this route instead of a stream
+/// @param source name of the node that will connect; if empty, it is read from the handshake
+/// @param fallback the name to use if the connecting node cannot be identified
+/// @param ports the listener binds the first free port in this range
+/// @param obstacle why the node uses this route instead of a resumable connection
 public record Route(
         InetAddress listenOn,
         String target,
@@ -22,7 +23,7 @@ public record Route(
         String fallback,
         PortRange ports,
         NotResumableReason obstacle) {
-    /// A route without a known obstacle.
+    /// Creates a route with no known reason why its connections are not resumable.
     public Route(
             InetAddress listenOn,
             String target,

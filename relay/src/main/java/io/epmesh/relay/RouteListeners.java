@@ -36,7 +36,7 @@ final class RouteListeners {
     private final Gatekeeper keeper;
     private final Map<Route, Listener> listeners = new HashMap<>();
 
-    /// @param bootstrap with group, channel and options
+    /// The `bootstrap` must have its event loop group, channel type and options set.
     RouteListeners(
             ServerBootstrap bootstrap,
             RelayLimits limits,
@@ -66,7 +66,7 @@ final class RouteListeners {
         }
     }
 
-    /// Opens a route, or keeps it open for longer.
+    /// Opens a listener for a route, or restarts the idle timer of the existing listener.
     CompletableFuture<OpenResult> open(Route route) {
         Listener known = listeners.get(route);
         if (known != null) {

@@ -3,7 +3,7 @@ package io.epmesh.relay;
 import io.netty.buffer.ByteBuf;
 import java.util.Optional;
 
-/// Reads the first message of the distribution handshake ("Erlang Distribution Protocol", section
+/// Parses the first message of the distribution handshake ("Erlang Distribution Protocol", section
 /// "Distribution Handshake").
 ///
 /// ```
@@ -11,9 +11,10 @@ import java.util.Optional;
 /// length:16 'N' flags:64 creation:32 nameLength:16 name
 /// ```
 ///
-/// It is stricter than a node, because the message reaches a port before anything shows that a node
-/// listens there. The name has no control characters, and nothing follows it. The first of the
-/// eight bytes of flags is zero, as in every release. The version is ignored, as nodes ignore it.
+/// This parser is stricter than Erlang's. The relay forwards the message before it knows that the
+/// target is a node, so the message must not be able to smuggle a command to another service. The
+/// name must have no control characters, and nothing may follow it. The first of the eight flag
+/// bytes must be zero, as it is in every OTP release. The version is ignored, as nodes ignore it.
 final class SendName {
     /// Longest message, with room to spare for the longest name.
     static final int MAX_BYTES = 2_048;
@@ -26,7 +27,7 @@ final class SendName {
 
     private SendName() {}
 
-    /// Whether more bytes may still make this start of a stream a valid message.
+    /// Whether `in` may be the start of a valid message, so that more bytes are needed.
     static boolean isIncomplete(ByteBuf in) {
         int readable = in.readableBytes();
         return readable < 3

@@ -15,7 +15,10 @@ final class SourceReader extends ChannelInboundHandlerAdapter {
     private final BiConsumer<Optional<String>, ByteBuf> done;
     private ByteBuf read = Unpooled.EMPTY_BUFFER;
 
-    /// @param done gets the name, if the message has one, and the bytes, which it must release
+    /// Creates a reader for one connection.
+    ///
+    /// @param done receives the node's name, if the message has one, and the bytes read, which the
+    ///   callback must release
     SourceReader(BiConsumer<Optional<String>, ByteBuf> done) {
         this.done = done;
     }

@@ -17,13 +17,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
-/// Greets a [StreamPort], and leaves the pipeline once a client has answered. No other service
-/// gives that answer, not even an echo, so it takes the place of the [HandshakeCheck]. Owned by the
-/// event loop.
+/// Performs the handshake with a [StreamPort], where a node's epmesh client accepts resumable
+/// connections (streams). The handler removes itself after the answer. No other service gives that
+/// answer, not even an echo server, so no [HandshakeCheck] is needed. Confined to the event loop.
 ///
 /// ```
-/// greeting  "epmesh-stream?" question:8 ticket
-/// answer    "epmesh-stream!" accepted:8          1 yes, 2 it has too many streams, otherwise no
+/// greeting  "epmesh-stream?" request:8 ticket
+/// answer    "epmesh-stream!" accepted:8          1 yes, 2 too many streams, otherwise no
 /// ```
 final class StreamCall extends ByteToMessageDecoder {
     enum Greeting {
@@ -39,7 +39,8 @@ final class StreamCall extends ByteToMessageDecoder {
     }
 
     enum Result {
-        /// Only this leaves the connection open.
+        /// The client accepted the request. This is the only result that leaves the connection
+        /// open.
         ACCEPTED,
         DECLINED,
         FULL,
@@ -49,7 +50,8 @@ final class StreamCall extends ByteToMessageDecoder {
         SILENT
     }
 
-    /// A firewall may drop the call, and a plain cable must then still be made in time.
+    /// The connect timeout. It is short because a firewall may silently drop the attempt, and there
+    /// must be time left to fall back to a non-resumable connection.
     private static final int CONNECT_MILLIS = 1_500;
 
     private static final String GREETING = "epmesh-stream?";
@@ -64,7 +66,10 @@ final class StreamCall extends ByteToMessageDecoder {
         this.done = done;
     }
 
-    /// @param done called once; the handlers that it adds get the bytes after the answer
+    /// Connects to a stream port and sends the greeting.
+    ///
+    /// @param done called once with the result. Handlers that it adds to the channel receive the
+    ///   bytes that follow the answer
     static void start(
             Bootstrap bootstrap,
             StreamPort port,

@@ -6,12 +6,13 @@ import io.netty.util.AttributeKey;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// A node's connection in the cable of a stream. The node gets frames, so that a [CloseReason] can
-/// tell it a real end from the loss of a relay. Owned by the event loop.
+/// The handler on a node's socket for a resumable connection (a stream). Data to the node is framed
+/// and ends with a [CloseReason], so that the node can distinguish a real close from a relay
+/// failure. Confined to the event loop.
 final class StreamEnd extends FrameWriter {
     /// Finds out whether the node still runs.
     interface Probe {
-        /// For a node whose stream port this relay does not know.
+        /// A probe that always reports no answer, for a node whose stream port is unknown.
         Probe NONE = result -> result.accept(StreamCall.Result.SILENT);
 
         void ask(Consumer<StreamCall.Result> result);
@@ -25,7 +26,8 @@ final class StreamEnd extends FrameWriter {
         this.probe = probe;
     }
 
-    /// The probe for a channel's node, also after it has closed; empty if it is no stream's end.
+    /// Returns the probe for the node on `channel`, even after the channel has closed. Empty if the
+    /// channel never had this handler.
     static Optional<Probe> probeOf(Channel channel) {
         return Optional.ofNullable(channel.attr(PROBE).get());
     }
@@ -33,7 +35,8 @@ final class StreamEnd extends FrameWriter {
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
         context.channel().attr(PROBE).set(probe);
-        // A write to a node that has just ended fails. What it has sent must still be read.
+        // Keep the channel open when a write fails. The node may have just exited, and the data
+        // that it sent before must still be read.
         context.channel().config().setAutoClose(false);
     }
 }

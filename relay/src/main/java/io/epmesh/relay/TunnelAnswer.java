@@ -8,9 +8,9 @@ enum TunnelAnswer {
     MALFORMED(3),
     /// Two bytes follow: the lowest and the highest version that the other relay speaks.
     VERSION(4),
-    /// Like [#JOINED], and the cable carries a stream.
+    /// The target is connected, as with [#JOINED], and the connection is resumable (a stream).
     STREAM(5),
-    /// The stream must not be resumed.
+    /// Refuses a request to resume a stream, and tells the caller not to try again.
     ENDED(6);
 
     private final byte code;

@@ -14,10 +14,12 @@ final class TunnelCall extends ByteToMessageDecoder {
         /// The request has been sent, so the handshake of TLS is over.
         void sent();
 
-        /// The reader of the answer, from its first byte on.
+        /// Called when the answer starts to arrive. Returns the handler that will read the whole
+        /// answer.
         ChannelHandler answered();
 
-        /// The other relay speaks only other versions. The connection is closed.
+        /// The remote relay does not support the request's version, only `theirs`. The connection
+        /// is closed.
         void spokenThere(TunnelVersions theirs);
 
         /// The connection ended before there was an answer.
@@ -56,7 +58,8 @@ final class TunnelCall extends ByteToMessageDecoder {
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
         int code = in.getByte(in.readerIndex());
         if (code == TunnelAnswer.MALFORMED.code() && version > 1) {
-            // Relays of version 0.1 give only this answer to versions that they do not speak.
+            // Relays of release 0.1 support only protocol version 1, and answer MALFORMED instead
+            // of VERSION to any other.
             end(context, in, new TunnelVersions(1, 1));
         } else if (code != TunnelAnswer.VERSION.code()) {
             over = true;

@@ -27,11 +27,12 @@ final class TunnelClient {
     private static final Logger LOG = System.getLogger(TunnelClient.class.getName());
     private static final Duration QUERY = Duration.ofSeconds(1);
 
-    /// The other peer searches its host's processes, and a late answer leaves the cable without a
-    /// source for good. Erlang allows seven seconds for setting up a connection.
+    /// The timeout for asking a remote relay which node opened a connection. It is generous because
+    /// the remote peer must scan its host's processes, and after a timeout the node stays
+    /// unidentified. It must stay below the seven seconds that Erlang allows for connection setup.
     private static final Duration SOURCE = Duration.ofSeconds(3);
 
-    /// Most relays to remember after a warning about them.
+    /// Limits the size of `warned`, the set of relays whose version mismatch has been logged.
     private static final int MAX_WARNED = 256;
 
     private final Bootstrap bootstrap;
@@ -41,9 +42,11 @@ final class TunnelClient {
     private final Deadlines deadlines;
     private final Set<InetSocketAddress> warned = new HashSet<>();
 
-    /// @param bootstrap with group, channel and options
-    /// @param tls for new connections
-    /// @param computing runs the expensive part of handshakes
+    /// Creates a client.
+    ///
+    /// @param bootstrap has its event loop group, channel type and options set
+    /// @param tls supplies the TLS settings for each new connection; clear text if empty
+    /// @param computing runs the expensive part of TLS handshakes
     TunnelClient(
             Bootstrap bootstrap,
             Supplier<Optional<TunnelSettings.Tls>> tls,
@@ -102,7 +105,7 @@ final class TunnelClient {
                 () -> answer.complete(Optional.empty()));
     }
 
-    /// One request, which may take two connections.
+    /// One request. It opens a second connection if it has to retry with a lower protocol version.
     private final class Call implements TunnelCall.Caller {
         private final InetSocketAddress tunnel;
         private final TunnelRequest request;

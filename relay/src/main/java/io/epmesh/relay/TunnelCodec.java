@@ -27,7 +27,8 @@ import java.util.Optional;
 ///
 /// In every version, a request begins with `magic` and `version`.
 final class TunnelCodec {
-    /// Most bytes of a name in UTF-8: a node name of 255 characters, and a host name.
+    /// The maximum length of a name in UTF-8, enough for a node name of 255 characters and a host
+    /// name.
     static final int MAX_NAME_BYTES = 1_500;
 
     private static final int MAGIC = 0x6572;
@@ -194,8 +195,10 @@ final class TunnelCodec {
         out.writeShort(bytes.length).writeBytes(bytes);
     }
 
-    /// @throws CorruptedFrameException if it is not a name
-    /// @throws IndexOutOfBoundsException if it is incomplete
+    /// Reads a name: a 16-bit length, then UTF-8.
+    ///
+    /// @throws CorruptedFrameException if the length or the encoding is invalid
+    /// @throws IndexOutOfBoundsException if the name is incomplete
     static String readName(ByteBuf in) {
         byte[] bytes = new byte[checkLength(in.readUnsignedShort())];
         in.readBytes(bytes);

@@ -6,18 +6,21 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.CorruptedFrameException;
 import java.util.List;
 
-/// Reads and writes the frames of a joined tunnel. A [CloseReason] ends the data of one side. TLS
-/// has no half-close, and without that mark a lost relay would look like one.
+/// Reads and writes the data frames on an established connection between two relays. Each side ends
+/// its data with a [CloseReason] marker. The marker is needed because the TLS layer offers no
+/// half-close, and because a crashed relay would otherwise look like a normal close.
 ///
-/// A frame is forwarded as it arrives, never assembled. Owned by the event loop.
+/// A frame's bytes are forwarded as they arrive, without waiting for the whole frame. Confined to
+/// the event loop.
 final class TunnelFrames extends FrameWriter {
     private final List<CloseReason> notices;
     private int nextLength; // complete once lengthBytes is 4
     private int lengthBytes;
-    private int remaining; // of the current frame
+    private int remaining; // payload bytes of the current frame that have not arrived yet
     private boolean hasEnded;
 
-    /// For a cable without a stream.
+    /// Creates the handler for a non-resumable connection, which accepts only the normal close
+    /// marker.
     TunnelFrames() {
         this(List.of(CloseReason.CLOSED));
     }
@@ -46,7 +49,8 @@ final class TunnelFrames extends FrameWriter {
                 }
             }
             if (in.isReadable()) {
-                // The last part is not a slice, so that the whole buffer counts as held memory.
+                // Forward the buffer itself, not a slice. Memory accounting uses the capacity, and
+                // a slice would hide the size of the buffer that it keeps alive.
                 remaining -= in.readableBytes();
                 context.fireChannelRead(in.retain());
             }

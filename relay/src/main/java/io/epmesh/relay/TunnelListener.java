@@ -7,13 +7,14 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
-/// The port at which other relays call this one. It can move to another address. Any thread may
-/// read the address; one at a time may move it, but not the relay's.
+/// The listening socket to which other relays connect. Any thread may read its address. Moving the
+/// socket to another address blocks, so it must not be done on the relay's event loop, or by two
+/// threads at once.
 final class TunnelListener implements AutoCloseable {
     private final ServerBootstrap bootstrap;
     private volatile Channel channel; // written by one thread at a time
 
-    /// @param bootstrap complete except for the address
+    /// Binds to `address`. The `bootstrap` must be fully configured otherwise.
     TunnelListener(ServerBootstrap bootstrap, InetSocketAddress address) throws IOException {
         this.bootstrap = bootstrap;
         this.channel = listen(bootstrap, address);
@@ -23,7 +24,7 @@ final class TunnelListener implements AutoCloseable {
         return (InetSocketAddress) channel.localAddress();
     }
 
-    /// Accepted connections stay open.
+    /// Listens on another address, with the same port. Accepted connections stay open.
     void moveTo(InetAddress address) throws IOException {
         if (!address().getAddress().equals(address)) {
             Channel before = channel;

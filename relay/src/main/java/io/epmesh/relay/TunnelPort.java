@@ -23,10 +23,12 @@ import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.concurrent.Executor;
 
-/// Accepts connections from other relays. It joins each to the node it asks for on this host, or
-/// answers its question. Owned by the event loop.
+/// Handles connections from other relays. Each carries one request: to be connected to a local
+/// node, to list this relay's cables, or to identify the node behind a connection. Confined to the
+/// event loop.
 final class TunnelPort extends ChannelInitializer<Channel> {
-    /// Most connections without a complete request. Beyond that, a new one replaces the oldest.
+    /// The maximum number of connections that have not yet sent a complete request. At the limit,
+    /// each new connection closes the oldest.
     static final int MAX_STRANGERS = 256;
 
     private static final Duration REQUEST = Duration.ofSeconds(5);
@@ -100,7 +102,8 @@ final class TunnelPort extends ChannelInitializer<Channel> {
                 .ifPresent(Cable::seekTarget);
     }
 
-    /// The asker takes the listing as proof that its rule is in force here, also for new cables.
+    /// Sends the list of cables, after pending policy changes have been applied. The caller treats
+    /// the reply as confirmation that its new fault rule is active here, including for new cables.
     private void list(Channel channel) {
         channel.pipeline().addLast(new Deadline(requestNanos));
         cables.policy()
@@ -204,7 +207,8 @@ final class TunnelPort extends ChannelInitializer<Channel> {
                 case DecoderException malformed when malformed.getCause() == null ->
                         answer(context.channel(), TunnelAnswer.MALFORMED);
                 default -> {
-                    var _ = context.close(); // a reset, or a client outside the mesh
+                    // A connection reset, or a client that failed the TLS handshake.
+                    var _ = context.close();
                 }
             }
         }

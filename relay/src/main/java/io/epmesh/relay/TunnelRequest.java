@@ -11,10 +11,11 @@ sealed interface TunnelRequest {
     /// Asks for the list of cables.
     record ListCables() implements TunnelRequest {}
 
-    /// Asks which node of the other host opened a connection to this one, since TLS hides its name.
+    /// Asks the remote relay which of its host's nodes opened a connection to this relay. This is
+    /// needed when the node uses TLS, which hides its name.
     ///
-    /// @param client the node's end
-    /// @param server the end of the relay that asks
+    /// @param client the node's socket address
+    /// @param server the socket address of the relay that asks
     record FindSource(InetSocketAddress client, InetSocketAddress server)
             implements TunnelRequest {}
 }

@@ -7,7 +7,7 @@ import java.util.OptionalInt;
 /// @param least 1..255
 /// @param highest from `least` to 255
 record TunnelVersions(int least, int highest) {
-    /// The versions of this program.
+    /// The protocol versions that this release supports.
     static final TunnelVersions OURS = new TunnelVersions(1, 1);
 
     boolean contain(int version) {

@@ -1,4 +1,5 @@
-/// Joins connections into cables that can be cut, slowed and fixed (`docs/internals/relay.md`).
+/// A TCP proxy for Erlang distribution. Its connections, called cables, can be cut, slowed and
+/// restored (`docs/internals/relay.md`).
 @NullMarked
 package io.epmesh.relay;
 

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// After an outage, cables stayed open because one end had closed and the other never did.
+/// A cable must not stay open forever when one end closes and the other never does, as after an
+/// outage.
 @ParameterizedClass
 @EnumSource(Policy.Span.class)
 class DeadCablesTest {

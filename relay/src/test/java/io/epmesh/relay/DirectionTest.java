@@ -27,7 +27,7 @@ class DirectionTest {
         return direction;
     }
 
-    /// 500 slow cables of 4 MiB each would end the peer.
+    /// Without a shared limit, 500 delayed cables with 4 MiB each would exhaust the peer's memory.
     @Test
     void received_allSlowCablesHoldTooMuch_eachWaitsForItsOwnData() {
         Direction first = slow(one);

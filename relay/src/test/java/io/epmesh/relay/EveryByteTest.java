@@ -17,8 +17,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What arrives is a prefix of what was sent, and all of it unless the cable was reset. A seed
-/// determines the data, sizes, pauses, orders and half-closes, but not how the threads interleave.
+/// Checks that the received data is a prefix of the sent data, and is complete unless the cable was
+/// reset. A seed determines the data, sizes, pauses, faults and half-closes, but not how the
+/// threads interleave.
 @Tag("integration")
 class EveryByteTest {
     private static final int SEEDS = Integer.getInteger("epmesh.relay.seeds", 12);
@@ -40,7 +41,8 @@ class EveryByteTest {
 
     private static void runSeeds(Policy.Span span, Optional<TunnelSettings.Tls> key)
             throws Exception {
-        // The clock races here, so a slow reader would look like a dead one.
+        // The manual clock runs much faster than real time, so default timeouts would treat a slow
+        // reader as dead.
         RelayLimits patient = RelayLimits.of(_ -> Duration.ofDays(1));
         try (Relays relays = new Relays(key, patient, Nodes.ANY_TLS)) {
             for (int seed = 1; seed <= SEEDS; seed++) {

@@ -82,7 +82,8 @@ class HandshakeCheckTest {
         return check;
     }
 
-    /// The first verdict that is not [Verdict#INCOMPLETE].
+    /// Feeds the bytes one at a time, and returns the first result that is not
+    /// [Verdict#INCOMPLETE].
     private static Verdict byteByByte(String hex, Function<ByteBuf, Verdict> check) {
         ByteBuf all = bytes(hex);
         Verdict verdict = INCOMPLETE;

@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/// The relay once read all that a closed sender had left in the kernel. It then reset cables for
-/// lack of memory, and told nobody.
+/// Tests that resets caused by limits are reported, and that a closed sender's remaining data stays
+/// in the kernel instead of exhausting the relay's memory.
 class LimitsTest {
     private static final int SENT_BYTES = 40 << 10;
     private static final Treatment SLOW =

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// Gives one answer about TLS, and notes what it is asked and told.
+/// A fake that gives a fixed answer about TLS, and records the calls that it receives.
 record NotingGatekeeper(
         CompletionStage<Boolean> answer,
         List<InetSocketAddress> asked,

@@ -32,8 +32,8 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A cable once carried any bytes to any port that somebody had registered. Each test runs with one
-/// relay, and with two and a tunnel.
+/// Tests that a cable does not carry other protocols to a registered port. Each test runs with one
+/// relay, and with two relays and a tunnel.
 @ParameterizedClass
 @ValueSource(booleans = {false, true})
 class OtherProtocolsTest {

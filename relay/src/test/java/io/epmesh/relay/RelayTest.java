@@ -113,7 +113,8 @@ class RelayTest {
         assertWaitsForTheTarget(join());
     }
 
-    /// Netty could not wait for a half-closed socket, so the data ended early, and without a reset.
+    /// Covers the workaround for a Netty bug: a write that has to wait on a half-closed socket
+    /// fails, which silently truncates the data.
     @Test
     void cable_toOneThatHasHalfClosedAndReadsLate_losesNothing() throws Exception {
         Pair pair = join();
@@ -342,7 +343,7 @@ class RelayTest {
     void source_thatSaysNothing_isClosed() throws Exception {
         try (Socket source = connect(open("b@h1"))) {
             send(source, new byte[] {0});
-            loop.advance(Duration.ZERO); // accepts
+            loop.advance(Duration.ZERO); // lets the relay accept the connection
             loop.advance(LIMITS.firstMessage().minusMillis(1));
             assertSilent(source);
 

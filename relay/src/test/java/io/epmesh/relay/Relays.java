@@ -22,7 +22,7 @@ import java.util.concurrent.Callable;
 /// Two relays, and a node that the first reaches directly or through the tunnel of the second.
 /// Owned by the test's thread.
 final class Relays implements AutoCloseable {
-    /// The ends of a cable that carries any bytes.
+    /// The two sockets of a cable that has passed the handshake check.
     record Ends(Socket source, Socket target) {}
 
     final Relay here;
@@ -52,7 +52,7 @@ final class Relays implements AutoCloseable {
         return Relay.start(loop, tunnel, TunnelVersions.OURS, limits, SourceFinder.NONE, keeper);
     }
 
-    /// Starts a relay with the usual limits, none of whose deadlines passes.
+    /// Starts a relay with the default limits and a stopped clock, so that no timeout expires.
     static Relay start(Optional<TunnelSettings> tunnel, SourceFinder sources) throws IOException {
         return Relay.start(
                 new ManualIoThread(),

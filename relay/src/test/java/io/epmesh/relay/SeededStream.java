@@ -49,7 +49,8 @@ final class SeededStream {
                 int size = Math.min(1 + random.nextInt(largest), data.length - at);
                 socket.getOutputStream().write(data, at, size);
                 at += size;
-                // A turn of the relay's loop. Otherwise most pieces would merge into full buffers.
+                // Wait for one iteration of the relay's loop, so that the pieces do not merge into
+                // full buffers.
                 Nodes.get(reader.cables());
                 pause(random);
             }
@@ -85,7 +86,7 @@ final class SeededStream {
         return at;
     }
 
-    /// Part of the input: no assertion depends on its length.
+    /// Occasionally pauses, to vary the timing. No assertion depends on the length of a pause.
     private static void pause(SplittableRandom random) {
         if (random.nextInt(200) == 0) {
             LockSupport.parkNanos(random.nextInt(20_000_000));

@@ -49,7 +49,8 @@ class SourceReaderTest {
         check(Nodes.greeting("a\n@h1"), "nobody");
     }
 
-    /// A cable with such a name once made its relay's whole listing unreadable.
+    /// An overlong name must be rejected, because it would make the relay's whole listing
+    /// undecodable.
     @Test
     void greeting_withANameLongerThanAny_isNobody() {
         check(Nodes.greeting("a@" + "h".repeat(TunnelCodec.MAX_NAME_BYTES - 1)), "nobody");

@@ -291,7 +291,8 @@ class StreamTest {
                         NotResumableReason.PORT_NOT_REACHED);
     }
 
-    /// A connection that opened just after a peer's restart was plain, and ended at the next one.
+    /// Just after a peer's restart, the relay must wait for the target to register. Otherwise the
+    /// connection would not be resumable, and would break at the next restart.
     @ParameterizedTest
     @ValueSource(ints = {3, 1_000})
     void open_beforeTheNodeHasRegisteredAgain_waitsForItAWhile(int looks) throws Exception {

@@ -119,8 +119,8 @@ class TunnelTest {
         }
     }
 
-    /// A handshake takes milliseconds. It once ran on the loop, which carried no cable's bytes
-    /// meanwhile, and a stranger can start many.
+    /// A TLS handshake takes milliseconds, and an unauthenticated client can start many. On the
+    /// event loop they would hold up all cables.
     @Test
     void handshakes_areNotComputedByTheLoop() throws Exception {
         join();
@@ -261,8 +261,9 @@ class TunnelTest {
                                 Nodes.ANY_TLS);
                 Socket oldest = connect(plain.tunnelAddress().orElseThrow().getPort())) {
             send(oldest, new byte[] {0x65});
-            loop.advance(Duration.ZERO); // accepts
-            loop.advance(Duration.ZERO); // reads the byte, which would turn the end into a reset
+            loop.advance(Duration.ZERO); // lets the relay accept the connection
+            // Lets the relay read the byte. Closing with unread data would send a reset.
+            loop.advance(Duration.ZERO);
             List<Socket> others = new ArrayList<>();
             for (int i = 0; i < TunnelPort.MAX_STRANGERS; i++) {
                 others.add(connect(plain.tunnelAddress().orElseThrow().getPort()));

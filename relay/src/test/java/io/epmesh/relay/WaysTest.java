@@ -99,7 +99,8 @@ class WaysTest {
         await("nothing is left").until(() -> sources().isEmpty());
     }
 
-    /// epoll reports the end although nothing is read, and only once, so a cable would never end.
+    /// With epoll, a close is reported only once, even while reading is off. If the relay missed
+    /// that event, the cable would never end.
     @Test
     @EnabledOnOs(OS.LINUX)
     void connection_thatClosesWhileItsNodeIsLookedFor_becomesNoCable() throws Exception {

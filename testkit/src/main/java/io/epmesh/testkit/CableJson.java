@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/// Reads what the commands print about rules and cables.
+/// Parses the JSON output of the `epmesh` commands for rules and cables.
 final class CableJson {
     private CableJson() {}
 

@@ -4,11 +4,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// The rules in force, and the connections through the relays of the mesh.
+/// The active fault rules, and the cables: the node connections that pass through the mesh's
+/// relays.
 ///
-/// @param rules has an element for each pair of each rule
-/// @param cables has a connection twice if it passes two relays
-/// @param silent the peers that do not answer, so that their cables are missing
+/// @param rules one element for each pair of nodes or patterns in each rule
+/// @param cables the connections; a connection that passes through two relays is listed twice
+/// @param silent the peers that did not answer, whose cables are therefore missing
 public record Cables(List<Rule> rules, List<Cable> cables, List<String> silent) {
     /// Copies the lists.
     public Cables {
@@ -17,10 +18,11 @@ public record Cables(List<Rule> rules, List<Cable> cables, List<String> silent) 
         silent = List.copyOf(silent);
     }
 
-    /// What a rule does between two nodes or patterns, which are sorted as plain text.
+    /// The effect of a rule on one pair of nodes or patterns. `low` sorts before `high` as plain
+    /// text.
     ///
-    /// @param id as [Cut#id]
-    /// @param remaining empty if the rule lasts until it is fixed
+    /// @param id the rule's id, as in [Cut#id]
+    /// @param remaining the time until the rule expires; empty if it lasts until it is removed
     public record Rule(
             Optional<String> id,
             String low,
@@ -55,7 +57,7 @@ public record Cables(List<Rule> rules, List<Cable> cables, List<String> silent) 
 
     /// What happens to the data in one direction. The times are zero except for [Kind#SLOW].
     public record Effect(Kind kind, Duration latency, Duration jitter) {
-        /// From the mildest to the most severe.
+        /// The kinds of effect, from the mildest to the most severe.
         public enum Kind {
             /// The data passes.
             OPEN,

@@ -7,7 +7,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /// A rule (a cut, a partition or a delay) that lasts until it is closed. Thread-safe.
 public final class Cut implements AutoCloseable {
-    /// Without options, a cut is silence in both directions.
+    /// Modifies a cut. Without options, a cut holds back the data in both directions, and closes no
+    /// connection.
     public enum Option {
         /// Connections are reset, so nodes notice without waiting for `net_ticktime`.
         RESET("--reset"),
@@ -37,8 +38,8 @@ public final class Cut implements AutoCloseable {
         return CableJson.ruleId(answer);
     }
 
-    /// What the rule did not reach when it was made, such as two nodes without a cable. It is empty
-    /// if the rule applied to all that it names.
+    /// Warnings about where the rule had no effect when it was created, such as two nodes that had
+    /// no relayed connection. The list is empty if the rule took full effect.
     public List<Remark> missed() {
         return CableJson.objects(answer, "remarks").stream().map(CableJson::remark).toList();
     }
@@ -48,8 +49,9 @@ public final class Cut implements AutoCloseable {
         return CableJson.objects(answer, "remarks").stream().map(JsonObject::toString).toList();
     }
 
-    /// Ends this rule and no other. It does nothing if the rule has ended or was replaced. If it
-    /// throws, you can call it again. With a peer that has no ids, it works as [PeerHandle#fix].
+    /// Removes this rule and no other. Does nothing if the rule has already ended or was replaced.
+    /// If the call throws, you can retry it. If the peer is too old to have rule ids, this calls
+    /// [PeerHandle#fix] for the rule's two sides.
     @Override
     public void close() {
         if (!isClosed.getAndSet(true)) {

@@ -9,26 +9,33 @@ import org.testcontainers.containers.Network;
 import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.utility.DockerImageName;
 
-/// A host with a peer whose relay carries all connections to its nodes. Owned by the test's thread.
+/// A container with an epmesh peer, whose relay carries all connections to the Erlang nodes that
+/// share its network. Use it only from the test's thread.
 ///
-/// The peers of one Docker network form a mesh. It has no key, and no port is published. Other
-/// settings are variables, such as `withEnv("EPMESH_LOG_LEVEL", "debug")`.
+/// The peers on one Docker network form a mesh. The mesh has no key, so it is not encrypted, and no
+/// port is published. Configure other settings with environment variables, such as
+/// `withEnv("EPMESH_LOG_LEVEL", "debug")`.
 public final class EpmeshContainer extends GenericContainer<EpmeshContainer> {
-    /// Docker resolves it to all peers of a network.
+    /// A network alias that all peers share, so that Docker's DNS resolves it to all of them.
     private static final String PEERS = "epmesh-peers";
 
-    /// `epmesh wait` would also wait for nodes to reread their hosts files. These use Docker's DNS.
+    /// The readiness check. `epmesh wait` is not used because it also waits for nodes to reread
+    /// their hosts files, which is unnecessary with Docker's DNS.
     private static final String HAS_JOINED =
             "case $(epmesh status --format json) in *'\"joined\":true'*) ;; *) exit 1 ;; esac";
 
-    /// @param image built from epmesh's Dockerfile
-    /// @param hostName the host part of its nodes' names
+    /// Creates a peer on a Docker network.
+    ///
+    /// @param image an image built from epmesh's Dockerfile
+    /// @param hostName the container's host name, which is the host part of its nodes' names
     public EpmeshContainer(String image, Network network, String hostName) {
         this(DockerImageName.parse(image), network, hostName);
     }
 
-    /// @param image built from epmesh's Dockerfile
-    /// @param hostName the host part of its nodes' names
+    /// Creates a peer on a Docker network.
+    ///
+    /// @param image an image built from epmesh's Dockerfile
+    /// @param hostName the container's host name, which is the host part of its nodes' names
     public EpmeshContainer(DockerImageName image, Network network, String hostName) {
         super(image);
         withNetwork(network);
@@ -58,7 +65,8 @@ public final class EpmeshContainer extends GenericContainer<EpmeshContainer> {
         return application;
     }
 
-    /// The handle works while this container runs.
+    /// Returns a handle for controlling the mesh through this peer. It works while the container
+    /// runs.
     public PeerHandle handle() {
         return new PeerHandle(this::epmesh);
     }

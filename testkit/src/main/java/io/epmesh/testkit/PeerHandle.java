@@ -20,14 +20,15 @@ public final class PeerHandle {
     private static final int EXIT_NO = 1;
     private static final int EXIT_USAGE = 2;
 
-    /// Where a mapping leads.
+    /// A manually added entry that maps a node name to an address and a port.
     ///
-    /// @param node the full name
+    /// @param node the node's full name
     public record Mapping(String node, String address, int port) {}
 
     private final Launcher launcher;
 
-    /// For a peer that runs elsewhere than in an [EpmeshContainer].
+    /// Creates a handle that runs commands with `launcher`. Use this for a peer outside an
+    /// [EpmeshContainer].
     public PeerHandle(Launcher launcher) {
         this.launcher = launcher;
     }
@@ -92,7 +93,8 @@ public final class PeerHandle {
         return CableJson.cables(answer(List.of("cables", "--format=json"), "cables"));
     }
 
-    /// Ends the rules between two sides and between parts of them. Logs the wider ones that remain.
+    /// Removes the rules between two sides, and between subsets of those sides. Logs any broader
+    /// rules that still apply.
     public void fix(String left, String right) {
         JsonObject answer = parse(output("fix", operand(left), operand(right), "--format=json"));
         if (answer.has("remaining") && !answer.getAsJsonArray("remaining").isEmpty()) {
@@ -104,7 +106,9 @@ public final class PeerHandle {
         output("fix", "--all");
     }
 
-    /// @param fixWithoutId what closes the result if the answer has no id
+    /// Runs a command that creates a rule without an expiry time.
+    ///
+    /// @param fixWithoutId removes the rule on close if the peer returned no rule id
     private Cut addRule(
             String command, List<String> sides, List<String> flags, Runnable fixWithoutId) {
         List<String> arguments = new ArrayList<>(List.of(command));
@@ -128,7 +132,9 @@ public final class PeerHandle {
         return cut;
     }
 
-    /// A command that has remarks or misses a peer exits with "no", but still prints this field.
+    /// Runs a command and parses its JSON output. Exit code 1 is accepted if the output contains
+    /// `field`, because commands also use that code for a result with warnings or unreachable
+    /// peers.
     private JsonObject answer(List<String> arguments, String field) {
         Launcher.Result result = run(arguments);
         boolean isPartial =

@@ -1,11 +1,11 @@
 package io.epmesh.testkit;
 
-/// Something that a new rule did not reach.
+/// A warning that a new rule did not take effect on some connection or peer.
 ///
 /// @param one a node, or a peer for [Kind#SILENT] and [Kind#OLD_RELAY]
 /// @param other the second node, or empty if `one` is a peer
 public record Remark(Kind kind, String one, String other) {
-    /// Why the rule had no effect there.
+    /// The cause of the warning.
     public enum Kind {
         /// The two nodes have no connection through a relay now.
         NO_CABLE,
@@ -15,7 +15,8 @@ public record Remark(Kind kind, String one, String other) {
         SILENT,
         /// The peer is too old to follow the rule exactly.
         OLD_RELAY,
-        /// A remark of a peer that is newer than this testkit. [Cut#remarks] has its text.
+        /// A kind of warning from a peer that is newer than this testkit. [Cut#remarks] has its
+        /// JSON.
         UNKNOWN
     }
 }

@@ -1,4 +1,5 @@
-/// Peers in Testcontainers, and partitions between Erlang nodes from a Java test.
+/// Lets Java tests run epmesh peers with Testcontainers, and partition the network between Erlang
+/// nodes.
 @NullMarked
 package io.epmesh.testkit;
 

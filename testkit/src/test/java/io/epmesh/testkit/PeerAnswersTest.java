@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Answers that one healthy peer of this version does not give.
+/// Uses canned output to test answers that a single healthy peer of this version never gives.
 class PeerAnswersTest {
     @Test
     void close_peerWithoutIds_fixesTheSides() {

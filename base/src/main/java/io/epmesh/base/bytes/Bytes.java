@@ -41,7 +41,7 @@ public final class Bytes implements Comparable<Bytes> {
         return content.clone();
     }
 
-    /// Malformed sequences are replaced.
+    /// Decodes the bytes as UTF-8. Malformed sequences become the replacement character.
     public String toUtf8() {
         return new String(content, StandardCharsets.UTF_8);
     }

@@ -153,7 +153,8 @@ public final class FieldReader {
         return fields.apply(new FieldReader(inside));
     }
 
-    /// Whether more fields follow. Earlier versions omit the newer ones.
+    /// Whether unread bytes remain. Callers use this for trailing fields that older releases do not
+    /// write.
     public boolean hasMore() {
         return in.hasRemaining();
     }

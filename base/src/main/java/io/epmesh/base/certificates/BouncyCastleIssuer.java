@@ -122,7 +122,8 @@ public final class BouncyCastleIssuer implements Issuer {
                 authorityKey);
     }
 
-    /// An address is listed as a DNS name too, because some clients (OTP 25) compare only those.
+    /// Builds the subject alternative names. Each IP address is also listed as a DNS name, because
+    /// some clients (OTP 25) compare only DNS names.
     private static GeneralNames names(Collection<String> hosts) {
         List<GeneralName> names = new ArrayList<>();
         for (String host : hosts) {

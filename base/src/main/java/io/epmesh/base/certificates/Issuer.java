@@ -22,19 +22,20 @@ public interface Issuer {
         return generator.generateKeyPair();
     }
 
-    /// {@return a self-signed certificate without any restrictions, for those who pin it}
+    /// {@return a self-signed certificate without usage restrictions, for clients that pin it}
     X509Certificate selfSigned(String commonName, KeyPair keys)
             throws GeneralSecurityException, IOException;
 
-    /// {@return the self-signed certificate of an authority that cannot create further ones}
+    /// {@return the self-signed certificate of a root CA that cannot issue intermediate CAs}
     ///
-    /// @param commonName the key's id is appended, because a client may find an issuer by its name
+    /// @param commonName the CA's name. The key id is appended to make the name unique, because a
+    ///   client may look up an issuer by name alone
     X509Certificate authority(String commonName, ECPrivateKey key)
             throws GeneralSecurityException, IOException;
 
-    /// {@return a certificate for TLS servers and clients that cannot issue others}
+    /// {@return an end-entity certificate for TLS servers and clients, signed by `authority`}
     ///
-    /// @param hosts names and address literals, in ASCII
+    /// @param hosts the subject alternative names: host names and IP address literals, in ASCII
     X509Certificate leaf(
             String commonName,
             PublicKey key,

@@ -50,7 +50,8 @@ public final class IssuerLoader extends URLClassLoader {
         }
     }
 
-    /// The parent has the implementation too, but could not link it to the library.
+    /// Loads the implementation class without delegating to the parent loader. The parent would
+    /// find the class too, but cannot see the Bouncy Castle jar that the class needs.
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
         if (!name.equals(IMPLEMENTATION)) {

@@ -45,12 +45,14 @@ public final class AtomicFile implements AutoCloseable {
         }
     }
 
-    /// Replaces a file with text in UTF-8. It gets exactly this mode, and never has a wider one.
+    /// Replaces a file with text in UTF-8. The file gets exactly the permissions in `mode`, and is
+    /// never more permissive, even while it is being written.
     public static void write(Path file, String text, Set<PosixFilePermission> mode)
             throws IOException {
         try (AtomicFile atomic = new AtomicFile(file)) {
             Files.createFile(atomic.draft, PosixFilePermissions.asFileAttribute(mode));
-            Files.setPosixFilePermissions(atomic.draft, mode); // whatever the umask
+            // The umask may have removed some of the permissions.
+            Files.setPosixFilePermissions(atomic.draft, mode);
             Files.writeString(atomic.draft, text, DSYNC);
             atomic.commit();
         }

@@ -11,7 +11,7 @@ import java.util.Objects;
 public final class FileErrors {
     private FileErrors() {}
 
-    /// {@return the system's words, without the name of the file}
+    /// {@return the operating system's error text, without the file name}
     public static String reason(Exception cause) {
         String text =
                 switch (cause) {
@@ -23,8 +23,8 @@ public final class FileErrors {
         return Objects.requireNonNullElse(text, cause.toString());
     }
 
-    /// Whether a directory on the way keeps this user from seeing the file. `Files.exists` and its
-    /// relatives return false then, as for a missing file.
+    /// Whether the permissions of a parent directory keep this user from seeing the file. In that
+    /// case `Files.exists` and similar methods return false, as they do for a missing file.
     public static boolean isInaccessible(Path file) {
         try {
             file.getFileSystem().provider().checkAccess(file);

@@ -1,4 +1,4 @@
-/// Files: text as people save it, and atomic writes.
+/// Reads text files that users edit, replaces files atomically, and describes file errors.
 @NullMarked
 package io.epmesh.base.files;
 

@@ -18,12 +18,12 @@ public sealed interface Effect extends Comparable<Effect>, FieldWriter.Fields {
         return new Open();
     }
 
-    /// {@return the effect that holds back the data and the end of the connection}
+    /// {@return the effect that holds back all data, and also the closing of the connection}
     static Effect stall() {
         return new Stall();
     }
 
-    /// {@return the effect that resets the connection and new ones}
+    /// {@return the effect that resets existing and new connections}
     static Effect reset() {
         return new Reset();
     }
@@ -70,7 +70,7 @@ public sealed interface Effect extends Comparable<Effect>, FieldWriter.Fields {
     /// @param latency 0..[#LONGEST]
     /// @param jitter the longest random addition, 0..[#LONGEST]
     record Slow(Duration latency, Duration jitter) implements Effect {
-        /// The upper limit of both.
+        /// The upper limit for both the latency and the jitter.
         public static final Duration LONGEST = Duration.ofSeconds(60);
 
         public Slow {
@@ -94,7 +94,7 @@ public sealed interface Effect extends Comparable<Effect>, FieldWriter.Fields {
         }
     }
 
-    /// The data and the end of the connection are held back.
+    /// All data is held back, and the receiver does not see the sender close the connection.
     record Stall() implements Effect {
         @Override
         public String toString() {
@@ -110,7 +110,7 @@ public sealed interface Effect extends Comparable<Effect>, FieldWriter.Fields {
         }
     }
 
-    /// {@return the more severe one}
+    /// {@return the more severe of this effect and `other`}
     default Effect or(Effect other) {
         return compareTo(other) >= 0 ? this : other;
     }
@@ -123,7 +123,7 @@ public sealed interface Effect extends Comparable<Effect>, FieldWriter.Fields {
                 .compare(this, other);
     }
 
-    /// The codes rise with the severity.
+    /// The effect's code in the binary format. A more severe effect has a higher code.
     private int code() {
         return switch (this) {
             case Open _ -> 0;

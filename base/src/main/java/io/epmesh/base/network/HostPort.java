@@ -34,7 +34,7 @@ public record HostPort(String host, Optional<Integer> port) {
         return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
     }
 
-    /// Empty if the host is a name.
+    /// Converts this value to a socket address; empty if the host is not an IP address literal.
     public Optional<InetSocketAddress> address(int defaultPort) {
         return Addresses.parse(host).map(it -> new InetSocketAddress(it, port.orElse(defaultPort)));
     }

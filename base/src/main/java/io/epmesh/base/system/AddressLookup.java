@@ -18,20 +18,23 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Asks the system's resolver for the addresses of a name or the reverse, and tells "no such name"
-/// from a failure. `InetAddress` has that difference only in a message, which libc translates and
-/// Java's cache drops. Thread-safe.
+/// Performs forward and reverse lookups with the system's resolver, and distinguishes "no such
+/// name" from a resolver failure. `InetAddress` shows that difference only in an exception message,
+/// which libc localizes and Java's negative cache discards. Thread-safe.
 public final class AddressLookup {
-    /// The layouts below are those of 64-bit Linux. Java's property replaces the system's resolver.
+    /// Whether to call libc directly. That requires Linux, because the struct layouts below are
+    /// those of 64-bit Linux. It also requires that `jdk.net.hosts.file` is not set, because that
+    /// property tells Java to use a file instead of the system's resolver.
     private static final boolean USES_LIBC =
             System.getProperty("os.name", "").equals("Linux")
                     && System.getProperty("jdk.net.hosts.file") == null;
 
     private AddressLookup() {}
 
-    /// Blocks until the resolver answers or gives up.
+    /// Resolves a host name. Blocks until the resolver answers or gives up.
     ///
-    /// @return the addresses of both families, none if there is no such name; empty on a failure
+    /// @return the IPv4 and IPv6 addresses; an empty list if the name does not exist; an empty
+    ///   `Optional` if the resolver failed
     public static Optional<List<InetAddress>> of(String name) {
         if (USES_LIBC) {
             return Getaddrinfo.call(name);
@@ -45,7 +48,8 @@ public final class AddressLookup {
 
     /// Finds the name of an address. Blocks like [#of].
     ///
-    /// @return one name, or none if the address has none; empty on a failure
+    /// @return a list with one name; an empty list if the address has no name; an empty `Optional`
+    ///   if the resolver failed
     public static Optional<List<String>> namesOf(InetAddress address) {
         if (USES_LIBC) {
             return Getnameinfo.call(address);
@@ -104,7 +108,7 @@ public final class AddressLookup {
         /// `EAI_NONAME` and `EAI_NODATA`.
         private static final Set<Integer> NO_SUCH_NAME = Set.of(-2, -5);
 
-        // struct addrinfo
+        // The size and the field offsets of struct addrinfo.
         private static final int INFO_BYTES = 48;
         private static final int ADDRESS_LENGTH_AT = 16;
         private static final int ADDRESS_AT = 24;
@@ -121,7 +125,8 @@ public final class AddressLookup {
 
         static Optional<List<InetAddress>> call(String name) {
             try (Arena arena = Arena.ofConfined()) {
-                // Without hints, glibc leaves out a family in which this host has no address.
+                // Pass zeroed hints. With null hints, glibc omits the results of any address family
+                // in which this host has no address.
                 MemorySegment hints = arena.allocate(INFO_BYTES, Long.BYTES);
                 MemorySegment list = arena.allocate(ADDRESS);
                 MemorySegment host = arena.allocateFrom(name);
@@ -139,8 +144,9 @@ public final class AddressLookup {
             }
         }
 
-        /// The list has each address once for each type of socket.
-        @SuppressWarnings("restricted") // the sizes are those of the structures
+        /// Reads the linked list that `getaddrinfo` returns. Duplicates are removed, because the
+        /// list repeats each address for each socket type.
+        @SuppressWarnings("restricted") // reinterpret is given the real sizes of the C structs
         private static List<InetAddress> addresses(MemorySegment first)
                 throws UnknownHostException {
             List<InetAddress> addresses = new ArrayList<>();

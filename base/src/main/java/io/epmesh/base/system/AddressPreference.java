@@ -18,13 +18,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// Chooses among several addresses of this host the one that other hosts most likely reach. It asks
-/// the kernel, and sends nothing.
+/// Chooses, among several addresses of this host, the address that other hosts are most likely to
+/// reach. The choice uses the kernel's routing table, and sends no packets.
 ///
 /// @param kept addresses of this host on which other hosts are known to rely
 /// @param seeds the hosts to join; may include this host
 /// @param others further hosts of the mesh
-/// @param inUse win among equally reachable addresses, so that an additional one moves nothing
+/// @param inUse the addresses that are used now. They win among equally reachable candidates, so
+///   that adding an address to the host does not change the choice
 public record AddressPreference(
         List<InetAddress> kept,
         List<InetAddress> seeds,
@@ -34,7 +35,8 @@ public record AddressPreference(
     public static final AddressPreference NONE =
             new AddressPreference(List.of(), List.of(), List.of(), List.of());
 
-    /// Each one costs a route lookup every few seconds.
+    /// The maximum number of hosts to consider from each list. Each host costs a route lookup every
+    /// few seconds.
     private static final int MAX_HOSTS = 8;
 
     private static final int IPV6_NETWORK_BYTES = 8;
@@ -45,12 +47,14 @@ public record AddressPreference(
             Pattern.compile(
                     "(docker|podman|cni|flannel|cilium|kube-|virbr|lx[cd]br|incusbr).*|br-\\p{XDigit}{12}");
 
-    /// @param rank 0 for the primary address of the interface
+    /// The network interface to which an address is assigned.
+    ///
+    /// @param rank the address's priority on that interface; 0, the best, for the primary address
     private record Assignment(String device, int rank) {
         static final Assignment GONE = new Assignment("", Integer.MAX_VALUE);
     }
 
-    /// {@return the best of some addresses of this host, of which there is at least one}
+    /// {@return the best of `candidates`, a non-empty list of this host's addresses}
     public InetAddress best(List<InetAddress> candidates) {
         if (candidates.size() == 1) {
             return candidates.getFirst();
@@ -82,7 +86,8 @@ public record AddressPreference(
         return OwnAddresses.interfaceOf(address).filter(FOR_GUESTS.asMatchPredicate());
     }
 
-    /// {@return the candidates whose interfaces lead to one of some hosts; all, if none does}
+    /// Selects the candidates whose interface carries the route to any of `hosts`. Returns all
+    /// candidates if none qualifies.
     public static List<InetAddress> onRoute(List<InetAddress> candidates, List<InetAddress> hosts) {
         Map<InetAddress, Assignment> own = assignments();
         return onRoute(candidates, sources(hosts, own), own);
@@ -111,7 +116,9 @@ public record AddressPreference(
                 .toList();
     }
 
-    /// With IPv6 the kernel prefers temporary and new addresses, so only their network counts.
+    /// Whether `address` is one of the source addresses that the kernel chose. For IPv6, being in
+    /// the same /64 network is enough, because the kernel prefers temporary and new addresses as
+    /// sources.
     private static boolean isAmong(InetAddress address, List<InetAddress> sources) {
         return sources.stream()
                 .anyMatch(it ->
@@ -142,8 +149,9 @@ public record AddressPreference(
         return own;
     }
 
-    /// IPv6 has no primary address. Floating ones usually have the prefix length 128, or are marked
-    /// as deprecated.
+    /// Ranks this host's IPv6 addresses, keyed by their hex form; a lower rank is better. IPv6 has
+    /// no primary address, so this demotes temporary addresses and probable floating (failover)
+    /// addresses, which usually have prefix length 128 or are marked as deprecated.
     private static Map<String, Integer> ipv6Ranks() {
         Map<String, Integer> ranks = new HashMap<>();
         try {

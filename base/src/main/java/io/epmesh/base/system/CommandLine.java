@@ -32,7 +32,7 @@ public record CommandLine(List<String> words) {
         }
     }
 
-    /// {@return the word after the first occurrence of any of these flags}
+    /// {@return the argument that follows the first occurrence of any of `flags`}
     public Optional<String> after(String... flags) {
         Set<String> wanted = Set.of(flags);
         return words.stream().dropWhile(it -> !wanted.contains(it)).skip(1).findFirst();

@@ -23,7 +23,8 @@ public final class HostName {
         return read(Path.of("/proc/sys/kernel/hostname"));
     }
 
-    /// Tries Linux's file first, because the first native call of a process is slow.
+    /// Reads the host name from `file`, and falls back to `gethostname`. The file comes first
+    /// because the first native call in a process is slow.
     static String read(Path file) {
         String name;
         try {

@@ -4,12 +4,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Identifies the current boot of the kernel. A node is recognized mainly by the inode of its
-/// socket, which means nothing after a reboot.
+/// Identifies the current boot of the kernel. A restarted peer recognizes a running Erlang node
+/// mainly by the saved inode of the node's socket, and inodes are valid only within one boot.
 public final class KernelBoot {
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
-    /// The id on systems that have none. Registrations do not survive a restart there.
+    /// The value on systems without a boot id. On such systems, node registrations do not survive a
+    /// restart of the peer.
     public static final String UNKNOWN = "";
 
     private KernelBoot() {}

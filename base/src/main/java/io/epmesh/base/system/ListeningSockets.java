@@ -30,8 +30,10 @@ public final class ListeningSockets {
     private static final String LISTENING = "0A";
     private static final Pattern SPACES = Pattern.compile("\\s+");
 
-    /// Linux lists listening sockets first, and numbers its rows from 0. gVisor does neither. So a
-    /// table is only left after this many connections in a row that have Linux's numbers.
+    /// Reading a table stops after this many consecutive rows that are not listeners. That is safe
+    /// on Linux, which lists all listeners first, but not on gVisor. Only Linux numbers its rows
+    /// sequentially from 0, so a row counts towards the limit only if its number equals its
+    /// position.
     private static final int CONNECTIONS_TO_READ = 32;
 
     private final Map<Integer, List<Listener>> byPort;
@@ -93,8 +95,9 @@ public final class ListeningSockets {
         return any ? Optional.of(new ListeningSockets(byPort)) : Optional.empty();
     }
 
-    /// Columns: number, local address, remote address, state, queues, timer, retransmits, user,
-    /// timeout, inode.
+    /// Adds the listeners on `ports` from one table to `byPort`. The table's columns are: row
+    /// number, local address, remote address, state, queues, timer, retransmits, user, timeout,
+    /// inode.
     private static void add(
             BufferedReader lines, Set<Integer> ports, Map<Integer, List<Listener>> byPort)
             throws IOException {
@@ -144,8 +147,9 @@ public final class ListeningSockets {
                 : OptionalLong.empty();
     }
 
-    /// Keeps only the sockets that get connections to an address: those bound to it, otherwise to
-    /// the wildcard of its family, otherwise to that of IPv6.
+    /// Selects the sockets that would accept a connection to `address`. Sockets bound to exactly
+    /// that address take precedence, then sockets bound to the wildcard of its family, then sockets
+    /// bound to the IPv6 wildcard.
     ListeningSockets accepting(InetSocketAddress address) {
         InetAddress any =
                 address.getAddress() instanceof Inet6Address ? Addresses.ANY_V6 : Addresses.ANY_V4;

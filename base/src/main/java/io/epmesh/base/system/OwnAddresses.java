@@ -21,7 +21,8 @@ public final class OwnAddresses {
     /// A documentation address (RFC 5737), so only the default route leads to it.
     static final InetAddress DEFAULT_ROUTE_TARGET = InetAddress.ofLiteral("192.0.2.1");
 
-    /// Addresses also serve as host names, which must all fit into one gossiped value.
+    /// Limits the number of addresses returned. A peer publishes its addresses as aliases of its
+    /// host name, and they must all fit into one size-limited gossip value.
     private static final int MAX_ADDRESSES = 64;
 
     private static final int DISCARD_PORT = 9;
@@ -111,8 +112,8 @@ public final class OwnAddresses {
         return List.copyOf(addresses);
     }
 
-    /// The addresses of the interfaces that are up and have one of some names, without link-local
-    /// ones.
+    /// The addresses of all interfaces that are up and whose name matches the predicate, except
+    /// link-local addresses.
     public static List<InetAddress> ofInterfaces(Predicate<String> name) {
         List<InetAddress> addresses = new ArrayList<>();
         try {
@@ -130,14 +131,16 @@ public final class OwnAddresses {
         return addresses;
     }
 
-    /// Java adds the interface to each IPv6 address that it lists, which means nothing to other
-    /// hosts.
+    /// Removes the zone suffix, such as `%eth0`, that Java adds to each IPv6 address it lists. The
+    /// zone means nothing to other hosts.
     private static InetAddress withoutZone(InetAddress address) {
         return InetAddress.ofLiteral(address.getHostAddress().replaceFirst("%.*", ""));
     }
 
-    /// An interface with very many addresses holds service addresses, as with IPVS. Only the oldest
-    /// can be the host's own, and Java lists it last.
+    /// The addresses of an interface, except loopback and link-local addresses. If there are very
+    /// many, they are assumed to be the virtual addresses of a load balancer such as IPVS. Only the
+    /// oldest address, which Java lists last, can then be the host's own, so only that address is
+    /// returned.
     private static Stream<InetAddress> hostAddresses(NetworkInterface network) {
         List<InetAddress> all =
                 network.inetAddresses()

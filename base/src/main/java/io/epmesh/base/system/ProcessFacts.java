@@ -14,7 +14,7 @@ public final class ProcessFacts {
 
     private ProcessFacts() {}
 
-    /// {@return the milliseconds since it was started}
+    /// {@return the milliseconds since the JVM started}
     public static long uptimeMillis() {
         return ManagementFactory.getRuntimeMXBean().getUptime();
     }

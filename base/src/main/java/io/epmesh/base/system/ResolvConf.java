@@ -10,12 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The file `resolv.conf`, read as Erlang's resolver and glibc read it: of the lines `search` and
-/// `domain`, the last one counts.
+/// The contents of `resolv.conf`. As in glibc and Erlang's resolver, the last `search` or `domain`
+/// line determines the search list.
 ///
-/// @param nameservers as they are written, in the order in which they are asked
-/// @param search the domains that complete a name, in order
-/// @param domain of the line `domain`, which completes long node names
+/// @param nameservers the values of the `nameserver` lines, in query order
+/// @param search the domains that are appended to an unqualified name, in order
+/// @param domain the value of the `domain` line, which Erlang uses to complete long node names
 public record ResolvConf(List<String> nameservers, List<String> search, Optional<String> domain) {
     public static final Path FILE = Path.of("/etc/resolv.conf");
     public static final ResolvConf EMPTY = parse(List.of());
@@ -60,7 +60,8 @@ public record ResolvConf(List<String> nameservers, List<String> search, Optional
         return new ResolvConf(List.copyOf(nameservers), search, domain);
     }
 
-    /// The name servers that resolvers ask. They skip a line that is not an address.
+    /// The socket addresses of the name servers. Like resolvers, this skips values that are not IP
+    /// addresses.
     public List<InetSocketAddress> servers() {
         return nameservers.stream()
                 .flatMap(it -> Addresses.parseAsResolvers(it).stream())

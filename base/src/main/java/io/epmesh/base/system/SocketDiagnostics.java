@@ -123,7 +123,8 @@ final class SocketDiagnostics {
         return OptionalLong.empty();
     }
 
-    /// Overwrites the request with the reply, which the kernel queues before `send` returns.
+    /// Sends the request in `memory`, and overwrites it with the reply. There is no need to wait,
+    /// because the kernel queues the reply before `send` returns.
     ///
     /// @return the size of the reply; negative if there is none
     private static long exchange(MemorySegment memory) {

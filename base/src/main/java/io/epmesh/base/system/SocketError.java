@@ -10,9 +10,9 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.charset.Charset;
 
-/// Errors of sockets that Java reports with one class and without their number. Only the message
-/// tells them apart, and on Linux the C library translates it. So the library is asked for its
-/// words.
+/// Socket errors that can be recognized only by the exception's message, because Java exposes no
+/// errno and uses one exception class for several errors. On Linux the C library localizes the
+/// message, so the message is also compared with the result of `strerror`.
 public enum SocketError {
     ADDRESS_IN_USE(98, "in use"),
     ADDRESS_NOT_AVAILABLE(99, "assign requested address"),

@@ -32,7 +32,8 @@ public final class SocketHolders {
     ///
     /// @param program the file name of its executable; empty if we may not see it
     public record Holder(long pid, String program) {
-        /// {@return whether it is Erlang's epmd, which packages may rename while it runs}
+        /// Whether the process is Erlang's epmd. Installing a package may rename the executable to
+        /// `epmd.erlang` while the process runs.
         public boolean isEpmd() {
             return program.equals("epmd") || program.equals("epmd.erlang");
         }
@@ -134,11 +135,12 @@ public final class SocketHolders {
                     .limit(inodes.size())
                     .collect(Collectors.toSet());
         } catch (IOException | UncheckedIOException e) {
-            return Set.of(); // another user's, or it has ended
+            return Set.of(); // the process belongs to another user, or has exited
         }
     }
 
-    /// If a package is upgraded while its program runs, " (deleted)" follows the name.
+    /// The file name of a process's executable, without the suffix " (deleted)" that Linux adds
+    /// when a package upgrade has replaced the file.
     private static String program(Path process) {
         String path = link(process.resolve("exe")).replaceFirst(" \\(deleted\\)$", "");
         return path.substring(path.lastIndexOf('/') + 1);

@@ -2,24 +2,25 @@ package io.epmesh.base.threads;
 
 import java.time.Duration;
 
-/// Says how long a part waits for an answer before it goes on without one. Each part names its
-/// usual time. Tests hand in other times, so that a busy machine does not decide their verdict.
+/// Lets tests override timeouts. A component passes its default timeout, and gets back the timeout
+/// to use. Tests supply other values so that their results do not depend on the machine's load.
 @FunctionalInterface
 public interface Deadlines {
-    /// The deadlines of a real peer.
+    /// Leaves every timeout at its default, as in production.
     Deadlines USUAL = usual -> usual;
 
-    /// {@return the usual deadlines, unless a test has started this process with others} See
+    /// {@return the default timeouts, unless a test overrides them with a system property} See
     /// [GivenDeadlines].
     static Deadlines ofThisProcess() {
         String given = System.getProperty(GivenDeadlines.PROPERTY);
         return given == null ? USUAL : GivenDeadlines.parse(given);
     }
 
-    /// {@return the time to wait in place of the usual one}
+    /// {@return the timeout to use, given the caller's default}
     Duration of(Duration usual);
 
-    /// The same for a deadline that a test can give to a process by its name.
+    /// Returns the timeout to use, given the caller's default and a name by which a test can
+    /// override this particular timeout.
     default Duration of(String name, Duration usual) {
         return of(usual);
     }

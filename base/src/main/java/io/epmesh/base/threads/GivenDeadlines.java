@@ -4,12 +4,14 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/// The deadlines that a test gives to a process, in milliseconds:
-/// `-Depmesh.test.deadlines=session=100,all=120000`. A deadline's own name comes before `all`, and
-/// one that neither fits stays as usual. The property is not a setting for users.
+/// Timeout overrides that a test passes to a process, in milliseconds:
+/// `-Depmesh.test.deadlines=session=100,all=120000`. A timeout takes the value for its own name,
+/// otherwise the value for `all`, otherwise its default. The property is not meant for users.
 record GivenDeadlines(Map<String, Duration> byName) implements Deadlines {
     static final String PROPERTY = "epmesh.test.deadlines";
 
+    /// Parses a comma-separated list of `NAME=MILLISECONDS`.
+    ///
     /// @throws IllegalArgumentException if the text has another form
     static Deadlines parse(String text) {
         Map<String, Duration> byName = new HashMap<>();

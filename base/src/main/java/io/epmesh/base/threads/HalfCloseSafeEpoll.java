@@ -12,13 +12,14 @@ import io.netty.channel.epoll.EpollIoOps;
 import io.netty.channel.socket.DuplexChannelConfig;
 import io.netty.util.AttributeKey;
 
-/// Netty's epoll, with a workaround for a bug. A test fails once Netty has fixed it. Owned by the
-/// event loop.
+/// Wraps Netty's epoll handler to work around a bug. `HalfCloseSafeEpollTest` will fail once Netty
+/// has fixed the bug. Confined to the event loop.
 ///
-/// A socket whose other side has half-closed waits for no event. Netty then removes it from epoll,
-/// and never adds it again. So the next write that must wait fails, and the rest of the data is
-/// lost. Here such a socket stays in epoll. It is edge-triggered meanwhile, because a hang-up would
-/// otherwise wake the loop without end.
+/// After the remote side has half-closed, a socket's set of requested events can become empty.
+/// Netty then removes the socket from epoll and never adds it again, so the next write that has to
+/// wait fails, and the remaining data is lost. This class keeps such a socket in epoll. The socket
+/// is edge-triggered during that time, because a hang-up would otherwise wake the loop
+/// continuously.
 final class HalfCloseSafeEpoll implements IoHandler {
     private static final AttributeKey<Registration> REGISTRATION =
             AttributeKey.valueOf(HalfCloseSafeEpoll.class, "registration");
@@ -37,7 +38,8 @@ final class HalfCloseSafeEpoll implements IoHandler {
     public IoRegistration register(IoHandle handle) throws Exception {
         Registration registration = new Registration(epoll.register(handle));
         if (handle instanceof Channel.Unsafe socket) {
-            Channel channel = socket.voidPromise().channel(); // a handle has no other way to it
+            // The void promise is the only route from a handle to its channel.
+            Channel channel = socket.voidPromise().channel();
             if (channel.config() instanceof DuplexChannelConfig config
                     && config.isAllowHalfClosure()) {
                 channel.attr(REGISTRATION).set(registration);

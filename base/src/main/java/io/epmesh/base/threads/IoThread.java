@@ -18,11 +18,11 @@ import java.time.Duration;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
-/// One event loop of Netty, and the kinds of sockets that fit it. The thread starts with the first
-/// task. Thread-safe. Tests extend it with another clock, so code on the loop reads the time from
-/// the loop's `ticker()`.
+/// A single Netty event loop, with bootstraps for the matching channel types (epoll or NIO). The
+/// thread starts with the first task. Thread-safe. Tests subclass this class to control the clock,
+/// so code on the loop must read the time from the loop's `ticker()`.
 public class IoThread extends MultiThreadIoEventLoopGroup {
-    /// What waits for the sockets.
+    /// The mechanism that the loop uses to wait for socket events.
     public enum Poller {
         /// Needs Linux, and loads a native library.
         EPOLL,
@@ -58,15 +58,15 @@ public class IoThread extends MultiThreadIoEventLoopGroup {
         return isEpoll;
     }
 
-    /// Chooses when a socket that allows half-closure learns that the other side has closed. By
-    /// default, epoll then reads all that the kernel holds, even if reading is switched off. A
-    /// deferred end is found by ordinary reads, as it always is with NIO. Call it on the socket's
-    /// loop.
+    /// Controls when a socket that allows half-closure sees the remote side's FIN. By default,
+    /// Netty's epoll transport reacts at once and drains the kernel's receive buffer, even if
+    /// reading is switched off. If `isDeferred` is true, the end of input is detected only by
+    /// ordinary reads, as it always is with NIO. Must be called on the socket's event loop.
     public static void deferEndOfInput(Channel socket, boolean isDeferred) {
         HalfCloseSafeEpoll.deferEndOfInput(socket, isDeferred);
     }
 
-    /// Whether the other side has closed a socket, even if unread data comes before that end. False
+    /// Whether the remote side's FIN has arrived, even if there is still unread data. Always false
     /// without epoll.
     public static boolean isClosedByOtherSide(Channel socket) {
         return socket instanceof EpollSocketChannel epoll
@@ -74,9 +74,9 @@ public class IoThread extends MultiThreadIoEventLoopGroup {
                 && epoll.tcpInfo().state() == TCP_CLOSE_WAIT;
     }
 
-    /// Has the system probe a silent connection, and end it after `probes` without an answer.
-    /// Without epoll, the system's own times apply. A socket that is probed already keeps its
-    /// times.
+    /// Enables TCP keepalive, so that the kernel closes an idle connection after `probes`
+    /// unanswered probes. Without epoll, the system's default interval and count apply. Does
+    /// nothing if keepalive is already enabled.
     public static void keepAlive(Channel socket, Duration interval, int probes) {
         if (socket.isOpen() && !socket.config().getOption(ChannelOption.SO_KEEPALIVE)) {
             socket.config().setOption(ChannelOption.SO_KEEPALIVE, true);
@@ -115,10 +115,10 @@ public class IoThread extends MultiThreadIoEventLoopGroup {
                 .awaitUninterruptibly(timeout.toMillis());
     }
 
-    /// Runs a last task and then ends the thread, in this order however late the loop is. Waits for
-    /// that at most `timeout`.
+    /// Runs a final task and then stops the thread. Shutdown begins only after the task has run,
+    /// even if the loop is too busy to run it in time. The caller waits at most `timeout`.
     ///
-    /// @throws java.util.concurrent.RejectedExecutionException if the thread has ended before
+    /// @throws java.util.concurrent.RejectedExecutionException if the thread has already stopped
     public void stop(Runnable last, Duration timeout) {
         submit(last)
                 .addListener(_ -> {

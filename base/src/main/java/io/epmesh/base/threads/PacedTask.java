@@ -4,8 +4,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// A task that runs soon after it is requested, but takes a bounded share of its thread. Requests
-/// during a pause share one run. Any thread may request; only the task's thread replaces the pacer.
+/// A rate-limited task: it runs soon after it is requested, but uses a bounded share of its
+/// thread's time. Requests that arrive while a run is pending are coalesced. Any thread may call
+/// `request`; only the task's thread may update `pacer`.
 public final class PacedTask {
     private final ScheduledExecutorService thread;
     private final Runnable task;

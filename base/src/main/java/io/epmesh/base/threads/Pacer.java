@@ -2,10 +2,11 @@ package io.epmesh.base.threads;
 
 import java.util.concurrent.TimeUnit;
 
-/// Computes the pauses of a [PacedTask]. Each run incurs a pause. The task may owe a second of
-/// pauses, so a few runs in a row are not delayed. All times are in nanoseconds.
+/// A leaky-bucket rate limiter for a [PacedTask]. Each run adds a pause to a debt that drains in
+/// real time. A run is delayed only by the part of the debt above one second, so short bursts are
+/// not delayed. All times are in nanoseconds.
 ///
-/// @param owedUntil when all pauses so far would end
+/// @param owedUntil the time at which the debt will have drained
 record Pacer(long owedUntil) {
     private static final long MIN_PAUSE = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long MAX_PAUSE = TimeUnit.SECONDS.toNanos(5);

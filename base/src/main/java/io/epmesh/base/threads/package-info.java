@@ -1,4 +1,4 @@
-/// Threads that own state: one kind runs tasks, the other drives sockets.
+/// Single-threaded executors for tasks and for socket I/O, with rate limiting and timeouts.
 @NullMarked
 package io.epmesh.base.threads;
 

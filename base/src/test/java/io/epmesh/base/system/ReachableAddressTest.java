@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tests a host with a bridge, whose address all hosts have, and a network with the other hosts.
+/// Simulates a host with a Docker bridge, whose address is the same on every host, and a second
+/// interface that leads to the other hosts.
 class ReachableAddressTest {
     private static final InetAddress LOOPBACK = address("127.0.0.1");
     private static final InetAddress BRIDGE = address("172.17.0.1");

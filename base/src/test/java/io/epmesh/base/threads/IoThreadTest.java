@@ -8,7 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class IoThreadTest {
-    /// A loop that shuts down closes its channels first, so a late relay did not reset its cables.
+    /// A loop that shuts down closes its channels first. The final task must run before that,
+    /// because the relay uses it to reset its connections.
     @Test
     void stop_loopIsLate_runsTheLastTaskBeforeItShutsDown() {
         IoThread loop = new IoThread("late");

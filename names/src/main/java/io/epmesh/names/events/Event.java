@@ -54,21 +54,23 @@ public record Event(EventId id, Instant at, String kind, List<Field> fields) {
         REGISTERED(Level.DEBUG),
         /// A node survived its peer's restart and keeps its registration.
         ADOPTED(Level.DEBUG),
-        /// A node has given its full name; another host part had been assumed.
+        /// A node has reported its full name, and the host part differs from the assumed one.
         NAMED(Level.DEBUG),
         /// A node has ended, or its peer has left.
         LOST(Level.DEBUG),
         /// The node's peer is dead.
         ORPHANED(Level.DEBUG),
-        /// An orphaned or withdrawn node is back with its peer.
+        /// A node that was orphaned or withdrawn is listed normally again, because its peer is
+        /// back.
         RETURNED(Level.DEBUG),
-        /// An orphaned node could not be verified.
+        /// A node of a dead peer was removed from lookups, because it could not be verified to be
+        /// running.
         WITHDRAWN(Level.DEBUG),
         /// A name now has several entries.
         CONFLICT(Level.INFO),
         /// A name has at most one entry again.
         SETTLED(Level.INFO),
-        /// A mapping was put.
+        /// A mapping was added or replaced.
         MAPPED(Level.INFO),
         /// A mapping was removed.
         UNMAPPED(Level.INFO),
@@ -80,17 +82,17 @@ public record Event(EventId id, Instant at, String kind, List<Field> fields) {
         PEER_ORPHANED(Level.INFO),
         /// Another peer has left or was forgotten.
         PEER_LEFT(Level.INFO),
-        /// Another peer exceeds its limits.
+        /// Another peer publishes more data than is allowed, so its data is ignored.
         PEER_QUARANTINED(Level.INFO),
-        /// Another peer is within its limits again.
+        /// A quarantined peer's data is within the limits again.
         PEER_RELEASED(Level.INFO),
-        /// Cables are cut.
+        /// A rule has cut cables, which are the relayed connections between nodes.
         CUT(Level.INFO),
-        /// Cables are slowed.
+        /// A rule has added latency to cables.
         SLOWED(Level.INFO),
-        /// Cables are open again: someone fixed them.
+        /// A user has removed a rule that cut or slowed cables.
         FIXED(Level.INFO),
-        /// Cables are open again: the order has expired.
+        /// A rule that cut or slowed cables has expired.
         CUT_OVER(Level.INFO);
 
         private final Level level;
@@ -99,8 +101,8 @@ public record Event(EventId id, Instant at, String kind, List<Field> fields) {
             this.level = level;
         }
 
-        /// {@return the log level; debug for single nodes, and where another log line says the
-        /// same}
+        /// The level at which events of this kind are logged. It is debug for events about a single
+        /// node, and for events that another log message already reports.
         public Level level() {
             return level;
         }

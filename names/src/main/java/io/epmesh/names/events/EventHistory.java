@@ -17,12 +17,13 @@ public final class EventHistory {
     /// How many of the newest events are kept, a few hundred bytes each.
     public static final int MAX_EVENTS = 4_096;
 
-    /// How many older events of peers are kept too. Short-lived nodes would otherwise push out the
-    /// last partition within an hour.
+    /// How many events about peers are kept beyond [#MAX_EVENTS]. Without them, the events of
+    /// short-lived nodes would evict the record of the last partition within an hour.
     public static final int MAX_OLDER_PEER_EVENTS = 1_024;
 
-    /// Maximum number of events of one kind per change. One more event counts the rest, so that a
-    /// host with 10,000 nodes does not push out everything else.
+    /// The maximum number of events of one kind that a single update records. The rest are
+    /// summarized in one extra event, so that a host with 10,000 nodes does not evict all other
+    /// events.
     public static final int MAX_PER_KIND = 50;
 
     private final EventId last;
@@ -37,14 +38,14 @@ public final class EventHistory {
 
     /// {@return an empty history}
     ///
-    /// @param run distinguishes this history from those of other starts
+    /// @param run a random id that distinguishes this start of the peer from other starts
     public static EventHistory begin(int run) {
         return new EventHistory(new EventId(run, 0), TreePMap.empty());
     }
 
-    /// {@return the history with one more change}
+    /// {@return a copy of this history with the events of one update appended}
     ///
-    /// @param at when this peer saw the change
+    /// @param at when this peer saw the update
     public EventHistory next(Instant at, List<Event.Draft> drafts) {
         TreePMap<Long, Event> kept = events;
         long number = last.number();
@@ -104,10 +105,10 @@ public final class EventHistory {
                 number -> Optional.ofNullable(newest.get().events.get(number)).stream().toList());
     }
 
-    /// The events after a known one.
+    /// Lists the retained events that follow `known`.
     ///
-    /// @param known the client's last event; if it is empty, dropped or of another run, all are
-    ///   returned
+    /// @param known the last event that the client has seen. All events are returned if it is
+    ///   empty, older than all retained events, or from another start of the peer
     /// @return the events, oldest first
     public List<Event> after(Optional<EventId> known) {
         long from = before(known);

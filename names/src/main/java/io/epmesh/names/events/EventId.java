@@ -4,11 +4,11 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// An event's id: the peer's run, and the number in it. Numbers are consecutive, so a gap shows
-/// what a reader missed. Ids of different runs cannot be compared.
+/// An event's id: the id of the peer's incarnation, and a sequence number. Numbers are consecutive,
+/// so a gap shows that a reader missed events. Ids from different incarnations cannot be compared.
 ///
-/// @param run random, new at each start of the peer; 32 bits
-/// @param number from 1; 0: before the first
+/// @param run 32 random bits, chosen each time the peer starts
+/// @param number the sequence number, from 1; 0 is the position before the first event
 public record EventId(int run, long number) {
     private static final Pattern TEXT = Pattern.compile("([0-9a-f]{8})-([0-9]{1,18})");
 

@@ -7,8 +7,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Says whether the patterns of a command include those of a rule, which may name a node in another
-/// way. Confined to one command.
+/// Checks whether the node patterns in a command cover the patterns of an existing rule, even if
+/// the two use different names for the same node. An instance caches lookups, so use it for only
+/// one command.
 final class Coverage {
     private final NameTable names;
     private final Map<NodePattern, NodeMatcher> nodes = new HashMap<>();
@@ -30,7 +31,7 @@ final class Coverage {
         return listed.stream().anyMatch(it -> covers(it, pattern));
     }
 
-    /// Whether a group has an item on each side of a pair.
+    /// Whether `pair` would split `group`: each side of the pair covers a member of the group.
     boolean divides(NodePair pair, List<NodePattern> group) {
         return group.stream().anyMatch(it -> covers(pair.low(), it))
                 && group.stream().anyMatch(it -> covers(pair.high(), it));

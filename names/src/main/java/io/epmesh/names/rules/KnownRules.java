@@ -23,34 +23,37 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// All rules and fixes that a peer knows, and since when. Owned by one thread.
+/// The replicated fault rules that a peer knows, and when it first saw each value. A *rule* cuts or
+/// slows the connections between pairs of node patterns. A *fix* is a tombstone that restores a
+/// pair. A *dot* is the unique id of a write. Confined to one thread.
 ///
-/// ```
-/// rules         each has its own value under the key of each of its pairs, so they add up
-/// remove-wins   a fix under a key voids the values next to it: their writers did not know of it
-/// age           of a rule: since it became known here, or since it was given by the wall clock,
-///               whichever is longer. In doubt a cable is open.
-/// stale         rules can be removed: a cut that was known here for its whole duration, and a fix
-///               after a day. A cut from a partition that lasted longer may then come back.
-/// ```
+/// - Each rule stores its own value under the key of each of its pairs, so rules accumulate.
+/// - Removal wins: a fix cancels all concurrent values under the same key.
+/// - A rule's age is the longer of the time since this peer first saw it and its wall-clock age. If
+///   the clocks disagree, the rule therefore expires early rather than late.
+/// - A value is *stale*, and may be deleted, once this peer has known it for the rule's whole
+///   duration, or for a day if it is a fix. A cancelled rule may therefore come back after a
+///   network partition that lasts longer than a day.
 public final class KnownRules {
-    /// The most pairs of all rules and fixes in the mesh. Further rules of this host are refused.
+    /// The maximum number of stored values, over all rules and fixes in the mesh. Beyond it, this
+    /// peer rejects new rules.
     public static final int LIMIT = 10_000;
 
     private static final Duration FIX_RETENTION = Duration.ofDays(1);
 
-    /// A wall clock may be wrong. It makes a rule stale only this long after its end, and only if
-    /// the rule was known here for [#MIN_KNOWN].
+    /// The safety margin for wrong wall clocks. By the wall clock, a value becomes stale only this
+    /// long after it has expired, and only if this peer has known it for [#MIN_KNOWN].
     private static final Duration WALL_GRACE = Duration.ofDays(1);
 
     private static final Duration MIN_KNOWN = Duration.ofHours(1);
 
     private final Map<Key, Mapping> byKey = new TreeMap<>();
 
-    /// Invariant: has exactly the dots of `byKey`.
+    /// When this peer first saw each write, in monotonic nanoseconds. Invariant: the keys are
+    /// exactly the dots in `byKey`.
     private final Map<Dot, Long> knownSince = new HashMap<>();
 
-    /// Those that the last [#take] brought.
+    /// The records of who removed which rules, as read by the latest call of [#take].
     private List<LastFix> lastFixes = List.of();
 
     /// An instant on both the monotonic and the wall clock.
@@ -66,9 +69,9 @@ public final class KnownRules {
         return key.kind() == NodePair.KIND || key.equals(LastFix.KEY);
     }
 
-    /// Reads the current values of some keys.
+    /// Updates the known rules from a snapshot.
     ///
-    /// @param keys that may have changed, of any kind
+    /// @param keys the keys that may have changed; keys unrelated to rules are ignored
     public void take(Snapshot snapshot, Collection<Key> keys, Time now) {
         lastFixes = List.of();
         for (Key key : keys) {
@@ -117,8 +120,9 @@ public final class KnownRules {
         return new RuleTable(rules.values().stream().filter(it -> !it.parts().isEmpty()).toList());
     }
 
-    /// A void value still belongs to its isolated side. Otherwise a fix would cut its nodes off
-    /// from the rest of that side.
+    /// Adds the active values of one pair to `rules`. For a rule that isolates a group from all
+    /// other nodes, even a cancelled value still adds its pattern to the group. Otherwise, fixing
+    /// one member would turn it into an outsider, and cut it off from the rest of the group.
     private void collect(NodePair pair, Mapping mapping, Time now, Map<RuleId, Rule> rules) {
         boolean isVoid = !isReadable(mapping) || !fixes(mapping).isEmpty();
         for (Candidate candidate : mapping.candidates()) {
@@ -154,8 +158,8 @@ public final class KnownRules {
         }
     }
 
-    /// The earliest peers store no id. The values of one of their commands share the time, and the
-    /// writer's random id.
+    /// Derives a rule id for a value from an old peer, which stores none. All values of one command
+    /// get the same id, because they share the timestamp and the writer's random id.
     private static PairValue.Origin derivedOrigin(Candidate candidate) {
         RuleId id = new RuleId(candidate.dot().writer().low() ^ candidate.wallMillis());
         return new PairValue.Origin(id, Optional.empty(), Links.Form.SIDES);
@@ -180,7 +184,8 @@ public final class KnownRules {
         return PairValue.decode(candidate.value()).flatMap(PairValue::origin);
     }
 
-    /// {@return the changes that remove a peer's held rules whose sessions have ended}
+    /// Returns the changes that remove this peer's session-bound rules whose client sessions have
+    /// closed.
     ///
     /// @param holding the ids of the rules whose sessions are still open
     public List<MappingChange> released(PeerId self, Set<RuleId> holding) {
@@ -203,11 +208,12 @@ public final class KnownRules {
         return released;
     }
 
-    /// {@return the host that fixed a pair of a rule which has just ended; empty if none did}
+    /// Finds the host on which a user removed `ended`, an entry that has just stopped applying.
+    /// Returns empty if the entry expired, or if no host is recorded.
     public Optional<String> fixedBy(Dot dot, RuleEntry ended) {
         if (dots(ended.pair().key()).contains(dot)
                 && candidates(byKey, ended.pair().key()).noneMatch(KnownRules::isFix)) {
-            return Optional.empty(); // still stored, so its time is over
+            return Optional.empty(); // still stored and not cancelled, so it has expired
         }
         return Stream.concat(
                         lastFixes.stream()
@@ -220,7 +226,8 @@ public final class KnownRules {
                 .findFirst();
     }
 
-    /// {@return the changes that remove stale values} A fix takes along the values that it voids.
+    /// {@return the changes that remove stale values} A stale fix is removed together with the
+    /// values that it cancels.
     public List<MappingChange> stale(Time now) {
         List<MappingChange> stale = new ArrayList<>();
         for (Mapping mapping : byKey.values()) {
@@ -238,7 +245,8 @@ public final class KnownRules {
         return stale;
     }
 
-    /// A value that cannot be read comes from a later version, and may be a fix.
+    /// Whether all values under a key can be decoded. A value that cannot comes from a later
+    /// release and may be a fix, so callers neither apply nor purge the key's values.
     private static boolean isReadable(Mapping mapping) {
         return mapping.candidates().stream()
                 .allMatch(it -> PairValue.decode(it.value()).isPresent());

@@ -8,8 +8,9 @@ import io.epmesh.gossip.MappingChange;
 import java.util.List;
 import java.util.Optional;
 
-/// Says who removed some rules, for the events of all peers. A removal has no value that could say
-/// it. Each one overwrites the value under [#KEY].
+/// Records which host most recently removed fault rules, so that every peer can name that host in
+/// its event log. A replicated removal carries no value that could hold the name. Each removal
+/// overwrites the record under [#KEY].
 ///
 /// ```
 /// | writer | count 32 | id 64, for each rule |
@@ -17,7 +18,7 @@ import java.util.Optional;
 record LastFix(String writer, List<RuleId> rules) {
     static final Key KEY = new Key(5, Bytes.EMPTY);
 
-    /// As many as fit into a value.
+    /// Limits the rule ids in a record, so that the record fits into one gossip value.
     private static final int MAX_RULES = 800;
 
     MappingChange change() {

@@ -3,12 +3,12 @@ package io.epmesh.names.rules;
 import io.epmesh.names.NodePattern;
 import java.util.List;
 
-/// The links that a rule applies to.
+/// The node-to-node links that a fault rule cuts or slows.
 public sealed interface Links permits Sides, Partition {
-    /// The most pairs in one command.
+    /// The maximum number of pattern pairs in one command.
     int LIMIT = 1_000;
 
-    /// How the links were named. A rule replaces only rules of its own form.
+    /// How the command specified the links. A new rule replaces only rules of the same form.
     enum Form {
         /// All links between two sides.
         SIDES,

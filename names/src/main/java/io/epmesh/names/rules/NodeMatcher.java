@@ -13,11 +13,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Says which patterns mean one node. Immutable.
+/// Decides which patterns match one particular node, which may be known by several names.
+/// Immutable.
 ///
-/// A node that does not tell its peer its name, because of an allow list or its own TLS, is listed
-/// with an assumed host part. Cables to it have that name, while cables from it and rules have its
-/// true one. A short name is unique on its host, so all these names mean the same node.
+/// A peer cannot learn the full name of a node that uses an allow list or its own TLS, and so lists
+/// the node with an assumed host part. Cables (relayed connections) to the node carry the assumed
+/// name, while cables from the node, and rules, use its real name. A short name is unique on its
+/// host, so all these names refer to the same node.
 public final class NodeMatcher {
     private static final List<String> LOOPBACK = List.of("127.0.0.1", "localhost");
 
@@ -60,7 +62,7 @@ public final class NodeMatcher {
                         .isPresent();
     }
 
-    /// {@return the name that cables to the node have}
+    /// {@return the node's name in the name table, which cables to the node also carry}
     public FullName listed() {
         return listed;
     }
@@ -84,8 +86,8 @@ public final class NodeMatcher {
                                 .map(List::getFirst));
     }
 
-    /// The node that was listed under this name until it told its own. Cables and rules keep the
-    /// old name.
+    /// Finds the node that was listed under this assumed name until it reported its real name.
+    /// Existing cables and rules still use the assumed name.
     private static Optional<NodeEntry> renamed(NameTable names, FullName node) {
         return names.descriptions().entrySet().stream()
                 .filter(peer -> peer.getValue().hosts().getFirst().equals(node.host()))
@@ -93,7 +95,9 @@ public final class NodeMatcher {
                 .findFirst();
     }
 
-    /// The nodes that a name may mean if no peer has its host part. `h1.example.com` suggests `h1`.
+    /// Finds candidates for a name whose host part belongs to no peer: the nodes with the same
+    /// short name and an assumed host part. If a peer's host name is a prefix of the host part, as
+    /// `h1` is of `h1.example.com`, only such peers are searched.
     private static List<NodeEntry> guesses(NameTable names, FullName node) {
         if (!names.hostNamesOf(node).isEmpty()) {
             return List.of();

@@ -5,12 +5,13 @@ import io.epmesh.gossip.Key;
 import io.epmesh.names.NodePattern;
 import java.util.Optional;
 
-/// The cables between the nodes of two patterns, whichever side opened them. The rules for a pair
-/// are replicated under one key of kind [#KIND], whose name is both patterns, separated by a space.
+/// An unordered pair of node patterns. It selects the cables (relayed connections) between matching
+/// nodes, whichever side opened them. The fault rules for a pair are replicated under one key of
+/// kind [#KIND], whose name is both patterns, separated by a space.
 ///
-/// Invariant: `low` does not sort after `high`, as texts.
+/// Invariant: the text of `low` does not sort after the text of `high`.
 public record NodePair(NodePattern low, NodePattern high) implements Comparable<NodePair> {
-    /// Kind of the keys of pairs.
+    /// The type tag of the replicated keys that hold the rules for a pair.
     public static final int KIND = 4;
 
     public NodePair {
@@ -35,7 +36,7 @@ public record NodePair(NodePattern low, NodePattern high) implements Comparable<
             return Optional.of(
                     new NodePair(NodePattern.parse(sides[0]), NodePattern.parse(sides[1])));
         } catch (IllegalArgumentException e) {
-            return Optional.empty(); // passed on for peers that can read it
+            return Optional.empty(); // the key is still replicated, for peers that can parse it
         }
     }
 
@@ -44,7 +45,8 @@ public record NodePair(NodePattern low, NodePattern high) implements Comparable<
         return key(low, high);
     }
 
-    /// {@return the side that this pair separates from all other nodes, if it is such a pair}
+    /// If exactly one side is `*`, returns the other side, which the pair isolates from all other
+    /// nodes.
     Optional<NodePattern> isolated() {
         if (low.isAny()) {
             return high.isAny() ? Optional.empty() : Optional.of(high);
@@ -52,8 +54,8 @@ public record NodePair(NodePattern low, NodePattern high) implements Comparable<
         return high.isAny() ? Optional.of(low) : Optional.empty();
     }
 
-    /// Whether a cable may belong to both pairs. Two isolated groups do not count as overlapping,
-    /// so that each can be fixed alone.
+    /// Whether a cable may belong to both pairs. Two pairs that isolate disjoint groups from `*` do
+    /// not count as overlapping, so that each isolation can be removed separately.
     public boolean overlaps(NodePair other) {
         if (isolated().isPresent() && other.isolated().isPresent()) {
             return isolated().get().overlaps(other.isolated().get());
@@ -68,7 +70,7 @@ public record NodePair(NodePattern low, NodePattern high) implements Comparable<
         return byLow != 0 ? byLow : high.compareTo(other.high);
     }
 
-    /// {@return both patterns, for people}
+    /// {@return both patterns, for display}
     @Override
     public String toString() {
         return low + " " + high;

@@ -10,8 +10,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// What one rule does to one pair: a value under [NodePair#key]. A value that opens both ways is a
-/// fix.
+/// The effect of one fault rule on one pair of node patterns, stored under [NodePair#key]. A value
+/// that leaves both directions open is a *fix*: a tombstone that cancels the rules for the pair.
 ///
 /// ```
 /// | effect from low to high | from high to low | lasts 64, in ms; 0: no end | writer |
@@ -21,11 +21,11 @@ import java.util.Optional;
 ///
 /// [Effect] has its own layout. Text is a 16-bit length and UTF-8.
 ///
-/// @param lowToHigh effect on what the nodes of the low side send
-/// @param highToLow effect on what the nodes of the high side send
-/// @param lasts how long it applies, above 0; empty: until it is fixed
+/// @param lowToHigh the effect on data sent by nodes that match the pair's `low` pattern
+/// @param highToLow the effect on data sent by nodes that match the pair's `high` pattern
+/// @param lasts the rule's duration, above 0; empty if the rule applies until it is removed
 /// @param writer host of the peer that accepted the rule
-/// @param origin empty for fixes, and for rules of older peers
+/// @param origin the rule that this value belongs to; empty for fixes, and from older peers
 public record PairValue(
         Effect lowToHigh,
         Effect highToLow,
@@ -40,7 +40,8 @@ public record PairValue(
     /// The rule that a value belongs to.
     ///
     /// @param id random, and the same for all pairs of the rule
-    /// @param holder the peer that ends the rule when the session that gave it closes
+    /// @param holder for a rule that is bound to a client session, the peer that removes the rule
+    ///   when the session closes
     public record Origin(RuleId id, Optional<PeerId> holder, Links.Form form) {
         private void writeTo(FieldWriter out) {
             out.i64(id.value()).optional(holder, FieldWriter::put);
@@ -70,12 +71,12 @@ public record PairValue(
         }
     }
 
-    /// {@return the value that opens both ways}
+    /// {@return a fix, which leaves both directions open}
     public static PairValue fix(String writer) {
         return new PairValue(Effect.open(), Effect.open(), Optional.empty(), writer);
     }
 
-    /// {@return whether it opens both ways}
+    /// {@return whether this value leaves both directions open}
     public boolean isFix() {
         return lowToHigh.equals(Effect.open()) && highToLow.equals(Effect.open());
     }

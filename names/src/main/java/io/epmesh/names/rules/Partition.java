@@ -8,13 +8,14 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Groups of nodes. They stand for the links between two listed nodes that share no group. Each
-/// link leads from the node that is listed first.
+/// A network partition, given as groups of nodes. It selects the link between any two listed nodes
+/// that share no group. Each link is directed from the node that is listed first.
 ///
-/// @param groups at least one, and none empty. A pattern may be in several, but no node may match
-///   two different patterns
+/// @param groups at least one, and none empty. A pattern may be in several groups, but no node may
+///   match two different patterns
 public record Partition(List<List<NodePattern>> groups) implements Links {
-    /// Bounds the work of comparing them with all other patterns.
+    /// The maximum number of wildcard patterns. Each must be checked for overlap with every other
+    /// pattern.
     private static final int MAX_GLOBS = 100;
 
     public Partition {
@@ -84,7 +85,7 @@ public record Partition(List<List<NodePattern>> groups) implements Links {
         return links;
     }
 
-    /// {@return the groups, for people}
+    /// {@return the groups, for display}
     @Override
     public String toString() {
         return String.join(" | ", groups.stream().map(Sides::text).toList());

@@ -6,17 +6,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// A rule in force: the stored values that share an id.
+/// An active rule that cuts or slows connections, assembled from the stored values with its id.
 ///
-/// @param parts at least one, by the write that stored each
-/// @param isolated the side that is opposite `*`, whose nodes still reach each other; or empty
+/// @param parts one entry per pair of node patterns, keyed by the id of the write that stored it;
+///   never empty
+/// @param isolated for a rule between a group and `*` (all other nodes), the group's patterns,
+///   whose nodes can still reach each other; otherwise empty
 public record Rule(
         RuleId id, Links.Form form, Map<Dot, RuleEntry> parts, Set<NodePattern> isolated) {
     public List<NodePair> pairs() {
         return parts.values().stream().map(RuleEntry::pair).toList();
     }
 
-    /// {@return its first pair and its effect, for people}
+    /// {@return the rule's first pair and its effect, for display}
     @Override
     public String toString() {
         RuleEntry first = SortedRules.of(parts.values()).getFirst();

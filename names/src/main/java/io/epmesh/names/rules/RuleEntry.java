@@ -5,15 +5,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/// One pair of a rule in force, as one peer sees it.
+/// The effect of an active fault rule on one pair of node patterns, as one peer sees it.
 ///
-/// @param pair whose cables it affects
-/// @param lowToHigh effect on what the nodes of the low side send
-/// @param highToLow effect on what the nodes of the high side send
-/// @param remaining how long it still applies here; empty: until it is fixed
+/// @param pair selects the affected connections
+/// @param lowToHigh the effect on data sent by nodes that match the pair's `low` pattern
+/// @param highToLow the effect on data sent by nodes that match the pair's `high` pattern
+/// @param remaining the time until the rule expires on this peer; empty if it never expires
 /// @param writer host of the peer that accepted the rule
-/// @param when it was given, by that peer's clock
-/// @param rule empty in the listing of an older peer
+/// @param when when the rule was created, by that peer's clock
+/// @param rule the rule's id; empty in a listing from an older peer
 public record RuleEntry(
         NodePair pair,
         Effect lowToHigh,
@@ -22,7 +22,7 @@ public record RuleEntry(
         String writer,
         Instant when,
         Optional<RuleId> rule) {
-    /// An entry as an older peer lists it.
+    /// Creates an entry without a rule id, as older peers list it.
     public RuleEntry(
             NodePair pair,
             Effect lowToHigh,

@@ -18,25 +18,28 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// Works out what a command writes. A write supersedes only the values that it names, so the other
-/// rules for a pair stay. Each plan must be written before the next is made.
+/// Computes the replicated writes for a command that adds or removes fault rules. A *fix* removes
+/// rules, and leaves a tombstone that also cancels concurrent rules for the same pair of node
+/// patterns. A write supersedes only the values that it lists, so other rules for the pair remain.
+/// Each plan must be written before the next is computed.
 ///
-/// @param table the rules of `known` that are in force
+/// @param table the active rules of `known`
 /// @param writer canonical host of the peer that writes
 public record RulePlanner(KnownRules known, RuleTable table, NameTable names, String writer) {
-    /// What a command does.
+    /// The writes for one command, and their consequences.
     ///
-    /// @param changes to be written together. A new rule comes before the removal of what it
+    /// @param changes must be written together. A new rule precedes the removal of the rules it
     ///   replaces
     /// @param removed how many rules end or lose pairs
-    /// @param remaining the rules that may still apply between the sides of a fix, or the
-    ///   partitions that still divide a group of a new one
+    /// @param remaining after a fix, the rules that may still apply between its two sides; after a
+    ///   new partition, the older partitions that still split one of its groups
     public record Plan(List<MappingChange> changes, int removed, List<Rule> remaining) {}
 
-    /// Plans a new rule. It replaces a rule with the same sides and direction. A partition replaces
-    /// what earlier partitions cut between the nodes that it lists.
+    /// Plans a new rule, which replaces any rule with the same sides and direction. A new partition
+    /// replaces the cuts that earlier partitions made between the nodes that it lists.
     ///
-    /// @param holder the peer that ends the rule when its session closes
+    /// @param holder for a rule that is bound to a client session, the peer that removes the rule
+    ///   when the session closes
     public Plan add(RuleRequest request, RuleId id, Optional<PeerId> holder) {
         Map<NodePair, PairValue> values = request.values(writer, id, holder);
         Links.Form form = request.links().form();
@@ -71,7 +74,8 @@ public record RulePlanner(KnownRules known, RuleTable table, NameTable names, St
                         : List.of());
     }
 
-    /// The partitions of hosts or patterns, which the names of their nodes cannot replace.
+    /// Finds the older partitions that still split a group of `next`. This happens when they use
+    /// hosts or wildcards, because a partition that lists individual nodes does not replace those.
     private List<Rule> dividing(Partition next, Set<Dot> ended, Coverage coverage) {
         Predicate<NodePair> divides =
                 pair ->
@@ -84,8 +88,10 @@ public record RulePlanner(KnownRules known, RuleTable table, NameTable names, St
                 .toList();
     }
 
-    /// Plans to end the rules within two sides. A named pair that has no such rule is taken out of
-    /// the rules that list it. A rule against `*` stays whole: the node would change sides.
+    /// Plans to remove the rules that `sides` covers completely. A requested pair that covers no
+    /// such rule is instead removed from the larger rules that list it. A rule that isolates a
+    /// group from `*` is never reduced, because a node removed from the group would join the `*`
+    /// side.
     public Plan fix(Sides sides) {
         Coverage coverage = new Coverage(names);
         List<NodePair> named = sides.pairs();
@@ -117,7 +123,8 @@ public record RulePlanner(KnownRules known, RuleTable table, NameTable names, St
         return new Plan(fixes(List.of(), ended), table.rules().size(), List.of());
     }
 
-    /// Plans to end one rule. It stores no fix, which would void other rules made at the same time.
+    /// Plans to remove one rule. No tombstone is stored, because it would also cancel concurrent
+    /// rules for the same pairs.
     public Plan end(RuleId id) {
         return table.rules().stream()
                 .filter(rule -> rule.id().equals(id))
@@ -126,8 +133,9 @@ public record RulePlanner(KnownRules known, RuleTable table, NameTable names, St
                 .orElseGet(() -> new Plan(List.of(), 0, List.of()));
     }
 
-    /// Stores a fix for each pair that keeps no rule, even if it had none: another peer may have
-    /// cut it without this one knowing yet.
+    /// Removes the `ended` values, and stores a tombstone for each affected pair that has no rule
+    /// left. A named pair gets a tombstone even if it had no rule, because another peer may have
+    /// created a rule that has not arrived here yet.
     private List<MappingChange> fixes(List<NodePair> named, Map<Dot, RuleEntry> ended) {
         Set<Dot> kept = kept(ended);
         Set<NodePair> open = new TreeSet<>(named);
@@ -139,7 +147,10 @@ public record RulePlanner(KnownRules known, RuleTable table, NameTable names, St
         return changes;
     }
 
-    /// @param written the pairs whose values another change supersedes
+    /// Returns the changes that delete the `ended` values, preceded by a record of who deleted
+    /// them.
+    ///
+    /// @param written pairs to skip, because another change already supersedes their values
     private List<MappingChange> removals(Map<Dot, RuleEntry> ended, Set<NodePair> written) {
         List<MappingChange> changes = new ArrayList<>();
         ended.forEach((dot, entry) -> {

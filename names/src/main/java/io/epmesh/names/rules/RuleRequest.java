@@ -10,22 +10,23 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A request for a rule.
+/// A request for a rule that cuts or slows the connections between nodes.
 ///
-/// @param effect any but open
-/// @param oneWay applies only to what the left sends; never true for a reset, which ends a cable
-/// @param lasts how long, at least [#SHORTEST]; empty: until it is fixed
+/// @param effect any effect except open
+/// @param oneWay whether only data sent by the left side is affected; never true for a reset, which
+///   closes the whole connection
+/// @param lasts the duration, at least [#SHORTEST]; empty if the rule applies until it is removed
 public record RuleRequest(Links links, Effect effect, boolean oneWay, Optional<Duration> lasts) {
     /// The default duration of a cut, in the form that [#lasts(String)] reads.
     public static final String DEFAULT_DURATION = "10m";
 
-    /// Used instead of a duration: until it is fixed.
+    /// The keyword that replaces the duration of a rule that never expires.
     public static final String EVER = "ever";
 
-    /// Shortest cut.
+    /// The minimum duration of a rule.
     public static final Duration SHORTEST = Duration.ofMillis(100);
 
-    /// Longest cut, except for [#EVER].
+    /// The maximum duration of a rule, apart from [#EVER].
     public static final Duration LONGEST = Duration.ofDays(365);
 
     private static final Pattern TIME = Pattern.compile("([0-9]{1,9})(ms|s|m|h|d)");

@@ -4,11 +4,12 @@ import io.epmesh.gossip.WriteOutcome;
 import java.util.List;
 import java.util.Optional;
 
-/// The result of a request for a rule, or of a fix.
+/// The result of a request to add a fault rule, or to remove rules (a *fix*). Rules act on cables,
+/// which are the relayed connections between nodes.
 ///
-/// @param outcome whether the rule was written, was not, or may have been
-/// @param remarks what a written rule does not do yet; empty for the other outcomes
-/// @param report empty for the other outcomes, and from older peers
+/// @param outcome whether the change was written, was refused, or has an unknown outcome
+/// @param remarks warnings that the rule may not have its full effect; empty unless it was written
+/// @param report which rules changed; empty unless the change was written, and from older peers
 public record RuleResult(WriteOutcome outcome, List<Remark> remarks, Optional<Report> report) {
     public RuleResult {
         remarks = outcome instanceof WriteOutcome.Done ? List.copyOf(remarks) : List.of();
@@ -43,12 +44,13 @@ public record RuleResult(WriteOutcome outcome, List<Remark> remarks, Optional<Re
         return new RuleResult(new WriteOutcome.Unknown(reason), List.of(), Optional.empty());
     }
 
-    /// What the rule does not do yet.
+    /// A warning that a rule may not have its full effect.
     ///
-    /// @param one a side, the cable's source or the peer that did not answer, depending on the kind
-    /// @param other the other side; or the cable's target, or empty
+    /// @param one depending on the kind: one side of the rule, the cable's source, or the peer
+    ///   concerned
+    /// @param other depending on the kind: the rule's other side, the cable's target, or empty
     public record Remark(Kind kind, String one, String other) {
-        /// What a remark is about.
+        /// The cause of a warning.
         public enum Kind {
             /// There is no cable between the two sides now.
             NO_CABLE,

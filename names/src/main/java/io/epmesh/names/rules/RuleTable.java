@@ -27,7 +27,7 @@ public final class RuleTable {
     /// The patterns that more than one node may match.
     private final Set<NodePattern> globs = new HashSet<>();
 
-    /// The other patterns, by the part before the `@`.
+    /// The patterns without wildcards, indexed by the part before the `@`.
     private final Map<String, Set<NodePattern>> byName = new HashMap<>();
 
     private record Part(Rule rule, RuleEntry entry) {}

@@ -102,7 +102,7 @@ public record Sides(List<NodePattern> left, List<NodePattern> right) implements 
         return Stream.concat(left.stream(), right.stream()).distinct().toList();
     }
 
-    /// {@return both sides, for people}
+    /// {@return both sides, for display}
     @Override
     public String toString() {
         return "%s | %s".formatted(text(left), text(right));

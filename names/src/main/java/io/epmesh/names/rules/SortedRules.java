@@ -5,7 +5,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 
-/// Cuts in the [NaturalOrder], for people.
+/// Sorts rule entries in [NaturalOrder], for display.
 public final class SortedRules {
     private SortedRules() {}
 

@@ -1,5 +1,5 @@
-/// The rules that cut or slow cables, their effect on each pair of nodes, and how they are encoded.
-/// Pure.
+/// The rules that cut or slow cables (relayed connections), their effect on each pair of nodes, and
+/// their encoding. The code uses no clock, thread or I/O.
 @NullMarked
 package io.epmesh.names.rules;
 

@@ -58,8 +58,9 @@ record EntryDecoder(
         return new EntryDecoder(self, newer, after, hosts.next(newer, after, changed));
     }
 
-    /// The entry of a value; empty if it is missing, withdrawn, another host's `localhost`, or of a
-    /// layout or name that this version does not know.
+    /// Decodes the registration or mapping that `ref` points to. Returns empty if the value is
+    /// missing, its node was found to be gone, it is another host's `localhost` name, or this
+    /// release cannot parse it.
     Optional<RankedEntry> at(RankedEntry.Ref ref) {
         if (ref.owner().isEmpty()) {
             return Optional.ofNullable(snapshot.mappings().get(ref.key()))
@@ -71,7 +72,7 @@ record EntryDecoder(
                 .map(entry -> new RankedEntry(ref, entry, false, false));
     }
 
-    /// As [#at], but also for another host's `localhost`.
+    /// Decodes a registration. Unlike [#at], this also returns `localhost` names of other hosts.
     Optional<NodeEntry> registration(PeerId peer, Key key) {
         return Optional.ofNullable(snapshot.owners().get(peer))
                 .filter(owner -> owner.findings().get(key) != Finding.GONE)

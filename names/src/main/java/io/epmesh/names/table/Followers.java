@@ -14,14 +14,14 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 import org.pcollections.TreePSet;
 
-/// The mappings that follow each host, so that a change of a peer does not visit all mappings.
-/// Immutable.
+/// An index from each host to the mappings that track ("follow") its address. It avoids scanning
+/// all mappings when a peer changes. Immutable.
 ///
-/// @param byHost no set is empty
+/// @param byHost the keys of the mappings for each host; no set is empty
 record Followers(PMap<FollowedHost, TreePSet<Key>> byHost) {
     static final Followers NONE = new Followers(HashTreePMap.empty());
 
-    /// The followers of the next snapshot.
+    /// Returns the index after the mappings under the `changed` keys have been updated.
     Followers next(Snapshot before, Snapshot after, Set<Key> changed) {
         PMap<FollowedHost, TreePSet<Key>> next = byHost;
         for (Key key : changed) {
@@ -38,8 +38,8 @@ record Followers(PMap<FollowedHost, TreePSet<Key>> byHost) {
         return new Followers(next);
     }
 
-    /// The mappings that may lead elsewhere after some peers have changed.
-    @SuppressWarnings("ReferenceEquality") // it is the same object if no host has changed
+    /// The keys of the mappings whose address may be different now that `peers` have changed.
+    @SuppressWarnings("ReferenceEquality") // PeerHosts is reused if no host has changed
     Stream<Key> of(Set<PeerId> peers, PeerHosts before, PeerHosts after) {
         Set<String> names =
                 peers.stream()

@@ -14,13 +14,14 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 import org.pcollections.TreePSet;
 
-/// Mappings and peers in the order of their lists, updated with each change so that requests need
-/// not sort. Immutable.
+/// Sorted indexes of mappings and peers. They are updated with each change, so that list requests
+/// need not sort. Immutable.
 ///
-/// @param mappings names of all mappings, also of those that lookups here do not return
-/// @param localKeys the keys of each mapped `localhost` name, which has one for each writer
-/// @param peers all owners
-/// @param followers the mappings that follow each host
+/// @param mappings the names of all mappings, including those that lookups on this host do not
+///   return
+/// @param localKeys the keys of each mapped `localhost` name; there is one key per writing host
+/// @param peers all peers in the snapshot
+/// @param followers the mappings that track each host's address
 record Listings(
         TreePSet<FullName> mappings,
         PMap<FullName, TreePSet<Key>> localKeys,
@@ -36,9 +37,9 @@ record Listings(
                 : Set.of(NodeMapping.key(name));
     }
 
-    /// The listings of the next snapshot.
+    /// Returns the indexes after `changes`.
     ///
-    /// @param names the table's own name objects, reused because names take much of its memory
+    /// @param names the name table's `FullName` instances, which are shared to save memory
     Listings next(
             EntryDecoder before, EntryDecoder after, Changes changes, PMap<Ref, FullName> names) {
         TreePSet<FullName> mappedNames = mappings;

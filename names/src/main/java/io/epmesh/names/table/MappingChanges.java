@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 public final class MappingChanges {
     private MappingChanges() {}
 
-    /// {@return the changes that add a mapping, or replace the one of its name}
+    /// {@return the changes that add a mapping, replacing any mapping for the same node}
     public static List<MappingChange> put(NodeMapping mapping, NameTable table) {
         return withRemovals(
                 MappingChange.put(mapping.key(), mapping.encode()),

@@ -38,12 +38,14 @@ public final class NameEvents {
         this.after = after;
     }
 
-    /// The events between two tables: peers first, then mappings, then nodes. The first table of a
-    /// run only yields the peer's start and the nodes that it adopted.
+    /// Computes the events between two tables: peers first, then mappings, then nodes. The first
+    /// table after startup yields only the start event and the nodes that survived the peer's
+    /// restart.
     ///
-    /// @param after the table that [NameTable#next] made from it
+    /// @param after the table that [NameTable#next] derived from `before`
     /// @param changes the difference between their snapshots
-    /// @param runs is updated; pass the same one each time
+    /// @param runs the peers' last known incarnations, which this call updates; pass the same
+    ///   instance each time
     public static List<Draft> between(
             NameTable before, NameTable after, Changes changes, PeerRuns runs) {
         NameEvents events = new NameEvents(before, after, runs);
@@ -80,7 +82,7 @@ public final class NameEvents {
             runs.seenAlive(was);
         }
         if (is == null && was != null && was.phase() != Phase.LEFT) {
-            drafts.add(ofPeer(Kind.PEER_LEFT, id)); // an orphan was reaped
+            drafts.add(ofPeer(Kind.PEER_LEFT, id)); // a dead peer's state was purged
         }
         if (is == null || id.equals(after.snapshot().self())) {
             return;
@@ -193,8 +195,10 @@ public final class NameEvents {
         }
     }
 
-    /// @param owner id of the peer
-    /// @param key of the registration, which does not change when the host part is verified
+    /// Identifies a registration across tables.
+    ///
+    /// @param owner the id of the peer with which the node registered
+    /// @param key the registration's key, which does not change when the host part is verified
     private record RegistrationId(String owner, Key key) {}
 
     private static Key key(NameTable table, String owner, FullName node) {
@@ -222,8 +226,9 @@ public final class NameEvents {
         return byId;
     }
 
-    /// Adds the changed nodes of another host that have loopback names. The table omits them, so
-    /// one that was listed under an assumed name would seem to end when it tells its own.
+    /// Adds another host's changed registrations that have loopback names, such as `a@localhost`.
+    /// The table omits such names. Without this step, a node that was listed with an assumed host
+    /// part would be reported as lost when it reveals its loopback name.
     private static void addUnlisted(
             Map<RegistrationId, NodeEntry> byId, NameTable table, PeerId owner, Changes changes) {
         PeerId self = table.snapshot().self();

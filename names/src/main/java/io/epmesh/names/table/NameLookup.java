@@ -6,16 +6,17 @@ import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodeEntry.HostIs;
 import java.util.Optional;
 
-/// Finds the current entry of a name. A node of this host gets its registration confirmed before
-/// the table has it, so its entry comes from [Own]. Any thread.
+/// Finds the current entry for a name. A local node's registration is acknowledged before it
+/// reaches the table, so entries of local nodes are read from [Own] instead. Thread-safe.
 ///
 /// @param own the nodes that are registered on this host
 public record NameLookup(NameTable table, Own own) {
     /// Finds a node that is registered on this host.
     public interface Own {
-        /// {@return its entry as the table will have it; empty if it is not registered}
+        /// {@return the entry that the table will have for the node; empty if it is not registered}
         ///
-        /// @param name short name, or the full name of a namesake
+        /// @param name the short name, or the full name if the short name is a duplicate on this
+        ///   host
         Optional<NodeEntry> entry(String name, PeerId self);
     }
 
@@ -51,7 +52,8 @@ public record NameLookup(NameTable table, Own own) {
                 : own(name, inTable).filter(entry -> entry.hostIs() == HostIs.ASSUMED);
     }
 
-    /// Returns the entry of a local node, with the standing that the table gives it.
+    /// Returns the entry of a local node, with its rank among same-named entries copied from the
+    /// table.
     private Optional<NodeEntry> own(String name, Optional<NodeEntry> inTable) {
         return own.entry(name, table.snapshot().self())
                 .map(entry ->

@@ -49,7 +49,8 @@ public final class NameTable {
     /// Invariant: maps the reference of each entry to its full name.
     private final PMap<Ref, FullName> names;
 
-    /// Invariant: the same entries, ranked; no list is empty.
+    /// The entries for each full name, winner first. Invariant: these are exactly the entries in
+    /// `names`, and no list is empty.
     private final TreePMap<FullName, List<RankedEntry>> byName;
 
     private final Here here;
@@ -64,8 +65,8 @@ public final class NameTable {
 
     /// The part of the table that concerns this host.
     ///
-    /// @param names those that have an entry of this host, see [NameTable#isHere]
-    /// @param overridden the registrations of this peer that a mapping overrides, with its port
+    /// @param names the names that have an entry on this host, see [NameTable#isHere]
+    /// @param overridden for each local registration that a mapping overrides, the mapping's port
     private record Here(TreePSet<FullName> names, PMap<FullName, Integer> overridden) {
         Here with(FullName name, List<RankedEntry> ranked, EntryDecoder now) {
             Optional<Integer> port =
@@ -181,11 +182,10 @@ public final class NameTable {
         return entries.snapshot();
     }
 
-    /// The entry for a full name. With another name of a peer's host, it also finds nodes there
-    /// whose host part is only assumed.
+    /// Finds the winning entry for a full name. A node whose host part is only assumed, because the
+    /// node has not reported it, is also found under any other name of its host.
     ///
     /// @param node full name; `localhost` and 127.x mean this host
-    /// @return the winner
     public Optional<NodeEntry> lookup(FullName node) {
         List<RankedEntry> ranked = byName.get(node);
         if (ranked != null) {
@@ -212,8 +212,8 @@ public final class NameTable {
                 .map(RankedEntry::entry);
     }
 
-    /// The registration of a short name at a living peer, if that peer may still learn its host
-    /// part.
+    /// Finds a registration at a live peer whose host part is still assumed, provided that the peer
+    /// can still probe the node for its full name.
     public Optional<NodeRegistration> unasked(PeerId peer, String name) {
         Key key = NodeRegistration.key(name);
         return Optional.ofNullable(snapshot().owners().get(peer))
@@ -246,8 +246,9 @@ public final class NameTable {
         return entryAt(Ref.of(peer, NodeRegistration.key(name))).map(RankedEntry::entry);
     }
 
-    /// The entry for a short name on this host: its own node, whatever other peers have, otherwise
-    /// a mapping for one of its names.
+    /// Finds the entry for a short name on this host. A local registration wins, regardless of
+    /// other peers' entries. Otherwise the result is a mapping whose host part is one of this
+    /// host's names.
     public Optional<NodeEntry> lookupHere(String name) {
         return lookupAt(entries.self(), name).or(() -> mappingsHere(name).stream().findFirst());
     }
@@ -264,8 +265,8 @@ public final class NameTable {
         return touched;
     }
 
-    /// {@return the entries with exactly this name, the winner first} Of a mapping and a
-    /// registration that describe the same node, only the one that lookups return is listed.
+    /// {@return the entries with exactly this name, the winner first} If a mapping and a
+    /// registration describe the same node, only the one that lookups return is listed.
     public List<NodeEntry> entries(FullName name) {
         return listed(name).map(RankedEntry::entry).toList();
     }
@@ -274,7 +275,7 @@ public final class NameTable {
         return byName.getOrDefault(name, List.of()).stream().filter(one -> !one.shadowed());
     }
 
-    /// {@return the registrations with exactly this name, also one that [#entries] leaves out}
+    /// {@return all registrations with exactly this name, including any that [#entries] omits}
     List<NodeEntry> registrations(FullName name) {
         return byName.getOrDefault(name, List.of()).stream()
                 .map(RankedEntry::entry)
@@ -282,13 +283,13 @@ public final class NameTable {
                 .toList();
     }
 
-    /// {@return the ports that other hosts get for this host's nodes, where a mapping overrides}
+    /// {@return for each local node that a mapping overrides, the port that other hosts are given}
     public Map<FullName, Integer> overriddenHere() {
         return here.overridden();
     }
 
-    /// {@return names whose [#winner] differs from the previous table} A mapping that was only
-    /// written again does not.
+    /// {@return names whose [#winner] differs from the previous table} Rewriting an identical
+    /// mapping does not count as a change.
     public List<FullName> changed() {
         return changed;
     }
@@ -313,7 +314,7 @@ public final class NameTable {
                 .takeWhile(entry -> entry.node().host().equals(host));
     }
 
-    /// {@return the mappings of a host's nodes in the order of their names, also those that lose}
+    /// {@return all mappings with this host part, sorted by name, whether or not they win}
     public Stream<NodeEntry> mappingsOn(String host) {
         return mappings().tailSet(new FullName("!", host), true).stream()
                 .takeWhile(name -> name.host().equals(host))
@@ -330,8 +331,8 @@ public final class NameTable {
         return here.names();
     }
 
-    /// {@return this host's entries with exactly this name: its own registration, and a mapping for
-    /// one of its names}
+    /// Lists the local entries with exactly this name: this peer's registration, and a mapping if
+    /// the host part is one of this host's names.
     public List<NodeEntry> entriesHere(FullName name) {
         return listed(name).filter(one -> isHere(one, entries)).map(RankedEntry::entry).toList();
     }
@@ -346,7 +347,8 @@ public final class NameTable {
         return listings.mappings();
     }
 
-    /// {@return the mapping of a name by its key; for `localhost`, those of all hosts}
+    /// Returns the mappings for a name, indexed by key. There is at most one, except that a
+    /// `localhost` name may have one for each host.
     public Map<Key, MappingEntry> mappingsOf(FullName name) {
         Map<Key, MappingEntry> found = new TreeMap<>();
         for (Key key : listings.keys(name)) {
@@ -362,7 +364,7 @@ public final class NameTable {
         return listings.peers();
     }
 
-    /// {@return a peer's host names; of one that left, its last ones}
+    /// {@return a peer's host names, or its last known names if it has left}
     public List<String> hostsOf(PeerId peer) {
         return Optional.ofNullable(snapshot().owners().get(peer))
                 .flatMap(it -> description(peer).or(() -> PeerDescription.decode(it.description())))
@@ -403,8 +405,8 @@ public final class NameTable {
                 .map(Map.Entry::getValue);
     }
 
-    /// {@return all names and addresses of the host where a node runs; none if it has no peer} An
-    /// orphaned peer counts too, because the connections of its nodes outlive it.
+    /// Lists all names and addresses of the host where a node runs; empty if the host has no peer.
+    /// A dead peer counts too, because its nodes' connections can outlive it.
     public List<String> hostNamesOf(FullName node) {
         return registrations(node).stream()
                 .findFirst()

@@ -6,10 +6,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 
-/// Remembers the run in which each other peer was last seen alive. Owned by the gossip thread.
+/// Remembers the incarnation in which each other peer was last seen alive. Confined to the gossip
+/// thread.
 ///
-/// Two successive tables cannot tell a restart from the end of a partition: a restarted peer
-/// already has its new incarnation while it is still orphaned, until its entries have arrived.
+/// Comparing two successive name tables cannot distinguish a restart from a healed partition. A
+/// restarted peer shows its new incarnation while it is still marked dead, and is marked alive only
+/// later, when its entries have arrived.
 public final class PeerRuns {
     private final Map<PeerId, Long> incarnations = new HashMap<>();
 

@@ -10,20 +10,24 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// One entry of the table, and where it comes from.
+/// One entry of the name table, with a reference to the replicated value that it came from.
 ///
-/// @param override whether it is a mapping that other hosts prefer to a registration
-/// @param shadowed whether it describes the same node as the winner, and so is no conflict
+/// @param override whether the entry is a mapping that other hosts prefer to a registration
+/// @param shadowed whether the entry describes the same node as the winning entry, and so does not
+///   count as a conflict
 record RankedEntry(Ref ref, NodeEntry entry, boolean override, boolean shadowed) {
-    /// All peers that know the same entries of a name rank them alike: living before orphaned, live
-    /// before adopted before mapped, older before newer, then by id.
+    /// The precedence of entries with the same name, which is the same on all peers. Entries of
+    /// dead peers come last. Next, connected nodes precede nodes adopted after a peer's restart,
+    /// and those precede mappings. Remaining ties go to the older entry, then to the lower peer id
+    /// and key.
     static final Comparator<RankedEntry> WINNER_FIRST =
             Comparator.comparing((RankedEntry held) -> held.entry().state())
                     .thenComparing(held -> held.entry().source())
                     .thenComparing(held -> held.entry().since())
                     .thenComparing(RankedEntry::ref);
 
-    /// An owner's key, or a mapping's.
+    /// Locates a replicated value: a registration by its peer and key, or a mapping by its key
+    /// alone.
     record Ref(Optional<PeerId> owner, Key key) implements Comparable<Ref> {
         private static final PeerId NOBODY = new PeerId(0, 0);
 
@@ -40,7 +44,7 @@ record RankedEntry(Ref ref, NodeEntry entry, boolean override, boolean shadowed)
             return other instanceof Ref ref && owner.equals(ref.owner) && key.equals(ref.key);
         }
 
-        /// Explicit for the same reason as in [PeerId].
+        /// Written by hand, as in [PeerId], because a record's generated method is slower.
         @Override
         public int hashCode() {
             return 31 * owner.hashCode() + key.hashCode();
@@ -53,7 +57,7 @@ record RankedEntry(Ref ref, NodeEntry entry, boolean override, boolean shadowed)
         }
     }
 
-    /// The entries of one full name, the winner first, each with its standing.
+    /// Sorts the entries of one full name, winner first, and sets the rank of each.
     static List<RankedEntry> ranked(List<RankedEntry> held, EntryDecoder view) {
         List<RankedEntry> order = new ArrayList<>(held);
         order.sort(WINNER_FIRST);
@@ -87,15 +91,16 @@ record RankedEntry(Ref ref, NodeEntry entry, boolean override, boolean shadowed)
         return new RankedEntry(ref, entry.as(standing), override, false);
     }
 
-    /// A mapping does not say what kind of node it leads to. If a registration of its name must be
-    /// left alone, so must the mapping, for as long as that registration exists.
+    /// Sets a mapping's node type and whether its node may be probed, neither of which a mapping
+    /// stores. While a registration with the same name forbids probing, the mapping takes that
+    /// registration's type and forbids probing too.
     private RankedEntry withKindOf(Optional<NodeEntry> leftAlone) {
         NodeEntry.Type type = leftAlone.map(NodeEntry::type).orElse(NodeEntry.Type.NORMAL);
         return new RankedEntry(ref, entry.withKind(type, leftAlone.isEmpty()), override, shadowed);
     }
 
-    /// Whether this is a mapping of the node that has a registration: it overrides the
-    /// registration, or leads to the same port of the same host.
+    /// Whether this entry is a mapping for the same node as `registration`: it either overrides the
+    /// registration, or points to the same host and port.
     private boolean isMappingOf(RankedEntry registration, EntryDecoder view) {
         Optional<PeerId> owner = registration.ref().owner();
         if (ref.owner().isPresent() || owner.isEmpty()) {

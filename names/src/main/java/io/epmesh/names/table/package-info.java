@@ -1,4 +1,5 @@
-/// The index by name that is derived from the gossiped data, and the events between two of them.
+/// The name table, an index of the gossiped data by node name, and the events derived from its
+/// changes.
 @NullMarked
 package io.epmesh.names.table;
 

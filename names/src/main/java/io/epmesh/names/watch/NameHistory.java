@@ -10,14 +10,14 @@ import java.util.Optional;
 import java.util.Set;
 import org.pcollections.TreePMap;
 
-/// The newest name table, and the names that earlier versions changed. Immutable; any thread.
+/// The latest name table, with a log of the names that each recent version changed. Immutable.
 ///
-/// It keeps changed names, not their old entries. A client with an old version gets the current
-/// entries of all names that changed since. So a watcher costs nothing, and a slow one gets several
-/// changes of a name as one.
+/// The log holds only names, not their old entries. A client with an old version gets the current
+/// entries of all names that have changed since. Watchers therefore need no queues, and a slow
+/// watcher sees several changes to a name coalesced into one.
 public final class NameHistory {
-    /// Number of changed names kept. An owner may have 65,536; a client that missed more than this
-    /// needs everything anyway.
+    /// The maximum number of names in the change log. A single peer may register 65,536 names, but
+    /// a client that has missed more than this limit is better served by a full snapshot.
     static final int MAX_CHANGED_NAMES = 20_000;
 
     private final NameTable table;
@@ -42,7 +42,7 @@ public final class NameHistory {
 
     /// {@return a new history}
     ///
-    /// @param run distinguishes this history from those of other starts
+    /// @param run a random id that distinguishes this start of the peer from other starts
     public static NameHistory begin(long run, NameTable table) {
         return new NameHistory(table, new NameVersion(run, 0), TreePMap.empty(), 0);
     }
@@ -84,15 +84,15 @@ public final class NameHistory {
                 && older.number() <= version.number();
     }
 
-    /// {@return the names whose answers a version changed}
+    /// {@return the names whose lookup result changed in a version}
     ///
-    /// @param number of a version that is remembered
+    /// @param number the number of a version that is still in the log
     List<FullName> changedBy(long number) {
         return changes.getOrDefault(number, List.of());
     }
 
-    /// {@return the names whose winners may have changed after a version; empty if that is too long
-    /// ago}
+    /// Returns the names whose winning entry may have changed since `older`; empty if the log does
+    /// not cover that version.
     public Optional<Set<FullName>> changedSince(NameVersion older) {
         if (!remembers(older)) {
             return Optional.empty();

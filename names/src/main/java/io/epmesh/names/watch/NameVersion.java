@@ -1,7 +1,8 @@
 package io.epmesh.names.watch;
 
-/// A version of the names that one peer knows. Versions of different runs cannot be compared.
+/// A version of one peer's name table. Versions from different incarnations of the peer cannot be
+/// compared.
 ///
-/// @param run random, new at each start of the peer
-/// @param number rises with each change, from 0
+/// @param run a random id, chosen each time the peer starts
+/// @param number increases with each change, from 0
 public record NameVersion(long run, long number) {}

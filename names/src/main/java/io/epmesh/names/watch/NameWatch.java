@@ -13,9 +13,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// The updates for a client that watches names: first all that match, then the changes. It stores
-/// what the client knows. Each part is made from the newest history when the client takes it, so
-/// nothing is queued, and a slow client gets several changes of a name as one. One thread.
+/// Produces the updates for a client that watches names: first a snapshot of all matching names,
+/// then the changes. The watch tracks the client's version, and builds each part of a batch on
+/// demand from the latest history. Nothing is queued, and a slow client sees several changes to a
+/// name coalesced into one. Not thread-safe.
 public final class NameWatch {
     /// Maximum names per part, so that a part easily fits into a frame.
     private static final int MAX_NAMES = 100;
@@ -26,7 +27,7 @@ public final class NameWatch {
     private final Supplier<NameHistory> newest;
     private final Optional<Glob> glob;
 
-    /// What the client knows after the last complete batch.
+    /// The version that the client has after the last complete batch.
     private Optional<NameVersion> known;
 
     /// Whether the first part, which is always sent, is still to come.
@@ -35,15 +36,17 @@ public final class NameWatch {
     /// The batch in progress.
     private Optional<Batch> inProgress = Optional.empty();
 
-    /// @param version what the client knows afterwards
-    /// @param names still to be sent, with their current entries
+    /// A snapshot or a set of changes, which is sent in one or more parts.
+    ///
+    /// @param version the version that the client has once the batch is complete
+    /// @param names the names still to be sent
     private record Batch(Kind kind, NameVersion version, Iterator<FullName> names) {}
 
     /// Creates a watch.
     ///
     /// @param newest supplies the current history
-    /// @param glob which names; empty: all
-    /// @param since what an earlier watch of the same names has sent
+    /// @param glob selects the names to watch; empty for all names
+    /// @param since the version to resume from, as sent by an earlier watch of the same names
     public NameWatch(
             Supplier<NameHistory> newest, Optional<Glob> glob, Optional<NameVersion> since) {
         this.newest = newest;
@@ -87,7 +90,9 @@ public final class NameWatch {
                                 new LiveIterator<>(() -> newest.get().names(), List::of)));
     }
 
-    /// Takes one version with many names or several with few, each name once.
+    /// Builds the next batch of changes. It merges as many consecutive versions as fit into one
+    /// part, listing each name once. A version that is too large for one part forms a batch by
+    /// itself.
     private Batch changes(NameVersion from, NameHistory now) {
         Set<FullName> names = new LinkedHashSet<>();
         long number = from.number();

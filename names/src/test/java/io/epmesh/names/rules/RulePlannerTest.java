@@ -82,7 +82,8 @@ class RulePlannerTest {
         assertThat(store.effect("b@h2", "c@h3")).isEqualTo(Effect.open());
     }
 
-    /// A cut as the releases stored it: without an origin, and with one that has no form.
+    /// Uses the two formats in which earlier releases stored a cut: without an origin, and with an
+    /// origin that lacks the `form` field.
     @ParameterizedTest
     @ValueSource(strings = {"", "01" + "00000000000000ff" + "00"})
     void end_ruleOfAnEarlierRelease_endsAllItsPairs(String origin) {

@@ -91,7 +91,8 @@ class NameLookupTest {
         assertThat(lookup().assumed("d")).as("it has ended").isEmpty();
     }
 
-    /// Otherwise the dashboard would show a change where there is none.
+    /// A node's entry must not change when it reaches the table, or the dashboard would show a
+    /// spurious change.
     @Test
     void entryOfANodeHere_isTheOneThatTheTableShows() {
         here.put("a", verified("a@h1", 9001));

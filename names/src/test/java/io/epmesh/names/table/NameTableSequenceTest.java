@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests random changes. A table that has followed each must equal one built from the last state
-/// alone, and all peers must give the same answers for full names.
+/// Applies random changes. An incrementally updated table must equal a table built from scratch,
+/// and all peers must give the same answers for full names.
 class NameTableSequenceTest {
     private static final int PEERS = 4;
     private static final int STEPS = 300;
@@ -94,7 +94,7 @@ class NameTableSequenceTest {
         return new String[] {"h" + peer, other};
     }
 
-    /// This peer itself is always living.
+    /// Picks a random phase. Peer 1 reads the table, so it is always alive.
     private static Phase phase(int peer, Random random) {
         List<Phase> phases = List.of(Phase.values());
         return peer == 1 ? Phase.LIVING : phases.get(random.nextInt(phases.size()));

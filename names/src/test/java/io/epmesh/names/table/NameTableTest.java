@@ -316,8 +316,8 @@ class NameTableTest {
         assertThat(mesh.table(1).mappingsHere("a@b")).isEmpty();
     }
 
-    /// A mapping to an empty address once stopped every peer of the mesh for good, because their
-    /// journals had it too.
+    /// A mapping with an empty address must be ignored. An exception would stop every peer, and
+    /// again at each restart, because the mapping is in all journals.
     @Test
     void mappingWithoutAddress_isNoMapping() {
         Bytes value = new FieldWriter().u16(8001).string("").string("").string("h1").toBytes();

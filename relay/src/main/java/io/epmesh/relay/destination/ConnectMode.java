@@ -1,12 +1,14 @@
 package io.epmesh.relay.destination;
 
-/// What the source wants a cable for. A *stream* is a connection that the Erlang clients of both
-/// nodes can continue over another cable. The relay neither reads nor remembers it.
+/// The kind of connection that a node requests from the relay. A *stream* is a resumable
+/// connection: if its cable (the relayed TCP connection) breaks, the epmesh clients of both nodes
+/// continue it on a new cable. The relay neither parses a stream's data nor keeps any state for
+/// resuming it.
 public enum ConnectMode {
     /// A connection to the target's distribution port.
     PLAIN,
-    /// A new stream if the target and all relays can have one, otherwise as [#PLAIN].
+    /// Opens a new stream if the target and all relays support streams, and falls back to [#PLAIN].
     OPEN_STREAM,
-    /// A stream that has lost its cable.
+    /// Resumes a stream whose cable has broken.
     RESUME_STREAM
 }

@@ -4,12 +4,13 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 
-/// Where a node's Erlang client accepts [streams][ConnectMode]. Immutable.
+/// The address at which a node's epmesh client accepts resumable connections
+/// ([streams][ConnectMode]). Immutable.
 ///
-/// @param ticket the secret by which the client knows its own peer: 32 hexadecimal digits
+/// @param ticket the secret with which the peer authenticates to the client: 32 hexadecimal digits
 public record StreamPort(InetSocketAddress address, String ticket) {
-    /// The ticket reaches a port before anything shows that a client listens there, so it must not
-    /// be a request of another protocol.
+    /// Validates the ticket strictly. The relay sends the ticket before it knows what listens on
+    /// the port, so arbitrary text could be used to inject a command into another service.
     public StreamPort {
         if (!ticket.matches("[0-9a-f]{32}")) {
             throw new IllegalArgumentException(
@@ -20,7 +21,7 @@ public record StreamPort(InetSocketAddress address, String ticket) {
         }
     }
 
-    /// {@return whether this is its ticket} The time taken tells nothing about the ticket.
+    /// {@return whether `shown` equals the ticket} The comparison takes constant time.
     public boolean hasTicket(String shown) {
         return MessageDigest.isEqual(
                 shown.getBytes(StandardCharsets.UTF_8), ticket.getBytes(StandardCharsets.UTF_8));

@@ -5,26 +5,26 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Where the target of a route is. Immutable.
+/// How a relay reaches the target node of a connection. Immutable.
 public sealed interface Target {
-    /// This relay dials the target.
+    /// This relay connects to the target node itself.
     ///
-    /// @param addresses resolved, at least one; where the node's distribution port may be, tried in
-    ///   this order
-    /// @param streams empty if the node accepts none
-    /// @param later finds the place again; present while the node is expected to register, which
-    ///   may give it a stream port. It must return at once
+    /// @param addresses resolved candidates for the node's distribution port, tried in order; at
+    ///   least one
+    /// @param streams the node's port for resumable connections; empty if it accepts none
+    /// @param later repeats the lookup, and must not block. Present while the node is expected to
+    ///   register soon, which may provide a port for `streams`
     record Direct(
             List<InetSocketAddress> addresses,
             Optional<StreamPort> streams,
             Optional<Supplier<Direct>> later)
             implements Target {
-        /// The place of a node that has registered, or will not.
+        /// Creates a target for a node that has no pending registration to wait for.
         public Direct(List<InetSocketAddress> addresses, Optional<StreamPort> streams) {
             this(addresses, streams, Optional.empty());
         }
 
-        /// The place of a node that accepts no streams.
+        /// Creates a target for a node that accepts no resumable connections.
         public Direct(List<InetSocketAddress> addresses) {
             this(addresses, Optional.empty());
         }

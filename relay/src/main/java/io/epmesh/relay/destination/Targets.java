@@ -2,10 +2,10 @@ package io.epmesh.relay.destination;
 
 import java.util.Optional;
 
-/// Finds this host's nodes for cables that come through the tunnel. Called on the relay's thread,
-/// so it must return at once.
+/// Finds this host's nodes for connections that arrive from other relays. Called on the relay's
+/// event loop, so it must not block.
 @FunctionalInterface
 public interface Targets {
-    /// Looks up a node by its name in the other relay's route. Empty if this host has no such node.
+    /// Looks up the node that the remote relay asked for. Empty if this host has no such node.
     Optional<Target.Direct> find(String target);
 }

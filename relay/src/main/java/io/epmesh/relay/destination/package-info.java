@@ -1,4 +1,4 @@
-/// Where a cable leads, and in which way it connects there.
+/// The destination of a relayed connection, and whether the connection is plain or resumable.
 @NullMarked
 package io.epmesh.relay.destination;
 

@@ -3,16 +3,16 @@ package io.epmesh.relay.listing;
 import io.epmesh.relay.policy.Treatment;
 import java.time.Duration;
 
-/// One cable at one moment. Immutable.
+/// A snapshot of one cable, which is a relayed connection between two nodes. Immutable.
 ///
-/// @param source name of the node that opened it; `?@host` if the node has no name, `unknown@host`
-///   if it could not be identified
+/// @param source name of the node that opened the connection; `?@host` if the node has no name,
+///   `unknown@host` if it could not be identified
 /// @param target name of the node at the other end
-/// @param age since its connection was accepted
-/// @param bytesToTarget forwarded so far
-/// @param bytesToSource forwarded so far
-/// @param resumable whether it carries a stream, which outlives a restart of the peers
-/// @param obstacle why it is not resumable
+/// @param age the time since the connection was accepted
+/// @param bytesToTarget bytes forwarded to the target so far
+/// @param bytesToSource bytes forwarded to the source so far
+/// @param resumable whether the nodes can resume the connection after a restart of the peers
+/// @param obstacle why the connection is not resumable
 public record CableView(
         String source,
         String target,
@@ -23,7 +23,7 @@ public record CableView(
         long bytesToSource,
         boolean resumable,
         NotResumableReason obstacle) {
-    /// A cable without a known obstacle.
+    /// Creates a view whose reason for not being resumable is `UNKNOWN`.
     public CableView(
             String source,
             String target,

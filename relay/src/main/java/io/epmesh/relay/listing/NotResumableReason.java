@@ -2,13 +2,16 @@ package io.epmesh.relay.listing;
 
 import java.util.List;
 
-/// Why a cable carries no stream. The order is that of the codes on the wire.
+/// Why a relayed connection is not a stream, the resumable kind of connection that two nodes with
+/// the epmesh Erlang client can have. The source is the connecting node. A constant's position is
+/// its code on the wire, so the order must not change.
 public enum NotResumableReason {
-    /// This relay knows none. The one at the other end of the tunnel may.
+    /// This relay knows no reason. The relay on the other node's host may know one.
     UNKNOWN,
-    /// The source has found the target by an EPMD lookup.
+    /// The source found the target with a standard EPMD lookup, instead of connecting through the
+    /// epmesh client.
     SOURCE_WITHOUT_CLIENT,
-    /// The source's client could have had a stream, and has not asked for one.
+    /// A stream was possible, but the source's client did not request one.
     SOURCE_DECLINED,
     /// The target has registered no stream port.
     TARGET_WITHOUT_PORT,
@@ -18,20 +21,21 @@ public enum NotResumableReason {
     TARGET_PEER_AWAY,
     /// The target's peer has no relay.
     TARGET_WITHOUT_RELAY,
-    /// The target is named by an address at which its relay does not listen.
+    /// The target's node name contains an IP address on which its relay does not listen.
     TARGET_IN_OTHER_NETWORK,
-    /// The target's distribution must see the relay's address, or cannot be reached by its client.
+    /// The target's client refused the stream. Either the node's distribution listener must see
+    /// connections come from the relay's address, or the client cannot connect to that listener.
     TARGET_DECLINED,
-    /// The target has as many streams as it takes.
+    /// The target has reached its limit of streams.
     TARGET_FULL,
     /// The target's stream port was closed or silent.
     PORT_NOT_REACHED,
-    /// The target's relay knows no streams.
+    /// The target's relay is too old to support streams.
     OLD_RELAY;
 
     private static final List<NotResumableReason> BY_CODE = List.of(values());
 
-    /// {@return the obstacle with a code of 0..255} Those of later versions are [#UNKNOWN].
+    /// {@return the reason for a code of 0..255} Codes from later releases map to [#UNKNOWN].
     public static NotResumableReason of(int code) {
         return code < BY_CODE.size() ? BY_CODE.get(code) : UNKNOWN;
     }

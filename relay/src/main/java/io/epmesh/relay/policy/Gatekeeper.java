@@ -4,8 +4,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletionStage;
 
-/// Decides what the relay cannot see in a stream, and hears of the cables that it refuses. Called
-/// on the relay's thread, so it must return at once.
+/// Makes the access decisions that the relay cannot make from a connection's bytes alone, and is
+/// notified when the relay rejects a cable (a relayed connection). Called on the relay's event
+/// loop, so no method may block.
 public interface Gatekeeper {
     /// Why a cable was reset.
     enum Refusal {
@@ -23,13 +24,15 @@ public interface Gatekeeper {
         MEMORY
     }
 
-    /// Whether a client may connect to the listener of a `Route`. If not, it is reset unread.
+    /// Whether a client may connect to the listener of a `Route`. If not, the connection is reset
+    /// before anything is read.
     boolean admits(InetAddress client);
 
-    /// Whether TLS may pass to a port, where it hides whether a node listens.
+    /// Whether a TLS connection may be forwarded to a port. With TLS, the relay cannot verify from
+    /// the handshake that an Erlang node listens there.
     ///
-    /// @param address to which this relay has connected for `target`
-    /// @return may complete on any thread
+    /// @param address the address to which this relay has connected for `target`
+    /// @return the decision, which may complete on any thread
     CompletionStage<Boolean> allowsTls(String target, InetSocketAddress address);
 
     /// A cable was reset because it may carry something other than Erlang's distribution.

@@ -3,7 +3,8 @@ package io.epmesh.relay.policy;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/// Decides how cables are treated. Called on the relay's thread, so it must return at once.
+/// Decides whether each cable (a relayed connection) is open, delayed, stalled or reset. Called on
+/// the relay's event loop, so it must not block.
 @FunctionalInterface
 public interface Policy {
     /// The treatment of all cables from one node to another. It must be a pure function of its
@@ -13,7 +14,8 @@ public interface Policy {
     /// @param target name of the node at the other end
     Treatment between(String source, String target, Span span);
 
-    /// {@return completes when the relay follows all changes of policy that are on their way now}
+    /// {@return a stage that completes when the relay has applied all currently pending policy
+    /// changes}
     default CompletionStage<Void> changesApplied() {
         return CompletableFuture.completedFuture(null);
     }
@@ -22,7 +24,8 @@ public interface Policy {
     enum Span {
         /// Both nodes are connected to this relay.
         WHOLE,
-        /// A tunnel leads on. The other relay has a cable with the same two names.
+        /// One node is connected to this relay, and the other to a remote relay. Each relay has a
+        /// cable with the same source and target names.
         HALF
     }
 }

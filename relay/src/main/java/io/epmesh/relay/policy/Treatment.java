@@ -2,10 +2,11 @@ package io.epmesh.relay.policy;
 
 import io.epmesh.base.network.Effect;
 
-/// How a relay treats a cable. Immutable.
+/// The effects that a relay applies to the two directions of a cable (a relayed connection).
+/// Immutable.
 ///
-/// @param toTarget for data from the source
-/// @param toSource for data from the target
+/// @param toTarget the effect on data from the node that opened the connection
+/// @param toSource the effect on data from the other node
 public record Treatment(Effect toTarget, Effect toSource) {
     /// Data passes both ways without delay.
     public static final Treatment OPEN = new Treatment(Effect.open(), Effect.open());

@@ -1,4 +1,5 @@
-/// What a relay asks its peer about a cable: who has opened it, and how to treat it.
+/// The callbacks through which a relay learns who opened a connection, whether to allow it, and
+/// which faults to apply.
 @NullMarked
 package io.epmesh.relay.policy;
 
