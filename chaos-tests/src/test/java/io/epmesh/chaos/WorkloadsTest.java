@@ -16,13 +16,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class WorkloadsTest {
     @Test
-    void workload_thatIsNone_isRefusedWithThoseThereAre() {
+    void workload_unknownName_isRejectedWithTheValidNames() {
         assertThatThrownBy(() -> Workloads.named("gold"))
                 .hasMessage("--workload: gold (expected: one of %s)".formatted(Workloads.names()));
     }
 
     @Test
-    void workloads_areThoseThatTheCommandKnows() throws Exception {
+    void workloadNames_matchTheListInTheShellScript() throws Exception {
         String words = "chaos_workloads=\"" + String.join(" ", Workloads.names()) + "\"";
         assertThat(Files.readString(Peer.ROOT.resolve("bin/lib/chaos.sh"))).contains(words);
     }
@@ -40,13 +40,13 @@ class WorkloadsTest {
                 "--limit report",
                 "--check /nowhere"
             })
-    void flag_thatIsWrong_isNamed(String line) {
+    void flag_invalid_isNamedInTheError(String line) {
         String[] words = line.split(" ", -1);
         assertThatThrownBy(() -> new ChaosFlags(words)).hasMessageContaining(words[0]);
     }
 
     @Test
-    void emptyHistory_isValidForNone() {
+    void emptyHistory_everyChecker_isInconclusive() {
         for (String name : Workloads.names()) {
             List<Checker> checkers = Workloads.named(name).checkers();
             assertThat(checkers)

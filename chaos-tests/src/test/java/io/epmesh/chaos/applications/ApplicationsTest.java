@@ -116,7 +116,7 @@ final class ApplicationsTest {
     }
 
     @Test
-    void page_showsTheseCells_andNoOthers() throws IOException {
+    void manualTable_listsExactlyTheTestedCombinations() throws IOException {
         List<String> expected = new ArrayList<>();
         expected.add(line("application", Stream.of(Way.values()).map(way -> way.heading)));
         for (Row row : ROWS) {

@@ -143,7 +143,7 @@ final class UnmodifiedImagesTest {
     }
 
     @Test
-    void epmdOfANode_isClosedToOthers_andPassesToTheNextNode() throws Exception {
+    void embeddedEpmd_rejectsOtherContainers_andFailsOverToTheNextNode() throws Exception {
         flags = NO_EPMD;
         ErlangNode first = node(host(1), "first@h1");
         ErlangNode second = node(host(1), "second@h1");
@@ -162,7 +162,7 @@ final class UnmodifiedImagesTest {
 
     @ParameterizedTest
     @CsvSource({"3, another node at the peer", "2, a node on another host"})
-    void namesake_staysAloneUntilTheNameIsFree(int container, String holder) throws Exception {
+    void duplicateName_staysDisconnectedUntilTheNameIsFree(int container, String holder) throws Exception {
         ErlangNode old = node(host(1), "my_app@web");
         ErlangNode other = node(host(5 - container), "my_app@other");
         awaitListed("my_app@web", "my_app@other");
@@ -186,7 +186,7 @@ final class UnmodifiedImagesTest {
     }
 
     @Test
-    void loopbackName_isLeftOut() throws Exception {
+    void autoConnect_nodeWithALoopbackName_isSkipped() throws Exception {
         node(host(2), "my_app@h2");
         awaitListed("my_app@h2");
         ErlangNode local = node(host(1), "my_app@localhost");
@@ -195,7 +195,7 @@ final class UnmodifiedImagesTest {
     }
 
     @Test
-    void boot_beforeThePeer_goesOnOnlyWhenConnected() throws Exception {
+    void boot_peerNotRunningYet_blocksUntilTheNodeIsConnected() throws Exception {
         node(host(2), "my_app@h2");
         peers.getFirst().kill();
         try {

@@ -43,7 +43,7 @@ class AlarmCheckerTest {
     }
 
     @Test
-    void alarm_ofAPeerThatWasKilled_isNone() {
+    void alarm_aboutAKilledPeer_isJustified() {
         Result result = alarmAt20(hosts().saw("nemesis", "down", 19_600, 30_000, "host", "h3"));
 
         assertThat(result.verdict()).isEqualTo(Verdict.VALID);
@@ -53,7 +53,7 @@ class AlarmCheckerTest {
     }
 
     @Test
-    void alarm_byAPeerThatStoodStill_isNoneForFiveSeconds() {
+    void alarm_byAPeerThatWasPaused_isExcusedForFiveSeconds() {
         assertThat(alarmAt20(hosts().saw("nemesis", "paused", 9_000, 15_500, "host", "h1")))
                 .extracting(Result::verdict)
                 .isEqualTo(Verdict.VALID);
@@ -63,7 +63,7 @@ class AlarmCheckerTest {
     }
 
     @Test
-    void alarm_behindACut_isFalseWhileAThirdPeerReachesBoth() {
+    void alarm_duringAPartition_isFalseWhileAThirdPeerReachesBoth() {
         String apart = "h1>h3 h3>h1";
         assertThat(alarmAt20(hosts().saw("nemesis", "cut", 10_000, 30_000, "links", apart)))
                 .as("a bridge")
@@ -91,7 +91,7 @@ class AlarmCheckerTest {
     }
 
     @Test
-    void detection_isTimedWhereItsPeerRan() {
+    void detectionTime_observerWasPaused_isNotMeasured() {
         Script killed = hosts().saw("nemesis", "down", 18_000, 30_000, "host", "h3");
         assertThat(alarmAt20(killed).figures()).containsKey("crash detected after");
         Script frozen = hosts().saw("nemesis", "down", 10_000, 30_000, "host", "h3");
@@ -100,7 +100,7 @@ class AlarmCheckerTest {
     }
 
     @Test
-    void noFault_tellsNothing() {
+    void check_noFault_isInconclusive() {
         assertThat(hosts().judgedBy(CHECKER).verdict()).isEqualTo(Verdict.UNKNOWN);
     }
 }

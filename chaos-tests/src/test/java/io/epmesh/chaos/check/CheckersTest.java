@@ -25,7 +25,7 @@ class CheckersTest {
     }
 
     @Test
-    void convergence_inTimeOnly() {
+    void convergence_isValidOnlyWithinTheTimeLimit() {
         ConvergenceChecker checker =
                 new ConvergenceChecker(Duration.ofSeconds(15), Duration.ofSeconds(60));
         assertThat(converged(Outcome.OK, 2_000).judgedBy(checker).verdict())
@@ -59,7 +59,7 @@ class CheckersTest {
     }
 
     @Test
-    void names_areTheLivingOnes() {
+    void names_mustMatchTheRunningNodes() {
         NamesChecker checker = new NamesChecker();
         assertThat(named("x@h1 7000 up").judgedBy(checker).verdict()).isEqualTo(Verdict.VALID);
         assertThat(named("").judgedBy(checker).violations())
@@ -88,7 +88,7 @@ class CheckersTest {
     }
 
     @Test
-    void availability_ofTheOwnPeerWhileItRuns() {
+    void availability_runningPeer_mustAnswerLocalLookups() {
         AvailabilityChecker checker =
                 new AvailabilityChecker(Duration.ofSeconds(2), Duration.ofMillis(500));
         assertThat(lookedUp(Outcome.OK, 10, "7000").judgedBy(checker).verdict())
@@ -132,7 +132,7 @@ class CheckersTest {
     }
 
     @Test
-    void creation_rises() {
+    void creation_ofTheSameName_mustIncrease() {
         CreationChecker checker = new CreationChecker();
         assertThat(registered("4", "5").judgedBy(checker).verdict()).isEqualTo(Verdict.VALID);
         assertThat(registered("4", "4").judgedBy(checker).violations())
@@ -167,7 +167,7 @@ class CheckersTest {
     }
 
     @Test
-    void log_withoutRoom_isNoneWhereTheDiskIsFull() {
+    void log_noSpaceError_isExcusedOnlyWhileThatDiskIsFull() {
         assertThat(noRoom("h1", 5, "No space left on device").violations()).isEmpty();
         assertThat(noRoom("h2", 5, "No space left on device").violations())
                 .as("another's is")
@@ -188,7 +188,7 @@ class CheckersTest {
     }
 
     @Test
-    void log_ofADamagedJournal_isNoneWhereItWasCutOff() {
+    void log_damagedJournalError_isExcusedOnlyByItsTruncation() {
         assertThat(damaged("TRUNCATE [h1] 100%", 5).violations()).isEmpty();
         assertThat(damaged("TRUNCATE [h1] 100%", 9).violations()).as("not then").hasSize(1);
         assertThat(damaged("TRUNCATE [h2] 100%", 5).violations()).as("another's").hasSize(1);
@@ -204,7 +204,7 @@ class CheckersTest {
     }
 
     @Test
-    void versions_thatNeverSpokeWithEachOther_areNotTried() {
+    void upgrade_noMessageFromTheNewerVersion_isInconclusive() {
         VersionChecker checker = new VersionChecker();
         assertThat(Script.hosts(2).judgedBy(checker).verdict()).isEqualTo(Verdict.VALID);
         Script upgraded = Script.hosts(2).saw("nemesis", "fault", 2, 8, "kind", "rolling_upgrade");

@@ -73,7 +73,7 @@ class CutCheckerTest {
     }
 
     @Test
-    void cut_atRest_isNotReached() {
+    void cut_onAHealthyMesh_mustBlockConnections() {
         for (String how : new String[] {"stall", "reset", "one-way"}) {
             Result reached = atRest(order(hosts(), how, "h1", 1_000), Outcome.OK, 10_000);
             assertThat(reached.violations())
@@ -88,7 +88,7 @@ class CutCheckerTest {
     }
 
     @Test
-    void cut_isOverAfterItsTime() {
+    void cut_expired_mustAllowConnections() {
         Script script = order(hosts(), "stall", "h1", 1_000);
         assertThat(atRest(script, Outcome.FAIL, 25_000).violations())
                 .singleElement()
@@ -105,7 +105,7 @@ class CutCheckerTest {
     }
 
     @Test
-    void fix_opens() {
+    void fix_afterACut_mustAllowConnections() {
         Script script = order(order(hosts(), "stall", "h1", 1_000), "fix", "h3", 9_000);
         assertThat(atRest(script, Outcome.FAIL, 14_000).violations()).hasSize(1);
         script = order(order(hosts(), "stall", "h1", 1_000), "fix", "h3", 9_000);
@@ -113,7 +113,7 @@ class CutCheckerTest {
     }
 
     @Test
-    void fix_besideACutThatItsPeerDidNotKnow_opens() {
+    void fix_concurrentWithACut_wins() {
         Script script = order(hosts(), "stall", "h1", 1_000);
         script.saw("nemesis", "cut", 500, 9_500, "links", "h1>h3 h3>h1 h2>h3 h3>h2");
         order(script, "fix", "h3", 2_000);
@@ -122,7 +122,7 @@ class CutCheckerTest {
     }
 
     @Test
-    void cut_besideAnOrderThatItsPeerDidNotKnow_mayBeEither() {
+    void cut_concurrentWithAnEarlierFix_allowsAnyOutcome() {
         for (Outcome outcome : Outcome.values()) {
             Script script = order(hosts(), "fix", "h1", 1_000);
             script.saw("nemesis", "cut", 500, 9_500, "links", "h1>h3 h3>h1 h2>h3 h3>h2");
@@ -135,7 +135,7 @@ class CutCheckerTest {
     }
 
     @Test
-    void cut_afterAHealThatShowedTheFix_cuts() {
+    void cut_afterAFixHasPropagated_mustBlockConnections() {
         Script script = order(hosts(), "fix", "h1", 1_000);
         script.saw("nemesis", "cut", 500, 5_000, "links", "h1>h3 h3>h1 h2>h3 h3>h2");
         heal(script, 5_000, 6_000);
@@ -144,7 +144,7 @@ class CutCheckerTest {
     }
 
     @Test
-    void order_ofUnknownOutcome_mayHoldOrNot() {
+    void ruleChange_unknownOutcome_mayOrMayNotApply() {
         for (Outcome outcome : Outcome.values()) {
             Script script = order(hosts(), "stall", "h1", 1_000, Outcome.INFO);
             assertThat(atRest(script, outcome, 10_000).violations()).isEmpty();
@@ -162,7 +162,7 @@ class CutCheckerTest {
     }
 
     @Test
-    void clock_thatIsWrong_mayEndWhatWasOrderedThereOrIsAskedNow() {
+    void cut_wrongClockAtCreationOrAtTheCall_allowsAnyOutcome() {
         for (Outcome outcome : Outcome.values()) {
             Script given = order(wrongClock("h1", 500, 4_000), "stall", "h1", 1_000);
             assertThat(atRest(given, outcome, 10_000).figures())
@@ -179,7 +179,7 @@ class CutCheckerTest {
     }
 
     @Test
-    void clock_thatIsRightAgain_leavesTheCutItsTime() {
+    void cut_clockCorrectAgain_keepsItsDuration() {
         Script cut = order(wrongClock("h2", 3_000, 6_000), "stall", "h1", 1_000);
         assertThat(atRest(cut, Outcome.OK, 10_000).violations()).hasSize(1);
         Script over = order(wrongClock("h2", 3_000, 6_000), "stall", "h1", 1_000);
@@ -189,7 +189,7 @@ class CutCheckerTest {
     }
 
     @Test
-    void clock_amidFaults_mattersWhereItIsWrong() {
+    void wrongClock_duringFaults_excusesOnlyCallsFromThatHost() {
         Script other = order(wrongClock("h3", 3_000, 15_000), "stall", "h1", 1_000);
         assertThat(reach(other, Outcome.OK, 10_000, "").judgedBy(CHECKER).violations()).hasSize(1);
         Script asked = order(wrongClock("h2", 3_000, 15_000), "stall", "h1", 1_000);
@@ -197,7 +197,7 @@ class CutCheckerTest {
     }
 
     @Test
-    void slow_isReachedLate() {
+    void slowRule_mustDelayButNotBlockConnections() {
         Script script = order(hosts(), "slow", "h1", 1_000);
         assertThat(atRest(script, Outcome.OK, 10_000).violations())
                 .singleElement()
@@ -210,7 +210,7 @@ class CutCheckerTest {
     }
 
     @Test
-    void cut_amidFaults_holdsWhereItIsKnown() {
+    void cut_duringFaults_mustHoldAtPeersThatKnowIt() {
         Script known = order(hosts(), "stall", "h1", 1_000);
         known.saw("nemesis", "cut", 6_000, 15_000, "links", "h1>h3 h3>h1");
         assertThat(reach(known, Outcome.OK, 10_000, "").judgedBy(CHECKER).violations())
@@ -247,7 +247,7 @@ class CutCheckerTest {
     }
 
     @Test
-    void onlyOpenOnes_tellNothingOfCuts() {
+    void check_noCallAcrossACut_isInconclusive() {
         assertThat(atRest(hosts(), Outcome.OK, 10_000).verdict()).isEqualTo(Verdict.UNKNOWN);
         Script script = order(hosts(), "stall", "h1", 1_000);
         reach(script, Outcome.FAIL, 10_000, "1");
@@ -265,7 +265,7 @@ class CutCheckerTest {
     }
 
     @Test
-    void peers_holdTheSame() {
+    void agreement_peersListDifferentCuts_isAViolation() {
         assertThat(held("a b stall stall 9000", "a b stall stall 8900").verdict())
                 .isEqualTo(Verdict.VALID);
         assertThat(held("a b stall stall 9000", "").violations())
@@ -277,7 +277,7 @@ class CutCheckerTest {
     }
 
     @Test
-    void peers_thatMayNotKnowAnOrderYet_mayHoldOther() {
+    void agreement_recentRuleChange_excusesDifferences() {
         String cut = "a@mesh b@mesh stall stall 9000";
         Script before = order(order(hosts(), "stall", "h1", 500), "fix", "h3", 1_000);
         assertThat(held(before, "", cut).violations()).as("long known").hasSize(1);
@@ -286,7 +286,7 @@ class CutCheckerTest {
     }
 
     @Test
-    void peers_ofWrongClocks_mayHoldOther() {
+    void agreement_wrongClock_excusesDifferences() {
         String cut = "a@mesh b@mesh stall stall 9000";
         assertThat(held(wrongClock("h2", 200, 4_000), cut, "").violations())
                 .as("its clock was wrong until just now")

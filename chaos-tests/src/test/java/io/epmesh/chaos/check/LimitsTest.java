@@ -32,14 +32,14 @@ class LimitsTest {
     }
 
     @Test
-    void alarm_afterThePeersWereEqual_isWrong() {
+    void alarm_afterConvergence_isWrong() {
         Checker checker = new AlarmChecker(LIMIT);
         assertLate(alarmAt20(living()), checker);
         assertWrong(alarmAt20(healedAt(15_000, living())), checker);
     }
 
     @Test
-    void deadPort_afterThePeersWereEqual_isWrong() {
+    void deadPort_afterConvergence_isWrong() {
         Checker checker = new LookupChecker(LIMIT);
         assertLate(lookup(healedAt(49_000, living()), 60_000, Outcome.OK, "7000", ""), checker);
         assertWrong(lookup(healedAt(55_000, living()), 60_000, Outcome.OK, "7000", ""), checker);
@@ -56,14 +56,14 @@ class LimitsTest {
     }
 
     @Test
-    void watcher_behindWithAllNews_isLate() {
+    void watcher_lagsOnAllUpdates_isOnlyLate() {
         Checker checker = new SpreadChecker(LIMIT);
         assertLate(seesX(35_001, seesNewsAt(35_000)), checker);
         assertLate(seesNewsAt(51_000), checker);
     }
 
     @Test
-    void watcher_withLaterNewsButNotTheElement_isWrong() {
+    void watcher_seesALaterUpdateButNotTheElement_isWrong() {
         Checker checker = new SpreadChecker(LIMIT);
         assertWrong(seesNewsAt(35_000), checker);
         assertWrong(seesX(45_000, seesNewsAt(31_000)), checker);

@@ -34,7 +34,7 @@ class LookupCheckerTest {
     }
 
     @Test
-    void port_ofALifeThatLasts_isRight() {
+    void port_ofARunningNode_isValid() {
         assertThat(lookup(lives(), 5_000, "7000").verdict()).isEqualTo(Verdict.VALID);
         assertThat(lookup(lives(), 20_000, "7001").verdict()).isEqualTo(Verdict.VALID);
     }
@@ -62,7 +62,7 @@ class LookupCheckerTest {
     }
 
     @Test
-    void port_deadBehindAPartition_isKnownFromTheHealOn() {
+    void port_nodeDiedDuringAPartition_timeLimitStartsAtTheHeal() {
         Script cut = lives().saw("nemesis", "cut", 9_000, 30_000, "links", "h1>h2 h2>h1");
         assertThat(lookup(cut, 20_000, "7000").verdict()).isEqualTo(Verdict.VALID);
         cut = lives().saw("nemesis", "cut", 9_000, 30_000, "links", "h1>h2 h2>h1");
@@ -72,7 +72,7 @@ class LookupCheckerTest {
     }
 
     @Test
-    void noPortNamed_tellsNothing() {
+    void check_noLookupFoundAPort_isInconclusive() {
         assertThat(lookup(lives(), 5_000, "0").verdict()).isEqualTo(Verdict.UNKNOWN);
     }
 }

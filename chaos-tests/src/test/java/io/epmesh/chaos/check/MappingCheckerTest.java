@@ -88,14 +88,14 @@ class MappingCheckerTest {
     }
 
     @Test
-    void put_besideAWriteThatMayHaveSeenIt_mayBeMissing() {
+    void put_concurrentWithARemove_mayBeMissing() {
         Script script = put(Script.hosts(2), "h1/writer", "v1", 100);
         remove(script, "h2/writer", 105);
         assertValid(dump(script, 200));
     }
 
     @Test
-    void put_besideAnEarlierWrite_mayNotBeMissing() {
+    void put_afterARemove_mustBePresent() {
         Script script = remove(Script.hosts(2), "h2/writer", 50);
         put(script, "h1/writer", "v1", 100);
         assertViolation(dump(script, 200), "acknowledged but lost: k v1");
@@ -122,14 +122,14 @@ class MappingCheckerTest {
     }
 
     @Test
-    void remove_ofItsOwnWriter_isObeyed() {
+    void remove_byTheSameWriter_mustTakeEffect() {
         Script script = put(Script.hosts(2), "h1/writer", "v1", 100);
         remove(script, "h1/writer", 150);
         assertViolation(dump(script, 200, "v1"), "removed or replaced but still present: k v1");
     }
 
     @Test
-    void remove_ofWhatAnAgreedDumpShowed_isObeyed() {
+    void remove_afterThePutHasConverged_mustTakeEffect() {
         Script script = put(Script.hosts(2), "h1/writer", "v1", 100);
         dump(script, 200, "v1");
         remove(script, "h2/writer", 300);
@@ -175,7 +175,7 @@ class MappingCheckerTest {
     }
 
     @Test
-    void find_ofWhatIsGone_isAViolation() {
+    void find_returnsARemovedValue_isAViolation() {
         Script script = put(Script.hosts(2), "h1/writer", "v1", 100);
         find(script, 120, "v1");
         remove(script, "h1/writer", 150);
@@ -186,7 +186,7 @@ class MappingCheckerTest {
     }
 
     @Test
-    void find_ofWhatIsGone_isExcusedOnAHostWithACutJournal_untilThePeersAreEqual() {
+    void find_removedValueFromATruncatedJournal_isExcusedUntilConvergence() {
         String fault = "TRUNCATE [h2] 40%";
         assertValid(find(find(removedBefore(fault), 350, "v1"), 500, "v1"));
         assertViolation(find(removedBefore(fault), 299, "v1"), "came back: {");
@@ -207,7 +207,7 @@ class MappingCheckerTest {
     }
 
     @Test
-    void noDump_tellsNothing() {
+    void check_noDump_isInconclusive() {
         assertThat(put(Script.hosts(2), "h1/writer", "v1", 100).judgedBy(CHECKER).verdict())
                 .isEqualTo(Verdict.UNKNOWN);
     }

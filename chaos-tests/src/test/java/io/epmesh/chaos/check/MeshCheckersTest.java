@@ -115,7 +115,7 @@ class MeshCheckersTest {
     }
 
     @Test
-    void cluster_isWholeAfterAHealWithinTheBound() {
+    void cluster_afterAHeal_mustReconnectWithinTheTimeLimit() {
         assertThat(whole(Outcome.OK, 3_000).verdict()).isEqualTo(Verdict.VALID);
         assertThat(whole(Outcome.OK, 3_000).figures())
                 .containsEntry("pings answered", "1")
@@ -128,7 +128,7 @@ class MeshCheckersTest {
     }
 
     @Test
-    void cluster_thatNobodyPinged_tellsNothing() {
+    void cluster_withoutPings_isInconclusive() {
         assertThat(
                         Script.hosts(2)
                                 .did("nemesis", "whole", Outcome.OK, 1, 2, "cycle", "1")

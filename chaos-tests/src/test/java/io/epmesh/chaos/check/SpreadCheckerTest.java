@@ -85,7 +85,7 @@ class SpreadCheckerTest {
     }
 
     @Test
-    void watcher_thatWasBlind_hasNothingToSay() {
+    void watcher_whileDisconnected_isIgnored() {
         Script script = saw(registered(), "h1/watcher", 10_012, "x@h1", "10.0.0.1:7000");
         script = saw(script, "h2/watcher", 60_000, "y@h1", "10.0.0.1:7001");
         script.saw("h2/watcher", "blind", 0, 59_000);
@@ -138,7 +138,7 @@ class SpreadCheckerTest {
     }
 
     @Test
-    void mapping_besideAWriteOfUnknownOutcome_isNotCounted() {
+    void mapping_afterAWriteOfUnknownOutcome_isNotCounted() {
         Script script = put(registered(), Outcome.INFO, 500, 600, "10.9.0.2:8001");
         put(script, Outcome.OK, 1_000, 1_005, "10.9.0.1:8001");
         assertThat(script.judgedBy(CHECKER).figures()).containsEntry("acknowledged", "1");

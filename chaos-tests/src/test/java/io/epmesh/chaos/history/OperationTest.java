@@ -21,7 +21,7 @@ class OperationTest {
     }
 
     @Test
-    void line_thatIsNoOperation_isRefusedWithIt() {
+    void parse_invalidLine_throwsAndQuotesTheLine() {
         assertThatThrownBy(() -> Operation.parse("{\"f\":\"put\"}"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("{\"f\":\"put\"}");

@@ -107,7 +107,7 @@ final class ContainersTest {
     }
 
     @Test
-    void host_withoutProcessorTimeForAWhile_isFrozenAfterIt() throws Exception {
+    void pause_containerStarvedOfCpu_retriesUntilItSucceeds() throws Exception {
         Container container = hosts.container(hosts.host(1));
         startLoad(container);
         setCpuQuota(container, 1_000);
@@ -146,7 +146,7 @@ final class ContainersTest {
     }
 
     @Test
-    void disk_thatIsFull_takesNothing() throws Exception {
+    void disk_full_rejectsWritesUntilFreed() throws Exception {
         Host host = hosts.host(1);
         String write = "head -c 100000 /dev/zero >%s/more".formatted(hosts.disk(host).mount());
         hosts.disk(host).fill();
@@ -158,7 +158,7 @@ final class ContainersTest {
     }
 
     @Test
-    void clock_thatIsStepped_isOffForWhoeverHasIt() throws Exception {
+    void clock_stepped_affectsOnlyProcessesThatUseIt() throws Exception {
         assumeTrue(Clock.canBeStepped(), "no clock can be stepped without a C compiler");
         Host host = hosts.host(1);
         String date = String.join(" ", host.clock()) + " date +%s";

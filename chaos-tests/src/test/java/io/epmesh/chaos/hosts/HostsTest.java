@@ -50,7 +50,7 @@ final class HostsTest {
     }
 
     @Test
-    void kill_ofANode_takesItsNameOff() throws Exception {
+    void kill_ofANode_unregistersItsName() throws Exception {
         Host h1 = hosts.host(1);
         ErlangNode node = ErlangNode.start(h1, "a", 9101);
         assertThat(h1.epmdOf("h1").lookup("a")).hasValue(9101);

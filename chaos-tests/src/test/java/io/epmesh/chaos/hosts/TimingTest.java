@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 final class TimingTest {
     /// The timing run skips a test without `@Timed`, so its time limit would never be enforced.
     @Test
-    void promise_isOnlyInTestsThatAreTimed() {
+    void promised_isCalledOnlyFromTimedTests() {
         assertThat(
                         new ClassFileImporter()
                                 .importPackages("io.epmesh.chaos")

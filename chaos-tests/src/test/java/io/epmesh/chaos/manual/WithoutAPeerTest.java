@@ -138,7 +138,7 @@ final class WithoutAPeerTest {
     }
 
     @Test
-    void lineOfALoginProfile_followsTheNetwork_andFindsALaterPeer() throws Exception {
+    void envInALoginProfile_followsDnsChanges_andFindsAPeerStartedLater() throws Exception {
         try (var former = new ScriptedNameServer(hosts.host(2), 53, Behaviour.REFUSED);
                 var current = new ScriptedNameServer(hosts.host(2), 54, Behaviour.HEALTHY)) {
             hosts.write(hosts.host(1), "resolv.conf", former.line() + "search former.test\n");

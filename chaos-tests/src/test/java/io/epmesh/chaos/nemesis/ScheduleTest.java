@@ -47,7 +47,7 @@ class ScheduleTest {
     }
 
     @Test
-    void cycles_doNotCombineWhatNothingCouldBear() {
+    void cycles_neverCombineIncompatibleFaults() {
         assertThat(cycles(7, ALL))
                 .allSatisfy(cycle -> {
                     Set<Fault.Kind> kinds = EnumSet.noneOf(Fault.Kind.class);

@@ -178,7 +178,7 @@ class ReportTest {
     }
 
     @Test
-    void index_opensWhatThereIsAndTellsWhatWasFound(@TempDir Path directory) throws Exception {
+    void index_linksToExistingFilesAndShowsTheResults(@TempDir Path directory) throws Exception {
         Files.createDirectory(directory.resolve("logs"));
         Files.writeString(directory.resolve("logs/h1.log"), "");
         Files.writeString(directory.resolve("history.jsonl"), "");

@@ -230,7 +230,7 @@ final class ContainerRoutesTest {
     }
 
     @Test
-    void replicas_thatPartWhileAPeerIsDown_connectAgain() throws Exception {
+    void replicas_disconnectedWhileAPeerIsDown_reconnect() throws Exception {
         assumeTrue(Boolean.getBoolean("epmesh.remote.long"), "runs with bin/verify --long");
         ErlangNode near = replica(container(1), "app@aaa");
         ErlangNode far = replica(container(2), "app@bbb");

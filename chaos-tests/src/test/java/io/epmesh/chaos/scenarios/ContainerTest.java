@@ -255,7 +255,7 @@ final class ContainerTest {
     }
 
     @Test
-    void container_thatMayNotRegister_isToldNothing_andTheLogSaysHow() throws Exception {
+    void container_notAllowed_isRefused_andTheLogNamesTheSetting() throws Exception {
         try (Hosts hosts = Hosts.start(2)) {
             Host h1 = hosts.host(1);
             Host container = hosts.host(2);

@@ -145,7 +145,7 @@ final class CutsTest {
 
     @Test
     @Timed
-    void islands_seeExactlyThemselves_untilTheyAreFixed() throws Exception {
+    void cut_betweenTwoGroups_separatesThemUntilTheFix() throws Exception {
         for (ErlangNode node : NODES.subList(1, 5)) {
             assertThat(NODES.getFirst().reaches(node.fullName())).isTrue();
         }
@@ -205,7 +205,7 @@ final class CutsTest {
 
     @Test
     @Timed
-    void reset_endsWhatThereIs_andWhatComes() throws Exception {
+    void reset_closesExistingAndNewConnections() throws Exception {
         connectPatientNodes();
 
         cut("p1@mesh", "p2@mesh", "--reset");
@@ -229,7 +229,7 @@ final class CutsTest {
 
     @Test
     @Timed
-    void oneWay_receiverTicksOut_senderSeesTheClose_noneBegins() throws Exception {
+    void oneWayCut_receiverTimesOut_senderSeesTheClose_neitherReconnects() throws Exception {
         Watcher sender = WATCHERS.get(0);
         Watcher receiver = WATCHERS.get(1);
         connect(sender, receiver);
@@ -277,7 +277,7 @@ final class CutsTest {
     /// While the peers restart, p1 keeps sending, so any brief gap in the cut would let a message
     /// through.
     @Test
-    void cut_survivesItsPeers() throws Exception {
+    void cut_peersRestart_staysInForce() throws Exception {
         elsewhere.epmesh("cut", "p1@mesh", "p2@mesh", "--for", "ever");
         awaitCutAtAllHosts();
         p1.node()

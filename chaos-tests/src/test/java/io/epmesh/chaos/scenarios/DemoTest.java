@@ -133,7 +133,7 @@ final class DemoTest {
     }
 
     @Test
-    void readerOfItsOutputEnds_leavesNothing(@TempDir Path directory) throws IOException {
+    void stdoutPipeClosed_leavesNothing(@TempDir Path directory) throws IOException {
         Commands.run(demo(host, directory, "", "| head -n 1"));
 
         checkNothingLeft(directory);

@@ -50,7 +50,7 @@ final class DiscoveryTest {
     }
 
     @Test
-    void remembered_seedNeverReturns_theOthersFindThemselvesAgain() throws Exception {
+    void restart_seedStaysDown_peersRejoinFromSavedAddresses() throws Exception {
         try (Hosts hosts = Hosts.start(3)) {
             List<Peer> peers = new ArrayList<>(List.of(Peer.first(hosts.host(1))));
             peers.add(Peer.joining(hosts.host(2), hosts.host(1)));

@@ -71,7 +71,7 @@ final class FirstHourTest {
     }
 
     @Test
-    void forgottenVariable_isTheLastLineOfDoctor() throws Exception {
+    void doctor_envNotSet_endsWithTheCommandThatFixesIt() throws Exception {
         try (ErlangNode _ = node(2, "true", "-sname b@unlisted")) {
             eventually().untilAsserted(() -> Mesh.checkState(here, "b@unlisted", "up"));
             String name = find("Did you mean '(.*?)'", run("epmesh lookup b").err());

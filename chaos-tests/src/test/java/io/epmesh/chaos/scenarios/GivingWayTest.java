@@ -18,7 +18,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 final class GivingWayTest {
 
     @Test
-    void firstStart_nodeHasAPort_movesForGoodAndMeetsTheOthers() throws Exception {
+    void firstStart_nodeUsesTheGossipPort_peerMovesPermanentlyAndJoins() throws Exception {
         try (Hosts hosts = Hosts.start(2)) {
             Host h1 = hosts.host(1);
             Host h2 = hosts.host(2);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /// When it works, DNS returns 10.9.9.9 for `db.corp.test` and `www.corp.test`.
 final class HostNamesTest {
     @Test
-    void names_areMovedNeitherByNodes_norByAnOutage() throws Exception {
+    void dnsNames_areNotOverriddenByNodes_evenDuringADnsOutage() throws Exception {
         try (Hosts hosts = Hosts.start(2);
                 ScriptedNameServer dns = new ScriptedNameServer(hosts.host(2), 53, HEALTHY)) {
             hosts.forgetNames();

@@ -180,7 +180,7 @@ final class JoinSourcesTest {
             named = "epmesh.join.long",
             matches = "true",
             disabledReason = ON_REQUEST)
-    void allSources_atRest_costEachPeerTheSameInAnyMesh(int size) throws Exception {
+    void allSources_idleMesh_trafficPerPeerIsBoundedAtAnySize(int size) throws Exception {
         try (Hosts hosts = Hosts.start(size + 1)) {
             NameServer dns = new NameServer(hosts);
             Postgres database = new Postgres(hosts.host(1));

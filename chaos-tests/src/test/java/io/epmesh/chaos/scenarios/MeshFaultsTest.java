@@ -90,7 +90,7 @@ final class MeshFaultsTest {
     }
 
     @Test
-    void freeze_ofAPeer_orphansItsNodesUntilItGoesOn() throws Exception {
+    void freeze_ofAPeer_orphansItsNodesUntilItResumes() throws Exception {
         mesh().startNode(2, "rabbit", 9102);
         eventually().untilAsserted(() -> mesh().checkLookup("rabbit@h2", OptionalInt.of(9102)));
 

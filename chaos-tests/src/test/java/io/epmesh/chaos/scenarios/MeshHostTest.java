@@ -128,7 +128,7 @@ final class MeshHostTest {
 
     /// Both halves of a partition have a node with the same name, which keeps it until the heal.
     @Test
-    void oneNameOnTwoIslands_hasOneWinnerAfterTheHeal_andBothLive() throws Exception {
+    void duplicateName_afterAPartitionHeals_hasOneWinner_andBothNodesSurvive() throws Exception {
         List<ErlangNode> askers = new ArrayList<>();
         for (Host host : hosts.all()) {
             askers.add(start(host, "a" + host.name().substring(1) + "@mesh", 9101, "-hidden"));

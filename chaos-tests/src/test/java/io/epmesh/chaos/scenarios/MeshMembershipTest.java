@@ -78,7 +78,7 @@ final class MeshMembershipTest {
     /// longer than the test does.
     @Test
     @Timed
-    void start_nobodyToJoinAnswers_isEpmdAtOnce() throws Exception {
+    void start_seedsUnreachable_servesEpmdWithoutWaiting() throws Exception {
         try (Hosts hosts = Hosts.start(2)) {
             Host host = hosts.host(1);
             hosts.host(2).dropFrom(host);

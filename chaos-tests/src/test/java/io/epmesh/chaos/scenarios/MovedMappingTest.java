@@ -124,7 +124,7 @@ final class MovedMappingTest {
     /// A peer that already runs with the same host name must not be treated as the stopped peer's
     /// replacement, and inherit its mappings.
     @Test
-    void peerWithANamesakeStops_mappingStays_untilItsMachineIsReplaced() throws Exception {
+    void peerWithADuplicateHostNameStops_mappingStays_untilThePeerIsReplaced() throws Exception {
         try (Hosts hosts = Hosts.start(4)) {
             Host reader = hosts.host(1);
             Host first = hosts.host(2);

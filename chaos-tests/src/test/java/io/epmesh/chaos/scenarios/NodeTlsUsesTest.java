@@ -83,7 +83,7 @@ final class NodeTlsUsesTest {
     }
 
     @Test
-    void peers_attributeCables_andProveNodesOfADeadPeer() throws Exception {
+    void peers_identifyTlsCallers_andVerifyTheNodesOfADeadPeer() throws Exception {
         try (TlsMesh mesh = new TlsMesh(2)) {
             mesh.start(2, "relay = all");
             ErlangNode a = mesh.launch(1, NEWEST, "-name a@10.213.77.1");

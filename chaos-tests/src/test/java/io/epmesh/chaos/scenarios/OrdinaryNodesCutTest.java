@@ -76,7 +76,7 @@ final class OrdinaryNodesCutTest {
 
     @Test
     @Timed
-    void cut_partsThePairAlone_andMendsItself() throws Exception {
+    void cut_disconnectsOnlyThatPair_untilItExpires() throws Exception {
         ErlangNode a1 = NODES.get(0);
         ErlangNode b1 = NODES.get(1);
         for (String other : List.of("a@h2", "b@h2")) {

@@ -23,7 +23,7 @@ final class OrdinaryNodesTest {
             start(run);
             boundNode_isReachedAtItsAddress(run);
             hostWithEpmd_isReachedWithoutTheRelay(run);
-            hostOfTheSystem_isNotInTheFile_butOneThatItLearnsLater_leavesIt(run, hosts);
+            hostsFile_systemResolvesANameNowOrLater_omitsThatName(run, hosts);
             inetrcOfAnEarlierVersion_stillResolvesHosts(run);
             systemNames_comeFrom(run, 2);
             useServer(hosts, 3);
@@ -85,7 +85,7 @@ a> {inet:getaddr(h3, inet), net_adm:ping(c@h3)}.
 """);
     }
 
-    private static void hostOfTheSystem_isNotInTheFile_butOneThatItLearnsLater_leavesIt(
+    private static void hostsFile_systemResolvesANameNowOrLater_omitsThatName(
             RecipeRun run, Hosts hosts) throws Exception {
         follow(
                 run,

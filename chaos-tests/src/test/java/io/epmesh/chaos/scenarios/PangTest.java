@@ -58,7 +58,7 @@ final class PangTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void generatedPair_getsTrueAnswers(long seed) {
+    void generatedPair_diagnosesAgreeWithThePing(long seed) {
         check("seed " + seed, NodePair.of(seed));
     }
 

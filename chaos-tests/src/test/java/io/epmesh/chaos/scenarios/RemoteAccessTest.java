@@ -238,7 +238,7 @@ final class RemoteAccessTest {
     }
 
     @Test
-    void meshReadAllow_peers_leavesAStrangerOnlyWhatEpmdTells() {
+    void meshReadAllow_peers_givesOtherHostsOnlyPlainEpmdAnswers() {
         Host closed = hosts.host(3);
         closed.dropNothing();
         try {

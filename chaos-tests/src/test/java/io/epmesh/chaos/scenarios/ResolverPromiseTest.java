@@ -174,7 +174,7 @@ final class ResolverPromiseTest {
 
     /// A node that has no domain reads `resolv.conf` again, which resets its lookup methods.
     @Test
-    void longNameAfterTheStart_isTheSame_andTheMeshStaysKnown() throws Exception {
+    void distributionStartedLate_getsTheSameLongName_andResolvesMeshHosts() throws Exception {
         servers.getFirst().behave(HEALTHY);
         hosts.write(hosts.host(1), "resolv.conf", servers.getFirst().line() + "domain corp.test\n");
         String program =
@@ -190,7 +190,7 @@ final class ResolverPromiseTest {
 
     /// Skipped if the newest OTP is missing, to make visible that the other tests ran without it.
     @Test
-    void newestRelease_isAtHand() {
+    void newestOtpRelease_isInstalled() {
         assumeTrue(Files.exists(NEWEST), "OTP 29: fetched by bin/verify --all");
         String release = "io:put_chars(erlang:system_info(otp_release)), halt().";
         assertThat(run(NEWEST + " -noinput -eval '" + release + "'")).isGreaterThanOrEqualTo("29");

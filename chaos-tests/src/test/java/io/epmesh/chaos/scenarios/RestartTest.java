@@ -195,7 +195,7 @@ final class RestartTest {
     }
 
     @Test
-    void takeover_ofTheEpmdThatANodeStartedInTheGap_allAreAnswered() throws Exception {
+    void takeover_epmdStartedWhileThePeerWasDown_keepsAllNodes() throws Exception {
         Peer peer = startPeer();
         List<ErlangNode> nodes = startNodes(2);
         awaitSaved(nodes);

@@ -179,7 +179,7 @@ final class RightsTest {
     }
 
     @Test
-    void page_hasTheCannotsThatAreTried() throws IOException {
+    void securityPage_listsExactlyTheTestedRestrictions() throws IOException {
         assertThat(cannots()).containsExactlyInAnyOrderElementsOf(ATTEMPTS.keySet());
     }
 

@@ -123,7 +123,7 @@ final class ShellTest {
     /// Up to OTP 25, erl would open a local shell instead.
     @ParameterizedTest
     @ValueSource(strings = {"no-such-terminal", "dumb"})
-    void unknownTerminal_isOnTheNodeOrEndsWithAReason(String type) throws Exception {
+    void unknownTerminalType_opensTheRemoteShellOrExplainsTheFailure(String type) throws Exception {
         String command = "TERM=" + type + " " + SHELL + "b@h2" + WITH_COOKIE;
         Terminal terminal = open(command, Map.of(), "");
         eventually()

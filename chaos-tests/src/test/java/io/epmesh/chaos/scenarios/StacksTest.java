@@ -99,7 +99,7 @@ final class StacksTest {
                 """
                         .formatted(name));
         killedPeers_getWhatTheyMissed();
-        partedPeer_passesOnWhatItWrote();
+        partitionedPeer_afterTheHeal_propagatesItsWrites();
     }
 
     private void killedPeers_getWhatTheyMissed() throws Exception {
@@ -114,7 +114,7 @@ final class StacksTest {
         }
     }
 
-    private void partedPeer_passesOnWhatItWrote() throws Exception {
+    private void partitionedPeer_afterTheHeal_propagatesItsWrites() throws Exception {
         hosts.cut(hosts.host(1), hosts.host(2));
         hosts.cut(hosts.host(1), hosts.host(3));
         mapNewTarget(1);

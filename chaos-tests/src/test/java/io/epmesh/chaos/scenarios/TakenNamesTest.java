@@ -76,7 +76,7 @@ final class TakenNamesTest {
     }
 
     @Test
-    void name_ofAKilledOwnerWhoseEndIsWithheld_isNeverRefused() throws Exception {
+    void name_ownerKilledAndClosePacketsLost_canBeRegisteredAgain() throws Exception {
         assertThat(refusedWithheld(EPMESH)).isZero();
         assertThat(refusedWithheld(C_EPMD)).isEqualTo(WITHHELD);
     }
@@ -97,7 +97,7 @@ final class TakenNamesTest {
     }
 
     @Test
-    void name_ofAnOwnerWhosePacketsAreDropped_isItsOwnWhileItLives() throws Exception {
+    void name_ownerAliveButItsPacketsAreDropped_cannotBeTaken() throws Exception {
         try (Claimant owner = Claimant.register(host, EPMESH, "cutoff", 4711)) {
             owner.dropPackets(host);
             checkNotRobbed("cutoff", 4711);
@@ -105,7 +105,7 @@ final class TakenNamesTest {
     }
 
     @Test
-    void name_ofAnOwnerWithPort0_isItsOwn() throws Exception {
+    void name_ownerRegisteredPort0_cannotBeTaken() throws Exception {
         try (Claimant owner = Claimant.register(host, EPMESH, "zero", 0)) {
             assertThat(owner.granted()).isTrue();
             checkNotRobbed("zero", 0);
@@ -113,7 +113,7 @@ final class TakenNamesTest {
     }
 
     @Test
-    void name_ofAStoppedOwner_isItsOwn() throws Exception {
+    void name_ownerSuspended_cannotBeTaken() throws Exception {
         try (Claimant owner = Claimant.register(host, EPMESH, "stopped", 4711)) {
             owner.signal("STOP");
             checkNotRobbed("stopped", 4711);
@@ -121,7 +121,7 @@ final class TakenNamesTest {
     }
 
     @Test
-    void name_ofANodeThatListensOnAnotherAddress_isItsOwn() throws Exception {
+    void name_ownerListensOnAnotherAddress_cannotBeTaken() throws Exception {
         String address = "{" + host.address().replace('.', ',') + "}";
         try (ErlangNode node =
                 ErlangNode.start(

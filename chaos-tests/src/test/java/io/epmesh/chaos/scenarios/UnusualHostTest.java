@@ -82,7 +82,7 @@ final class UnusualHostTest {
     /// The peer runs without `CAP_SYS_PTRACE`, like the packaged service, so it cannot inspect
     /// other users' processes.
     @Test
-    void relay_peerWithoutPrivileges_knowsASourceThatDoesNotSayItsName() throws Exception {
+    void relay_unprivilegedPeer_identifiesATlsCallerOfAnotherUser() throws Exception {
         try (Hosts hosts = Hosts.start(1)) {
             Host host = hosts.host(1);
             start(

@@ -65,7 +65,7 @@ final class ScenesTest {
     @Timed
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void call_anOracleConnects_connectsToo(long seed) {
+    void call_connectsWithPlainErlangOrTheLastRelease_connectsWithThisBuild(long seed) {
         Scene scene = Dice.draw(seed);
         List<String> failures;
         try {
@@ -89,7 +89,7 @@ final class ScenesTest {
             named = "epmesh.scenes.long",
             matches = "true",
             disabledReason = "only in bin/verify --long")
-    void lastRelease_inALongRun_isTheSecondOracle() {
+    void lastRelease_inALongRun_isAvailableForComparison() {
         assumeTrue(
                 OLDER.isPresent(), "OLDER_PACKAGE names no unpacked package of the last release");
         assertThat(Path.of(Release.older(OLDER.orElseThrow()).launcher())).isExecutable();
