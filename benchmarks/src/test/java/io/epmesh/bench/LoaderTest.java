@@ -73,7 +73,7 @@ class LoaderTest {
     }
 
     @Test
-    void run_nobodyListens_saysWhichCallFailed() throws Exception {
+    void run_noServer_namesTheFailedCall() throws Exception {
         int free;
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
             free = taken.getLocalPort();

@@ -30,7 +30,7 @@ class NameWatchTest {
     private final BlockingQueue<Observation> seen = new LinkedBlockingQueue<>();
 
     @Test
-    void watch_snapshotAndChanges_areSeenAndKnown() throws Exception {
+    void watch_snapshotThenChanges_notifiesListenerAndUpdatesNames() throws Exception {
         try (ServerSocketChannel peer = ServerSocketChannel.open()) {
             peer.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0));
             NameWatch watch =
@@ -54,7 +54,7 @@ class NameWatchTest {
 
     private void assertSeen(String name, State state) throws InterruptedException {
         Observation next = seen.poll(HANG.toSeconds(), TimeUnit.SECONDS);
-        assertThat(next).as("a sighting in time").isNotNull();
+        assertThat(next).as("an observation in time").isNotNull();
         assertThat(next.host()).isEqualTo(3);
         assertThat(next.name()).isEqualTo(name);
         assertThat(next.state()).isEqualTo(state);

@@ -29,7 +29,7 @@ class PairedTest {
     }
 
     @Test
-    void interval_fivePairs_isAllOfThemAndSaysThatItIsLess() {
+    void interval_fivePairs_spansAllValuesWithLowerConfidence() {
         Paired paired = upTo(5);
         assertThat(paired.low()).isEqualTo(1);
         assertThat(paired.high()).isEqualTo(5);

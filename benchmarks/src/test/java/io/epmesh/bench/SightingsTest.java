@@ -19,7 +19,7 @@ class SightingsTest {
     private final Sightings sightings = new Sightings();
 
     @Test
-    void last_isTheFirstSightingOfTheLastHost() throws Exception {
+    void last_allHostsSeeTheName_returnsTimeOfSlowestHost() throws Exception {
         sightings.add(new Observation(1, "a", State.ORPHANED, 10));
         sightings.add(new Observation(1, "a", State.UP, 20));
         sightings.add(new Observation(2, "b", State.UP, 25));
@@ -31,14 +31,14 @@ class SightingsTest {
     }
 
     @Test
-    void last_hostThatSeesNothing_isNothing() throws Exception {
+    void last_oneHostSeesNothing_returnsEmpty() throws Exception {
         sightings.add(new Observation(1, "a", State.UP, 20));
 
         assertThat(sightings.last(Set.of(1, 2), "a", UP, Duration.ofMillis(1))).isEmpty();
     }
 
     @Test
-    void meeting_isWhenTheLastHostKnowsTheLastName() throws Exception {
+    void awaitAllUp_allHostsSeeAllNames_returnsTimeOfLastUpdate() throws Exception {
         sightings.add(new Observation(1, "a", State.UP, 10));
         sightings.add(new Observation(1, "b", State.UP, 20));
         sightings.add(new Observation(2, "b", State.UP, 30));
@@ -51,7 +51,7 @@ class SightingsTest {
     }
 
     @Test
-    void meeting_withAHostThatMissesOne_saysHowFarTheyCame() {
+    void awaitAllUp_oneHostMissesAName_timesOutWithProgress() {
         sightings.add(new Observation(1, "a", State.UP, 10));
 
         assertThatThrownBy(() -> sightings.meeting(Set.of(1, 2), Set.of("a"), Duration.ofMillis(1)))
@@ -60,7 +60,7 @@ class SightingsTest {
     }
 
     @Test
-    void count_takesAll() {
+    void count_drainsTheQueue() {
         sightings.add(new Observation(1, "a", State.ORPHANED, 10));
         sightings.add(new Observation(1, "a", State.UP, 20));
 

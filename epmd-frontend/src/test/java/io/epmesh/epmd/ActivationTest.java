@@ -82,7 +82,7 @@ class ActivationTest {
     }
 
     @Test
-    void start_broken_cannotListen() {
+    void start_invalidListenFds_cannotListen() {
         InheritedSockets broken = new InheritedSockets.Broken("LISTEN_FDS: x");
         assertThat(reason(start(broken, Transport.EPOLL))).isEqualTo("LISTEN_FDS: x");
     }
@@ -121,7 +121,7 @@ class ActivationTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 9_999})
-    void start_whatIsNoSocket_isRefused(int descriptor) {
+    void start_descriptorIsNotASocket_isRefused(int descriptor) {
         InheritedSockets sockets = new InheritedSockets.Descriptors(List.of(descriptor));
         assertThat(reason(start(sockets, Transport.EPOLL))).contains("not usable");
         assertThat(reason(start(sockets, Transport.NIO))).contains("not usable");
@@ -130,7 +130,7 @@ class ActivationTest {
     /// The manager holds the socket, so the next peer answers clients that connected in the gap.
     @Tag("integration")
     @Test
-    void peer_killed_answersThoseThatCameInTheGap() throws Exception {
+    void peer_restartedAfterKill_answersClientsQueuedMeanwhile() throws Exception {
         try (StandInManager manager = new StandInManager("4", peer(), Map.of())) {
             for (int i = 0; i < 2; i++) {
                 long pid = manager.nextStart();
@@ -147,7 +147,7 @@ class ActivationTest {
 
     @Tag("integration")
     @Test
-    void peer_dualStackSocket_takesMappedAddressesForLocal() throws Exception {
+    void peer_dualStackSocket_treatsMappedLoopbackAsLocal() throws Exception {
         try (StandInManager manager = new StandInManager("6", peer(), Map.of())) {
             for (String address : List.of("127.0.0.1", "127.0.0.2", "::1")) {
                 assertThat(ask(manager, address, ALIVE_X)).as(address).startsWith("7600");

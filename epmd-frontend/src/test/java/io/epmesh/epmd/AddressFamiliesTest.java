@@ -97,7 +97,7 @@ class AddressFamiliesTest {
                 "IPv6 only | all | ::1 2001:db8::1 2001:db8::2",
                 "IPv6 only | 2001:db8::1 | ::1 2001:db8::1",
             })
-    void server_isAnsweringWhereItIsAsked(String host, String addresses, String answered)
+    void server_configuredAddresses_answersOnlyThereAndOnLoopback(String host, String addresses, String answered)
             throws Exception {
         for (Transport transport : Transport.values()) {
             checkAnswered(host, addresses, transport, answered);
@@ -115,7 +115,7 @@ class AddressFamiliesTest {
                 "IPv4 only | EPOLL | 127.0.0.1",
                 "IPv4 only | NIO | 127.0.0.1 192.0.2.1 192.0.2.2"
             })
-    void server_askedForAllOfIpv6_leavesIpv4ToThisHost(
+    void server_ipv6Wildcard_limitsIpv4ToLoopbackWithEpoll(
             String host, Transport transport, String answered) throws Exception {
         checkAnswered(host, "::", transport, answered);
     }
@@ -147,7 +147,7 @@ class AddressFamiliesTest {
                 "IPv4 only | 192.0.2.1 2001:db8::1",
                 "IPv6 only | 192.0.2.1"
             })
-    void server_askedForAnAddressThatTheHostHasNot_saysWhich(String host, String addresses)
+    void server_nonLocalAddress_failsAndNamesTheAddress(String host, String addresses)
             throws Exception {
         for (Transport transport : Transport.values()) {
             Namespace.run(
@@ -167,7 +167,7 @@ class AddressFamiliesTest {
     /// with the other server.
     @ParameterizedTest
     @CsvSource({"127.0.0.1", "::1", "192.0.2.1", "2001:db8::2"})
-    void server_whereAnotherHasThePortAtOneAddress_findsItInUse(String address) throws Exception {
+    void server_portTakenOnOneAddress_reportsAddressInUse(String address) throws Exception {
         Namespace.run(
                 setup("dual"),
                 () -> {

@@ -46,7 +46,7 @@ class AttackTest {
 
     @Tag("integration")
     @Test
-    void strangers_thatStaySilent_haveTheirShareAndNoMore() throws Exception {
+    void remoteClients_idle_areLimitedPerSource() throws Exception {
         int share = EpmdLimits.DEFAULTS.unidentifiedPerSource();
         Namespace.run(
                 FAR,
@@ -72,7 +72,7 @@ class AttackTest {
     }
 
     @Test
-    void client_thatEndsItsOutputInAFrame_isClosedOnAtOnce() throws Exception {
+    void client_halfClosesMidFrame_isDisconnectedAtOnce() throws Exception {
         try (EpmdServer server = start()) {
             for (String begun : List.of("0b", "0bf1", "0bf1 78", "")) {
                 try (Wire wire = Wire.to(server)) {

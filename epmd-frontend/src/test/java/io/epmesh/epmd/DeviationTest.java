@@ -94,7 +94,7 @@ class DeviationTest {
     }
 
     @Test
-    void stopOfUnknownName_isOneWord() throws Exception {
+    void stop_unknownName_repliesOnlyNoexist() throws Exception {
         assertThat(ask(them, "0002 7378")).isEqualTo(Deviation.hex("NOEXISTSTOPPED"));
         assertThat(ask(us, "0002 7378")).isEqualTo(Deviation.hex("NOEXIST"));
     }
@@ -119,7 +119,7 @@ class DeviationTest {
     /// OTP's epmd drops the existing registration if a second client asks for the name and resets
     /// its connection before the refusal is sent.
     @Test
-    void refusedConnection_reset_leavesTheOwner() throws Exception {
+    void refusedConnection_reset_keepsExistingRegistration() throws Exception {
         try (Wire owner = open(us)) {
             owner.send(ALIVE_X).read(6);
             for (int i = 0; i < 50; i++) {
@@ -131,7 +131,7 @@ class DeviationTest {
     }
 
     @Test
-    void forgingName_isListedWithQuestionMarks() throws Exception {
+    void names_nameWithWhitespace_isListedWithQuestionMarks() throws Exception {
         byte[] forger = alive("x at port 1\nname y");
         try (Wire atTheirs = open(them);
                 Wire atOurs = open(us)) {
@@ -145,12 +145,12 @@ class DeviationTest {
     }
 
     @Test
-    void namesHeader_isThePortOfTheClient() throws Exception {
+    void namesHeader_hasThePortThatTheClientConnectedTo() throws Exception {
         assertThat(ask(us, "0001 6e")).isEqualTo("%08x".formatted(ours.port()));
     }
 
     @Test
-    void surplus_afterTheLength_isReadAwaySoThatTheReplyArrives() throws Exception {
+    void surplusBytes_inLaterRead_areDrainedSoTheReplyArrives() throws Exception {
         for (int i = 0; i < 50; i++) {
             try (Wire wire = open(us)) {
                 wire.send("0002");

@@ -57,7 +57,7 @@ class DifferentialTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @Timeout(3600)
-    void randomRequests_toBoth_haveTheSameOutcome(boolean relaxed) throws Exception {
+    void randomRequests_toEpmeshAndOtpEpmd_haveTheSameOutcome(boolean relaxed) throws Exception {
         EnumSet<Deviation> met = EnumSet.noneOf(Deviation.class);
         int compared = 0;
         for (int done = 0; done < REQUESTS / 2; done += REQUESTS_A_SERVER) {

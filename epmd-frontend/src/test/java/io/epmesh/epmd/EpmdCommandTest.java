@@ -105,13 +105,13 @@ class EpmdCommandTest {
 
     @ParameterizedTest
     @MethodSource("commandLines")
-    void command_withServer_doesAsTheCProgram(String arguments) throws Exception {
+    void command_withServer_matchesOtpEpmd(String arguments) throws Exception {
         assertSame(Integer.toString(server.port()), arguments.split(" ", -1));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"-names", "-dump", "-started", "-kill", "-stop x"})
-    void command_withoutServer_doesAsTheCProgram(String arguments) throws Exception {
+    void command_withoutServer_matchesOtpEpmd(String arguments) throws Exception {
         assertSame(NOBODY, arguments.split(" ", -1));
     }
 
@@ -132,7 +132,7 @@ class EpmdCommandTest {
     }
 
     @Test
-    void kill_noNode_ends() throws Exception {
+    void kill_noRegisteredNodes_stopsTheServer() throws Exception {
         node.close();
         String port = Integer.toString(server.port());
 
@@ -141,7 +141,7 @@ class EpmdCommandTest {
     }
 
     @Test
-    void stop_relaxedServer_doesAsTheCProgram() throws Exception {
+    void stop_relaxedServer_matchesOtpEpmd() throws Exception {
         try (RealEpmd relaxed = RealEpmd.start("-relaxed_command_check");
                 Wire one = new Contender("", relaxed.port()).connect(Exchange.of(new byte[0]))) {
             String port = Integer.toString(relaxed.port());
@@ -156,7 +156,7 @@ class EpmdCommandTest {
 
     /// The output must be written at once, because some callers read from the pipe only once.
     @Test
-    void names_comeInOnePiece() throws Exception {
+    void names_output_arrivesInOneRead() throws Exception {
         String port = Integer.toString(server.port());
         String once = "\"$0\" -port \"$1\" -names | dd bs=65536 count=1 2>/dev/null";
         String first =
@@ -168,7 +168,7 @@ class EpmdCommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"localhost", "127.0.0.1,x", "1.2.3"})
-    void start_addressThatIsNone_failsAsTheCProgram(String list) throws Exception {
+    void start_invalidAddress_failsLikeOtpEpmd(String list) throws Exception {
         String bad = list.substring(list.indexOf(',') + 1);
         for (CommandLine each : List.of(CommandLine.theirs(), epmd)) {
             Result result = each.with("ERL_EPMD_PORT", NOBODY).run("-address", list);
@@ -178,7 +178,7 @@ class EpmdCommandTest {
     }
 
     @Test
-    void systemd_noSockets_failsAsTheCProgram() throws Exception {
+    void systemd_noSockets_failsLikeOtpEpmd() throws Exception {
         for (CommandLine each : List.of(CommandLine.theirs(), epmd)) {
             Result result = each.with("ERL_EPMD_PORT", NOBODY).run("-systemd");
             assertThat(result.code()).isEqualTo(1);

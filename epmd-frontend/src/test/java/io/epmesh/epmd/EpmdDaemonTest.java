@@ -192,7 +192,7 @@ class EpmdDaemonTest {
     }
 
     @Test
-    void erl_withEpmdFlag_startsIt() throws Exception {
+    void erl_withEpmdFlag_startsAPeer() throws Exception {
         Path erl = installedErl();
         String start = epmd.program() + " -daemon";
         Result node =
@@ -203,7 +203,7 @@ class EpmdDaemonTest {
 
     /// `erl` runs the epmd in its own directory, whatever is on the PATH.
     @Test
-    void erl_inPlaceOfTheCProgram_startsIt() throws Exception {
+    void erl_epmdReplacedByOurScript_startsAPeer() throws Exception {
         Path root = installedErl().toRealPath().resolve("../..").normalize();
         Path bin = data.resolve("bin");
         Files.createDirectory(bin);

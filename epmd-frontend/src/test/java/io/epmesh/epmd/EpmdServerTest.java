@@ -190,7 +190,7 @@ class EpmdServerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"byte", "half"})
-    void alive_takenNameAndMoreWhileItWaits_isRefusedAtOnce(String what) throws Exception {
+    void alive_dataOrFinWhileWaitingForName_isRefusedAtOnce(String what) throws Exception {
         restart(ANY_PORT.withLimits(WAITS_LONG));
         try (Wire owner = wire();
                 Wire newcomer = wire()) {
@@ -216,7 +216,7 @@ class EpmdServerTest {
     }
 
     @Test
-    void alive_beyondTheBound_isRefused() throws Exception {
+    void alive_overRegistrationLimit_isRefused() throws Exception {
         restart(ANY_PORT.withLimits(Settings.registrations(1, 1)));
         try (Wire node = wire()) {
             node.send(ALIVE_X).read(6);
@@ -225,7 +225,7 @@ class EpmdServerTest {
     }
 
     @Test
-    void alive_noRoomBehindTheServer_isRefusedAndTheNameStaysFree() throws Exception {
+    void alive_nodeHostIsFull_isRefusedAndTheNameStaysFree() throws Exception {
         directory.full = true;
         assertThat(ask(ALIVE_X)).isEqualTo("760100000063");
         directory.full = false;
@@ -235,7 +235,7 @@ class EpmdServerTest {
     }
 
     @Test
-    void alive_creationFloor_isExceeded() throws Exception {
+    void alive_withCreationFloor_getsHigherCreation() throws Exception {
         server.close();
         EpmdThread thread =
                 EpmdThread.of(Transport.best(), EpmdLimits.DEFAULTS, 0xF000_0000L, directory);
@@ -248,7 +248,7 @@ class EpmdServerTest {
     }
 
     @Test
-    void lookup_fullName_asksTheDirectoryAlone() throws Exception {
+    void lookup_fullName_isAnsweredByTheDirectory() throws Exception {
         NodeName full = new NodeName("x@h");
         directory.known.put(
                 full, PortInfo.ofErlangNode(258).withExtra(Extra.of(new byte[] {1, 2})));
@@ -344,7 +344,7 @@ class EpmdServerTest {
     }
 
     @Test
-    void connections_beyondTheBound_areTurnedAway() throws Exception {
+    void connections_overPendingLimit_areClosed() throws Exception {
         restart(ANY_PORT.withLimits(Settings.unidentified(1, 1)));
         try (Wire first = wire()) {
             first.send("00");
@@ -365,7 +365,7 @@ class EpmdServerTest {
 
     @ParameterizedTest
     @MethodSource("transports")
-    void start_portInUse_saysSo(Transport transport) {
+    void start_portInUse_returnsAddressInUse(Transport transport) {
         Settings same = ANY_PORT.withPort(server.port());
         assertThat(Servers.attempt(same, directory, Map.of(), transport, ServiceManager.NONE))
                 .isEqualTo(
@@ -408,7 +408,7 @@ class EpmdServerTest {
     }
 
     @Test
-    void close_withLivingNode_tellsNobody() throws Exception {
+    void close_withRegisteredNode_reportsNoRemovalAndFreesPort() throws Exception {
         try (Wire node = wire()) {
             node.send(ALIVE_X).read(6);
             server.close();

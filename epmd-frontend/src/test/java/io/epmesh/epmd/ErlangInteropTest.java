@@ -91,7 +91,7 @@ class ErlangInteropTest {
     }
 
     @Test
-    void epmdCommand_noNode_isContent() throws Exception {
+    void epmdCommand_noNodes_listsNothingAndAllowsKill() throws Exception {
         assertThat(epmd("-names"))
                 .isEqualTo(
                         new Outcome(
@@ -105,7 +105,7 @@ class ErlangInteropTest {
     }
 
     @Test
-    void epmdCommand_livingNode_listsAndSparesIt() throws Exception {
+    void epmdCommand_registeredNode_listsItAndRefusesKill() throws Exception {
         node("a", "ok");
         assertThat(directory.next()).isEqualTo("registered a /127.0.0.1");
         assertThat(epmd("-names").text()).containsPattern("\nname a at port \\d+\n$");
@@ -124,7 +124,7 @@ class ErlangInteropTest {
     }
 
     @Test
-    void node_nameTaken_isRefusedInErlangsOwnWords() throws Exception {
+    void node_nameTaken_failsWithErlangsUsualMessage() throws Exception {
         node("a", "ok");
         assertThat(directory.next()).startsWith("registered a");
         Outcome second = run(erl("a", "halt()."));

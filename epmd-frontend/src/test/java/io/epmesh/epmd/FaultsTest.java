@@ -49,7 +49,7 @@ class FaultsTest {
     }
 
     @Test
-    void directory_thatThrows_costsTheConnectionAlone() throws Exception {
+    void directory_throws_closesOnlyThatConnection() throws Exception {
         try (EpmdServer server = Servers.start(Servers.ANY_PORT, new BrokenDirectory())) {
             for (String request : List.of(ALIVE_X, "0002 7a78")) {
                 try (Wire wire = Wire.to(server)) {
@@ -64,7 +64,7 @@ class FaultsTest {
     }
 
     @Test
-    void accept_thatFails_shedsTheOldestAndGoesOn() {
+    void accept_fails_closesOldestPendingConnectionAndContinues() {
         EmbeddedChannel oldest = new EmbeddedChannel();
         RequestCounters counters = new RequestCounters();
         PendingConnections pending =
@@ -80,7 +80,7 @@ class FaultsTest {
 
     /// Without the pause, the event loop would spin on failing accepts until a connection closes.
     @Test
-    void accept_thatFailsWithNobodyToShed_pauses() {
+    void accept_failsWithNoPendingConnections_pauses() {
         RequestCounters counters = new RequestCounters();
         PendingConnections pending =
                 new PendingConnections(EpmdLimits.DEFAULTS, counters, System::nanoTime);

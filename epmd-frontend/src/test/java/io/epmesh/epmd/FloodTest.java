@@ -123,7 +123,7 @@ class FloodTest {
 
     @Tag("integration")
     @Test
-    void stranger_beyondItsShare_getsLookupsButNoPipeline() throws Exception {
+    void remoteClient_overItsQuota_getsLookupsButNoPipeline() throws Exception {
         Namespace.run(
                 FAR,
                 () -> {

@@ -59,7 +59,7 @@ class RedirectTest {
     }
 
     @Test
-    void lookup_thatCameBeforeItWasAccepted_waitsToo() throws Exception {
+    void lookup_sentBeforeAccept_waitsForTheDirectory() throws Exception {
         redirect();
         CountDownLatch sent = new CountDownLatch(1);
         server.executor()
@@ -79,7 +79,7 @@ class RedirectTest {
     }
 
     @Test
-    void client_thatGoesWhileItWaits_troublesNobody() throws Exception {
+    void client_resetsWhileWaiting_doesNotAffectLaterLookups() throws Exception {
         redirect();
         try (Wire client = Wire.to(server).send(LOOK_X_UP)) {
             assertThat(directory.next()).startsWith("redirect x");
@@ -110,7 +110,7 @@ class RedirectTest {
     }
 
     @Test
-    void names_thatTakeAWhile_reachAClientThatHasEndedItsOutput() throws Exception {
+    void names_delayedReply_reachesHalfClosedClient() throws Exception {
         CompletableFuture<List<NamedPort>> more = new CompletableFuture<>();
         directory.namesAt.put(LOOPBACK, List.of(new NamedPort(new NodeName("y"), 9)));
         directory.moreNames = Optional.of(more);
@@ -130,7 +130,7 @@ class RedirectTest {
 
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
-    void address_thatTellsTheHost_givesItToNodesThatRegisterThere() throws Exception {
+    void registration_atAddressWithHostName_getsThatHostPart() throws Exception {
         directory.hostAt.put(OTHER, "mesh");
         try (Wire node = new Wire(OTHER, server.port()).send(ALIVE_X)) {
             assertThat(node.read(2)).isEqualTo("7600");

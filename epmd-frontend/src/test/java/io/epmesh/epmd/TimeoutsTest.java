@@ -88,7 +88,7 @@ class TimeoutsTest {
 
     @ParameterizedTest
     @MethodSource(TRANSPORTS)
-    void close_halfARequest_isAnsweredFirst(Transport transport) throws Exception {
+    void close_duringPartialRequest_answersItFirst(Transport transport) throws Exception {
         try (EpmdServer server = start(LIMITS, transport, HANG);
                 Wire client = Wire.to(server).send("00")) {
             Wire.awaitAccepted(server, 1);
@@ -101,7 +101,7 @@ class TimeoutsTest {
     }
 
     @Test
-    void close_silentClient_isWaitedForAWhileOnly() throws Exception {
+    void close_silentClient_isDisconnectedAfterTimeout() throws Exception {
         EpmdServer server = start(LIMITS, Transport.best(), ServerTiming.REAL.lastAnswers());
         try (Wire silent = Wire.to(server).send("00")) {
             Wire.awaitAccepted(server, 1);

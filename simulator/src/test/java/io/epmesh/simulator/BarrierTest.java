@@ -22,7 +22,7 @@ final class BarrierTest {
 
     @ParameterizedTest
     @ValueSource(ints = {3, 12, 40})
-    void healthyMesh_whoseMappingsNeverRest_givesNoWarning(int size) {
+    void healthyMesh_underConstantWrites_givesNoWarning(int size) {
         SimulatedMesh mesh = SimulatedMesh.toMeasure(1, size);
         for (int i = 0; i < 300; i++) {
             put(mesh, mesh.peer(1 + i % size));

@@ -40,7 +40,7 @@ class BusyMeshTest {
     /// scenario.
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void mesh_withPeersThatAreHeldUp_declaresNobodyDeadAndDialsLittle(long seed) {
+    void mesh_withPausedPeers_declaresNobodyDeadAndDialsLittle(long seed) {
         SimulatedMesh mesh = running(seed, 40);
         List<SimulatedPeer> heldUp = mesh.peers.subList(24, 40);
         long before = mesh.connections.dials();
@@ -64,7 +64,7 @@ class BusyMeshTest {
     /// dial 21 times a minute. The limit comes from Serf, whose agents dial nine times.
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void mesh_withPeersHeldUpUntilTheyAreDead_leavesTheSearchToTheirNeighbours(long seed) {
+    void mesh_withPeersPausedUntilDeclaredDead_dialsLittleAndRecovers(long seed) {
         SimulatedMesh mesh = running(seed, 40);
         List<SimulatedPeer> heldUp = mesh.peers.subList(24, 40);
         long before = mesh.connections.dials();
@@ -83,7 +83,7 @@ class BusyMeshTest {
     /// At rest each peer gets two messages every 1.5 s. If peers that answer late were probed more
     /// often, the probes would take all the time of the machine forever.
     @Test
-    void mesh_thatWasShortOfProcessorTime_calmsDown() {
+    void mesh_afterCpuOverload_returnsToLowMessageRate() {
         SimulatedMesh mesh = running(1, PEERS);
         SharedProcessor processor = share(mesh);
         processor.slowDown(40);
@@ -104,7 +104,7 @@ class BusyMeshTest {
     /// that doubts some of them. If the new peer spread those doubts, members would suspect each
     /// other for as long as peers keep joining.
     @Test
-    void mesh_thatGrowsOnABusyMachine_accusesNobody() {
+    void mesh_thatGrowsOnABusyMachine_suspectsNobody() {
         SimulatedMesh mesh = stopped(1, PEERS);
         startCalmly(mesh, mesh.peers.subList(0, PEERS - 10));
         share(mesh).slowDown(3);

@@ -12,7 +12,7 @@ class JoinTest {
 
     /// The update that announces a new peer includes its entries, so nobody has to pull them.
     @Test
-    void peer_thatJoins_isNotAskedByEverybody() {
+    void peer_thatJoins_causesFewPulls() {
         SimulatedPeer late = mesh.peers.getLast();
         late.end();
         late.disk = new SimulatedDisk();

@@ -59,14 +59,14 @@ class ScenarioTest {
     @Tag("integration")
     @ParameterizedTest
     @MethodSource("names")
-    void scenario_underManySeeds_ends(String name) {
+    void scenario_withManySeeds_passes(String name) {
         for (int seed = 1; seed <= FEWER_SEEDS.getOrDefault(name, SEEDS); seed++) {
             Scenario.run(name, seed);
         }
     }
 
     @Test
-    void scenario_thatDoesNotHold_namesItsLine() {
+    void scenario_thatFails_namesItsLine() {
         assertThatThrownBy(() -> Scenario.run("wrong", 1))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("wrong.txt:5")

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class SeedRunTest {
     @Tag("integration")
     @Test
-    void campaign_fewSeeds_holds() throws InterruptedException, ExecutionException {
+    void campaign_fewSeeds_passes() throws InterruptedException, ExecutionException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         boolean held = campaign(out, SeedRun::of).run(1, 2, 2);
         assertThat(held).as(out.toString(UTF_8)).isTrue();
@@ -32,7 +32,7 @@ class SeedRunTest {
     }
 
     @Test
-    void campaign_whoseThreadEnds_doesNotHold() {
+    void campaign_workerThreadDies_throws() {
         Campaign broken =
                 campaign(
                         new ByteArrayOutputStream(),
@@ -43,7 +43,7 @@ class SeedRunTest {
     }
 
     @Test
-    void run_twice_deliversTheSame() {
+    void run_sameSeedTwice_deliversTheSameMessages() {
         for (Mode mode : Mode.values()) {
             Recipe recipe = new Recipe(7, 6, mode, Optional.empty());
             Outcome once = SeedRun.of(recipe);
@@ -54,13 +54,13 @@ class SeedRunTest {
     }
 
     @Test
-    void run_otherSeed_deliversOtherThings() {
+    void run_differentSeeds_deliverDifferentMessages() {
         assertThat(SeedRun.of(new Recipe(8, 5, Mode.SAFETY, Optional.empty())).print())
                 .isNotEqualTo(SeedRun.of(new Recipe(9, 5, Mode.SAFETY, Optional.empty())).print());
     }
 
     @Test
-    void run_whoseLateAnswersOutlastTheFaults_holds() {
+    void run_delayedAnswersArriveAfterFaultsEnd_passes() {
         assertThat(SeedRun.of(recipe(241)).violation()).isEmpty();
     }
 
@@ -83,7 +83,7 @@ class SeedRunTest {
     }
 
     @Test
-    void schedule_onlySomeLabels_holdsThose() {
+    void schedule_filteredByLabels_keepsOnlyThoseEvents() {
         Schedule part = recipe(3).only(Set.of("f2", "o17")).schedule();
         assertThat(part.faults()).extracting(Event::label).containsExactly("f2");
         assertThat(part.operations()).extracting(Event::label).containsExactly("o17");

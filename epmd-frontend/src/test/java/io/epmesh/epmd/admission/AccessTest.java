@@ -82,7 +82,7 @@ class AccessTest {
 
     @ParameterizedTest
     @EnumSource(Transport.class)
-    void source_thatMayNotAsk_isClosedOnWithoutAReply(Transport transport) throws Exception {
+    void source_withoutAccess_isDisconnectedWithoutReply(Transport transport) throws Exception {
         Namespace.run(
                 FAR,
                 () -> {
@@ -125,7 +125,7 @@ class AccessTest {
     }
 
     @Test
-    void source_thatMayAskAlone_cannotRegister() throws Exception {
+    void source_withLookupAccessOnly_cannotRegister() throws Exception {
         Namespace.run(
                 FAR,
                 () -> {
@@ -157,7 +157,7 @@ class AccessTest {
     }
 
     @Test
-    void source_byDefault_mayAskFromAnywhereAndRegisterFromHere() throws Exception {
+    void defaultAccess_allowsRemoteLookupsButOnlyLocalRegistration() throws Exception {
         Namespace.run(
                 FAR,
                 () -> {
@@ -174,7 +174,7 @@ class AccessTest {
 
     /// Remote registrations need TCP keep-alive, since their host may vanish without closing them.
     @Test
-    void registration_fromElsewhere_isProbedByTheKernel() throws Exception {
+    void registration_fromRemoteHost_enablesTcpKeepAlive() throws Exception {
         Namespace.run(
                 FAR,
                 () -> {

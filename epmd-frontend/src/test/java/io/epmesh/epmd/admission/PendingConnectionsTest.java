@@ -30,7 +30,7 @@ class PendingConnectionsTest {
     }
 
     @Test
-    void enter_oneSourceBeyondItsShare_isTurnedAway() throws UnknownHostException {
+    void enter_sourceOverItsQuota_isRejected() throws UnknownHostException {
         PendingConnections.Pending first = stranger("192.0.2.1").orElseThrow();
         assertThat(stranger("192.0.2.1")).isPresent();
         assertThat(stranger("192.0.2.1")).isEmpty();
@@ -48,7 +48,7 @@ class PendingConnectionsTest {
     }
 
     @Test
-    void enter_strangersBeyondHalf_leaveRoomForThisHost() throws UnknownHostException {
+    void enter_remoteClients_getAtMostHalfOfTheLimit() throws UnknownHostException {
         for (int i = 1; i <= 3; i++) {
             assertThat(stranger("192.0.2." + i)).isPresent();
         }
@@ -96,7 +96,7 @@ class PendingConnectionsTest {
     }
 
     @Test
-    void sweep_byteAMinute_isClosedAtTheDeadline() {
+    void sweep_slowSender_isClosedAtTheDeadline() {
         PendingConnections.Pending entry = local().orElseThrow();
         for (int i = 0; i < 8; i++) {
             pending.sweep();

@@ -18,7 +18,7 @@ class ReplyDelayTest {
     private static final Duration DELAY = Duration.ofMillis(500);
 
     @Test
-    void connections_waitForThemselvesAlone() {
+    void connections_acceptedTogether_areDelayedConcurrently() {
         EmbeddedChannel listener = new EmbeddedChannel(new ReplyDelay(DELAY));
         listener.freezeTime();
         for (int i = 0; i < 20; i++) {

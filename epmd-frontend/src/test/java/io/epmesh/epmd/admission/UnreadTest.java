@@ -22,7 +22,7 @@ class UnreadTest {
     }
 
     @Test
-    void add_beyondTheBound_closesWhoWaitsLongest() {
+    void add_overTheLimit_closesOldestConnection() {
         EmbeddedChannel first = waiting(1_000);
         EmbeddedChannel second = waiting(1_000);
         EmbeddedChannel third = waiting(1_000);
@@ -43,7 +43,7 @@ class UnreadTest {
     }
 
     @Test
-    void add_oneGreatReply_isKept() {
+    void add_singleOversizedReply_isKept() {
         EmbeddedChannel only = waiting(10_000);
         unread.add(only);
         assertThat(only.isOpen()).isTrue();
@@ -51,7 +51,7 @@ class UnreadTest {
     }
 
     @Test
-    void add_replyThatWasTaken_waitsForNothing() {
+    void add_replyFullySent_countsNoBytes() {
         EmbeddedChannel channel = new EmbeddedChannel();
         unread.add(channel);
         assertThat(unread.bytes()).isZero();

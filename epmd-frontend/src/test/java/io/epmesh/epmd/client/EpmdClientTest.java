@@ -63,7 +63,7 @@ class EpmdClientTest {
     }
 
     @Test
-    void stop_knownAndUnknown_isTold() {
+    void stop_knownAndUnknownName_returnsStoppedOrNoSuchName() {
         assertThat(client.stop(X)).isEqualTo(new EpmdResult.NoSuchName());
         try (AliveConnection _ = register()) {
             assertThat(client.stop(X)).isEqualTo(new EpmdResult.Stopped());
@@ -77,7 +77,7 @@ class EpmdClientTest {
     }
 
     @Test
-    void anything_nobodyListens_isUnavailable() {
+    void anyRequest_noServer_isUnavailable() {
         server.close();
         assertThat(client.names()).isInstanceOf(EpmdResult.Unavailable.class);
         assertThat(client.lookup(X)).isInstanceOf(EpmdResult.Unavailable.class);
@@ -88,7 +88,7 @@ class EpmdClientTest {
     }
 
     @Test
-    void anything_serverThatNeverAnswers_isUnavailableInTime() throws Exception {
+    void anyRequest_silentServer_timesOutAsUnavailable() throws Exception {
         try (ServerSocket mute = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
             EpmdClient hasty = client(mute.getLocalPort(), Duration.ofMillis(50));
             assertThat(hasty.names()).isInstanceOf(EpmdResult.Unavailable.class);

@@ -33,7 +33,7 @@ class ClaimRulesTest {
     }
 
     @Test
-    void creation_startsAboveTheClock_andThenRisesByOneWhateverItSays() {
+    void creation_clockSetBack_stillRisesByOne() {
         Registration first = nodes.register("a");
         nodes.release(first);
         nodes.wall = Instant.EPOCH;
@@ -43,7 +43,7 @@ class ClaimRulesTest {
     }
 
     @Test
-    void creation_ofTheNodeItself_doesNotAffectTheCounter() {
+    void creation_suppliedByTheNode_doesNotAffectTheCounter() {
         Registration first = client(0xFFFF_FFFFL);
         nodes.release(first);
 
@@ -68,7 +68,7 @@ class ClaimRulesTest {
     }
 
     @Test
-    void creation_versionFive_differsFromThatOfTheLastRun() {
+    void creation_versionFive_differsFromRecoveredCreation() {
         for (long creation = 1; creation <= 3; creation++) {
             nodes = new SteppedTable();
             NodeRecord old = earlier("a", HERE);
@@ -113,7 +113,7 @@ class ClaimRulesTest {
     }
 
     @Test
-    void left_byAFormerHolder_leavesTheNewOne() {
+    void disconnect_ofFormerHolder_keepsCurrentRegistration() {
         RecordingOwner former = nodes.claim("a", 1, HERE);
         nodes.release(former.granted.getFirst());
         Registration current = nodes.register("a");
@@ -137,7 +137,7 @@ class ClaimRulesTest {
     }
 
     @Test
-    void claim_beyondTheShareOfItsSource_isRefusedUntilOneEnds() {
+    void claim_overSourceQuota_isRefusedUntilANameIsReleased() {
         nodes = new SteppedTable(10, 2, 0);
         nodes.recover(earlier("a", "192.0.2.1"));
         Registration b = nodes.claim("b", 2, "192.0.2.1").granted.getFirst();
@@ -149,7 +149,7 @@ class ClaimRulesTest {
     }
 
     @Test
-    void claims_ofOtherHosts_leaveHalfOfTheRoom() {
+    void claims_ofOtherHosts_getAtMostHalfOfTheCapacity() {
         nodes = new SteppedTable(2, 2, 0);
         nodes.claim("a", 1, "192.0.2.1");
 

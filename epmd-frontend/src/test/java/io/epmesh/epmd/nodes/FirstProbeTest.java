@@ -19,7 +19,7 @@ class FirstProbeTest {
         "-mode embedded -sname a@box -proto_dist inet_tls, AFTER_BOOT",
         "-proto_dist inet_tcp -mode embedded -proto_dist own, AFTER_BOOT"
     })
-    void of_flags_asksEarlyOnlyIfNothingIsLogged(String flags, FirstProbe expected) {
+    void of_nodeFlags_probesEarlyOnlyIfNodeWouldNotLogIt(String flags, FirstProbe expected) {
         assertThat(FirstProbe.of(List.of(flags.split(" ")), List.of("h1"))).isEqualTo(expected);
     }
 }

@@ -31,14 +31,14 @@ class NamesakesTest {
         "127.0.0.1, '', 192.0.2.2, h1, app",
         "127.0.0.1, '', 192.0.2.2, 192.0.2.2, app@192.0.2.2"
     })
-    void secondNode_getsItsFullName_ifItIsAnotherContainers(
+    void duplicateShortName_inAnotherContainer_getsFullName(
             String firstSource, String firstHost, String source, String host, String expected) {
         assertThat(register(firstHost, firstSource).name()).isEqualTo(APP);
         assertThat(nameFor(host, source).value()).isEqualTo(expected);
     }
 
     @Test
-    void namesake_keepsItsNameWhenTheFirstEnds_andIsNotListed() {
+    void duplicateShortName_isUnlistedAndKeepsFullNameAfterFirstExits() {
         Registration first = register("p1", "192.0.2.1");
         Registration second = register("p2", "192.0.2.2");
         assertThat(new NamesReply(nodes.table).at(4369).skipBytes(4).toString(UTF_8))
@@ -50,7 +50,7 @@ class NamesakesTest {
     }
 
     @Test
-    void namesakeOfTheLastRun_backUnderTheShortName_isNotAdoptedToo() {
+    void recoveredFullName_nodeReturnsUnderShortName_isDropped() {
         nodes.recover(SteppedTable.earlier("app@h", "192.0.2.2"));
         nodes.claim("app", 1, "192.0.2.2");
         nodes.reply(new ProbeReply.Named("app", "h", OptionalLong.of(77)));
@@ -61,7 +61,7 @@ class NamesakesTest {
     /// A node with the same full name as a recovered node must compete for the same record.
     /// Otherwise the peer would list both, as a conflict.
     @Test
-    void twinOfANodeOfTheLastRun_inAnotherContainer_isNoNamesake() {
+    void nameFor_sameFullNameAsRecoveredNode_returnsShortName() {
         nodes.recover(SteppedTable.earlier("app", "192.0.2.1"));
 
         assertThat(nameFor("h", "192.0.2.2")).isEqualTo(APP);

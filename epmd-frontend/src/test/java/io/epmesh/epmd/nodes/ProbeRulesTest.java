@@ -45,7 +45,7 @@ class ProbeRulesTest {
 
     @ParameterizedTest
     @CsvSource({"AT_ONCE, 1, 1", "ON_DEMAND, 0, 1", "AFTER_BOOT, 0, 0"})
-    void firstQuestion_comesWhenTheNodesFlagsAllow(FirstProbe when, int atOnce, int ifMissed) {
+    void firstProbe_startsWhenTheNodesFlagsAllow(FirstProbe when, int atOnce, int ifMissed) {
         nodes.step(new Event.Inspected(A, nodes.register("a").id(), List.of(), when));
         assertThat(nodes.looks).hasSize(atOnce);
         nodes.step(new Event.Missed(A));
@@ -56,7 +56,7 @@ class ProbeRulesTest {
 
     @ParameterizedTest
     @CsvSource({"b, h, 77", "a, g, 77", "a, h, 76"})
-    void anotherNameHostOrCreation_isNoProof(String name, String host, long creation) {
+    void recoveredNode_replyWithOtherIdentity_isDropped(String name, String host, long creation) {
         nodes.recover(earlier("a", FAR));
         nodes.reply(new ProbeReply.Named(name, host, OptionalLong.of(creation)));
 
@@ -64,7 +64,7 @@ class ProbeRulesTest {
     }
 
     @Test
-    void silentNode_isAskedFiveTimes_andAwaitedOnce() {
+    void silentNode_isProbedFiveTimes_butPendingOnlyDuringTheFirst() {
         nodes.register("a");
         checkAfter(NodeTimes.BOOT, SILENT);
         assertThat(a().isPending()).isFalse();
@@ -75,7 +75,7 @@ class ProbeRulesTest {
     }
 
     @Test
-    void sharedPort_isAskedAtOneAddressAfterTheOther() {
+    void sharedPort_addressesAreProbedInTurn() {
         nodes.recover(earlier("a", HERE), ONE, TWO);
         assertThat(nodes.dials).hasSize(1);
         nodes.reply(NEIGHBOUR);
@@ -86,7 +86,7 @@ class ProbeRulesTest {
     }
 
     @Test
-    void sharedPort_claimNextToTheLivingNode_isRefused() {
+    void sharedPort_claimWhileRecordedNodeIsAlive_isRefused() {
         nodes.recover(earlier("a", HERE).withSocket(OptionalLong.of(1)), ONE);
         RecordingOwner twin = nodes.claim("a", 1, HERE);
         nodes.see(ONE, TWO);
@@ -147,7 +147,7 @@ class ProbeRulesTest {
     /// creation. Only its later session shows whether it is the recovered node or a new one.
     @ParameterizedTest
     @CsvSource({"77, true", "5000, false"})
-    void client_thatMovesIntoItsSession_keepsOnlyItsOwnAge(long creation, boolean isSame) {
+    void sessionTakeover_keepsRegistrationTimeOnlyIfCreationMatches(long creation, boolean isSame) {
         nodes.recover(earlier("a", FAR).with(Naming.DECLINED));
         RecordingOwner plain = new RecordingOwner();
         plain.secret = Optional.of("first");
@@ -166,7 +166,7 @@ class ProbeRulesTest {
     }
 
     @Test
-    void proxyWithoutItsNode_blocksNoSuccessor() {
+    void claim_onlyProxyOfOldNodeRemains_isGranted() {
         nodes.recover(earlier("a", FAR));
         nodes.reply(DISCONNECTED);
         RecordingOwner successor = nodes.claim("a", 2, FAR);
@@ -188,7 +188,7 @@ class ProbeRulesTest {
     }
 
     @Test
-    void containersNode_thatMayNotBeAsked_keepsItsAge() {
+    void containerNode_probesNotAllowed_keepsRegistrationTime() {
         nodes.mayAsk = false;
         nodes.recover(earlier("a", FAR));
         assertThat(nodes.table.active()).isEmpty();
@@ -211,7 +211,7 @@ class ProbeRulesTest {
     }
 
     @Test
-    void dials_areLimited_butNoClaimWaitsForThat() {
+    void dialLimit_reached_doesNotDelayCheckForAClaim() {
         for (int i = 0; i <= ProbeRules.MAX_DIALS; i++) {
             nodes.recover(earlier("n" + i, FAR));
         }

@@ -24,7 +24,7 @@ public final class RecordingOwner implements RegistrationHolder {
     /// Run by `stopped()`. The default fails the test.
     public Runnable atEnd =
             () -> {
-                throw new AssertionError("taken for ended");
+                throw new AssertionError("stopped unexpectedly");
             };
 
     public RecordingOwner() {}

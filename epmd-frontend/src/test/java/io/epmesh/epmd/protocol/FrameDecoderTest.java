@@ -92,7 +92,7 @@ class FrameDecoderTest {
     }
 
     @Test
-    void surplus_ofOpcodeThatGoesOn_isHandedOnAtRemoval() {
+    void surplus_afterExtensionOpcode_isForwardedOnRemoval() {
         write("0002 e001 aabb");
         assertFrame(2);
         channel.pipeline().removeFirst();

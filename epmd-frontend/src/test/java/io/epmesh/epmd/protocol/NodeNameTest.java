@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NodeNameTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "a\0b", "\uD83D", "x\uDE00"})
-    void construct_noName_throwsWithValue(String value) {
+    void construct_invalidName_throwsWithValue(String value) {
         assertThatThrownBy(() -> new NodeName(value))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith("node name: \"");
@@ -52,7 +52,7 @@ class NodeNameTest {
     }
 
     @Test
-    void isFull_at_tells() {
+    void isFull_isTrueOnlyWithAtSign() {
         assertThat(new NodeName("x@host").isFull()).isTrue();
         assertThat(new NodeName("x").isFull()).isFalse();
     }

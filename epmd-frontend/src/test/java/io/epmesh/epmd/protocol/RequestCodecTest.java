@@ -106,7 +106,7 @@ class RequestCodecTest {
                 "7a c3", // truncated
                 "73" // no name
             })
-    void decode_brokenShape_isViolation(String hex) {
+    void decode_malformedRequest_isViolation(String hex) {
         assertThatThrownBy(() -> decode(hex)).isInstanceOf(ProtocolViolation.class);
     }
 
@@ -136,7 +136,7 @@ class RequestCodecTest {
     }
 
     @Test
-    void decodeAlive2_bytesBehindExtra_areIgnored() {
+    void decodeAlive2_bytesAfterExtra_areIgnored() {
         assertThat(decode("78 0001 4d 00 0006 0005 0001 78 0000 ff"))
                 .isEqualTo(new Alive2(new NodeName("x"), PortInfo.ofErlangNode(1)));
     }
@@ -160,7 +160,7 @@ class RequestCodecTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"73 00", "73 c080"})
-    void decodeStop_whatNobodyCanRegister_isNoViolation(String hex) {
+    void decodeStop_invalidName_returnsStopNoName(String hex) {
         assertThat(decode(hex)).isEqualTo(new EpmdRequest.StopNoName());
     }
 

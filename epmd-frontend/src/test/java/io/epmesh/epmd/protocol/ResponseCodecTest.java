@@ -109,7 +109,7 @@ class ResponseCodecTest {
                 "00001111 6e616d652078", // "name x"
                 "00001111 6e616d6520782061742070 6f72742039 39393939" // port 99999
             })
-    void decodeNames_noListing_isViolation(String hex) {
+    void decodeNames_malformedReply_isViolation(String hex) {
         ByteBuf bytes = Unpooled.wrappedBuffer(Golden.hex(hex));
         assertThatThrownBy(() -> ResponseCodec.decodeNames(bytes))
                 .isInstanceOf(ProtocolViolation.class);

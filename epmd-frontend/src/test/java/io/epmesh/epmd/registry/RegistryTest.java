@@ -74,7 +74,7 @@ class RegistryTest {
     }
 
     @Test
-    void claim_takenForTheWholeGrace_isRefusedThen() {
+    void claim_nameStillTakenAfterGracePeriod_isRefused() {
         claim(newcomer);
         pass(199);
         assertThat(newcomer.refusals).isEmpty();
@@ -108,7 +108,7 @@ class RegistryTest {
     }
 
     @Test
-    void claim_holdersClientHasClosedUnheard_isGrantedAfterTheGrace() throws Exception {
+    void claim_holderIsHalfOpen_isGrantedAfterGracePeriod() throws Exception {
         holderIsConnection("04");
         holder.atEnd = () -> release(holder);
         claim(newcomer);
@@ -131,7 +131,7 @@ class RegistryTest {
     }
 
     @Test
-    void claim_holderEndsWhileTheSystemIsAsked_isGrantedOnce() throws Exception {
+    void claim_holderLeavesDuringHalfOpenCheck_isGrantedOnce() throws Exception {
         holderIsConnection("01");
         claim(newcomer);
         pass(200);
@@ -142,7 +142,7 @@ class RegistryTest {
     }
 
     @Test
-    void claim_newcomerGoesAwayWhileTheSystemIsAsked_isToldNothing() throws Exception {
+    void claim_withdrawnDuringHalfOpenCheck_getsNoReply() throws Exception {
         holderIsConnection("01");
         claim(newcomer);
         pass(200);
@@ -178,7 +178,7 @@ class RegistryTest {
     /// may be followed at once by the end of its connection.
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void claim_ofAnAdoptedNodeThatHasGivenUp_isNotHandedOver(boolean isInOtherNamespace) {
+    void claim_abandonedByRecoveredNode_doesNotTakeOverTheRecord(boolean isInOtherNamespace) {
         release(holder);
         InetAddress source =
                 InetAddress.ofLiteral(isInOtherNamespace ? "203.0.113.9" : "127.0.0.1");
@@ -209,14 +209,14 @@ class RegistryTest {
     }
 
     @Test
-    void release_twice_tellsOnce() {
+    void release_twice_reportsOneRemoval() {
         release(holder);
         release(holder);
         assertThat(directory.events).filteredOn("unregistered a"::equals).hasSize(1);
     }
 
     @Test
-    void release_afterClose_tellsNothing() {
+    void release_afterClose_reportsNoRemoval() {
         registry.close();
         release(holder);
         assertThat(directory.events).doesNotContain("unregistered a");

@@ -91,7 +91,7 @@ class FastLookupTest {
         "0002 7aff, ''",
         "0000, ''",
     })
-    void lookup_wholeBeforeAccept_isAnsweredAsEver(String request, String expected)
+    void lookup_completeBeforeAccept_getsTheNormalReply(String request, String expected)
             throws Exception {
         assertThat(early(ALIVE_X).read(2)).isEqualTo("7600");
         assertThat(early(request).readAll()).isEqualTo(expected);
@@ -171,7 +171,7 @@ class FastLookupTest {
     }
 
     @Test
-    void clientThatResets_beforeAccept_harmsNobody() throws Exception {
+    void clientThatResets_beforeAccept_doesNotAffectLaterLookups() throws Exception {
         early("0002 7a78").reset();
         assertThat(early("0002 7a78").readAll()).isEqualTo("7701");
     }

@@ -12,7 +12,7 @@ class NamesReplyTest {
     private final NamesReply reply = new NamesReply(registrations.table);
 
     @Test
-    void reply_isMadeAgainOnlyWhenNamesHaveChanged() {
+    void reply_isCachedUntilNamesChange() {
         assertThat(names()).isEmpty();
         Registration a = registrations.register("a");
         Registration b = registrations.register("b");

@@ -33,7 +33,7 @@ class ResumeSecretTest {
     }
 
     @Test
-    void claim_withTheSecret_passesThoseThatWait_andLeavesNoGap() {
+    void claim_withSecret_skipsQueueAndTakesOverWithoutUnregistering() {
         Registration plain = register("epmesh-resume:" + SECRET);
         assertThat(plain.info().extra()).isEqualTo(Extra.NONE);
         List<RecordingOwner> strangers =

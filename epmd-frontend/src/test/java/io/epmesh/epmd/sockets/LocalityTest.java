@@ -95,7 +95,7 @@ class LocalityTest {
 
     @ParameterizedTest
     @MethodSource("requestsForThisHostAlone")
-    void request_fromAfar_isClosedWithoutReply(EpmdRequest request) throws Exception {
+    void localOnlyRequest_fromRemoteHost_isClosedWithoutReply(EpmdRequest request) throws Exception {
         FarChannel channel = ask(InetAddress.getByAddress(FAR), request);
         assertThat(channel.outboundMessages()).isEmpty();
         assertThat(channel.isOpen()).isFalse();
@@ -104,14 +104,14 @@ class LocalityTest {
 
     @ParameterizedTest
     @MethodSource("requestsForThisHostAlone")
-    void request_fromTheAddressItWentTo_isServed(EpmdRequest request) throws Exception {
+    void localOnlyRequest_sourceEqualsDestination_isServed(EpmdRequest request) throws Exception {
         FarChannel channel = ask(InetAddress.getByAddress(HERE), request);
         assertThat(counters.statistics().replies()).isEqualTo(1);
         assertThat(channel.finishAndReleaseAll()).isTrue();
     }
 
     @Test
-    void lookupAndNames_fromAfar_areServed() throws Exception {
+    void lookupAndNames_fromRemoteHost_areServed() throws Exception {
         for (EpmdRequest request : List.of(new PortPlease2(X), new Names())) {
             assertThat(ask(InetAddress.getByAddress(FAR), request).finishAndReleaseAll()).isTrue();
         }
@@ -120,7 +120,7 @@ class LocalityTest {
 
     @Tag("integration")
     @Test
-    void isLocal_anyOwnAddress_isWhateverItConnectedTo() throws Exception {
+    void isLocal_anyInterfaceAddress_isTrue() throws Exception {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         List<InetAddress> own =
                 NetworkInterface.networkInterfaces()
@@ -132,7 +132,7 @@ class LocalityTest {
 
     /// After a floating address has moved to another host, that host must not count as local.
     @Test
-    void isLocal_addressThatWasThisHosts_isNotForLong() throws Exception {
+    void isLocal_addressMovedAway_isFalseAfterOneSecond() throws Exception {
         AtomicReference<Set<InetAddress>> own = new AtomicReference<>();
         own.set(Set.of(InetAddress.getByAddress(FAR)));
         AtomicLong clock = new AtomicLong();

@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class OpenFilesTest {
     @ParameterizedTest
     @CsvSource({"64, 16", "256, 128", "512, 384", "1024, 896", "8192, 7168", "524288, 523264"})
-    void connections_leaveSomeForAllElse(int files, int connections) {
+    void connections_reservesDescriptorsForOtherUses(int files, int connections) {
         assertThat(OpenFiles.connections(files)).isEqualTo(connections);
     }
 }

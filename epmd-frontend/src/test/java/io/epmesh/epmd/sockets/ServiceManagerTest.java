@@ -108,7 +108,7 @@ class ServiceManagerTest {
     }
 
     @Test
-    void server_pathOfManager_tellsReadyAndStopping(@TempDir Path directory) throws Exception {
+    void notify_socketPath_sendsReadyAndStopping(@TempDir Path directory) throws Exception {
         String path = directory.resolve("notify").toString();
         listen(path);
         startAndClose(path);
@@ -116,7 +116,7 @@ class ServiceManagerTest {
     }
 
     @Test
-    void server_abstractNameOfManager_tellsReadyAndStopping() throws Exception {
+    void notify_abstractSocket_sendsReadyAndStopping() throws Exception {
         String name = "epmesh-test-" + pid + "-" + System.nanoTime();
         listen("\0" + name);
         startAndClose("@" + name);
@@ -124,7 +124,7 @@ class ServiceManagerTest {
     }
 
     @Test
-    void server_restOfTheProcessFails_neverTellsReady(@TempDir Path directory) throws Exception {
+    void notify_closedBeforeReady_sendsOnlyStopping(@TempDir Path directory) throws Exception {
         String path = directory.resolve("notify").toString();
         listen(path);
         startAndClose(path, false);
@@ -136,7 +136,7 @@ class ServiceManagerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/nonexistent/notify", "vsock:2:1", ""})
-    void server_managerThatCannotBeTold_startsAllTheSame(String notifySocket) throws Exception {
+    void notify_unusableSocket_serverStillStarts(String notifySocket) throws Exception {
         startAndClose(notifySocket);
         assertThat(next()).startsWith("port ");
         assertThat(told).isEmpty();
