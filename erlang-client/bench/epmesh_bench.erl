@@ -10,7 +10,7 @@
 -define(CALLS, 2000).
 -define(CONNECTS, 2000).
 
-%% Arguments: pairs of runs, port of the C epmd, port and process id of the peer.
+%% Arguments: the number of pairs of runs, the C epmd's port, and the peer's port and OS process id.
 main([Pairs, EpmdPort, PeerPort, PeerPid]) ->
     {ok, _} = application:ensure_all_started(epmesh),
     _Held = [register_n(list_to_integer(Port)) || Port <- [EpmdPort, PeerPort]],
@@ -95,7 +95,7 @@ spread(Values) ->
 figure(Value) when Value >= 100 -> io_lib:format("~b", [round(Value)]);
 figure(Value) -> io_lib:format("~.2f", [Value]).
 
-%% Traces the module's function in net_kernel, where OTP 24 and 25 call it.
+%% Measures epmesh_epmd:address_please/3 by tracing net_kernel, where OTP 24 and 25 call it.
 blocking(PeerPid, Node, Host) ->
     {ok, _} = net_kernel:start([list_to_atom("bench@" ++ Host), shortnames]),
     [] = os:cmd("kill -STOP " ++ PeerPid),

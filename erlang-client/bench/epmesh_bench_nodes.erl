@@ -40,7 +40,7 @@ serve(Sink) ->
             halt()
     end.
 
-%% The units are a MiB, a thousand messages, and a round trip.
+%% One unit of work is 1 MiB for `large`, 1000 messages for `small`, and a round trip for `trips`.
 work(large, Sink, Until) ->
     rate(Sink, lists:duplicate(16, binary:copy(<<1>>, 65536)), Until);
 work(small, Sink, Until) ->

@@ -1,5 +1,6 @@
-%% epmdless's epmd module with variable ports. It is used as before: erl -epmd_module
-%% epmdless_client. With a peer, a node that add_node/2 adds on one node is known to all.
+%% A replacement for the epmdless library's epmd module with variable ports: erl -epmd_module
+%% epmdless_client. If the hosts run a peer (the epmesh daemon), all nodes can find a node that
+%% add_node/2 has added on one of them.
 %%
 %% ERL_DIST_PORT is the port to listen on. An unknown node is tried at EPMDLESS_REMSH_PORT, or
 %% otherwise at ERL_DIST_PORT.
@@ -33,7 +34,7 @@ listen_port_please(Name, Host) ->
 address_please(Name, Host, Family) ->
     epmdless_lookup:address_please(Name, Host, Family, fallback()).
 
-%% For epmesh:diagnose/1.
+%% Like address_please/3, but does not set up a resumable connection. Used by epmesh:diagnose/1.
 -spec plain_address(string(), string(), inet | inet6) -> epmdless_lookup:found().
 plain_address(Name, Host, Family) ->
     epmdless_lookup:plain_address(Name, Host, Family, fallback()).

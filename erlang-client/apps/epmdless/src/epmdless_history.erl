@@ -1,11 +1,12 @@
-%% Decides what it means that the mesh lacks a mapping which this node has shared.
+%% Decides why the mesh no longer lists a mapping that this node has shared: either somebody removed
+%% the mapping, or the local peer (the epmesh daemon) lost its data.
 %%
-%% The mesh keeps no record of removals. So absence is a removal only if the peer that answers has
-%% the history in which the mapping was shared. That is the peer that had the mapping, or one that
-%% has caught up with a witness: a peer that was up in that mesh since then.
+%% The mesh keeps no record of removals. So a missing mapping counts as removed only if the local
+%% peer is the peer that stored it, or has caught up with a *witness*: a peer that was up in the
+%% same mesh at some time since the mapping was shared.
 %%
-%% A new peer that is alone cannot know whether others will connect to it. So a mapping counts as
-%% lost only when no witness is left that could know of a removal.
+%% A new peer that is alone cannot know whether other peers will connect to it. So a mapping counts
+%% as lost only when no witness is left that could know of a removal.
 %%
 %% Only epmdless_sharing uses the table. Rows: {OwnPeerId, #{OtherPeerId => other()}}.
 -module(epmdless_history).
@@ -14,20 +15,22 @@
 
 -export_type([look/0, mark/0]).
 
-%% The peers of the mesh at one moment.
+%% A snapshot of the mesh's list of peers. `at` is a counter that orders the snapshots.
 -type look() :: #{at := integer(), self := epmesh_codec:peer(), others := [epmesh_codec:peer()]}.
-%% The node's peer when it had the mapping, and the first look at which it did.
+%% Where and when a mapping was shared: the id of the local peer that stored the mapping, and the
+%% `at` of the first snapshot in which that peer had it.
 -type mark() :: {PeerId :: binary(), At :: integer()}.
-%% up_at: the last look at which it was up.
+%% A remote peer. up_at is the `at` of the last snapshot in which that peer was up.
 -type other() :: #{host := binary(), up_at := integer() | never}.
 
-%% The table belongs to the caller.
+%% Creates the ETS table unless it exists. The calling process owns the table.
 -spec create() -> ok.
 create() ->
     _ = ets:whereis(?MODULE) =/= undefined orelse ets:new(?MODULE, [named_table, public]),
     ok.
 
-%% Records the peer's list of peers. A peer that has only begun to start does not list itself.
+%% Records a snapshot of the local peer's list of peers. Fails if the local peer does not list
+%% itself, which happens early in its start.
 -spec look([epmesh_codec:peer()]) -> {ok, look()} | {error, no_peer}.
 look(Peers) ->
     case lists:partition(fun(#{self := IsSelf}) -> IsSelf end, Peers) of
@@ -58,14 +61,15 @@ others(PeerId) ->
 mark(#{self := #{id := Id}, at := At}) ->
     {Id, At}.
 
-%% Forgets the meshes of all other marks.
+%% Deletes the rows of the local peers that none of these marks refers to.
 -spec keep_only([mark()]) -> ok.
 keep_only(Marks) ->
     Ids = lists:append(ets:match(?MODULE, {'$1', '_'})),
     Unused = [Id || Id <- Ids, not lists:keymember(Id, 1, Marks)],
     lists:foreach(fun(Id) -> ets:delete(?MODULE, Id) end, Unused).
 
-%% The look must precede the listing that lacks the mapping, and the lag is that of the listing.
+%% Classifies a shared mapping that is missing from the peer's list of mappings. The snapshot must
+%% have been taken before that list was fetched, and the lag must have come with that list.
 -spec absence(mark(), look(), epmesh_codec:lag()) -> removed | lost | unknown.
 absence({Id, _}, #{self := #{id := Id}}, _Lag) ->
     removed;
@@ -76,7 +80,8 @@ absence({Id, Since}, #{others := Others}, #{unreached := Unreached}) ->
     Witnesses = maps:filter(fun(_, #{up_at := At}) -> At =/= never andalso At >= Since end, Known),
     Up = [Peer || #{state := up} = Peer <- Others],
     Strangers = [Peer || #{id := It} = Peer <- Up, It =/= Id, not is_map_key(It, Known)],
-    %% A peer may have joined after the last look. The mesh then lists the node's former peer.
+    %% An unknown peer may have joined the old mesh after the last snapshot, and then counts as a
+    %% witness too. The sign of this is that the mesh lists this node's former local peer.
     HaveMet = lists:member(Id, ids(Others)) andalso not has_absentee(Up, Witnesses, Known),
     Knowing =
         [Peer || #{id := It} = Peer <- Up, It =:= Id orelse is_map_key(It, Witnesses)] ++
@@ -94,7 +99,8 @@ absence({Id, Since}, #{others := Others}, #{unreached := Unreached}) ->
         false -> unknown
     end.
 
-%% A peer that was down all the time lists the former peer too, but never had the mapping.
+%% Whether a known peer is up that is not a witness. Such a peer was down while the mapping was
+%% shared, so it lists this node's former local peer without ever having had the mapping.
 has_absentee(Up, Witnesses, Known) ->
     maps:with(ids(Up), maps:without(maps:keys(Witnesses), Known)) =/= #{}.
 

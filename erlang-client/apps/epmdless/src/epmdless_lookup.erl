@@ -1,9 +1,10 @@
 %% The lookups of epmdless_client and epmdless_static.
 %%
-%% The original dials the address that the host part resolves to, at the port of its own mapping or
-%% else at a fallback port. So does this module wherever that works. The mesh adds the nodes, ports
-%% and addresses that the original lacks. If the two disagree, then either the host has moved, or it
-%% has two networks, and only an attempt to connect tells which.
+%% The original epmdless library connects to the address that a node's host name resolves to, at the
+%% port from add_node or otherwise at a fallback port. This module does the same wherever that
+%% works. The mesh adds the nodes, ports and addresses that the original would not know. If the
+%% resolver and the mesh disagree, the host has either moved or is in two networks, and only a test
+%% connection tells which.
 -module(epmdless_lookup).
 
 -export([address_please/4, plain_address/4, port_please/4]).
@@ -24,12 +25,13 @@
 address_please(Name, Host, Family, Fallback) ->
     find(Name, Host, Family, Fallback, fun epmesh_lookup:address_please/3).
 
-%% For the diagnosis, see epmesh_lookup:plain_address/3.
+%% Like address_please/4, but does not set up a resumable connection. Used by epmesh:diagnose/1.
 -spec plain_address(name(), host(), inet | inet6, fallback()) -> found().
 plain_address(Name, Host, Family, Fallback) ->
     find(Name, Host, Family, Fallback, fun epmesh_lookup:plain_address/3).
 
-%% net_kernel only checks that there may be an address, and must not wait.
+%% The net_kernel process only checks that the node may have an address, and must not block. So its
+%% lookups skip the test connections. The process that connects asks again.
 find(Name, Host, Family, Fallback, InMesh) ->
     case self() =:= whereis(net_kernel) of
         true -> checked(InMesh(Name, Host, Family), change(Name, Host), Family);
@@ -55,7 +57,8 @@ unmapped(Name, Host, Family, Fallback, InMesh) ->
         error -> by_name(Name, Host, Family, Fallback, InMesh(Name, Host, Family))
     end.
 
-%% A shell with EPMDLESS_REMSH_PORT for a name such as app@127.0.0.1 means whatever is at that port.
+%% A remote shell that sets EPMDLESS_REMSH_PORT for a loopback name, such as app@127.0.0.1, wants
+%% whatever listens at that port. That is often a tunnel, so the mesh is not asked.
 tunnel_port(Name, Host) ->
     IsShell = epmesh_self:listener() =:= undefined andalso not epmesh_self:is_forwarded(),
     case IsShell andalso epmesh_text:full_name(Name, Host) of
@@ -82,17 +85,18 @@ by_name(Name, Host, Family, Fallback, {ok, _, _, _} = InMesh) ->
 by_name(_Name, _Host, _Family, _Fallback, NotInMesh) ->
     NotInMesh.
 
-%% A relay must not be bypassed. Its listeners are on loopback, at other ports than the node's.
+%% Whether the lookup returned a listener of the local relay, which must not be bypassed. Those
+%% listeners are on loopback, and their ports differ from the node's registered port.
 is_relay({ok, Address, Port, _}, #{port := Listed}) ->
     Port =/= Listed andalso epmesh_direct:is_loopback(Address).
 
 against_name(#{source := mapping}, _Host, _Family, none, InMesh) ->
     InMesh;
-%% A C node may not tolerate a connection that says nothing.
+%% Skip the test connection: a C node may not tolerate a connection that sends nothing.
 against_name(#{type := hidden}, _Host, _Family, _Fallback, InMesh) ->
     InMesh;
-%% A mapping with its own address or port comes first. What the original would dial counts only if
-%% that mapping is outdated.
+%% A mapping with an explicit host, or with a port other than the fallback port, has priority. The
+%% resolved host name and the fallback port are used only if the mapped port does not answer.
 against_name(#{source := mapping, port := Port} = Entry, Host, Family, {_, Common}, InMesh) when
     Common =/= Port; is_map_key(explicit_host, Entry)
 ->
@@ -113,14 +117,16 @@ against_name(_Entry, Host, Family, _Fallback, {ok, _, Port, Version} = InMesh) -
             end
     end.
 
-%% Returns the second choice, and warns if that may be in another network than the first.
+%% Returns the second endpoint. Warns if its address differs from that of the first, preferred
+%% endpoint, because it may be in another network.
 fall_back(Host, {ok, First, _, _}, {ok, Second, _, _} = Place) when First =/= Second ->
     warn(Host, ["nothing answers at ", inet:ntoa(First)], Second),
     Place;
 fall_back(_Host, _First, Place) ->
     Place.
 
-%% Resolves a name. A slow name server is only waited for if the known place does not answer either.
+%% Resolves Host. If the name server is slow and the Known endpoint accepts connections, returns
+%% {error, timeout} so that the caller uses Known. Otherwise waits for the name server.
 resolve_or_use(Host, Family, Known) ->
     {_, Query} = spawn_monitor(fun() -> exit(epmesh_lookup:resolve(Host, Family)) end),
     Answer = await(Query, ms(resolve)),
@@ -141,7 +147,8 @@ await(Query, Timeout) ->
     after Timeout -> pending
     end.
 
-%% Only the answer of a slow name server shows whether the name is in another network.
+%% Waits for the slow name server, and warns if the name resolves to an address other than the one
+%% that was used, because that may be in another network.
 check_late_answer(Host, Family, {ok, Dialled, _, _}) ->
     case epmesh_resolver:address(Host, Family, ms(resolve_required)) of
         {ok, Named} when Named =/= Dialled ->
@@ -150,7 +157,7 @@ check_late_answer(Host, Family, {ok, Dialled, _, _}) ->
             ok
     end.
 
-%% A connection within this host uses no network.
+%% Warns once per host and address. A local address needs no warning, as no network is involved.
 warn(Host, Why, Address) ->
     IsRemote = not epmesh_container:is_own_address(Address),
     _ =
@@ -174,7 +181,7 @@ named(Host, Port, Family) ->
 at_port({ok, Address}, Port, Version) -> not_own({ok, Address, Port, Version});
 at_port({error, _} = Error, _Port, _Version) -> Error.
 
-%% A node that dials itself waits for net_setuptime.
+%% Rejects this node's own endpoint: a node that connects to itself hangs for net_setuptime.
 not_own({ok, Address, Port, _} = Found) ->
     case epmesh_self:listener() of
         #{port := Port} ->
@@ -229,7 +236,8 @@ port_please(Name, Host, Timeout, Fallback) ->
 as_port({ok, _Address, Port, Version}) -> {port, Port, Version};
 as_port({error, noport}) -> noport.
 
-%% The port of a node that the mesh does not know; noport leaves it to the host's epmd.
+%% The port of a node that the mesh does not know, from this node's mappings or the fallback. noport
+%% means that the epmd of the node's host has yet to be asked.
 unlisted(Name, Address, Timeout, Fallback) ->
     Own = [
         Port
@@ -248,14 +256,16 @@ or_assumed({port, _, _} = Found, _Fallback) -> Found;
 or_assumed(_Unknown, {_, Port}) -> {port, Port, 6};
 or_assumed(Unknown, none) -> Unknown.
 
-%% What this node's own change says: a place, removed, or mesh if the mesh has the same.
+%% Applies this node's own add_node or remove_node to a lookup. Returns the mapped endpoint,
+%% `removed`, `mesh` if the mesh's entry should be used, or `unmapped` if no local change applies.
 own(Name, Host, Family) ->
     case change(Name, Host) of
         {Node, Change} -> decide(Change, epmesh_names:info(Node), Host, Family);
         undefined -> unmapped
     end.
 
-%% With EPMESH_VIA only the peer can reach other nodes.
+%% Finds this node's change for a name. Changes are ignored with EPMESH_VIA, because all connections
+%% then go through the remote peer.
 change(Name, Host) ->
     case not epmesh_self:is_forwarded() andalso epmesh_text:full_name(Name, Host) of
         {ok, Node} -> change(Node);
@@ -286,20 +296,23 @@ decide(#{to := #{port := Port} = To} = Change, Entry, Host, Family) ->
                 false -> Own
             end;
         #{source := Source} when Source =:= live; Source =:= adopted ->
-            %% Another port than the registered one is a forwarded port, or is outdated.
+            %% The mapped port differs from the registered port, so it is either forwarded or
+            %% outdated. Use it only if it accepts connections.
             if_open(Own, mesh);
         _ ->
             Own
     end.
 
-%% Whether the entry is the node's registration, or this mapping as the peer sees it. Just after the
-%% write, the table may still have the mapping that was replaced.
+%% Whether the mesh's entry describes the same target as the local mapping: it is the node's
+%% registration, or the local mapping as the peer resolved it. Just after a write, the cache may
+%% still hold the mapping that was replaced, which does not count.
 means_the_same(_Change, #{source := Source}) when Source =:= live; Source =:= adopted -> true;
 means_the_same(#{shared := false}, _Entry) -> false;
 means_the_same(#{before := Before}, Entry) -> Entry =/= Before.
 
-%% epmdless would dial the own address. With a relay the mesh's comes first, so that rules apply,
-%% and the relay may reach an address that this node does not.
+%% Chooses between the locally resolved address, which epmdless would use, and the mesh's address.
+%% If the peer has a relay, the mesh's address is preferred, so that cuts and delays apply. The
+%% relay may also reach an address that this node cannot.
 either(Host, Own, InMesh) ->
     HasRelay = epmesh_kept:asks_for_routes(),
     TakesMesh =
@@ -319,7 +332,7 @@ gives_way(Preferred, Other) ->
     case probe(Preferred) of
         open -> false;
         closed -> true;
-        %% It may only be slow.
+        %% The preferred endpoint may only be slow, so switch only if the other endpoint answers.
         silent -> probe(Other) =:= open
     end.
 

@@ -1,7 +1,8 @@
-%% What epmdless's functions do with mappings. Runs in the caller's process.
+%% Implements epmdless's add_node, remove_node, list_nodes and set_nodes, in the caller's process.
 %%
-%% A VM with another epmd module, or without distribution, would never read mappings of its own.
-%% There the functions act on the mesh alone, and return its errors.
+%% A change normally applies on this node, and is shared with the mesh when possible. But a VM with
+%% another epmd module, or without distribution, never reads local mappings. There the functions
+%% change only the mesh, and return its errors.
 -module(epmdless_mappings).
 
 -export([add/3, remove/1, list/0, set/1]).
@@ -77,7 +78,8 @@ list() ->
             InMesh = maps:from_list([{Node, true} || #{node := Node} <- Mappings]),
             Lacks = fun
                 ({_, #{shared := false}}) -> true;
-                %% A new peer may never have had it.
+                %% The mapping was shared with an earlier peer. The current peer may never have
+                %% received it.
                 ({Node, #{shared := {Id, _}}}) -> Id =/= Peer andalso not is_map_key(Node, InMesh)
             end,
             with_own(Mappings, lists:filter(Lacks, listable()));
@@ -150,7 +152,7 @@ parse(Node) ->
             error
     end.
 
-%% undefined if the host does not resolve here. The peer may still know it.
+%% Returns undefined if this node cannot resolve the host. The peer may still be able to.
 resolve(Host) ->
     Name = binary_to_list(Host),
     case inet:parse_strict_address(Name) of

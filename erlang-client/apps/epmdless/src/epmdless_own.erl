@@ -7,7 +7,7 @@
 -export_type([change/0, target/0]).
 
 -type target() :: #{
-    %% As given; undefined for the host in the node's name.
+    %% The host that was passed to add_node, or undefined to use the host in the node's name.
     host := binary() | undefined,
     %% What this node resolved the host to; undefined if only the peer could.
     address := inet:ip_address() | undefined,
@@ -16,17 +16,17 @@
 
 -type change() :: #{
     to := target() | removed,
-    %% Milliseconds since 1970.
+    %% When the change was made, in milliseconds since 1970.
     made := integer(),
-    %% Where the mesh had the mapping, or false while the change waits.
+    %% Which peer stored the mapping and when, or false if the change is not shared yet.
     shared := epmdless_history:mark() | false,
-    %% The remedies that have been logged.
+    %% The kinds of failure to share this change that were logged, so that each is logged once.
     logged := [atom()],
-    %% What the mesh had before the change.
+    %% The mesh's entry for the node before the change.
     before := epmesh_codec:node_info() | undefined
 }.
 
-%% The table belongs to the caller.
+%% Creates the ETS table unless it exists. The calling process owns the table.
 -spec create() -> ok.
 create() ->
     _ = ets:whereis(?MODULE) =/= undefined orelse ets:new(?MODULE, [named_table, public]),
@@ -47,7 +47,7 @@ get(Node) ->
     try
         ets:lookup_element(?MODULE, Node, 2)
     catch
-        %% Not there, or no table before the first change.
+        %% The node has no row, or the table does not exist because nothing was changed yet.
         error:badarg -> undefined
     end.
 
@@ -59,8 +59,8 @@ all() ->
         error:badarg -> []
     end.
 
-%% The mappings of a short name at an address, the latest first. epmdless finds a node by these
-%% two, so it does not matter which name of the host was given.
+%% The mappings of a short name at an address, newest first. epmdless identifies a node by short
+%% name and address, so it does not matter which of the host's names was given.
 -spec at(Short :: binary(), inet:ip_address()) -> [{Node :: binary(), inet:port_number()}].
 at(Short, Address) ->
     Found = [

@@ -6,7 +6,8 @@
 -export_type([fallback/0]).
 
 -type given() :: {ok, inet:port_number()} | error.
-%% guess: unless an epmd on the node's host knows better.
+%% The port to try for an unknown node. A `fixed` port is always used. A `guess` is used only if the
+%% epmd on the node's host does not report a port.
 -type fallback() :: {guess | fixed, inet:port_number()} | none.
 
 %% The port of this node, or of all nodes: ERL_DIST_PORT.
@@ -14,7 +15,7 @@
 dist() ->
     read("ERL_DIST_PORT").
 
-%% The port of this node with epmdless's old protocol.
+%% The port that this node listens on with -proto_dist epmdless_proto.
 -spec proto() -> given().
 proto() ->
     read("EPMDLESS_DIST_PORT").
@@ -29,7 +30,8 @@ remsh() ->
 fallback(epmdless_client) ->
     case {first([remsh(), dist()]), flag()} of
         {{ok, Port}, error} -> {guess, Port};
-        %% With -erl_epmd_port no epmd is asked, and the flag's port would pass for its answer.
+        %% With -erl_epmd_port, erl_epmd returns the flag's port without asking any epmd. That would
+        %% override a guess, so the variable's port is fixed.
         {{ok, Port}, {ok, _}} -> {fixed, Port};
         {error, _} -> none
     end;

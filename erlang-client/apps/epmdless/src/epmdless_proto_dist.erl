@@ -8,7 +8,7 @@
 
 childspecs() ->
     case transport() of
-        %% TCP needs none.
+        %% TCP distribution needs no child processes.
         inet_tcp_dist -> {ok, []};
         Tls -> Tls:childspecs()
     end.

@@ -1,10 +1,11 @@
-%% Makes this node's changes of mappings, and shares them with the mesh. It is the only writer of
-%% epmdless_own, and sends one write at a time, so a node's changes arrive in their order.
+%% Applies this node's changes to mappings, and shares them with the mesh through the local peer
+%% (the epmesh daemon). This server is the only writer of the table epmdless_own. It sends one write
+%% at a time, so a node's changes arrive in order.
 %%
-%% A change that the peer does not take waits, and is sent later with the time when it was made. The
-%% peer then lets newer mappings stand. Once a change is shared, the mesh decides: when its mapping
-%% is removed or replaced, the node drops its own. Only a mapping that the mesh has lost waits again
-%% (epmdless_history).
+%% A change that the peer does not accept stays pending, and is sent later with its original
+%% timestamp, so that it does not overwrite a newer mapping. Once a change is shared, the mesh has
+%% authority: when the mapping is removed or replaced there, the node drops its local copy. Only a
+%% mapping that the mesh has lost becomes pending again (see epmdless_history).
 -module(epmdless_sharing).
 
 -behaviour(gen_server).
@@ -15,14 +16,14 @@
 -import(epmesh_times, [ms/1]).
 
 -record(state, {
-    %% Whether the own mappings must be compared with those of the mesh.
+    %% Whether this node's mappings must be compared with the mesh's at the next timeout.
     in_doubt = true :: boolean(),
     look_ms = ms(share_again) :: pos_integer(),
     timer :: reference() | undefined
 }).
 
-%% Returns when the change holds on this node, and in the mesh too if the peer takes it. A mapping
-%% without an address fails unless the peer takes it.
+%% Returns once the change applies on this node, and also in the mesh if the peer accepts it. A
+%% mapping whose host this node could not resolve fails unless the peer accepts it.
 -spec change(Node :: binary(), epmdless_own:target() | removed) -> ok | {error, nxdomain}.
 change(Node, To) ->
     _ = whereis(?MODULE) =/= undefined orelse start(),
@@ -35,7 +36,7 @@ start() ->
         {error, {already_started, _}} -> ok
     end.
 
-%% Runs in epmesh_sup, so the table outlives a crash of the server.
+%% Runs in the process of epmesh_sup, so that the tables survive a crash of this server.
 -spec start_child() -> {ok, pid()} | {error, term()}.
 start_child() ->
     ok = epmdless_own:create(),
@@ -46,7 +47,7 @@ start_child() ->
 start_link() ->
     gen_server:start_link({local, ?MODULE}, ?MODULE, [], []).
 
-%% The mappings of the mesh. It does not wait for a peer that is known to be away.
+%% Lists the mappings of the mesh. Fails at once if the peer is known to be down.
 -spec mappings() -> {ok, [epmesh:mapping()]} | {error, term()}.
 mappings() ->
     with_peer(fun() -> epmesh_session:request(mappings, ms(request)) end).
@@ -85,13 +86,14 @@ handle_info({timeout, Timer, retry}, #state{timer = Timer, in_doubt = InDoubt} =
     Next = State#state{in_doubt = Doubts orelse is_unwatched(), look_ms = look_ms(Look)},
     {noreply, plan(Next#state{timer = undefined})};
 handle_info(_, State) ->
-    %% From an earlier timer.
+    %% Ignore the message of a cancelled timer.
     {noreply, State}.
 
 terminate(Reason, _State) ->
     epmesh_restarter:exit_quietly(Reason).
 
-%% Whether an event leaves no doubt about the own change.
+%% Whether a mesh event agrees with this node's change for that name, if it has one. Otherwise the
+%% mappings must be compared.
 confirms(_Event, _Entry, undefined) ->
     true;
 confirms(Event, #{source := mapping, address := Address, port := Port}, Change) ->
@@ -102,11 +104,12 @@ confirms(Event, #{source := mapping, address := Address, port := Port}, Change) 
 confirms(_Event, _Entry, _Change) ->
     false.
 
-%% In a very large mesh there are no events for most names.
+%% Whether this node's mappings need polling: a very large mesh sends no events for most names.
 is_unwatched() ->
     maps:get(watch, epmesh_session:info(), none) =:= on_demand andalso epmdless_own:all() =/= [].
 
-%% No event says that a peer has joined, so a node with shared mappings keeps looking.
+%% Schedules the next retry or poll. No event reports that a peer has joined, so a node with shared
+%% mappings keeps polling the list of peers.
 plan(#state{timer = Timer, in_doubt = InDoubt, look_ms = LookMs} = State) ->
     Left = is_reference(Timer) andalso erlang:read_timer(Timer),
     Soon = ms(share_again),
@@ -144,7 +147,7 @@ look() ->
 is_new_peer({ok, #{self := #{id := Id}}}) -> lists:any(fun({It, _}) -> It =/= Id end, marks());
 is_new_peer({error, _}) -> false.
 
-%% A new change.
+%% Applying a new change.
 
 make(Node, To, Old) ->
     Change = #{
@@ -160,7 +163,8 @@ make(Node, To, Old) ->
         {{error, Reason}, _} -> keep_unshared(Node, Change, Old, Reason)
     end.
 
-%% A repeated mapping replaces nothing, and the table's entry stays as it is.
+%% The mesh's entry before this change. Repeating a shared mapping replaces nothing, so the entry
+%% that was recorded the first time is kept.
 before(_Node, To, #{to := To, shared := {_, _}, before := Before}) -> Before;
 before(Node, _To, _Old) -> epmesh_names:info(Node).
 
@@ -172,7 +176,8 @@ keep_shared(_Node, #{shared := {Id, _}}, #{self := #{id := Id}}) -> ok;
 keep_shared(Node, Change, Look) ->
     epmdless_own:put(Node, Change#{shared := epmdless_history:mark(Look)}).
 
-%% To repeat a shared mapping changes nothing. If it waited, it could undo a removal in the mesh.
+%% Records a change that the peer did not accept. A repeat of an already shared mapping is dropped,
+%% because sending it later could undo a removal in the mesh.
 keep_unshared(_Node, #{to := To}, #{to := To, shared := {_, _}}, _Reason) ->
     ok;
 keep_unshared(Node, #{to := To} = Change, Old, Reason) ->
@@ -181,12 +186,13 @@ keep_unshared(Node, #{to := To} = Change, Old, Reason) ->
             epmdless_own:delete(Node);
         false ->
             ok = epmdless_own:put(Node, Change),
-            %% The mesh may already be as the node wants it.
+            %% Compare before warning, because the mesh may already match the change.
             _ = remedy(Reason) =/= peer andalso is_news(Node, Reason) andalso compare(look()),
             log(Node, Reason)
     end.
 
-%% Without a peer, a node removes only what it knows of. That bounds the removals that wait.
+%% Whether the mesh is known to have had a mapping for this node. While the peer is down, only such
+%% removals stay pending, which bounds their number.
 was_in_mesh(_Node, #{shared := {_, _}}) ->
     true;
 was_in_mesh(_Node, #{to := removed}) ->
@@ -197,7 +203,7 @@ was_in_mesh(Node, _Old) ->
         _ -> false
     end.
 
-%% Writes.
+%% Writing to the mesh.
 
 %% Returns how many changes were shared, and why the others were not.
 share([], _Look, Shared, Failures) ->
@@ -222,7 +228,7 @@ write(Node, To, Made, {ok, Seen} = Look) ->
         {{ok, ok}, _} ->
             {ok, To, Seen};
         {{error, {refused, <<"nxdomain", _/bits>>}} = Error, #{host := Host, address := Address}} ->
-            %% This node may know names that the peer does not.
+            %% The peer cannot resolve the host, so retry with the address that this node resolved.
             case for_other_hosts(Address) of
                 {ok, Text} when Text =/= Host -> write(Node, To#{host := Text}, Made, Look);
                 _ -> Error
@@ -241,7 +247,8 @@ request(Node, removed, Made) -> {remove_late, Node, Made};
 request(Node, #{host := Host, port := Port}, now) -> {add_mapping, Node, Host, Port};
 request(Node, #{host := Host, port := Port}, Made) -> {add_late, Node, Host, Port, Made}.
 
-%% Follows the mesh. Returns false if the peer does not answer.
+%% Reconciles this node's changes with the mesh's mappings. Returns false if the peer does not
+%% answer.
 
 compare(Look) ->
     case {epmdless_own:all(), Look} of
@@ -272,7 +279,8 @@ compare(Own, #{self := #{id := Id, hosts := Here}} = Look) ->
             false
     end.
 
-%% How the mesh's mapping relates to the own change.
+%% Compares the mesh's mapping with this node's change: the mesh has the `same`, has a `newer`
+%% mapping, or is `lacking` the change.
 standing(#{to := To, shared := Shared, made := Made}, Mapping) ->
     case {To, Mapping} of
         {#{port := P, address := At}, #{port := P, address := At}} ->
@@ -302,9 +310,9 @@ follow(Node, #{shared := Mark} = Change, lacking, Look, Lag) ->
         unknown -> log(Node, new_peer)
     end.
 
-%% The log.
+%% Logging.
 
-%% Whether a change still holds only here, and its remedy has not been logged.
+%% Whether a change still applies only on this node, and this kind of failure is not logged yet.
 is_news(Node, Reason) ->
     case epmdless_own:get(Node) of
         #{shared := Shared, logged := Logged} when Shared =:= false; Reason =:= new_peer ->

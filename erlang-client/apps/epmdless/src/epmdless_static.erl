@@ -29,7 +29,7 @@ listen_port_please(Name, Host) ->
 address_please(Name, Host, Family) ->
     epmdless_lookup:address_please(Name, Host, Family, fallback()).
 
-%% For epmesh:diagnose/1.
+%% Like address_please/3, but does not set up a resumable connection. Used by epmesh:diagnose/1.
 -spec plain_address(string(), string(), inet | inet6) -> epmdless_lookup:found().
 plain_address(Name, Host, Family) ->
     epmdless_lookup:plain_address(Name, Host, Family, fallback()).

@@ -1,5 +1,5 @@
-%% epmdpxy's API, for cables through epmesh's relay. The proxy is a peer with `relay = all`; nodes
-%% need no change.
+%% The API of the epmdpxy library, which cuts the connections ("cables") between nodes in tests. The
+%% proxy is an epmesh daemon (a peer) with `relay = all`. Nodes need no change.
 %%
 %% As in epmdpxy, a name without a host belongs to this host, and a cut lasts until it is fixed.
 -module(epmdpxy).
@@ -21,10 +21,10 @@ start() ->
         _ -> {ok, []}
     end.
 
-%% The same for another port, which this module's functions use from then on.
+%% Like start/0 for a peer at another port, which this module's functions use from then on.
 -spec start(inet:port_number()) -> {ok, []} | {error, epmesh:reason()}.
 start(Port) when is_integer(Port), Port >= 1, Port =< 65535 ->
-    %% If the peer is on another host, the variable is already set.
+    %% Keep an existing EPMESH_PEER, which may name a peer on another host.
     _ =
         os:getenv("EPMESH_PEER", "") =:= "" andalso
             os:putenv("EPMESH_PEER", "127.0.0.1:" ++ integer_to_list(Port)),
@@ -32,7 +32,8 @@ start(Port) when is_integer(Port), Port >= 1, Port =< 65535 ->
 start(Port) ->
     {error, {bad_port, Port}}.
 
-%% The same, and turns this VM into a node. It must run with ERL_EPMD_PORT=Port or -epmd_port.
+%% Like start/1, and also starts distribution. The VM must run with ERL_EPMD_PORT=Port or
+%% -epmd_port.
 -spec start(node(), inet:port_number()) -> ok | {error, term()}.
 start(Name, Port) when is_atom(Name) ->
     case {epmesh_connector:epmd_port(), start(Port)} of

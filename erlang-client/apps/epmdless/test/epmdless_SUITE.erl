@@ -54,7 +54,7 @@ variablePorts_addNodeOnOneNode_makesAFullMesh(Config) ->
     Port = epmesh_world:free_port(),
     _ = epmesh_world:peer(?config(dir, Config), Port),
     BPort = epmesh_world:free_port(),
-    %% b has no peer: only the mapping leads to it.
+    %% Node b has no peer to register with, so other nodes can find it only through a mapping.
     Nobody = epmesh_world:free_port(),
     B = start(Config, Nobody, b, epmdless_client, [{"ERL_DIST_PORT", str(BPort)}]),
     APort = epmesh_world:free_port(),
@@ -224,7 +224,7 @@ protoDist_whileAnApplicationStops_connects(Config) ->
 proto() ->
     ["-proto_dist", "epmdless_proto"].
 
-%% The plain nodes stand for those that still have the original library.
+%% The nodes with Plain flags stand in for nodes that still use the original epmdless library.
 commonPort_reachesNodesThatHaveNotMoved(Config) ->
     Port = str(epmesh_world:free_port()),
     Nobody = epmesh_world:free_port(),
@@ -260,7 +260,7 @@ commonPort_comesAfterMappingsAndTheMesh(Config) ->
     true = epmesh_world:call(A, {os, putenv, ["EPMDLESS_REMSH_PORT", "8009"]}),
     ?assertEqual(8009, port(A, "unknown")),
     leads(A, "b", BPort),
-    %% A forwarded port counts, an outdated one does not.
+    %% A mapped port overrides the registered port only if it accepts connections.
     Forwarded = epmesh_proxy:start(BPort),
     ok = dist(A, add_node, ['b@localhost', maps:get(port, Forwarded)]),
     leads(A, "b", maps:get(port, Forwarded)),
@@ -323,7 +323,7 @@ withoutToken_mappingsHoldOnTheirNode(Config) ->
     logged_once(A, "or run \"epmesh add-node x@localhost 8002\""),
     logged_once(A, "or run \"epmesh remove-node gone@localhost\""),
 
-    %% What the operator does later also holds on this node.
+    %% The operator's later changes override the node's unshared mapping.
     ok = mesh(Operator, add_node, [x@localhost, 8003]),
     leads(A, "x", 8003),
     ok = mesh(Operator, remove_node, [x@localhost]),
@@ -347,7 +347,8 @@ peerAppears_sharesOnceAndARemovalHolds(Config) ->
     ok = mesh(Operator, remove_node, [x@localhost]),
     leads(A, "x", unknown),
 
-    %% A removal that the node cannot see, while its program repeats the mapping.
+    %% The operator removes y while the node is cut off from its peer, and the node adds y again.
+    %% The removal must win.
     away(Way, A),
     ok = mesh(Operator, remove_node, [y@localhost]),
     [ok = dist(A, add_node, [Node, 8002]) || Node <- [y@localhost, z@localhost]],
@@ -380,7 +381,7 @@ lateChanges_replaceOnlyOlderMappings(Config) ->
     lists_ports(A, AfterA),
     lists_ports(Operator, AfterA),
     leads(A, "new", 8003),
-    %% b shares after a has shared, but what counts is when they added.
+    %% b added its mapping before a shared, but after a added. The time of add_node decides.
     back(BWay),
     lists_ports(Operator, [{"both", 8002} | tl(AfterA)]),
     leads(A, "both", 8002).
@@ -413,7 +414,8 @@ twoAddresses_theOwnCountsWhileItAccepts(Config) ->
     ?assertEqual({Own, BPort}, place(A, "b")),
     ?assertEqual([{{"b", InMesh}, {"localhost", BPort}}], dist(A, list_nodes, [])),
 
-    %% The host has moved, and only the mesh knows. To repeat the mapping changes nothing.
+    %% Simulate a host that has moved to the mesh's address. Adding the mapping again must not bring
+    %% back the old address.
     ok = gen_tcp:close(Listen),
     ?assertEqual({InMesh, BPort}, place(A, "b")),
     ?assertEqual([{{"b", InMesh}, {"localhost", BPort}}], dist(A, list_nodes, [])),
@@ -440,7 +442,7 @@ twoAddresses_ofARegisteredNode_theOwnCounts(Config) ->
     ok = dist(A, add_node, [b@localhost, BPort]),
     ?assertEqual(pong, ping(A, b@localhost)).
 
-%% The original dials the address that the name resolves to, which may be that of a VPN.
+%% The original epmdless uses the address that the host name resolves to, which may be in a VPN.
 twoAddresses_withoutAnOwnMapping_theNameCounts(Config) ->
     Port = epmesh_world:free_port(),
     _ = epmesh_world:peer(?config(dir, Config), Port),
@@ -451,7 +453,8 @@ twoAddresses_withoutAnOwnMapping_theNameCounts(Config) ->
     ?assertNotEqual(Named, in_table(A, <<"b@localhost">>)),
     ?assertEqual({Named, BPort}, place(A, "b")),
 
-    %% Another node's mappings at the common port: only an explicit address comes before the name.
+    %% For another node's mapping at the fallback port, only an explicit address overrides the
+    %% address that the host name resolves to.
     ok = dist(B, add_node, [c@localhost, "127.0.0.3", BPort]),
     Explicit = in_table(A, <<"c@localhost">>),
     ?assertEqual({{127, 0, 0, 3}, BPort}, place(A, "c")),
@@ -460,7 +463,7 @@ twoAddresses_withoutAnOwnMapping_theNameCounts(Config) ->
     ?assertNotEqual(Named, in_table(A, <<"e@localhost">>)),
     ?assertEqual({Named, BPort}, place(A, "e")),
 
-    %% Where the original would not connect, the mesh's address counts.
+    %% If nothing listens at the resolved address, the mesh's address is used.
     Bound = ["-kernel", "inet_dist_use_interface", address("127.0.0.1")],
     _ = start(Config, Port, d, epmdless_client, [], Bound),
     _ = in_table(A, <<"d@localhost">>),
@@ -487,7 +490,7 @@ resolverHangs_isAwaitedOnlyIfTheKnownAddressIsDead(Config) ->
     {ok, _} = epmesh_world:call(A, {timer, apply_after, Resume}),
     ?assertEqual({Now, BPort}, place(A, "b")).
 
-%% Nothing connects to the advertised address, which is one for documentation.
+%% The advertised address is reserved for documentation (RFC 5737). The test never connects to it.
 nameLeadsNowhere_fallsBackWithOneWarning(Config) ->
     Port = epmesh_world:free_port(),
     Flags = ["--gossip-port", "0", "--host-name", "db", "--advertise", "192.0.2.7"],
@@ -612,7 +615,7 @@ away(Way, Node) ->
     ok = epmdless_way:close(Way),
     epmesh_world:until(fun() -> maps:get(outage, mesh(Node, info, [])) =/= undefined end).
 
-%% Changes of one millisecond have no order.
+%% Waits for the clock to advance, because changes within the same millisecond have no order.
 next_millisecond() ->
     Now = os:system_time(millisecond),
     epmesh_world:until(fun() -> os:system_time(millisecond) > Now end).

@@ -1,14 +1,15 @@
-%% A way from a node to its peer, which a test opens and closes. While it is closed, nothing listens
-%% on its port, as on a host whose peer has stopped.
+%% A TCP proxy between a node and its peer, which a test opens and closes. While the proxy is
+%% closed, nothing listens on its port, as on a host whose peer has stopped.
 -module(epmdless_way).
 
 -export([new/2, open/1, close/1]).
 
-%% Through a way of the kind older, the peer gets late changes under a type that it does not know.
+%% With the Kind `older`, the proxy simulates an old peer: it changes the requests for delayed
+%% mapping changes (types 14 and 15) to a type that the peer does not know.
 new(To, Kind) ->
     #{port => epmesh_world:free_port(), to => To, kind => Kind}.
 
-%% It stays open until the caller ends, at the latest.
+%% Starts the proxy, which listens until close/1 or until the calling process exits.
 open(#{port := Port} = Way) ->
     Options = [binary, {active, false}, {reuseaddr, true}, {ip, {127, 0, 0, 1}}, {backlog, 128}],
     {ok, Listen} = gen_tcp:listen(Port, Options),
@@ -36,7 +37,7 @@ accept(Listen, #{to := To, kind := Kind} = Way) ->
     end,
     timer:sleep(infinity).
 
-%% The hello has a length of 16 bits, the later frames one of 32.
+%% Forwards both directions. The length prefix has 16 bits in the node's first frame, and 32 later.
 copy(Near, Far, {Kind, Bits, Received} = Reading) ->
     case Received of
         <<Length:Bits, Type, Body:(Length - 1)/binary, Rest/bits>> ->

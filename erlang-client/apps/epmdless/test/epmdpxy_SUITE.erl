@@ -1,4 +1,4 @@
-%% The purpose of epmdpxy: islands of unmodified nodes on one host, cut and fixed by name.
+%% Tests epmdpxy's main use: partitioning unmodified nodes on one host by name, and rejoining them.
 -module(epmdpxy_SUITE).
 
 -include_lib("common_test/include/ct.hrl").
@@ -10,8 +10,8 @@
 all() ->
     [{group, cuts}, start_findsTheProxy_andMakesANode, orders_thatMakeNoSense_areRefused].
 
-%% In the group timing, Erlang's own timeouts end the connections that are cut, and the others must
-%% beat them. Each case has its own peer.
+%% The group `timing` runs with short, real timeouts: Erlang itself closes the connections that are
+%% cut, and the other connections must not time out. Each case has its own peer.
 groups() ->
     Cuts = [
         twoIslands_seeExactlyThemselves_untilTheyAreFixed,
@@ -71,7 +71,7 @@ cutBeforeAnyConnection_keepsThemApart(Config) ->
     epmesh_world:until(fun() -> ping(N1, full(N2)) =:= pong end),
     ?assertEqual(true, meshed(Nodes)).
 
-%% Test suites start like this, in a VM that is not yet a node.
+%% Users' test suites call epmdpxy:start in a VM that is not yet a node.
 start_findsTheProxy_andMakesANode(Config) ->
     _ = stock(Config, node1),
     Port = ?config(port, Config),
@@ -132,7 +132,8 @@ orders_thatMakeNoSense_areRefused(Config) ->
 is_timing(Config) ->
     proplists:get_value(name, proplists:get_value(tc_group_properties, Config, [])) =:= timing.
 
-%% Without real timeouts, the first node of each pair does what it would do after net_ticktime.
+%% Simulates a tick timeout outside the group `timing`: the first node of each pair disconnects from
+%% the second, as it would after net_ticktime.
 time_out(Config, Pairs) ->
     [
         begin

@@ -10,7 +10,7 @@
 
 -export([child_spec/1, start_link/1, connect/3]).
 
-%% Cluster.Strategy.State.
+%% libcluster's struct Cluster.Strategy.State.
 -type state() :: #{
     topology := atom(),
     connect := epmesh_dial:call(),

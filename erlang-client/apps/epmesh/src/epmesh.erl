@@ -36,12 +36,13 @@
         with_id => boolean()
     }
     | proplists:proplist().
-%% At least 100 milliseconds, 10 minutes by default; or until the calling process ends.
+%% How long a rule lasts: milliseconds (at least 100, by default 10 minutes), "ever" for no limit,
+%% or "caller" for as long as the calling process lives.
 -type duration() :: pos_integer() | ever | caller.
 
 %% none is the id of a partition that separates no nodes, and so makes no rule.
 -type rule_id() :: binary() | none.
-%% It has the id if the option with_id is true.
+%% The result of adding a rule. It includes the rule's id if the option with_id is true.
 -type rule_result() ::
     {ok, [epmesh_codec:remark()]} | {ok, rule_id(), [epmesh_codec:remark()]} | {error, reason()}.
 
@@ -63,7 +64,7 @@
 add_node(Node, Port) ->
     add(Node, {ok, undefined}, Port).
 
-%% @doc The same for a node whose host or address differs from its name.
+%% @doc Like add_node/2, for a node whose host or address differs from the host in its name.
 -spec add_node(name(), Host :: inet:ip_address() | epmesh_text:text(), inet:port_number()) ->
     ok | {error, reason()}.
 add_node(Node, Host, Port) when is_tuple(Host) ->
@@ -121,8 +122,8 @@ flush(Ref) ->
     after 0 -> ok
     end.
 
-%% @doc Cuts the cables between the nodes of two sides for ten minutes. Remarks name what is not
-%% cut; an empty list means that everything is.
+%% @doc Cuts the cables (relayed connections) between the nodes of two sides for ten minutes.
+%%   Returns warnings about what is not cut; an empty list means that everything is.
 -spec cut_cables(side(), side()) -> {ok, [epmesh_codec:remark()]} | {error, reason()}.
 cut_cables(Left, Right) ->
     cut_cables(Left, Right, #{}).

@@ -21,8 +21,9 @@ request(#{node := Node, port := Port, highest := Highest, lowest := Lowest}, Ext
     >>,
     <<(byte_size(Body)):16, Body/binary>>.
 
-%% A request with a new secret, by which a session can replace this registration. Without a source
-%% of random numbers there is none, and the node can have no streams either.
+%% Builds a request that carries a new secret, with which a mesh session can later take over this
+%% registration. Without a source of random numbers the secret is undefined. Such a node cannot have
+%% resumable connections either, for which it would need the takeover.
 -spec replaceable(own()) -> {Request :: binary(), Secret :: binary() | undefined}.
 replaceable(Own) ->
     case epmesh_opening:random() of

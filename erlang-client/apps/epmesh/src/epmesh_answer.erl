@@ -1,12 +1,12 @@
-%% What a caller gets from the peer's answer, in the session or in a separate exchange.
+%% Turns a peer's answer into the caller's result. Shared by epmesh_session and epmesh_exchange.
 -module(epmesh_answer).
 
 -export([warn/1, result/2]).
 
 -import(epmesh_times, [ms/1]).
 
-%% Logs that the peer may be behind. A process logs the same text only once in a while, since a
-%% program may list or write in a loop.
+%% Logs a peer's warning that its data may be stale. Each process rate-limits repeats of the same
+%% text, since a program may list or write in a loop.
 -spec warn(binary()) -> ok.
 warn(Text) ->
     Now = erlang:monotonic_time(millisecond),
@@ -19,7 +19,7 @@ warn(Text) ->
             logger:warning("epmesh: ~ts", [Text])
     end.
 
-%% The caller's result, from the last answer and the parts before it, latest first.
+%% Builds the caller's result from the last frame of an answer and its earlier parts (newest first).
 -spec result(epmesh_codec:answer() | {error, epmesh_session:failure()}, [list()]) ->
     {ok, term()} | {error, epmesh_session:failure()}.
 result({error, _} = Error, _) -> Error;

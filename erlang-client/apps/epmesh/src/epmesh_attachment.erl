@@ -1,5 +1,6 @@
-%% Stands for epmesh_owner under the supervisor of distribution, or of the application. So their
-%% stop returns only when they are detached, and they notice if the client is killed.
+%% A supervisor bridge that attaches distribution, or the epmesh application, to the shared
+%% epmesh_owner process. Stopping the parent supervisor waits until it has detached, and that
+%% supervisor notices if epmesh_owner is killed.
 -module(epmesh_attachment).
 
 -behaviour(supervisor_bridge).

@@ -1,4 +1,4 @@
-%% The variable EPMESH_AUTO_CONNECT.
+%% Reads the environment variable EPMESH_AUTO_CONNECT, which names the nodes to connect to.
 -module(epmesh_auto_variable).
 
 -export([applies/0, is_on/0, claim/0, skips/1, patterns/0]).
@@ -16,8 +16,8 @@ is_on() ->
 variable() ->
     string:trim(os:getenv("EPMESH_AUTO_CONNECT", os:getenv(claimed(), ""))).
 
-%% Keeps the variable from the nodes that this one starts, as with peer:start. Its value stays in
-%% the environment, since nothing else outlasts init:restart.
+%% Renames the variable, so that nodes started by this one (as with peer:start) do not inherit it.
+%% The value stays in the environment, since nothing else survives init:restart.
 -spec claim() -> true.
 claim() ->
     case os:getenv("EPMESH_AUTO_CONNECT") of
@@ -31,8 +31,9 @@ claim() ->
 claimed() ->
     "_EPMESH_AUTO_CONNECT_" ++ os:getpid().
 
-%% Other hosts do not learn a loopback name, so no peer would notice that containers of two hosts
-%% share one. The variable leaves such nodes out.
+%% Whether EPMESH_AUTO_CONNECT ignores this node because it has a loopback name, such as
+%% app@127.0.0.1, and this VM is in a container. Such names are not shared between hosts, so no peer
+%% would notice that containers on two hosts use the same name.
 -spec skips(Node :: binary()) -> boolean().
 skips(Node) ->
     epmesh_container:is_private_name(Node) andalso applies().

@@ -1,5 +1,5 @@
-%% Connects to the nodes of the mesh as they appear, and again when a connection has broken. It
-%% serves the setting auto_connect, its variable (epmesh_boot), and the strategy for libcluster.
+%% Connects to the nodes of the mesh as they appear, and reconnects when a connection breaks.
+%% Implements the setting auto_connect, EPMESH_AUTO_CONNECT, and the strategy for libcluster.
 -module(epmesh_autoconnect).
 
 -behaviour(gen_server).
@@ -10,7 +10,7 @@
 
 -import(epmesh_times, [ms/1]).
 
-%% How long it waits for the peer before that.
+%% How long startup waits by default for the local peer (the epmesh daemon) to be ready.
 -define(WAIT_SECONDS, 5).
 -define(MOST_WAIT_SECONDS, 86400).
 
@@ -27,12 +27,12 @@
     dialler :: epmesh_dial:dialler(),
     search :: epmesh_mistakes:search(),
     targets = #{} :: #{Listed :: binary() => #target{}},
-    %% The start waits for the peer, and then for the first attempts. No callback waits, because a
-    %% purge of old code would kill it.
+    %% Startup waits first for the peer, and then for the first connection attempts. No callback
+    %% blocks for this, because a purge of old code would kill a process that waits in one.
     phase = peer :: peer | {attempts, [reference()]} | running,
     awaiting = [] :: [gen_server:from()],
     subscribed = false :: boolean(),
-    %% Whether the log says that no peer answers.
+    %% Whether the current outage of the peer has been logged.
     warned = false :: boolean()
 }).
 
@@ -43,20 +43,21 @@ start(Patterns) ->
         connect => {net_kernel, connect_node, []}, list_nodes => {erlang, nodes, [connected]}
     }).
 
-%% With time for the requests between the two waits.
+%% An upper bound for startup: the wait for the peer, the wait for the first connection attempts,
+%% and an allowance for the requests in between.
 -spec longest_start_ms() -> pos_integer().
 longest_start_ms() ->
     {_, Seconds} = wait_seconds(),
     1000 * Seconds + 2 * ms(start).
 
-%% Returns the result of a start when the known nodes have been tried. The start itself does not
-%% wait, because a supervisor cannot stop while it starts a child.
+%% Takes the result of a start function, and returns it once the known nodes have been tried. The
+%% start functions do not wait, because a supervisor cannot stop while it starts a child.
 -spec await(Started) -> Started.
 await({ok, Restarter} = Started) ->
     try gen_server:call(epmesh_restarter:server(Restarter), await, infinity) of
         ok -> Started
     catch
-        %% It was stopped, or the restarter logs its crash.
+        %% The server was stopped, or it crashed, which epmesh_restarter logs.
         exit:_ -> Started
     end;
 await(NotStarted) ->
@@ -127,7 +128,7 @@ handle_info(_, State) ->
 terminate(Reason, _State) ->
     epmesh_restarter:exit_quietly(Reason).
 
-%% The wait for the peer.
+%% Waiting for the peer at startup.
 
 await_peer(State) ->
     {Validity, Seconds} = wait_seconds(),
@@ -141,7 +142,8 @@ poll_peer(Deadline, State) ->
     case now_ms() < Deadline of
         true ->
             ok = epmesh_session:retry(),
-            %% Also lets the names of a peer that has just joined arrive.
+            %% Even a positive result is delayed, so that the names from a peer that has just joined
+            %% the mesh have time to arrive.
             _ = erlang:send_after(ms(poll), self(), {polled, is_ready(), Deadline}),
             State;
         false ->
@@ -149,8 +151,9 @@ poll_peer(Deadline, State) ->
             begin_attempts(State)
     end.
 
-%% No peer is about to start where Erlang's epmd has the host's port. But a port that a container
-%% engine forwards looks the same until the peer listens.
+%% Whether startup can stop waiting. If Erlang's own epmd holds the host's port, no peer is about to
+%% start. A container keeps waiting, because a port that the container engine forwards looks like
+%% that epmd until the peer listens.
 is_ready() ->
     case {epmesh_session:has_joined(), epmesh_session:info()} of
         {true, _} -> epmesh_name_status:belongs();
@@ -179,7 +182,8 @@ report_setting({invalid, Setting, Given}) ->
         Setting, Given, ?MOST_WAIT_SECONDS, ?WAIT_SECONDS
     ]).
 
-%% report_link/2 and epmesh_name_status log the other reasons.
+%% Warns if the peer answers but has not joined the mesh. report_link/2 and epmesh_name_status log
+%% the other reasons for which the wait can time out.
 report_unjoined(#{link := Link}) ->
     Link =:= up andalso not epmesh_session:has_joined() andalso
         logger:warning(
@@ -202,7 +206,7 @@ refresh(#state{subscribed = Subscribed} = State) ->
             Now#state{targets = targets(Entries, now_ms(), Now), search = Search}
     end.
 
-%% Only names that match become atoms.
+%% Only names that match the patterns are converted to atoms, to protect the atom table.
 targets(Entries, Due, #state{patterns = Patterns, targets = Known}) ->
     Caller = epmesh_candidates:caller(Entries),
     Wanted = fun(Entry) ->
@@ -217,7 +221,8 @@ targets(Entries, Due, #state{patterns = Patterns, targets = Known}) ->
         [_ | _] = Names <- [Wanted(Entry)]
     ]).
 
-%% An entry changes when its node restarts or its host is back, so its refusals are forgotten.
+%% Keeps the backoff of an unchanged entry. A changed entry means that the node has restarted or its
+%% host is back, so its count of refusals is reset.
 target(Entry, Names, _Due, {ok, #target{entry = Entry} = Same}) -> Same#target{names = Names};
 target(Entry, Names, Due, _) -> #target{entry = Entry, names = Names, next = Due}.
 
@@ -250,7 +255,8 @@ attempted(Monitor, Result, #state{targets = Targets} = State) ->
     end,
     State#state{targets = maps:map(Schedule, Targets)}.
 
-%% A crash of the user's connect function is logged like a refusal, and so counts as one.
+%% Schedules the next attempt. A crash of the user's connect function fills the log as a refusal
+%% does, so it gets the same backoff.
 schedule(Result, #target{refusals = Before} = Target) ->
     Refusals =
         case Result of

@@ -1,9 +1,9 @@
-%% Connects as EPMESH_AUTO_CONNECT says, in a node whose boot script knows nothing of the client.
+%% Connects to the nodes in EPMESH_AUTO_CONNECT, even if the boot script does not start epmesh.
 %%
-%% Applications must not start before the first connections, or Mnesia founds its own cluster. But
-%% the client's only hook, the registration, runs before the node can connect, and -s and -eval run
-%% after the applications. So the process that executes the boot script is suspended meanwhile. The
-%% kernel application starts in other processes, and goes on.
+%% Applications must not start before the first connections, or Mnesia would form its own cluster.
+%% But the client's only hook, the registration, runs before the node can connect, and -s and -eval
+%% run after the applications. So the process that executes the boot script is suspended until the
+%% first attempts have finished. The kernel application starts in other processes, and continues.
 -module(epmesh_boot).
 
 -export([connect/0, ensure_connecting/0]).
@@ -16,7 +16,8 @@ connect() ->
     _ = (is_wanted() orelse displaced() =/= []) andalso start_holding(self()),
     ok.
 
-%% Starts to connect, unless that has begun. The application waits for the result too.
+%% Starts epmesh_autoconnect if it is wanted and not running yet. The epmesh application calls this
+%% too, to wait for the first connection attempts.
 -spec ensure_connecting() -> {ok, pid()} | ignore.
 ensure_connecting() ->
     case is_wanted() of
@@ -35,7 +36,7 @@ start_holding(Kernel) ->
         {'DOWN', Monitor, process, _, _} -> false
     end.
 
-%% The boot goes on when this process ends, however it ends.
+%% Suspends the boot process. The VM resumes it when this process exits, for whatever reason.
 hold(Kernel) ->
     lists:foreach(fun erlang:suspend_process/1, boot_process()),
     Kernel ! {self(), holds},
@@ -49,7 +50,7 @@ before_applications() ->
     lists:foreach(fun report_displaced/1, displaced()),
     epmesh_autoconnect:await(ensure_connecting()).
 
-%% Erlang takes the first -epmd_module, which is that of ERL_AFLAGS, and ignores the others.
+%% Lists the -epmd_module flags that have no effect. Erlang uses only the first, from ERL_AFLAGS.
 displaced() ->
     Given = lists:usort([Module || {epmd_module, [Module | _]} <- init:get_arguments()]),
     Running = ["epmesh_epmd", atom_to_list(net_kernel:epmd_module())],
@@ -62,7 +63,8 @@ report_displaced(Module) ->
         [Module, net_kernel:epmd_module()]
     ).
 
-%% Of the processes that init has started, only this one has no name. It ends with the boot.
+%% Finds the process that runs the boot script: the only unregistered process linked to init.
+%% Returns [] after the boot.
 boot_process() ->
     {links, Links} = process_info(whereis(init), links),
     [

@@ -1,7 +1,9 @@
-%% Shares a node's memory for data among its carriers. It is pure; epmesh_streams has the loans.
+%% Divides a node's buffer memory among its carriers, the proxy processes of relayed connections.
+%% The functions are pure; epmesh_streams holds the state.
 %%
-%% A carrier holds at most its window in each direction. The least window is its own, so it moves
-%% whatever the others hold. The rest is a loan of at most a quarter of what the others leave.
+%% A carrier buffers at most its *window* in each direction. The minimum window is guaranteed, so
+%% each carrier makes progress whatever the others buffer. The rest of a window is a *loan* from a
+%% shared pool, of at most a quarter of what the other carriers have left free.
 -module(epmesh_budget).
 
 -export([least/0, wish/3, lend/4]).
@@ -18,12 +20,12 @@
 -spec least() -> pos_integer().
 least() -> ?LEAST_BYTES.
 
-%% The next window of a carrier that holds this many bytes.
+%% The window that a carrier should request in order to grow or shrink. Held: its buffered bytes.
 -spec wish(more | less, Window :: pos_integer(), Held :: non_neg_integer()) -> pos_integer().
 wish(more, Window, _Held) -> min(epmesh_stream:window(), ?STEP * Window);
 wish(less, Window, Held) -> lists:max([?LEAST_BYTES, Window div ?STEP, min(Window, 2 * Held)]).
 
-%% What a carrier holds stays lent, even if its window shrinks.
+%% Grants a window. Bytes that the carrier still buffers count as lent, even if its window shrinks.
 -spec lend(term(), Wish :: pos_integer(), Held :: non_neg_integer(), loans()) ->
     {Window :: pos_integer(), loans()}.
 lend(Carrier, Wish, Held, Loans) ->

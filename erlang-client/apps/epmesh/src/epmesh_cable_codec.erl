@@ -1,4 +1,4 @@
-%% The part of epmesh_codec for rules and cables.
+%% The part of epmesh_codec for cables (relayed connections), and the rules that cut or slow them.
 -module(epmesh_cable_codec).
 
 -export([body/1, outcome/1, row/1]).
@@ -12,17 +12,18 @@
     cables
     | {cut, sides(), OneWay :: boolean(), epmesh_codec:effect(), lasts()}
     | {partition, Groups :: [[binary()]], OneWay :: boolean(), stall | reset, lasts()}
-    %% undefined: all.
+    %% Ends the rules between two sides, or all rules if the sides are undefined.
     | {fix, sides() | undefined}
     | {fix_rule, Id :: binary()}.
 
-%% Full names, patterns or hosts.
+%% The two sides of a rule. Each is a list of full node names, patterns or host names.
 -type sides() :: {Left :: [binary()], Right :: [binary()]}.
 
-%% Milliseconds. 0: until the session closes. undefined: without an end.
+%% A rule's duration in milliseconds. 0 means until the session closes, and undefined means forever.
 -type lasts() :: non_neg_integer() | undefined.
 
-%% An item of the answer to a change: a remark, the new rule, or a wider rule that a fix has left.
+%% An item of the answer to a rule change: a warning, the id of the new rule, or a broader rule that
+%% is still in force after a fix.
 -type outcome() ::
     epmesh_codec:remark() | {rule, Id :: binary()} | {remains, Id :: binary(), Text :: binary()}.
 
@@ -52,14 +53,15 @@ counted(Items, Write) -> iolist_to_binary([<<(length(Items)):32>> | lists:map(Wr
 flag(false) -> <<0>>;
 flag(true) -> <<1>>.
 
-%% Each frame repeats the fields after the remarks, so only those of the last frame are kept.
+%% Decodes one frame of the answer to a rule change. Every frame repeats the rule fields that follow
+%% the warnings, so only those of the last frame are kept.
 -spec outcome(binary()) -> {part, More :: boolean(), [outcome()]}.
 outcome(Body) ->
     {More, B1} = bool(Body),
     {Remarks, B2} = list(B1, fun remark/1),
     {part, More, Remarks ++ [Item || Item <- rules(B2), not More]}.
 
-%% An older peer ends after the remarks.
+%% An older peer's answer has no fields after the warnings.
 rules(<<>>) ->
     [];
 rules(Bytes) ->

@@ -11,10 +11,11 @@
 
 -import(epmesh_times, [ms/1]).
 
-%% Longer names can be registered, but no node has one: it would not fit into an atom.
+%% The maximum length of an atom. Longer names can be registered, but cannot belong to a real node.
 -define(MOST_CHARACTERS, 255).
 
-%% The node that dials, its peer, and the host names of peers as far as guesses need them.
+%% The connecting node, the id of its peer, and the host names of all peers. The host names are
+%% fetched only if they are needed to guess a host part.
 -type caller() :: #{
     node := binary(),
     longnames := boolean(),
@@ -50,8 +51,8 @@ is_other_kind(#{node := Node} = Entry) ->
     [_, Host] = split(Node),
     not is_assumed(Entry) andalso not is_legal(Host, net_kernel:longnames() =:= true).
 
-%% The likeliest name comes first. There is none for the caller itself, and none that its
-%% distribution would call illegal.
+%% The names to try for an entry, likeliest first. Returns [] for the caller's own entry, and omits
+%% names that distribution would reject, such as long names on a node with short names.
 -spec names(epmesh:entry(), caller()) -> [binary()].
 names(#{node := Node} = Entry, #{node := Own, longnames := Long} = Caller) ->
     [Short, Listed] = split(Node),

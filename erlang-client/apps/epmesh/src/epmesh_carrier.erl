@@ -1,15 +1,16 @@
-%% A proxy inside the node, for one distribution connection. Distribution talks to it over a local
-%% socket (near), and it talks to the peer's relay over another one (far, the *cable*).
+%% A proxy inside the node, for one distribution connection. Distribution talks to the carrier over
+%% a local socket (near). The carrier talks to the relay of the peer, the epmesh daemon, over
+%% another socket (far, the *cable*).
 %%
 %%    distribution ◄─ near ─► carrier ◄─ far ─► relay ◄─► the other node's carrier
 %%
-%% If the other node has a carrier too, the two form a *stream*: they count bytes, and keep each one
-%% until it is acknowledged (epmesh_stream). When the relay restarts, near stays open, far is
-%% replaced, and the rest is sent again. epmesh_resume decides that, and this module carries it out.
-%% Without a second carrier, bytes are only copied. The *window* bounds the bytes that are kept; a
-%% busy stream borrows a larger one from the node's epmesh_budget.
+%% If the other node has a carrier too, the two form a *stream*: they count bytes, and keep each
+%% byte until it is acknowledged (epmesh_stream). When the relay restarts, near stays open, far is
+%% replaced, and the missing bytes are sent again. epmesh_resume makes those decisions, and this
+%% module executes them. Without a second carrier, bytes are only copied. The *window* bounds the
+%% buffered bytes; a busy stream borrows a larger window from the node's epmesh_budget.
 %%
-%% It never waits inside a callback. It has no supervisor, because a connection must outlive the
+%% A carrier never blocks in a callback. It has no supervisor, because a connection must outlive the
 %% application and each gen_server of this library.
 -module(epmesh_carrier).
 
@@ -28,7 +29,7 @@
 -type progress() :: #{
     read := integer(), delivered := integer(), is_paused := boolean(), is_broken := boolean()
 }.
-%% forwarded: the other end uses EPMESH_VIA.
+%% forwarded: the other node reaches its peer through a forwarded port (EPMESH_VIA).
 -type identity() :: #{
     ends := epmesh_inquiry:ends(), key := epmesh_opening:key(), forwarded := boolean()
 }.
@@ -36,7 +37,7 @@
 -record(state, {
     near :: epmesh_socket:socket(),
     far :: epmesh_socket:socket(),
-    %% draining: only one socket is left, and its receiver has not yet closed it.
+    %% draining: one socket has closed, and the carrier waits for the other's receiver to close.
     mode :: copying | streaming | draining,
     copied = 0 :: non_neg_integer(),
     ticks = 0 :: non_neg_integer(),
@@ -48,17 +49,18 @@
     resume :: epmesh_resume:resume(),
     ends :: epmesh_inquiry:ends() | undefined,
     key :: epmesh_opening:key() | undefined,
-    %% The process of epmesh_streams that knows this stream.
+    %% The epmesh_streams process with which this stream is registered.
     registry :: pid() | undefined,
     window = epmesh_budget:least() :: pos_integer(),
-    %% Since the last tick. asked: for a larger window, which has not come. grown: it has.
+    %% The demand for memory since the last tick. asked: a larger window was requested, but not
+    %% granted yet. grown: a larger window was granted.
     demand = none :: none | asked | grown,
-    %% Whether the budget may still count a loan.
+    %% Whether this carrier may still have memory on loan from epmesh_budget.
     has_loan = false :: boolean()
 }).
 
-%% Starts a process that may become a carrier, or works for one. It has the priority of
-%% distribution's own ticks, and belongs to no application.
+%% Spawns a process that may become a carrier, or works for one. The process has maximum priority,
+%% like distribution's own ticker, and belongs to no application.
 -spec spawn(function(), [term()]) -> pid().
 spawn(Function, Args) ->
     proc_lib:spawn_opt(?MODULE, init, [{Function, Args}], [{priority, max}]).
@@ -67,8 +69,8 @@ init({Function, Args}) ->
     true = group_leader(whereis(init), self()),
     apply(Function, Args).
 
-%% Such a process becomes a carrier by a tail call of copy/3 or stream/4. It must own both sockets,
-%% and be watched by epmesh_flush.
+%% A process from spawn/2 becomes a carrier by a tail call of copy/3 or stream/4. It must own both
+%% sockets, and have called epmesh_flush:watch/1.
 -spec copy(Near :: gen_tcp:socket(), Far :: gen_tcp:socket(), Early :: binary()) -> no_return().
 copy(Near, Far, Early) ->
     State = new(Near, Far, copying, false),
@@ -91,8 +93,8 @@ new(Near, Far, Mode, IsForwarded) ->
         resume = epmesh_resume:new(Far, IsForwarded)
     }.
 
-%% Gives the called node's carrier a new cable, on which the other node has proved that it knows the
-%% stream's secret.
+%% Hands a new cable to the carrier on the accepting node. The connecting node has already proved on
+%% this cable that it knows the stream's secret.
 -spec offer(pid(), gen_tcp:socket(), non_neg_integer(), epmesh_chunks:input()) -> ok.
 offer(Carrier, Far, Number, Input) ->
     case gen_tcp:controlling_process(Far, Carrier) of
@@ -100,11 +102,12 @@ offer(Carrier, Far, Number, Input) ->
         {error, _Ended} -> ok
     end.
 
-%% Passes on what epmesh_ways has decided.
+%% Tells a carrier whose cable has failed to reconnect or to give up, as epmesh_ways has decided.
 -spec tell(pid(), dial | give_up) -> ok.
 tell(Carrier, Decision) -> gen_server:cast(Carrier, Decision).
 
-%% How far the node's output has come. It also asks the other end for news.
+%% Returns how many bytes of this node's output were read and delivered. Also asks the other end for
+%% an ack, so that the next call has newer counts.
 -spec progress(pid()) -> progress() | ended.
 progress(Carrier) -> call(Carrier, progress).
 
@@ -165,7 +168,8 @@ handle_info(tick, #state{ticks = Ticks} = State) ->
 handle_info({window, Window}, State) ->
     next(resize(Window, State));
 handle_info({poll, Ms}, State) ->
-    %% A sender with a small window may be waiting for the ack of what was held.
+    %% The near socket's queue may have shrunk. Send an ack now, because a sender with a small
+    %% window may be waiting for it.
     Acknowledged = heartbeat(State#state{is_polling = false}),
     {noreply, flow(min(2 * Ms, ms(last_queue_poll)), Acknowledged)};
 handle_info(wake, State) ->
@@ -177,10 +181,11 @@ handle_info({'DOWN', _, process, _, {redialled, Result}}, State) ->
 handle_info({'DOWN', _, process, _, _Crash}, State) ->
     next(redialled(failed, State));
 handle_info(_, State) ->
-    %% tcp_passive, or from an earlier cable.
+    %% Ignore tcp_passive, and messages from a cable that was replaced.
     {noreply, State}.
 
-%% The usual report of a crash would show the secret and the node's messages.
+%% Suppresses the standard crash report, which would show the stream's secret and the node's
+%% messages.
 terminate(Reason, #state{near = Near, far = Far, resume = Resume}) ->
     Replaced = [{Port, 0} || Port <- epmesh_resume:cables(Resume)],
     lists:foreach(fun epmesh_socket:close/1, [Near, Far | Replaced]),
@@ -190,7 +195,7 @@ terminate(Reason, #state{near = Near, far = Far, resume = Resume}) ->
 next(#state{mode = draining, near = none, far = none} = State) -> {stop, normal, State};
 next(State) -> {noreply, flow(State)}.
 
-%% Bytes.
+%% Forwarding data.
 
 from_near(Bytes, #state{mode = streaming, stream = Stream} = State) ->
     output(epmesh_stream:send(Bytes, State#state.window, Stream), State);
@@ -224,8 +229,8 @@ output({[], Stream}, State) ->
     State#state{stream = Stream};
 output({Bytes, Stream}, #state{far = Far} = State) ->
     ok = epmesh_socket:write(Far, Bytes),
-    %% The relay does not parse the stream, so only the socket can tell it that this connection has
-    %% ended. It must know that if it is blocking the traffic for a test.
+    %% The relay does not parse the stream, so only a TCP shutdown tells it that the connection has
+    %% ended. The relay needs to know that while it blocks the traffic for a test.
     _ = epmesh_stream:phase(Stream) =:= finished andalso epmesh_socket:shutdown(Far),
     State#state{stream = Stream}.
 
@@ -242,7 +247,8 @@ heartbeat(State) ->
 flow(State) ->
     flow(1, State).
 
-%% A stream's cable is read as long as distribution reads, so full output holds up no ack.
+%% Flow control: lets each socket read as much as the window allows. Reading from a stream's cable
+%% depends only on distribution taking the data, so acks still arrive when the send window is full.
 flow(PollMs, #state{mode = streaming, near = Near, far = Far, stream = Stream} = State) ->
     Window = State#state.window,
     Held = epmesh_socket:queued(Near),
@@ -260,14 +266,14 @@ flow(PollMs, State) ->
 grant(From, To, #state{window = Window}) ->
     epmesh_socket:grant(From, Window, epmesh_socket:queued(To)).
 
-%% A socket does not say when its queue gets shorter.
+%% Starts a poll timer, because a socket sends no event when its output queue shrinks.
 poll(true, Ms, #state{is_polling = false} = State) ->
     _ = erlang:send_after(Ms, self(), {poll, Ms}),
     State#state{is_polling = true};
 poll(_IsNeeded, _Ms, State) ->
     State.
 
-%% Memory.
+%% Growing and shrinking the window.
 
 grow(Read, #state{demand = Demand, window = Window, stream = Stream} = State) ->
     IsTight =
@@ -278,7 +284,8 @@ grow(Read, #state{demand = Demand, window = Window, stream = Stream} = State) ->
         false -> State
     end.
 
-%% A process that allocates little is rarely collected, and would keep the binaries of a burst.
+%% Shrinks an idle window, and forces a periodic garbage collection. A process that allocates little
+%% is rarely collected, and would keep the binaries of a burst.
 give_back(#state{demand = Demand, has_loan = HasLoan} = State) ->
     IsStalled = HasLoan andalso is_waiting(State),
     _ = is_heartbeat_due(State) andalso not IsStalled andalso garbage_collect(),
@@ -302,11 +309,11 @@ resize(Window, #state{near = Near, far = Far, window = Before} = State) ->
     ok = epmesh_socket:resize(Far, Window),
     case Window > Before of
         true -> State#state{window = Window, demand = grown};
-        %% What is unacknowledged may fill the smaller window.
+        %% Ask for an ack, because the unacknowledged bytes may fill the smaller window.
         false -> ping(State#state{window = Window})
     end.
 
-%% Ends.
+%% Closing the connection.
 
 near_closed(#state{mode = streaming, stream = Stream} = State) ->
     output(epmesh_stream:finish(Stream), State);
@@ -314,7 +321,8 @@ near_closed(#state{far = Far} = State) ->
     ok = epmesh_socket:shutdown(Far),
     drain(State).
 
-%% Distribution reads what has arrived, and then the end.
+%% Closes the cable and half-closes the near socket, so that distribution reads the remaining data
+%% before it sees the close.
 finish(#state{near = Near, far = Far, resume = Resume} = State) ->
     ok = epmesh_socket:close(Far),
     ok = epmesh_socket:shutdown(Near),
@@ -330,7 +338,7 @@ malformed(#state{ends = #{other := Other}} = State) ->
     logger:warning("epmesh: ending the connection with ~0tp: its stream is malformed.", [Other]),
     finish(State).
 
-%% Events for epmesh_resume, and its effects.
+%% Sending events to the state machine epmesh_resume, and executing the effects that it returns.
 
 tick(#state{mode = streaming, far = Far, is_heard = IsHeard} = State) ->
     Event = {tick, IsHeard orelse epmesh_socket:is_paused(Far)},
@@ -351,7 +359,8 @@ locate(#state{ends = Ends} = State) ->
         false -> State#state{ends = epmesh_inquiry:locate(Ends)}
     end.
 
-%% The registry may have been restarted. If the whole client has stopped, nobody will dial again.
+%% Registers the stream again if epmesh_streams has restarted. If the whole client has stopped,
+%% nothing will trigger a reconnect, so a waiting stream gives up.
 enrol(undefined, State) ->
     case whereis(epmesh_sup) of
         undefined -> step(give_up, State);
@@ -377,7 +386,7 @@ redialled(Refusal, State) ->
 
 resumed(State) ->
     ok = epmesh_streams_api:resumed(),
-    %% What was sent again may fill the window.
+    %% Ask for an ack, because the retransmitted bytes may fill the window.
     ping(step(continued, State)).
 
 step(Event, #state{resume = Before} = State) ->

@@ -24,7 +24,7 @@
     | not_allowed
     | cookie
     | auto_connect
-    %% These only prevent the check.
+    %% The causes below mean that the check was incomplete, not that connecting fails.
     | allow_list
     | cuts_unknown
     | not_beam

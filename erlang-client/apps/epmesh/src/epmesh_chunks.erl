@@ -1,5 +1,5 @@
-%% Reads what a relay sends on the cable of a stream: the other end's bytes in chunks, and at last
-%% perhaps a notice that says why the cable has ended.
+%% Decodes what a relay sends on the TCP connection (the cable) of a resumable stream: the other
+%% node's bytes in chunks, optionally followed by a notice that says why the cable has ended.
 %%
 %%   chunk    length:32 bytes
 %%   notice   0 closed, 0xfffffffe lost, 0xffffffff reset, in place of a length
@@ -11,9 +11,10 @@
 
 %% The other node's socket was closed or lost, or a rule has reset the cable.
 -type notice() :: closed | lost | reset.
-%% The start of a length, how many bytes of a chunk are still to come, or the notice.
+%% The decoder's state: the bytes of an incomplete length field, the number of bytes left in the
+%% current chunk, or the final notice.
 -type reader() :: binary() | pos_integer() | notice().
-%% What has been read and not yet used.
+%% The payload that was decoded but not consumed yet, and the decoder's state.
 -type input() :: {[binary()], reader()}.
 
 -spec new() -> reader().
@@ -42,7 +43,7 @@ header(16#fffffffe) -> lost;
 header(16#ffffffff) -> reset;
 header(Length) -> Length.
 
-%% Waits for a number of the other end's bytes on a passive socket.
+%% Reads Size bytes of payload, first from the buffered input and then from a passive socket.
 -spec recv(gen_tcp:socket(), non_neg_integer(), input(), timeout()) ->
     {ok, binary(), input()} | {error, notice() | timeout | inet:posix()}.
 recv(Socket, Size, {Pieces, Reader}, Timeout) ->

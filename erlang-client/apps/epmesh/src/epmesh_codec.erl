@@ -21,11 +21,11 @@
 -define(MAX_FRAME, 1048576).
 -define(ANSWER, 128).
 
-%% Features in the hello.
+%% Feature bits in the client's first frame, the hello.
 -define(WARNINGS, 1).
 -define(STOP_QUESTION, 2).
 
-%% Features in the welcome.
+%% Feature bits in the peer's first frame, the welcome.
 -define(ASK_FOR_ROUTES, 1).
 -define(CONNECT_THROUGH_PEER, 2).
 -define(RULES, 8).
@@ -58,14 +58,16 @@
     | {mistakes, Node :: binary(), [epmesh_mistakes:mistake()]}
     | epmesh_cable_codec:request().
 
-%% What a stream wants of the peer, and what it gets. ask: only whether a rule resets the pair.
+%% The mode of a `connect` request for a resumable connection (a stream), and its outcome. The mode
+%% `ask` connects nothing: it only asks whether a rule resets connections between the two nodes.
 -type mode() :: open | resume | ask.
 -type outcome() :: plain | stream | ended | later.
 
-%% A position in the changes that one run of a peer has sent.
+%% A position in a peer's sequence of name changes: the peer's incarnation, and a sequence number.
 -type version() :: {Run :: integer(), Number :: integer()}.
 
-%% node: full or short. creation and resume: those of an earlier registration to continue.
+%% `node` is a full or a short name. To continue an earlier registration, `creation` and `resume`
+%% hold its creation and its secret.
 -type registration() :: #{
     node := binary(),
     port := inet:port_number(),
@@ -76,7 +78,7 @@
     streams => {inet:port_number(), Ticket :: binary()} | undefined
 }.
 
-%% A name from the wire; epmesh_entry_codec:node_info/1 decodes the rest of its record.
+%% A node's name, endpoint and undecoded record. epmesh_entry_codec:node_info/1 decodes the record.
 -type node_record() :: {Node :: binary(), epmesh_names:endpoint(), raw()}.
 -type raw() :: binary().
 
@@ -112,7 +114,7 @@
     id := binary(), hosts := [binary()], advertise := [binary()], state := atom(), self := boolean()
 }.
 
-%% What a rule does not affect yet.
+%% A warning about nodes or peers on which a new cut or delay has no effect yet.
 -type remark() ::
     {no_cable, One :: binary(), Other :: binary()}
     | {unattributed, Source :: binary(), Target :: binary()}
@@ -122,7 +124,7 @@
 
 -type row() ::
     {cut, #{
-        %% An older peer has no ids.
+        %% The rule's id, which older peers do not send.
         rule => binary(),
         low := binary(),
         high := binary(),
@@ -157,14 +159,15 @@
     replaces_plain := boolean()
 }.
 
-%% What a peer may lack. unreached: a host name of each such peer, or its id.
+%% How stale a peer's answer may be. `unreached` lists the peers that the answering peer cannot
+%% reach, each by host name or id.
 -type lag() :: #{caught_up := boolean(), unreached := [binary()]}.
 
 -type message() ::
     {welcome, welcome()}
     | {answer, Request :: non_neg_integer(), answer()}
     | {error, Request :: non_neg_integer(), Code :: atom() | integer(), Text :: binary()}
-    %% Before the answer of a peer that may be behind.
+    %% Precedes the answer of a peer whose data may be stale.
     | {warning, Text :: binary(), lag()}
     | stop_question
     | {unknown, Type :: byte()}.

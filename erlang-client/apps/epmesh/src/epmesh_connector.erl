@@ -45,7 +45,7 @@ try_hosts([], _Port, Reason) ->
     {error, Reason};
 try_hosts([Host | Others], Port, _) ->
     Options = [binary, {active, false}, {nodelay, true}, {send_timeout, ms(connect)}],
-    %% epmesh_socket needs a port.
+    %% Force the inet backend, because epmesh_socket needs the socket to be an Erlang port.
     Kind = [{inet_backend, inet} | family(Host)],
     case epmesh_resolver:connect(Host, Port, Kind ++ Options, ms(connect)) of
         {ok, Socket} -> {ok, Socket};
@@ -69,7 +69,7 @@ configured() ->
         Via -> Via
     end.
 
-%% The same as text, for the log.
+%% The peer's address as text, for log messages.
 -spec describe() -> string().
 describe() ->
     case configured() of
@@ -91,7 +91,7 @@ parse(Text, DefaultPort) ->
         nomatch -> bare_ipv6(Text, DefaultPort)
     end.
 
-%% As Kubernetes gives a hostIP.
+%% Accepts an IPv6 address without brackets, which is how Kubernetes formats a hostIP.
 bare_ipv6(Text, Port) ->
     case inet:parse_ipv6strict_address(Text) of
         {ok, Address} -> {ok, {[Address], Port}};

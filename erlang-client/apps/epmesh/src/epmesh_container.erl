@@ -1,8 +1,9 @@
-%% Finds the nodes of this node's own container, without the peer.
+%% Finds the nodes of this node's own container, without asking the peer (the epmesh daemon).
 %%
-%% A node counts as being in a container if EPMESH_PEER leads out of its own network. It then also
-%% registers with the epmd on its loopback (epmesh_local_registration). EPMD knows only the part of
-%% a name before the @, so the field Extra has the full name, and the address to dial.
+%% A node counts as being in a container if EPMESH_PEER names an address or host that is not its
+%% own. The node then also registers with the epmd on its loopback (epmesh_local_registration). EPMD
+%% knows only the part of a name before the @, so the registration's Extra field holds the full name
+%% and the address to connect to.
 -module(epmesh_container).
 
 -export([is_inside/0, detect/0, is_own_host/1, is_own_address/1, addresses/0]).
@@ -17,7 +18,7 @@ is_inside() ->
         Is -> Is
     end.
 
-%% Uses no resolver, which may hang while the peer's container is down.
+%% Whether this VM is in a container. Avoids DNS, which may hang while the peer's container is down.
 -spec detect() -> boolean().
 detect() ->
     IsNamed = os:getenv("EPMESH_PEER", "") =/= "" andalso not epmesh_self:is_forwarded(),
@@ -44,7 +45,7 @@ is_own_address({127, _, _, _}) -> true;
 is_own_address({0, 0, 0, 0}) -> true;
 is_own_address(Address) -> lists:member(Address, addresses()).
 
-%% Those of all interfaces. A sandbox may forbid listing them.
+%% The addresses of all network interfaces, or only ::1 if a sandbox forbids listing them.
 -spec addresses() -> [inet:ip_address()].
 addresses() ->
     case inet:getifaddrs() of
@@ -85,8 +86,9 @@ address(Node, _WithoutTheClient) -> has_own_host(Node) andalso {ok, {127, 0, 0, 
 has_own_host(Node) ->
     is_own_host(lists:last(binary:split(Node, <<"@">>))).
 
-%% Whether this VM must not look for the node elsewhere. A command means its container's node even
-%% while that is down. Scripts name their tools after the node, as in rpc-1f3a-app@web.
+%% Whether Node must be looked up only in this container. A tool, such as a release's rpc command,
+%% targets its own container's node even while that node is down. Release scripts name a tool after
+%% its target, as in rpc-1f3a-app@web.
 -spec is_reserved(binary()) -> boolean().
 is_reserved(Node) ->
     IsNamedAfter = lists:suffix(
@@ -95,7 +97,8 @@ is_reserved(Node) ->
     epmesh_self:is_tool() andalso
         (has_own_host(Node) orelse IsNamedAfter andalso not runs_with_another_host(Node)).
 
-%% Then the user has pointed the command at another replica on purpose.
+%% Whether this container has a node with the same short name but another host part. If so, the user
+%% has deliberately pointed the tool at another replica.
 runs_with_another_host(Node) ->
     [Name | _] = binary:split(Node, <<"@">>),
     case names() of
@@ -106,12 +109,14 @@ runs_with_another_host(Node) ->
             false
     end.
 
-%% Whether this VM is in a container, and the name is one that every container could have.
+%% Whether this VM is in a container, and Node has a loopback host, so that any container could use
+%% the same name.
 -spec is_private_name(binary()) -> boolean().
 is_private_name(Node) ->
     is_inside() andalso epmesh_hosts:is_loopback(lists:last(binary:split(Node, <<"@">>))).
 
-%% Without an epmd there is no node, since the first one would serve as epmd.
+%% Lists the container's nodes. If no epmd listens, there are none, because the first node would
+%% have started one.
 -spec names() -> {ok, [{string(), inet:port_number()}]} | {error, term()}.
 names() ->
     case ask(<<1:16, $n>>) of
@@ -135,7 +140,7 @@ connect() ->
 ask(Request) ->
     case connect() of
         {ok, Socket} ->
-            %% If this fails, so does reading.
+            %% If sending fails, the read below fails too.
             _ = gen_tcp:send(Socket, Request),
             Answer = read_all(Socket, <<>>),
             ok = gen_tcp:close(Socket),

@@ -20,7 +20,7 @@ run(Node) ->
         {'DOWN', Monitor, process, _, Reason} -> error(Reason)
     end.
 
-%% The same without waiting. The exit reason is {result, result()}.
+%% Like run/1, but returns at once. The monitored process exits with {result, result()}.
 -spec start(Node :: binary()) -> Monitor :: reference().
 start(Node) ->
     {_, Monitor} = spawn_monitor(fun() -> exit({result, examine(Node)}) end),
@@ -38,7 +38,8 @@ examine(Node) ->
             {Verdict, epmesh_causes:with_text(with_container(Facts#{node => Node}))}
     end.
 
-%% A node that was not reached may have an address that is valid on its own host only.
+%% Adds a hint if an unreachable node seems to have a container address, which may be valid only on
+%% its own host.
 with_container(#{cause := Cause, node := Node} = Facts) ->
     IsUnreached = lists:member(Cause, [
         via, no_epmd, unknown_name, port_closed, port_filtered, no_answer, other_node
@@ -53,7 +54,7 @@ with_container(#{cause := Cause, node := Node} = Facts) ->
             Facts
     end.
 
-%% Whether the owner is the peer of another host, which does not have that address.
+%% Whether the node is registered with a remote peer (Owner) whose host does not have Address.
 is_foreign(Address, Owner) ->
     IsSame = fun(Text) -> inet:parse_strict_address(binary_to_list(Text)) =:= {ok, Address} end,
     Lacks = fun(#{id := Id, self := Self, hosts := Hosts, advertise := Advertised}) ->
@@ -93,18 +94,19 @@ check_connecting(Node) ->
     check_via(Node),
     case epmesh_handshake:check(Node, Endpoint, Transport) of
         accepted -> check_auto_connect(Node);
-        %% Through the peer an endpoint serves only one connection, so this needs a new one.
+        %% Look the node up again: an endpoint that leads through the peer accepts only one
+        %% connection.
         no_answer when Transport =/= tcp -> try_clear_text(Node, find(Node, Name, Host, Family));
         Failure -> explain(Failure, Node, Endpoint)
     end.
 
-%% A ping does not connect by itself if the kernel is told so.
+%% A ping can still fail if the kernel's dist_auto_connect forbids automatic connections.
 check_auto_connect(Node) ->
     case application:get_env(kernel, dist_auto_connect) of
         {ok, never} ->
             pang(auto_connect, #{own => never});
         {ok, once} ->
-            %% net_kernel has no function for the nodes that it has lost.
+            %% Read net_kernel's table, since no function lists the nodes barred from reconnecting.
             case is_in(Node, [Lost || [Lost] <- ets:match(sys_dist, {barred_connection, '$1'})]) of
                 true -> pang(auto_connect, #{own => once});
                 false -> ok
@@ -126,8 +128,8 @@ check_name_kind(Host) ->
         {Own, _} -> pang(name_kind, #{own => Own})
     end.
 
-%% An IPv6 address counts as a long name only for a node with IPv6, even if the mesh or EPMESH_VIA
-%% has a way over IPv4.
+%% Distribution accepts an IPv6 address as the host of a long name only if this node uses IPv6, even
+%% if the mesh or EPMESH_VIA has a route over IPv4.
 check_ipv6_address(Host, Family) ->
     case {own_name_kind(), name_kind(Host), Family} of
         {long, any, inet} -> pang(address_family, #{own => inet});
@@ -181,7 +183,8 @@ find(Node, Name, Host, Family) ->
         {error, Reason} -> explain_unresolved(Node, Host, Family, Reason)
     end.
 
-%% With a fixed port erl_epmd asks nobody, and reports the lowest version.
+%% Version 5 means OTP 22 or older, except with a fixed port: erl_epmd then reports the lowest
+%% version without asking any epmd.
 endpoint(Address, Port, Version) ->
     case Version >= 6 orelse has_fixed_port() of
         true -> {Address, Port};
@@ -222,7 +225,8 @@ ask_epmd(Epmd, Node, Name, Address) ->
             end
     end.
 
-%% erl_epmd drops the node's type, and the mesh does not know the nodes of hosts without a peer.
+%% Asks the remote epmd whether the node is a C node or similar. erl_epmd does not return the node
+%% type, and the mesh does not know the nodes of hosts without a peer.
 check_type(Name, Address) ->
     Endpoint = {Address, epmesh_connector:epmd_port()},
     case not epmesh_self:is_forwarded() andalso epmesh_plain:node_type(Endpoint, Name) of
@@ -237,7 +241,8 @@ check_may_ask(Node) ->
         _ -> ok
     end.
 
-%% It may wait forever, and its time limit only covers connecting.
+%% Calls port_please in a separate process with a timeout. erl_epmd can wait forever for an answer,
+%% because its own timeout covers only connecting.
 port_please(Epmd, Name, Address) ->
     {Pid, Monitor} = spawn_monitor(fun() -> exit({answer, Epmd:port_please(Name, Address)}) end),
     receive
@@ -254,7 +259,7 @@ connect({Address, Port}) ->
         {error, _} = Error -> Error
     end.
 
-%% If the peer carries the connection, only it knows why it cannot reach a node.
+%% If the connection goes through the peer, only the peer knows why a node is unreachable.
 check_via(Node) ->
     case is_carried(Node) andalso epmesh_via:check(Node) of
         false -> ok;
@@ -266,7 +271,8 @@ is_carried(Node) ->
     epmesh_self:is_forwarded() orelse
         (epmesh_self:is_relayed() andalso epmesh_via:carries(entry(Node))).
 
-%% No node has the empty name, so this stops before the cookie.
+%% Checks whether a node that did not answer TLS speaks clear text. The handshake expects an empty
+%% node name, which never matches, so it stops before the cookie is used.
 -spec try_clear_text(binary(), epmesh_handshake:endpoint()) -> no_return().
 try_clear_text(Node, {Address, Port} = Endpoint) ->
     At = #{address => Address, port => Port},
@@ -276,7 +282,8 @@ try_clear_text(Node, {Address, Port} = Endpoint) ->
         _ -> explain_silence(Node, At)
     end.
 
-%% This host's relay accepts a connection before it has reached the node.
+%% Explains a port that accepts but does not answer. The local relay accepts connections before it
+%% has reached the node, so in that case the node's real port is tested too.
 -spec explain_silence(binary(), map()) -> no_return().
 explain_silence(Node, #{address := Address, port := Port} = At) ->
     case is_loopback(Address) andalso not is_carried(Node) andalso entry(Node) of
@@ -346,7 +353,8 @@ explain_closed(Node, {Address, Port}, At) ->
         _ -> pang(port_closed, At)
     end.
 
-%% Distribution notices a cut only after net_ticktime, and lists the node until then.
+%% Checks whether an existing connection is cut. Distribution notices a cut only after net_ticktime,
+%% and lists the node as connected until then.
 check_cable(Node) ->
     Pair = lists:sort([Node, atom_to_binary(node(), utf8)]),
     Effects = [
@@ -363,8 +371,8 @@ check_cable(Node) ->
 first_cut(Node) ->
     hd([#{order => Rule} || Rule <- cuts(Node)] ++ [#{}]).
 
-%% The handshake cannot show a cut, since it uses another name. A cut only applies to connections
-%% through a relay, whose port is not the node's own.
+%% Looks for a rule that cuts the two nodes. The test handshake would miss it, because it uses
+%% another node name. Cuts apply only to relayed connections, so not if Port is the node's own.
 check_cuts(Node, Port) ->
     case epmesh_directory:lookup(Node) of
         {ok, #{port := Port}} ->
@@ -377,7 +385,7 @@ check_cuts(Node, Port) ->
         {error, not_found} ->
             ok;
         {error, Reason} ->
-            %% With EPMESH_VIA this failure is itself the cause.
+            %% With EPMESH_VIA all connections need the peer, so an unreachable peer is the cause.
             check_via(Node),
             check_no_peer(Reason)
     end.
@@ -420,8 +428,9 @@ ask_peer(Request) ->
             []
     end.
 
-%% The other steps need no peer, and without one this host has no relay that could cut anything.
-%% A peer that accepts a connection and stays silent also gives no_peer.
+%% Decides whether the diagnosis can continue after a request to the peer failed. It can if no peer
+%% runs, because then there is no relay to cut anything. But no_peer is also the error for a peer
+%% that accepts connections and hangs, so a test connection tells the two apart.
 check_no_peer(plain_epmd) ->
     ok;
 check_no_peer(no_peer) ->

@@ -46,8 +46,8 @@ dial(Entry, Names, #{connect := {Module, Function, Args}}) ->
             end
     end.
 
-%% A connected node must not be dialled by a wrong name: it would conclude that this node has
-%% restarted, and drop the connection.
+%% Whether the entry's node is already connected under another host name. Dialling it by a wrongly
+%% guessed name would make it conclude that this node has restarted, and drop the connection.
 is_connected_by_alias(#{node := Listed, address := Address} = Entry) ->
     IsAlias = fun(Node) ->
         short(atom_to_binary(Node, utf8)) =:= short(Listed) andalso address(Node) =:= Address

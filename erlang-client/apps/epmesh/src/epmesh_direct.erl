@@ -34,7 +34,9 @@ prefer_loopback(#{node := Node} = Entry, Listed, Port, Family) ->
             Listed
     end.
 
-%% A mapping's explicit address stays as it was given. In a container, loopback is not the host's.
+%% Whether the node's address is `local`, `remote`, or has no route (`none`). Two cases count as
+%% remote so that they are never changed to loopback: a mapping with an explicit host, and any
+%% lookup from a container, whose loopback is not the host's.
 route(#{explicit_host := true}, _Address, _Family) ->
     remote;
 route(#{source := Source, peer := Peer}, Address, Family) ->
@@ -60,8 +62,8 @@ system_route(Address, Family) ->
             remote
     end.
 
-%% A C node may not tolerate a connection that says nothing. So it is dialled at loopback only if
-%% the listed address is useless.
+%% Whether to assume that the node listens on loopback. A C node may not tolerate a test connection
+%% that sends nothing, so it is dialled at loopback only if its listed address has no route.
 listens(#{may_ask := true}, _Route, Address, Port) -> probe(Address, Port) =:= open;
 listens(#{may_ask := false}, Route, _Address, _Port) -> Route =:= none.
 
@@ -83,7 +85,8 @@ probe(Address, Port) ->
             closed
     end.
 
-%% The port to dial for a node that the cached names have at Address and Cached.
+%% Returns the Cached port, unless the local peer is down and the EPMD port of the node's host
+%% reports a newer one.
 -spec port(epmesh_codec:raw(), inet:ip_address() | string(), Cached :: inet:port_number()) ->
     inet:port_number().
 port(Record, Address, Cached) ->
@@ -98,11 +101,13 @@ port(Record, Address, Cached) ->
             Cached
     end.
 
-%% The EPMD port of this host is the peer that is down, unless Erlang's epmd has replaced it.
+%% Whether the EPMD port on Peer's host is worth asking. On this host that port belongs to the peer
+%% that is down, unless Erlang's epmd has replaced it.
 has_epmd(Peer, Outage) ->
     Peer =/= epmesh_kept:peer_id() orelse Outage =:= plain_epmd.
 
-%% Only a peer finds the full name. Its answer is then the node's own port, even if it has a relay.
+%% Asks for the full name first: a peer then answers with the node's real port, even if it has a
+%% relay. Erlang's epmd knows only the short name, which is tried next.
 ask_epmd(Node, Address) ->
     [Name, _Host] = binary:split(Node, <<"@">>),
     Epmd = {Address, epmesh_connector:epmd_port()},

@@ -28,9 +28,9 @@ found({ok, undefined}) -> {error, not_found};
 found({ok, {_, _, Record}}) -> {ok, epmesh_entry_codec:node_info(Record)};
 found({error, _} = Error) -> Error.
 
-%% The table's entry for a node. A mapping may have been replaced or removed while the
-%% watch was interrupted, and the old node may still answer. So the peer is asked about it first,
-%% unless it hangs. net_kernel does not connect, and must not wait.
+%% The cached entry for a node. If the cache has missed updates, a mapping may have been replaced or
+%% removed while its old target still answers. So such a mapping is first confirmed with the peer.
+%% That is skipped if the peer hangs, and in net_kernel, which does not connect and must not block.
 -spec cached(Node :: binary()) -> epmesh_codec:node_record() | undefined.
 cached(Node) ->
     NeedsNoCheck =

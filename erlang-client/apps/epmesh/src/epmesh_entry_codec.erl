@@ -12,7 +12,8 @@
 
 -type node_record() :: epmesh_codec:node_record().
 
-%% Decodes what lookups need, and keeps the record: as maps, a table would be ten times as large.
+%% Decodes the fields that lookups need, and keeps the rest as a binary. A cache of fully decoded
+%% maps would be ten times as large.
 -spec node_record(binary()) -> {node_record(), Rest :: binary()}.
 node_record(Bytes) ->
     {Record, Rest} = record(Bytes),
@@ -25,7 +26,8 @@ node_record(Bytes) ->
 node_info(Record) ->
     element(1, node_fields(Record)).
 
-%% A name as a node dials it that runs on the host of this peer.
+%% If the node is registered with Peer and has a separate address for callers on the same host,
+%% replaces the endpoint's address with that one.
 -spec local_endpoint(node_record(), Peer :: binary()) -> node_record().
 local_endpoint({Node, {_, Port, Version}, Record} = Listed, Peer) ->
     case node_fields(Record) of

@@ -1,10 +1,11 @@
 %% The epmd module of a node: erl -start_epmd false -epmd_module epmesh_epmd.
 %%
-%% It must load on an OTP for which the client was not compiled, to say so. So it leaves the work to
-%% other modules: funs, binaries and most stack frames need instructions that differ by release.
+%% This module must load even on an OTP release for which the client was not compiled, so that it
+%% can print an error. So it delegates all work: funs, binaries and most stack frames need
+%% instructions that differ between releases.
 %%
 %% The flags of "epmesh env --client" load this module at boot, and the others when they are needed.
-%% An upgrade may come in between, so later versions must keep the functions that this one calls.
+%% An upgrade may come in between, so later versions must keep the functions that this module calls.
 -module(epmesh_epmd).
 
 -export([start_link/0, start/0, stop/0, open/0, open/1, open/2]).
@@ -40,7 +41,7 @@ restore_path() ->
 add_directory([_ | _] = File) -> code:add_pathsz([filename:dirname(File)]);
 add_directory(_NoFile) -> ok.
 
-%% Nothing else can print this early.
+%% Writes directly to standard error, because neither io nor logger works this early in the boot.
 -spec halt_unfit() -> no_return().
 halt_unfit() ->
     port_command(open_port({fd, 2, 2}, [out]), [

@@ -7,7 +7,7 @@
 
 -export_type([check/0]).
 
-%% Decides by the peer's welcome whether the request is sent.
+%% Inspects the peer's first frame (the welcome), and decides whether to send the request.
 -type check() :: fun((epmesh_codec:welcome()) -> ok | {error, epmesh_session:failure()}).
 
 -spec ask(Token :: binary(), epmesh_codec:request(), Timeout :: pos_integer()) ->
@@ -15,7 +15,7 @@
 ask(Token, Request, Timeout) ->
     closed(exchange(<<>>, Token, Request, fun any_peer/1, Timeout)).
 
-%% Like ask/3, but returns what the peer may lack instead of logging its warning.
+%% Like ask/3 without a token, but returns how stale the answer may be instead of logging a warning.
 -spec ask_with_lag(epmesh_codec:request(), check(), Timeout :: pos_integer()) ->
     {ok, term(), epmesh_codec:lag()} | {error, epmesh_session:failure()}.
 ask_with_lag(Request, Check, Timeout) ->
@@ -28,7 +28,8 @@ ask_with_lag(Request, Check, Timeout) ->
             Error
     end.
 
-%% Asks in this node's name, which a session that began during the boot lacks.
+%% Sends a request with this node's name in the hello. The long-lived session cannot be used for
+%% this, because it may have been opened during the boot, before the node had a name.
 -spec ask_as_node(epmesh_codec:request(), Timeout :: pos_integer()) ->
     {ok, term()} | {error, epmesh_session:failure()}.
 ask_as_node(Request, Timeout) ->
@@ -40,7 +41,7 @@ closed({ok, Socket, Answer, _Rest}) ->
 closed(Error) ->
     Error.
 
-%% Asks another host's peer in this node's name, over a socket that stays the caller's.
+%% Like ask_as_node/2, over an open socket to another host's peer. The caller closes the socket.
 -spec ask_over(gen_tcp:socket(), epmesh_codec:request(), Timeout :: pos_integer()) ->
     {ok, term()} | {error, epmesh_session:failure()}.
 ask_over(Socket, Request, Timeout) ->
@@ -74,7 +75,8 @@ connect(Node, Timeout) ->
         Error -> Error
     end.
 
-%% The same for the cable of a stream. An older peer ignores the mode, and makes a plain cable.
+%% Like connect/2, for a resumable connection (a stream). An older peer ignores the mode, and makes
+%% a plain connection.
 -spec stream(Own :: binary(), Node :: binary(), epmesh_codec:mode(), Timeout :: pos_integer()) ->
     {epmesh_codec:outcome(), gen_tcp:socket(), Early :: binary()}
     | {error, epmesh_session:failure()}.
@@ -89,7 +91,8 @@ stream(Own, Node, Mode, Timeout) ->
         Error -> Error
     end.
 
-%% Shows that this node runs on the peer's host, and so needs no remote-access.
+%% The ticket proves to the peer that this node runs on the same host, so the peer connects it even
+%% without the setting remote-access.
 ticket() ->
     case epmesh_self:is_relayed() of
         true -> undefined;
@@ -125,7 +128,8 @@ with_socket(Socket, Failed) ->
     ok = gen_tcp:close(Socket),
     Failed.
 
-%% Sends the request after the welcome. Returns the bytes that came after that.
+%% Sends the hello, waits for the welcome, and sends the request. Returns any bytes that followed
+%% the welcome.
 greet(Socket, Own, Token, Request, Check, Deadline) ->
     Shown =
         case is_of_this_host(Socket) of
@@ -144,7 +148,7 @@ greet(Socket, Own, Token, Request, Check, Deadline) ->
             Error
     end.
 
-%% The token travels in clear text.
+%% The token is sent in clear text, so only a peer on this host may receive it.
 is_of_this_host(Socket) ->
     case {inet:peername(Socket), inet:sockname(Socket)} of
         {{ok, {{127, _, _, _}, _}}, _} -> true;

@@ -1,10 +1,11 @@
-%% Holds up init:stop/0 until the carriers have delivered what the node has sent. On a direct
-%% connection the system's kernel does that after the node's end.
+%% Delays init:stop/0 until the carriers (the node's proxy processes for relayed connections) have
+%% delivered what the node has sent. On a direct connection, the operating system does that after
+%% the node has exited.
 %%
-%% It is a child of kernel_safe_sup, which stops after all applications. Distribution's own stop
-%% leaves only two seconds.
+%% This server is a child of kernel_safe_sup, which stops after all applications. Under
+%% distribution's supervisor it would get only two seconds.
 %%
-%% Elixir's scripts and Mix tasks end by halt(), so they wait in a hook of System.at_exit/1.
+%% Elixir's scripts and Mix tasks end with halt(), so they wait in a hook of System.at_exit/1.
 -module(epmesh_flush).
 
 -behaviour(gen_server).
@@ -14,15 +15,18 @@
 
 -import(epmesh_times, [ms/1]).
 
-%% A node may connect during its boot, before Elixir has started. That is awaited for two minutes.
+%% How often to poll for Elixir's start (two minutes in all). A node may connect during its boot,
+%% before the exit hook can be installed.
 -define(ELIXIR_POLLS, 12000).
 %% A carrier that reads less than this between two polls has caught up with distribution.
 -define(TRICKLE_BYTES, 16384).
-%% More than the buffers before a carrier hold. It ends the wait for a process that keeps sending.
+%% The most that a flush waits for beyond what a carrier has already read. This exceeds the buffers
+%% between distribution and the carrier, and ends the wait if a process keeps sending.
 -define(BACKLOG_BYTES, 33554432).
 
-%% Call it before the carrier passes a byte, so that no stop can come first. Only while the kernel
-%% starts does it not wait, because that start may need the connection (sync_nodes_mandatory).
+%% Registers a carrier for flushing. Call this before the carrier forwards any data, so that a
+%% shutdown cannot miss it. While the kernel application starts, the registration is asynchronous,
+%% because that start may need the connection (sync_nodes_mandatory).
 -spec watch(Carrier :: pid()) -> ok.
 watch(Carrier) ->
     case whereis(kernel_safe_sup) of
@@ -43,7 +47,7 @@ enrol(Carrier) ->
         restart => temporary,
         shutdown => 2 * ms(flush)
     },
-    %% Another carrier may be first.
+    %% The result is ignored, because another carrier may have started the server first.
     Start = fun() -> supervisor:start_child(kernel_safe_sup, Child) end,
     _ = is_pid(whereis(?MODULE)) orelse unless_stopping(Start),
     gen_server:cast(?MODULE, {watch, Carrier}).
@@ -86,7 +90,8 @@ add_hook(Hook) ->
     {module, System} = code:ensure_loaded('Elixir.System'),
     System:at_exit(Hook).
 
-%% The script's own hooks may still send. Elixir runs a hook that is added now after them.
+%% The script's own exit hooks may still send messages. So this hook only adds a second hook, which
+%% Elixir runs after all the others.
 -spec at_exit(Status :: integer()) -> ok.
 at_exit(_Status) ->
     add_hook(fun ?MODULE:after_hooks/1).
@@ -96,7 +101,7 @@ after_hooks(_Status) ->
     try
         gen_server:call(?MODULE, flush, infinity)
     catch
-        %% The node is stopping too, which flushes.
+        %% The node is already stopping, and terminate/2 flushes.
         exit:_ -> ok
     end.
 
@@ -158,8 +163,9 @@ flush(Carrier, #{delivered := Before} = Last, Goal, MovedAt, Deadline) ->
 awaits_restart(#{is_broken := IsBroken}) ->
     IsBroken andalso not is_host_shutting_down().
 
-%% systemd and sysvinit create the file at the start of a shutdown. A container does not see that
-%% file, only that it got SIGTERM and that its own peer is gone.
+%% During a shutdown of the host, the relay will not come back. systemd and sysvinit create
+%% /run/nologin when a shutdown begins. A container cannot see that file, so there the signs are a
+%% SIGTERM and a lost session with the peer.
 is_host_shutting_down() ->
     case epmesh_container:is_inside() of
         true -> epmesh_signal:is_told_to_stop() andalso epmesh_kept:outage() =/= undefined;

@@ -16,7 +16,7 @@
 %% The flags that OTP 25 to 29 require. Without PUBLISHED (1) this is a hidden node.
 -define(FLAGS, 16#407070f94).
 -define(TLS_ALERT, 21).
-%% The other node keeps each name as an atom until it stops.
+%% Limits the number of different probe names, since the other node keeps each as an atom forever.
 -define(NAME_POOL_SIZE, 256).
 
 -type endpoint() :: {inet:ip_address(), inet:port_number()}.
@@ -27,7 +27,7 @@
     | wrong_cookie
     | not_allowed
     | {other_node, binary()}
-    %% It answered clear text with a TLS alert.
+    %% The node answered a clear-text handshake with a TLS alert.
     | speaks_tls
     | {tls_failed, Reason :: term()}
     | no_answer
@@ -36,8 +36,8 @@
 %% The module that sends and receives, its socket, and the size of a message's length field.
 -type link() :: {module(), Socket :: term(), LengthBits :: 16 | 32}.
 
-%% Checks that this node's cookie for a node opens that node. The cookie is not used if another
-%% node answers.
+%% Checks that Node accepts the cookie that this node has for it. The cookie is not used if a node
+%% with another name answers.
 -spec check(Node :: binary(), endpoint(), transport()) -> result().
 check(Node, Endpoint, Transport) ->
     with_link(Endpoint, Transport, fun(Link) ->
@@ -50,7 +50,7 @@ check(Node, Endpoint, Transport) ->
         end
     end).
 
-%% It has this node's host part, which an allow list may name.
+%% The probe's name has this node's host part, because the other node's allow list may name hosts.
 probe_name() ->
     Host = lists:last(binary:split(atom_to_binary(node(), utf8), <<"@">>)),
     Number = erlang:unique_integer([positive, monotonic]) rem ?NAME_POOL_SIZE,
@@ -87,8 +87,8 @@ prove_cookie({Module, Socket, Bits} = Link, Node, Theirs) ->
         {error, _Closed} -> wrong_cookie
     end.
 
-%% After its last message a node asks the socket for its address. With TLS, OTP 25 and older log a
-%% crash if the caller has left by then.
+%% Keeps a TLS connection open briefly. After its last handshake message, the other node asks its
+%% socket for the remote address, and OTP 25 and older log a crash if the socket has closed.
 linger({gen_tcp, _Socket, _Bits}) ->
     accepted;
 linger({Ssl, Socket, _Bits}) ->
@@ -170,7 +170,7 @@ with_tls(Ssl, Socket, Host, Use) ->
     end.
 
 tls_failed({tls_alert, {Alert, _Text}}) -> {tls_failed, Alert};
-%% The option's value may be a password or a key.
+%% Report only the option's name, because its value may be a password or a key.
 tls_failed({options, Option}) when is_tuple(Option) -> {tls_failed, {option, element(1, Option)}};
 tls_failed(Reason) -> {tls_failed, Reason}.
 

@@ -1,6 +1,7 @@
-%% Rules that end with the calling process. The peer ends such a rule when its session closes.
-%% The caller owns that socket, so it closes however the process or its VM ends. The process
-%% dictionary has the sockets, so that a loop of cuts and fixes does not collect them.
+%% Tracks cuts and delays that end with the calling process (for => caller). The peer ends such a
+%% rule when the session that made it closes. The caller owns the session's socket, which therefore
+%% closes however the process or its VM ends. The sockets are listed in the process dictionary, so
+%% that a loop of cuts and fixes can close them instead of leaking them.
 -module(epmesh_held).
 
 -export([keep/3, release/1]).
@@ -24,7 +25,8 @@ release(Request) ->
         [Socket || {{?MODULE, Socket}, {Held, Id}} <- get(), ends(Request, Held, Id)]
     ).
 
-%% True only if nothing of the rule can be left, since closing its session would end the rest.
+%% Whether the request ends or replaces all of a rule. If part of the rule remains, its session must
+%% stay open, because closing it would end that part too.
 ends({fix, undefined}, _Held, _Id) ->
     true;
 ends({fix_rule, Id}, _Held, Id) ->

@@ -19,8 +19,8 @@ names(Host, Timeout) ->
         {Nodes, _} -> {ok, shorts(Nodes)}
     end.
 
-%% A host without a peer is where its mappings lead. Any user can start a node with that host part
-%% elsewhere.
+%% For a host without a peer that has mappings, lists only the nodes at the mapped addresses. The
+%% host part of a name proves nothing, since any user can start a node with it elsewhere.
 without_peer(Nodes) ->
     case [Address || #{source := mapping, address := Address} <- Nodes] of
         [] -> {ok, shorts(Nodes)};

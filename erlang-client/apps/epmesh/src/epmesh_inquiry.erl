@@ -1,5 +1,6 @@
-%% Finds out what the mesh knows about the other ends of a node's streams. No relay sees the end of
-%% a node during an outage, so this is how they learn of it. epmesh_ways draws the conclusions.
+%% Checks whether the remote nodes of interrupted streams (resumable connections) are still alive,
+%% by asking the mesh. While a relay is down, nothing else tells a stream that its remote node has
+%% stopped. epmesh_ways uses the results to decide which streams give up.
 -module(epmesh_inquiry).
 
 -export([locate/1, run/1, facts/1]).
@@ -12,24 +13,27 @@
     role := caller | target,
     own := binary(),
     other := binary(),
-    %% That of the other node. Only a target knows it.
+    %% The remote node's creation. Only the accepting end (role `target`) knows it.
     creation => non_neg_integer(),
-    %% Where the other node was last registered.
+    %% The id of the peer with which the remote node was last registered.
     peer => binary()
 }.
 
-%% rules: asked in this order, up to the first pair that no rule resets.
+%% What to check. `nodes`: the streams whose remote nodes are looked up. `rules`: the streams to
+%% check for a rule that resets them, in this order, stopping at the first that is not reset.
 -type questions() :: #{nodes := [ends()], rules := [{Id :: term(), ends()}]}.
 
-%% missing: the node's peer runs, and does not list it. reserved: the same, but the peer has no
-%% evidence that the node has ended. creation: that of the only holder of the node's name.
+%% The results: how long a stream may wait, each node's status, and the streams that a rule resets.
+%% - missing: the node's peer is up, and does not list the node.
+%% - reserved: as missing, but the peer has no evidence that the node has stopped.
+%% - creation: exactly one node has the name, with this creation.
 -type facts() :: #{
     patience := non_neg_integer() | infinity,
     nodes := #{binary() => missing | reserved | {creation, non_neg_integer()} | unknown},
     reset := [Id :: term()]
 }.
 
-%% Notes where the other node is registered. To be called while the stream flows.
+%% Records the peer with which the remote node is registered. Call this while the stream is healthy.
 -spec locate(ends()) -> ends().
 locate(#{other := Other} = Ends) ->
     case epmesh_names:info(Other) of
@@ -42,19 +46,21 @@ locate(#{other := Other} = Ends) ->
             Ends
     end.
 
-%% It takes time, so it runs in a process whose exit reason is the result.
+%% Runs the checks. They block, so this runs in its own process, whose exit reason is the result.
 -spec run(questions()) -> no_return().
 run(#{nodes := Nodes, rules := Rules}) ->
     Reset = [Id || {Id, _} <- lists:takewhile(fun({_, Ends}) -> is_reset(Ends) end, Rules)],
     exit({facts, #{patience => patience_ms(), nodes => look_for(Nodes), reset => Reset}}).
 
-%% That process has no result if distribution stops while it is asked.
+%% Extracts the results from the exit reason of run/1. There are none if distribution stopped during
+%% the call to net_kernel.
 -spec facts(ExitReason :: term()) -> facts().
 facts({facts, Facts}) -> Facts;
 facts(_Interrupted) -> #{patience => infinity, nodes => #{}, reset => []}.
 
-%% Distribution gives up first. This ends a stream that is too full to see that, or that cannot
-%% deliver its end.
+%% How long a stream may wait: 1.5 times net_ticktime, so distribution normally closes it first.
+%% This timeout ends a stream whose buffers are too full to read that close, or that cannot deliver
+%% the close to the remote node.
 patience_ms() ->
     case net_kernel:get_net_ticktime() of
         Seconds when is_integer(Seconds) -> 1500 * Seconds;
@@ -76,7 +82,8 @@ look_for(Nodes) ->
     Facts = [{Node, fact(Node, lists:member(Peer, Up))} || #{other := Node, peer := Peer} <- Nodes],
     maps:from_list(Facts).
 
-%% A peer that has not joined knows the other peers from its last run, but not their nodes.
+%% Until the local peer has joined the mesh, it remembers the other peers from before its restart
+%% but does not know their nodes. So remote peers count only after it has joined.
 peers_that_are_up() ->
     case epmesh_session:request(peers, ms(ask)) of
         {ok, Peers} ->
@@ -86,8 +93,9 @@ peers_that_are_up() ->
             []
     end.
 
-%% The table may keep a name for a while after the peer has dropped it, so the peer is asked. The
-%% lookup is repeated after the reservation is read, because the node may have woken up in between.
+%% Asks the peer, because the local cache may keep a name for a while after the peer has dropped it.
+%% The lookup is repeated after the reservation is read, because a paused node may have registered
+%% again in between.
 fact(Node, _IsItsPeerUp = true) ->
     case look_up(Node, missing) of
         missing -> look_up(Node, reservation(Node));

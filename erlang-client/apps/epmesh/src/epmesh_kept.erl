@@ -1,6 +1,6 @@
-%% What must survive a crash of the server that knows it, or be read without asking that server.
-%% epmesh_owner owns the table. Any process may read it, and one module writes each fact. Without
-%% the table, every fact has its default.
+%% An ETS table for state that must survive a server's crash, or be read without calling a server.
+%% epmesh_owner owns the table. Any process may read it, and each key is written by one module. If
+%% the table does not exist, reads return defaults.
 -module(epmesh_kept).
 
 -export([create/0, delete/0]).
@@ -33,7 +33,8 @@ delete() ->
     true = ets:delete(?MODULE),
     ok.
 
-%% epmesh_session writes what the last peer has said. It also holds while that is down.
+%% The id and features of the last connected peer (the epmesh daemon). Written by epmesh_session,
+%% and kept while the peer is down.
 
 -spec set_peer(peer()) -> ok.
 set_peer(Peer) -> set(peer, Peer).
@@ -55,7 +56,7 @@ stream_address() -> of_peer(stream_address, undefined).
 
 of_peer(Key, Default) -> maps:get(Key, get(peer, #{}), Default).
 
-%% epmesh_session also writes why it has no connection to the peer, or undefined if it has one.
+%% Why there is no connection to the peer, or undefined if there is one. Written by epmesh_session.
 
 -spec set_outage(Reason :: term()) -> ok.
 set_outage(Reason) -> set(outage, Reason).
@@ -63,18 +64,18 @@ set_outage(Reason) -> set(outage, Reason).
 -spec outage() -> Reason :: term().
 outage() -> get(outage, undefined).
 
-%% Any process may note a warning that is to be logged only once.
+%% Returns true only the first time for a Subject, to log a warning once. Any process may call this.
 
 -spec is_first_warning(Subject :: term()) -> boolean().
 is_first_warning(Subject) ->
     ets:whereis(?MODULE) =:= undefined orelse ets:insert_new(?MODULE, {{warning, Subject}, true}).
 
-%% epmesh_sup writes what EPMESH_PEER suggests.
+%% Whether EPMESH_PEER suggests that this node is in a container. Written by epmesh_sup.
 
 -spec set_in_container(boolean()) -> ok.
 set_in_container(Is) -> set(in_container, Is).
 
-%% epmesh_local_registration writes that this node has turned out to share the peer's host.
+%% Overrides set_in_container/1: epmesh_local_registration has found the peer on this node's host.
 
 -spec set_on_host() -> ok.
 set_on_host() -> set(on_host, true).
@@ -82,7 +83,7 @@ set_on_host() -> set(on_host, true).
 -spec in_container() -> boolean() | unknown.
 in_container() -> not get(on_host, false) andalso get(in_container, unknown).
 
-%% epmesh_listening writes the host part of the name with which distribution starts.
+%% The host part of the node name with which distribution starts. Written by epmesh_listening.
 
 -spec set_host(Short :: binary(), epmesh_text:text() | inet:ip_address()) -> ok.
 set_host(Short, Host) -> set({host, Short}, Host).
@@ -90,7 +91,7 @@ set_host(Short, Host) -> set({host, Short}, Host).
 -spec host(Short :: binary()) -> epmesh_text:text() | inet:ip_address().
 host(Short) -> get({host, Short}, <<>>).
 
-%% epmesh_registration writes.
+%% This node's registration and address family. Written by epmesh_registration.
 
 -spec set_registration(registration()) -> ok.
 set_registration(Registration) -> set(registration, Registration).
@@ -98,7 +99,8 @@ set_registration(Registration) -> set(registration, Registration).
 -spec registration() -> registration().
 registration() -> get(registration, {undefined, inet}).
 
-%% epmesh_name_status writes.
+%% Whether this node holds its name in the mesh. Written by epmesh_name_status, as are the
+%% configuration problems below.
 
 -spec set_standing(standing()) -> ok.
 set_standing(Standing) -> set(standing, Standing).
@@ -112,7 +114,7 @@ set_mistakes(Mistakes) -> set(mistakes, Mistakes).
 -spec mistakes() -> mistakes().
 mistakes() -> get(mistakes, []).
 
-%% epmesh_streams writes.
+%% Counts a connection that has resumed after an interruption. Called by epmesh_streams.
 
 -spec count_resumption() -> ok.
 count_resumption() -> set(resumptions, resumptions() + 1).
@@ -120,7 +122,8 @@ count_resumption() -> set(resumptions, resumptions() + 1).
 -spec resumptions() -> non_neg_integer().
 resumptions() -> get(resumptions, 0).
 
-%% epmesh_watch writes.
+%% The generation of cached names that is up to date, or none. Written by epmesh_watch, as are the
+%% subscribers below.
 
 -spec set_current_generation(non_neg_integer() | none) -> ok.
 set_current_generation(Generation) -> set(current_generation, Generation).

@@ -1,5 +1,6 @@
-%% What net_kernel asks of epmesh_epmd while it starts: a port to listen on, and its registration.
-%% It waits two seconds at most for the peer. With EPMESH_VIA the node registers nothing.
+%% Implements the callbacks of epmesh_epmd that net_kernel calls while it starts: choosing a port to
+%% listen on, and registering the node. The registration waits at most two seconds for the peer.
+%% With EPMESH_VIA the node does not register.
 -module(epmesh_listening).
 
 -export([register_node/3, listen_port_please/2]).
@@ -43,8 +44,8 @@ register_starting(Node, Port, Family, Creation) ->
     _ = element(1, Result) =:= ok andalso epmesh_boot:connect(),
     Result.
 
-%% A new container often starts before the one that it replaces has ended, so only a namesake in
-%% the same container ends the start.
+%% A new container often starts before the one that it replaces has stopped. So a duplicate name
+%% fails the node's start only if the other node is in the same container.
 register_in_container(Node, Port, Family, IsTool) ->
     case {epmesh_container:find(Node), on_taken()} of
         {{_, Other, _}, fail} when Other =/= Port ->
@@ -61,15 +62,16 @@ family(inet_tcp) -> inet;
 family(inet6_tcp) -> inet6;
 family(Family) -> Family.
 
-%% A node with a fixed port starts whatever epmd says, as with erl_epmd. So does any with epmdless.
+%% Whether a duplicate name fails the node's start. As with erl_epmd, a node with a fixed port
+%% starts anyway. So does a node that uses an epmdless module.
 on_taken() ->
     case {init:get_argument(erl_epmd_port), epmesh_self:listen_port(), epmesh_self:is_epmdless()} of
         {error, undefined, false} -> fail;
         _ -> start
     end.
 
-%% Chosen before the peer is asked, because the node may start without its answer. Before OTP 23
-%% there are only three creations, which later releases avoid.
+%% Picks a random creation before the peer is asked, because the node may have to start without an
+%% answer. Before OTP 23 the only creations are 1 to 3, which later releases avoid.
 own_creation() ->
     case list_to_integer(erlang:system_info(otp_release)) of
         Old when Old < 23 -> rand:uniform(3);

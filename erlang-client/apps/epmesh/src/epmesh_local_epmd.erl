@@ -20,11 +20,13 @@
 -define(FLAG_PREFIX, 1).
 -define(AF_INET, 2).
 
-%% Each connection has yet to ask, or holds a name with the fields of its ALIVE2_REQ.
+%% The open connections. Each has either not sent its request yet (`asking`), or has registered a
+%% name, which is stored with the fields of its ALIVE2_REQ.
 -type clients() :: #{gen_tcp:socket() => asking | {Name :: binary(), Fields :: binary()}}.
 
-%% Serves until the caller exits. The listener at 127.0.0.1 decides which of two nodes serves; an
-%% address that cannot be bound, such as ::1 without IPv6, has no callers either.
+%% Serves until the caller exits. If two nodes try at once, the node that binds 127.0.0.1 wins.
+%% Failures to bind other addresses, such as ::1 without IPv6, are ignored, because no client can
+%% use those addresses either.
 -spec start_link(inet:port_number()) -> ok | {error, term()}.
 start_link(Port) ->
     case listen({127, 0, 0, 1}, Port) of
@@ -41,9 +43,9 @@ listen(Address, Port) ->
     Options = [{ip, Address}, binary, {active, false}, {reuseaddr, true}, {backlog, 128}],
     gen_tcp:listen(Port, [{inet_backend, inet} | Options] ++ only_from(Address, os:type())).
 
-%% Has the kernel drop packets from other addresses, which needs no privilege this way: it demands
-%% a TCP signature from the 32 prefixes that cover them. A kernel without signatures ignores these
-%% options, so admit/2 checks the caller too.
+%% Socket options that make Linux drop packets from all other source addresses, without needing
+%% privileges. They require a TCP MD5 signature with a random key from the 32 prefixes that cover
+%% every other address. A kernel without signatures ignores them, so admit/2 checks the source too.
 only_from({A, B, C, D}, {unix, linux}) when A =/= 127 ->
     <<Own:32>> = <<A, B, C, D>>,
     Key = rand:uniform(1 bsl 128),
@@ -81,7 +83,7 @@ handle_info({accept, Listener}, Clients) ->
     ok = accept(Listener),
     {noreply, Clients};
 handle_info({tcp, Socket, Request}, Clients) when map_get(Socket, Clients) =:= asking ->
-    %% Answers have no length. If this fails, so does sending.
+    %% EPMD responses have no length prefix. If setopts fails, sending fails too.
     _ = inet:setopts(Socket, [{packet, raw}]),
     {noreply, answer(Request, Socket, Clients)};
 handle_info({too_late, Socket}, Clients) when map_get(Socket, Clients) =:= asking ->
@@ -93,7 +95,7 @@ handle_info({tcp_closed, Socket}, Clients) ->
 handle_info(_, Clients) ->
     {noreply, Clients}.
 
-%% gen_tcp can only accept by waiting.
+%% Uses OTP's internal prim_inet, because gen_tcp has no asynchronous accept.
 accept(Listener) ->
     case prim_inet:async_accept(Listener, -1) of
         {ok, _} -> ok;
@@ -133,17 +135,18 @@ answer(<<$n>>, Socket, Clients) ->
     ],
     reply([<<(epmesh_connector:epmd_port()):32>> | Lines], Socket, Clients);
 answer(<<$k>>, Socket, Clients) ->
-    %% As an epmd that has a node.
+    %% Refuse KILL_REQ, as epmd does while nodes are registered.
     reply("NO", Socket, Clients);
 answer(_Unknown, Socket, Clients) ->
     close(Socket, Clients).
 
-%% The fields of ALIVE2_REQ are those of PORT2_RESP. The name lasts as long as the connection.
+%% Stores the body of ALIVE2_REQ unchanged, because PORT2_RESP has the same fields. The name stays
+%% registered until the connection closes.
 register_node(<<_:32, Highest:16, _:16, N:16, Name:N/binary, _/bits>> = Node, Socket, Clients) ->
     IsFree = not lists:keymember(Name, 1, maps:values(Clients)),
     case IsFree andalso inet:setopts(Socket, [{active, once}]) of
         ok ->
-            %% A failure arrives as a message.
+            %% If sending fails, tcp_closed or tcp_error follows.
             _ = gen_tcp:send(Socket, alive_response(0, Highest)),
             Clients#{Socket := {Name, Node}};
         _ ->

@@ -15,7 +15,7 @@
 start_link() ->
     gen_server:start_link({local, ?MODULE}, ?MODULE, [], []).
 
-%% Registers epmesh_self:listener(). wait: returns after the first attempt.
+%% Registers this node's name and port. With `wait`, returns only after the first attempt.
 -spec register(wait | background) -> ok.
 register(background) ->
     gen_server:cast(?MODULE, register);
@@ -23,7 +23,7 @@ register(wait) ->
     try
         gen_server:call(?MODULE, register, infinity)
     catch
-        %% The crash is logged, and the next server registers the node.
+        %% The server's crash is logged elsewhere, and the restarted server registers the node.
         exit:_ -> ok
     end.
 
@@ -63,7 +63,8 @@ begin_registration(#state{socket = undefined, retry = undefined} = State) ->
 begin_registration(State) ->
     State.
 
-%% A node must never take the port of its host's peer, not even while that is down.
+%% Whether the peer (the epmesh daemon) is configured to be on this host. The node must then never
+%% bind the EPMD port, not even while the peer is down.
 resolves_to_this_host() ->
     {ok, {[Host | _], _Port}} = epmesh_connector:peer(),
     case epmesh_resolver:address(Host, inet, ms(resolve)) of
@@ -71,7 +72,8 @@ resolves_to_this_host() ->
         {error, _} -> false
     end.
 
-%% A registration with such a peer would be a second entry in the mesh. An epmd does not answer.
+%% Whether an epmesh peer listens at the local EPMD port. Registering there would give this node a
+%% second entry in the mesh. A peer answers the hello, and a plain epmd does not.
 is_peer_on_loopback() ->
     case epmesh_container:connect() of
         {ok, Socket} ->
@@ -104,7 +106,7 @@ attempt(#{node := Node, port := Port}) ->
 connect() ->
     case epmesh_container:connect() of
         {error, econnrefused} ->
-            %% This fails if another node was quicker, which serves as well.
+            %% This fails if another node has just started an epmd, which this node then uses.
             _ = epmesh_local_epmd:start_link(epmesh_connector:epmd_port()),
             epmesh_container:connect();
         Result ->

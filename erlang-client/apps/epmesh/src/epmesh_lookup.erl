@@ -36,8 +36,8 @@ best({outage, Node, Outage, Direct}, Family) ->
     Take = fun(Way, _HasTime) -> best(follow(Way, Node, Family, Direct), Family) end,
     epmesh_route:await(Node, Family, Outage, Take);
 best({stream, Node, Listener}, Family) ->
-    %% A node without a name cannot tell the peer who it is, which cuts need to know. So it takes
-    %% the relay's port, where the relay reads its host from the handshake.
+    %% A node without a name cannot identify itself to the peer, which needs that to apply cuts. So
+    %% it uses the relay's port, where the relay reads its host from the handshake.
     case node() =/= nonode@nohost andalso epmesh_streams_api:have_room() of
         true -> via(Node, Family);
         false -> Listener
@@ -45,7 +45,8 @@ best({stream, Node, Listener}, Family) ->
 best(Found, _Family) ->
     Found.
 
-%% The same, but a host's node gets the relay's listener, which takes more than one connection.
+%% Like address_please/3, but returns the relay's own listener in place of the single-use port of a
+%% stream, and does not wait during an outage. Used by epmesh:diagnose/1.
 -spec plain_address(name(), host(), inet | inet6) -> found().
 plain_address(Name, Host, Family) ->
     without_stream(find(Name, Host, Family), Family).
@@ -59,7 +60,8 @@ without_stream({outage, Node, {outage, _Whose, Way}, Direct}, Family) ->
 without_stream(Found, _Family) ->
     Found.
 
-%% A port other than the listed one belongs to a relay, and needs no correction.
+%% Lets epmesh_direct correct the address and port of a direct connection. A port other than the
+%% registered one belongs to a relay, and needs no correction.
 corrected({ok, Address, Port, Version} = Found, {_, {_, Port, _}, Record}, Family) ->
     case self() =:= whereis(net_kernel) of
         true ->
@@ -100,7 +102,7 @@ on_this_host(Node) ->
         _ -> in_container(Node)
     end.
 
-%% net_kernel does not connect, see unknown/3.
+%% Looks for the node in this container. net_kernel skips this, because it must not block.
 in_container(Node) ->
     Asks = epmesh_container:is_inside() andalso self() =/= whereis(net_kernel),
     case Asks andalso epmesh_container:find(Node) of
@@ -118,8 +120,8 @@ in_container(Node) ->
             end
     end.
 
-%% Rules apply between two applications of one container too, so they use the relay as long as it
-%% leads to that very node.
+%% Cuts and delays also apply between two nodes of one container. So they connect through the relay,
+%% provided that the mesh's entry for the name is this container's node.
 is_relayed(Node, {_, Port, _}) ->
     MayBe = epmesh_self:is_relayed() andalso not epmesh_self:is_tool(),
     case MayBe andalso {epmesh_session:info(), epmesh_names:info(Node)} of
@@ -129,8 +131,8 @@ is_relayed(Node, {_, Port, _}) ->
             false
     end.
 
-%% The peer knows whether a node such as x@localhost shares this node's loopback. It need not be
-%% asked if the node is listed there.
+%% Routes to a node that the mesh lists. For a name such as x@localhost, the peer is asked whether
+%% that node shares this node's loopback, unless it is already listed at a loopback address.
 known(Node, {{127, _, _, _}, _, _} = Endpoint, Family) ->
     listed(Node, Endpoint, Family);
 known(Node, {{0, 0, 0, 0, 0, 0, 0, 1}, _, _} = Endpoint, Family) ->
@@ -180,14 +182,16 @@ listed(Node, Endpoint, Family) ->
             reach(Endpoint, Family)
     end.
 
-%% net_kernel must not wait for a lookup. If in doubt, a container does not dial by itself.
+%% Whether a container's connection to Node goes through the peer. Defaults to true if the lookup
+%% fails, and in net_kernel, which must not block.
 is_carried(Node) ->
     case self() =/= whereis(net_kernel) andalso epmesh_directory:lookup(Node) of
         {ok, Entry} -> epmesh_via:carries(Entry);
         _ -> true
     end.
 
-%% net_kernel does not connect, see unknown/3.
+%% Opens a local port that leads to Node through the peer. net_kernel gets a dummy address, because
+%% it does not connect itself; see unknown/3.
 via(Node, Family) ->
     case self() =/= whereis(net_kernel) andalso epmesh_via:listen(Node, Family) of
         false -> {ok, any(Family)};
@@ -206,7 +210,8 @@ route(Node, Family, {ok, _, _, _} = Direct) ->
 route(_Node, _Family, Unknown) ->
     Unknown.
 
-%% Turns an epmesh_route:answer() into an address. last: a stream whose wait for the peer is over.
+%% Turns an epmesh_route:answer() into an address. `last` is a final attempt at a stream, after the
+%% wait for the remote peer has timed out.
 follow({plain, {Address, Port}}, _Node, Family, {ok, _, _, Version}) ->
     reach({Address, Port, Version}, Family);
 follow({Kind, Listener}, Node, Family, Direct) when Kind =:= stream; Kind =:= last ->
@@ -237,7 +242,8 @@ unknown(Node, Host, Family) ->
 any(inet) -> {0, 0, 0, 0};
 any(inet6) -> {0, 0, 0, 0, 0, 0, 0, 0}.
 
-%% An endpoint as distribution of this family dials it.
+%% Converts an endpoint to the address family that distribution uses, resolving a host name if
+%% needed.
 -spec reach(epmesh_names:endpoint(), inet | inet6) -> found().
 reach({Address, Port, Version}, Family) when is_tuple(Address) ->
     case as_family(Address, Family) of
@@ -330,7 +336,8 @@ names_in_mesh(Host) ->
         unknown -> plain_names(Host, ms(request))
     end.
 
-%% A host with mappings needs neither an epmd nor a name that resolves.
+%% Asks the host's epmd for further names. Errors are ignored, because a host with mappings need not
+%% have an epmd or a name that resolves.
 unmapped_names(Host) ->
     case plain_names(Host, ms(unmapped)) of
         {ok, Names} -> Names;

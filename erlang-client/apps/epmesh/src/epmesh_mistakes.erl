@@ -1,30 +1,31 @@
-%% Finds the mistakes that keep epmesh_autoconnect from connecting. Each cause is logged once, and
-%% epmesh_name_status tells the peer for as long as it lasts.
+%% Finds the configuration problems that keep epmesh_autoconnect from connecting. Each cause is
+%% logged once, and epmesh_name_status reports it to the peer for as long as it lasts.
 %%
-%% Outages are not among them: they end by themselves, and the peer sees them too.
+%% Outages do not count as problems: they end by themselves, and the peer sees them too.
 -module(epmesh_mistakes).
 
 -export([new/1, listed/2, changed/2, gone/2, diagnosed/3, review/3, report_loopback_name/0]).
 
 -export_type([search/0, mistake/0, target/0]).
 
-%% A diagnosis connects to the other node, which may log that.
+%% Limits the diagnoses of one node, because each connects to that node, which may log it.
 -define(MOST_DIAGNOSES, 3).
-%% The peer's limit for a text.
+%% The maximum length that the peer accepts for a problem's text or advice.
 -define(MOST_CHARACTERS, 500).
 
 -type mistake() :: {Cause :: atom(), Text :: binary(), Advice :: binary()}.
 -type target() :: {[node(), ...], epmesh:entry(), Refusals :: non_neg_integer()}.
-%% The entry tells the runs of a node apart.
+%% A node that refuses connections. Its mesh entry distinguishes the node's incarnations.
 -type refuser() :: {node(), epmesh:entry()}.
 
 -record(search, {
     patterns :: epmesh_pattern:patterns(),
-    %% Patterns that have matched once are right, even if their nodes have stopped since.
+    %% Once any node has matched, the patterns count as correct, even if that node has stopped.
     has_matched = false :: boolean(),
-    %% Nodes that match, but have the other kind of name.
+    %% Matching nodes that have long names while this node has a short name, or the reverse.
     unfit = #{} :: #{binary() => true},
-    %% One node at a time: with a wrong cookie, all of a cluster refuse.
+    %% The running diagnosis or its result. Only one node is diagnosed at a time, because with a
+    %% wrong cookie every node of the cluster refuses.
     diagnosis = none :: none | {refuser(), reference() | mistake()},
     diagnosed = [] :: [{refuser(), Refusals :: pos_integer()}],
     found = [] :: [mistake()],
@@ -37,7 +38,7 @@
 new(Patterns) ->
     #search{patterns = Patterns}.
 
-%% Takes all entries of the mesh.
+%% Updates the search from a full listing of the mesh.
 -spec listed([epmesh:entry()], search()) -> search().
 listed(Entries, Search) ->
     lists:foldl(fun changed/2, Search#search{unfit = #{}}, Entries).
@@ -60,7 +61,8 @@ is_unfit(_Entry) ->
 gone(Node, #search{unfit = Unfit} = Search) ->
     Search#search{unfit = maps:remove(Node, Unfit)}.
 
-%% Takes the exit reason of any process that the caller monitors.
+%% Handles a 'DOWN' message: records the result of the running diagnosis, and ignores other
+%% monitors.
 -spec diagnosed(reference(), term(), search()) -> search().
 diagnosed(Monitor, Reason, #search{diagnosis = {Refuser, Monitor}} = Search) ->
     case Reason of
@@ -74,7 +76,8 @@ diagnosed(Monitor, Reason, #search{diagnosis = {Refuser, Monitor}} = Search) ->
 diagnosed(_Monitor, _Reason, Search) ->
     Search.
 
-%% Reports what has changed. Scripts read the output of tools, so those report nothing.
+%% Re-evaluates the problems and reports them. A tool VM, such as a remote shell or an rpc command,
+%% reports nothing, because scripts parse its output.
 -spec review([target()], Connected :: [node()], search()) -> search().
 review(Targets, Connected, #search{has_matched = HasMatched} = Before) ->
     case is_alive() andalso not epmesh_self:is_tool() of
@@ -106,7 +109,8 @@ diagnose(Refusing, #search{diagnosed = Diagnosed} = Search) ->
 by_refusal(#search{diagnosis = {_, {_, _, _} = Mistake}}) -> [Mistake];
 by_refusal(_Search) -> [].
 
-%% The first node of a cluster matches its own pattern. A peer that has not joined lacks names.
+%% Reports patterns that have never matched. Two cases are excused: the patterns match this node,
+%% which may be the first of its cluster, or the peer has not joined the mesh and so lacks names.
 by_pattern(#search{has_matched = true}) ->
     [];
 by_pattern(#search{patterns = Patterns}) ->
@@ -145,7 +149,8 @@ from_finding(#{cause := Cause, node := Node, text := Text}) ->
         Text, " If it belongs to another cluster, narrow the pattern."
     ]).
 
-%% For a node that EPMESH_AUTO_CONNECT leaves out. That lasts as long as its distribution.
+%% Reports that EPMESH_AUTO_CONNECT ignores this node because of its loopback name. The problem
+%% stays reported until distribution stops.
 -spec report_loopback_name() -> ok.
 report_loopback_name() ->
     Mistake = mistake(

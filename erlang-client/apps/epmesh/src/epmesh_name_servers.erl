@@ -6,7 +6,8 @@
 
 -export([refresh/0]).
 
-%% How the class Inetrc begins its part of the file, if it lists the peer and the system's servers.
+%% The marker with which epmesh (the Java class Inetrc) begins its part of the inetrc file, when
+%% that part lists the peer and the system's name servers.
 -define(MARK, <<"%% epmesh writes the rest of this file. Do not edit it.\n{resolv_conf, \"\"}.">>).
 
 %% Changes nothing if the VM has other name servers than those that epmesh wrote.

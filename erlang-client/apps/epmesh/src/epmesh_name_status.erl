@@ -1,8 +1,8 @@
-%% Knows whether this node holds its name in the mesh, and logs when that changes. It also tells the
-%% peer what else keeps the node from connecting.
+%% Tracks whether this node holds its name in the mesh, and logs when that changes. Also reports the
+%% node's configuration problems to the peer (the epmesh daemon).
 %%
-%% A node without its name must not connect by itself: the others would take it for a restart of
-%% its namesake, and drop that one.
+%% A node that does not hold its name must not connect automatically. Other nodes would mistake it
+%% for a restart of the name's holder, and drop their connections to the holder.
 -module(epmesh_name_status).
 
 -behaviour(gen_server).
@@ -14,9 +14,11 @@
 
 -import(epmesh_times, [ms/1]).
 
-%% taken: at this node's peer. lost: to a node of another peer, last seen at that monotonic time.
-%% doubtful: a member that has had to get its name back since that time.
-%% mapped: not registered, and its mapping leads to an address or port that is not its own.
+%% - member: this node holds its name.
+%% - taken: another node holds the name at this node's peer.
+%% - lost: a node at another peer holds the name, as last seen at that monotonic time.
+%% - doubtful: this node held the name, but since that time has had to regain it.
+%% - mapped: this node is not registered, and its mapping points to another address or port.
 -type standing() ::
     unknown
     | member
@@ -29,7 +31,7 @@
 start_link() ->
     gen_server:start_link({local, ?MODULE}, ?MODULE, [], []).
 
-%% A node that the client does not register belongs.
+%% Whether this node holds its name. Also true for a node that the client does not register.
 -spec belongs() -> boolean().
 belongs() ->
     try
@@ -38,7 +40,7 @@ belongs() ->
         exit:_ -> false
     end.
 
-%% Replaces the mistakes of a process. They end with it.
+%% Replaces the configuration problems that Owner has reported. They are dropped when Owner exits.
 -spec set_mistakes(Owner :: pid() | undefined, [epmesh_mistakes:mistake()]) -> ok.
 set_mistakes(Owner, Mistakes) ->
     gen_server:cast(?MODULE, {mistakes, Owner, Mistakes}).
@@ -73,7 +75,8 @@ handle_info(_, State) ->
 terminate(Reason, _State) ->
     epmesh_restarter:exit_quietly(Reason).
 
-%% Repeated, because the peer forgets them with the session. So its answer does not matter either.
+%% Sends the problems to the peer at every check, because the peer forgets them when the session
+%% ends. The answer is ignored, since the next check sends them again.
 tell_mistakes([]) ->
     ok;
 tell_mistakes(ByOwner) ->
@@ -99,7 +102,7 @@ check(#{node := Node} = Listener) ->
 
 -spec judge(term(), map(), binary(), standing()) -> standing().
 judge(mesh, #{peer := Peer}, Node, {doubtful, Since} = Before) ->
-    %% The table may still be from before the outage.
+    %% Ask the peer directly, because the cached names may date from before the outage.
     IsInformed = epmesh_session:has_joined() orelse now_ms() - Since >= ms(doubt),
     case IsInformed andalso epmesh_session:request({lookup, Node}, ms(standing)) of
         {ok, {_, _, Record}} -> by_winner({ok, epmesh_entry_codec:node_info(Record)}, Peer, Before);
@@ -116,7 +119,8 @@ judge({no, {Code, Text}}, #{link := up}, _, _) when is_binary(Text) -> {refused,
 judge(_, #{link := up}, _, Before) -> Before;
 judge(_, _, _, Before) -> without_peer(epmesh_self:is_relayed(), Before).
 
-%% A mapping replaces the registration. One that leads elsewhere may belong to a namesake.
+%% A node that may not register still holds its name if a mapping points to it. A mapping that
+%% points elsewhere may belong to another node with the same name.
 by_mapping({ok, #{source := mapping, address := Address, port := Port}}, _Refusal, _Before) when
     is_tuple(Address)
 ->
@@ -129,7 +133,8 @@ by_mapping({error, Reason}, _Refusal, Before) when Reason =/= not_found ->
 by_mapping(_, Refusal, _Before) ->
     {refused, not_allowed, Refusal}.
 
-%% Without its relay nobody reaches the node, so a namesake may take its place.
+%% While the peer is down, a node that depends on its relay is unreachable, so another node may take
+%% over the name.
 without_peer(_IsRelayed = true, member) -> {doubtful, now_ms()};
 without_peer(_IsRelayed = true, {doubtful, _}) -> {doubtful, now_ms()};
 without_peer(_IsRelayed, Before) -> Before.
@@ -160,7 +165,7 @@ by_winner({ok, #{peer := Other, state := up, source := live} = Entry}, Peer, Bef
 by_winner({error, Reason}, _Peer, Before) when Reason =/= not_found ->
     Before;
 by_winner(_, _Peer, {lost, _} = Before) ->
-    %% A restarted peer knows no namesake until it has joined.
+    %% A restarted peer does not know of a duplicate name on another host until it has joined.
     case epmesh_session:has_joined() of
         true -> member;
         false -> Before

@@ -1,6 +1,6 @@
-%% The table of names, filled by the watch. Lookups read it in their own process, without a socket.
-%% Rows: {FullName, {Address, Port, Version}, Record, Generation}. epmesh_owner owns it, so that it
-%% outlives the session; only the session writes to it.
+%% This node's cache of the mesh's names, an ETS table that epmesh_watch fills. Lookups read it in
+%% their own process. Rows: {FullName, {Address, Port, Version}, Record, Generation}. epmesh_owner
+%% owns the table, so that it outlives the session. Only the session writes to it.
 %%
 %% A generation is one snapshot and all changes to it. sweep/1 removes earlier generations.
 -module(epmesh_names).
@@ -25,7 +25,7 @@ delete() ->
     true = ets:delete(?NAMES),
     ok.
 
-%% Returns what happened to the name.
+%% Stores a record, and returns whether the name is new (`up`), `changed` or the `same`.
 -spec put(epmesh_codec:node_record(), non_neg_integer()) -> up | changed | same.
 put({Node, Endpoint, Record}, Generation) ->
     Before = ets:lookup(?NAMES, Node),
@@ -66,7 +66,7 @@ endpoint(Node) ->
     try
         ets:lookup_element(?NAMES, Node, 2)
     catch
-        %% Not there, or no table because nothing has started epmesh.
+        %% The node has no row, or the table does not exist because the client is not started.
         error:badarg -> undefined
     end.
 

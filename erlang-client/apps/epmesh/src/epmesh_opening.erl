@@ -1,4 +1,6 @@
-%% What two clients say before the frames of a stream, on its first cable and on each later one.
+%% The handshake of a stream, a distribution connection that can resume on a new TCP connection (a
+%% cable). On the first cable, the connecting node (caller) sends a secret to the accepting node
+%% (target). On each later cable, both prove that they know the secret.
 %%
 %%   first   caller   version:8 id:128 secret:128 creation:32 forwarded:8 length:16 name
 %%   later   caller   id:128 nonce:128
@@ -6,7 +8,7 @@
 %%           caller   number:64 proof:128
 %%
 %% The proofs are HMAC-MD5, since a release may lack the application crypto. HMAC does not depend on
-%% the resistance to collisions that MD5 has lost.
+%% collision resistance, which MD5 has lost.
 -module(epmesh_opening).
 
 -export([random/0, new_key/0, first/2, read_first/1, challenge/3, prove/3, verify/2, hmac/2]).
@@ -18,10 +20,10 @@
 -define(VERSION, 1).
 
 -type key() :: {Id :: binary(), Secret :: binary()}.
-%% forwarded: it uses EPMESH_VIA.
+%% forwarded: the caller reaches its peer through a forwarded port (EPMESH_VIA).
 -type caller() :: #{node := binary(), creation := non_neg_integer(), forwarded := boolean()}.
 
-%% 16 bytes that nobody can guess. The file server may not run yet.
+%% Returns 16 secure random bytes. Uses prim_file, because the file server may not be running yet.
 -spec random() -> {ok, binary()} | error.
 random() ->
     case prim_file:open("/dev/urandom", [read, binary]) of
@@ -65,7 +67,8 @@ read_first(Socket) ->
             error
     end.
 
-%% The caller checks that a new cable leads to the stream's target. That changes nothing there.
+%% Checks that a new cable leads to the stream's target. The target does not switch to the cable
+%% until it receives the message from prove/3.
 -spec challenge(gen_tcp:socket(), Early :: binary(), key()) ->
     {ok, Nonces :: binary(), epmesh_chunks:input()} | unknown | {error, term()}.
 challenge(Socket, Early, {Id, Secret}) ->
@@ -82,7 +85,8 @@ challenge(Socket, Early, {Id, Secret}) ->
             Error
     end.
 
-%% Makes the target change to the cable, unless it has seen a higher number.
+%% The caller's proof. It makes the target switch to this cable, unless the target has already
+%% accepted a cable with this Number or a higher one.
 -spec prove(key(), Nonces :: binary(), Number :: pos_integer()) -> iolist().
 prove({_Id, Secret}, Nonces, Number) ->
     [<<Number:64>>, hmac(Secret, ["caller", Nonces, <<Number:64>>])].
@@ -102,7 +106,8 @@ verify(Socket, {ok, Owner, {_, Secret} = Key}, Theirs, Input) ->
     _ = gen_tcp:send(Socket, [1, Own, hmac(Secret, ["target", Nonces])]),
     case recv(Socket, 24, Input) of
         {ok, <<Number:64, _/bits>> = Proof, Rest} when Number > 0 ->
-            %% Each nonce allows one guess, so the time of this comparison tells nothing.
+            %% This comparison need not take constant time, because each nonce allows only one
+            %% guess.
             case iolist_to_binary(prove(Key, Nonces, Number)) of
                 Proof -> {ok, Owner, Number, Rest};
                 _ -> error
@@ -114,7 +119,7 @@ verify(Socket, error, _Theirs, _Input) ->
     _ = gen_tcp:send(Socket, <<0, 0:256>>),
     error.
 
-%% It also reports a connection on which sending has failed.
+%% Callers ignore the result of sending, because this read fails too on a broken connection.
 recv(Socket, Size, Input) ->
     epmesh_chunks:recv(Socket, Size, Input, ms(opening)).
 

@@ -73,7 +73,7 @@ token(File) ->
             {error, Reason}
     end.
 
-%% By the same rules as the peer.
+%% Validates the token as the peer does: 16 to 256 printable ASCII characters without spaces.
 checked({ok, Text}) ->
     Capture = {capture, all_but_first, binary},
     case re:run(Text, "^\\s*([!-~]{16,256})\\s*$", [Capture, dollar_endonly]) of

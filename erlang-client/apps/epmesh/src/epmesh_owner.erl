@@ -1,8 +1,9 @@
-%% Owns the client's tables and its tree of processes, epmesh_sup. There is one for each VM, and it
-%% belongs to no application. Distribution and the application only attach (epmesh_attachment).
+%% Owns the client's ETS tables and its supervision tree, epmesh_sup. Each VM has one such process,
+%% which belongs to no application. Distribution and the epmesh application share it by attaching
+%% (epmesh_attachment).
 %%
-%% The tree starts with the first attachment. It ends with the last, unless that is distribution's
-%% and a process is still subscribed.
+%% The tree starts with the first attachment, and stops with the last. The exception is when
+%% distribution detaches last while a process is still subscribed to events.
 -module(epmesh_owner).
 
 -behaviour(gen_server).
@@ -27,7 +28,7 @@ attach(Role) ->
 detach() ->
     gen_server:call(?MODULE, detach, infinity).
 
-%% Also ends all attachments.
+%% Stops the client, even if distribution or the application is still attached.
 -spec stop() -> ok.
 stop() ->
     case whereis(?MODULE) of
@@ -66,7 +67,7 @@ ensure_tree(#state{tree = undefined} = State) ->
     ok = epmesh_kept:create(),
     start_tree(State);
 ensure_tree(State) ->
-    %% A node that starts must not miss a peer that has come since the last attempt.
+    %% Retry now, so that a starting node finds a peer that came up since the last attempt.
     ok = epmesh_session:retry(),
     State.
 
@@ -78,8 +79,9 @@ detach(Pid, #state{attached = Attached} = State) ->
         error -> State
     end.
 
-%% Every socket, timer and request in the node's name has ended with the tree. A new tree finds the
-%% names and the subscribers in the tables.
+%% Called after distribution has stopped. Stopping the tree has ended every socket, timer and
+%% request that used the node's name. If the client is still needed, a new tree starts, and finds
+%% the cached names and the subscribers in the tables.
 forget_node(#state{attached = Attached} = State) ->
     IsNeeded = Attached =/= #{} orelse epmesh_watch:has_subscribers(),
     case IsNeeded andalso not epmesh_self:is_stopping() of

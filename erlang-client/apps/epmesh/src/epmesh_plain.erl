@@ -1,5 +1,5 @@
-%% Plain lookups, which the C epmd answers too. It logs requests that it does not know, such as a
-%% session's first.
+%% Lookups in the standard EPMD protocol, which both a peer (the epmesh daemon) and Erlang's C epmd
+%% answer. They avoid the error that the C epmd logs for each attempt to open a mesh session.
 -module(epmesh_plain).
 
 -export([start/1, node_type/2, port/2]).
@@ -8,11 +8,11 @@
 
 -import(epmesh_times, [ms/1]).
 
-%% peer: only a peer finds full names. unknown: the node is registered with neither, so its name
-%% says nothing.
+%% What listens at the EPMD port. peer: it found this node's full name, which only a peer can. epmd:
+%% it found only the short name. unknown: it found neither. gone: nothing listens.
 -type result() :: peer | epmd | unknown | gone.
 
-%% Finds out whether a peer has taken the place of the C epmd, by the caller's own full name. The
+%% Finds out whether a peer has replaced the C epmd, by looking up this node's own full name. The
 %% exit reason of the process is the result().
 -spec start(binary()) -> {pid(), Monitor :: reference()}.
 start(Node) ->
@@ -42,7 +42,8 @@ is_known(Name) ->
             gone
     end.
 
-%% The type with which a node has registered at an epmd; all but the BEAM are hidden.
+%% The type with which a node has registered at an epmd. BEAM nodes always register as normal, and
+%% others, such as C nodes, as hidden.
 -spec node_type({inet:ip_address(), inet:port_number()}, string()) -> normal | hidden | unknown.
 node_type(Epmd, Name) ->
     case look_up_at(Epmd, unicode:characters_to_binary(Name)) of

@@ -1,5 +1,6 @@
-%% One attempt of a stream's caller to get a new cable. It may take seconds, so it runs in a process
-%% whose exit reason is the result.
+%% One attempt to get a new relay connection (a cable) for an interrupted stream, made by the node
+%% that opened the stream. It may take seconds, so it runs in a process whose exit reason is the
+%% result.
 -module(epmesh_redial).
 
 -export([run/3]).
@@ -8,8 +9,11 @@
 
 -import(epmesh_times, [ms/1]).
 
-%% cable: it leads to the stream's target, and belongs to the carrier. cut: a rule stalls the pair.
-%% ended: a rule resets it, a peer knows no streams, or the target has lost the stream.
+%% - cable: a socket to the stream's remote node, now owned by the Carrier process.
+%% - cut: a rule stalls traffic between the two nodes.
+%% - failed: a later attempt may succeed.
+%% - ended: a rule resets the connection, a peer is too old for streams, or the remote node no
+%%   longer knows the stream.
 -type result() ::
     {cable, gen_tcp:socket(), Nonces :: binary(), epmesh_chunks:input()} | cut | failed | ended.
 
@@ -34,7 +38,8 @@ challenged({ok, Nonces, Input}, Socket, _Other, Carrier) ->
         {error, _} -> failed
     end;
 challenged(unknown, _Socket, Other, _Carrier) ->
-    %% A namesake on another host wins the name while the target's peer is down.
+    %% The node that answered does not know the stream. If the name is a duplicate, keep trying: a
+    %% node on another host wins the name while the real target's peer is down.
     case is_contested(Other) of
         true -> failed;
         false -> ended

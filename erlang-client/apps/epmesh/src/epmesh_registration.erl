@@ -1,9 +1,10 @@
-%% Registers this node's name: in the session if there is one, otherwise over plain EPMD, and again
-%% after either breaks. A plain registration has neither the full name nor a port for streams, so it
-%% moves into the session as soon as there is one. The peer does that in one step.
+%% Registers this node's name with the peer (the epmesh daemon): in the mesh session if there is
+%% one, otherwise over plain EPMD, and again after either connection breaks. A plain registration
+%% has neither the full name nor a port for streams (resumable connections), so it moves into the
+%% session as soon as there is one. The peer makes that move atomically.
 %%
 %% net_kernel calls register/4 while the node starts, and gets its answer within two seconds.
-%% Without a peer the node starts with a creation of its own, and registers when a peer appears.
+%% Without a peer the node starts with a random creation, and registers when a peer appears.
 -module(epmesh_registration).
 
 -behaviour(gen_server).
@@ -27,12 +28,12 @@
     %% Whether a peer has said that another node has the name.
     is_second = false :: boolean(),
     retry :: reference() | undefined,
-    %% With it a session can take over the last plain registration.
+    %% The secret with which a session can take over the last plain EPMD registration.
     secret :: binary() | undefined
 }).
 
-%% fail: a taken name ends the node's start. start: it does not. background: the start does not even
-%% wait for the answer.
+%% How the registration affects the node's start. fail: a duplicate name fails the start. start: the
+%% node starts anyway. background: the start does not wait for the answer at all.
 -type mode() :: fail | start | background.
 
 %% How the name is or is being registered.
@@ -49,7 +50,7 @@
 start_link() ->
     gen_server:start_link({local, ?MODULE}, ?MODULE, [], []).
 
-%% Creation -1 means that no answer has come: the node starts with its own.
+%% Creation -1 means that the node is not registered yet, and must choose its own creation.
 -spec register(binary(), inet:port_number(), inet | inet6, mode()) ->
     {ok, Creation :: integer()} | {error, already_registered | duplicate_name | no_peer}.
 register(Node, Port, Family, Mode) ->
@@ -73,7 +74,7 @@ register_later(_Supervisor, Own, Family) ->
     ok = epmesh_kept:set_registration({Own, Family}),
     {ok, -1}.
 
-%% The next server registers nothing.
+%% Clears the saved registration, so that a restarted server does not register the node again.
 -spec forget() -> ok.
 forget() ->
     epmesh_kept:set_registration({undefined, inet}).
@@ -88,7 +89,7 @@ info() ->
 
 init([]) ->
     ok = epmesh_session:announce(),
-    %% From an earlier process.
+    %% Restore the registration if this server has been restarted.
     {Own, Family} = epmesh_kept:registration(),
     {ok, monitor_session(#state{own = Own, family = Family})}.
 
@@ -154,7 +155,7 @@ handle_info({tcp, Socket, Data}, #state{way = {sent, Socket, Before, Timer}} = S
 handle_info({tcp_closed, Socket}, #state{way = {sent, Socket, _, _}} = State) ->
     {noreply, retry_later(epmd_close, State#state{way = none})};
 handle_info({tcp_closed, Socket}, #state{way = {epmd, Socket}} = State) ->
-    %% Its successor may be a peer.
+    %% The epmd has stopped. A peer may be replacing it, so try to open a session now.
     ok = epmesh_session:retry(),
     {noreply, retry_later(epmd_close, State#state{way = none})};
 handle_info({tcp_error, Socket, Reason}, #state{way = {sent, Socket, _, _}} = State) ->
@@ -175,7 +176,7 @@ handle_info(_, State) ->
 terminate(Reason, _State) ->
     epmesh_restarter:exit_quietly(Reason).
 
-%% Invariant: way = none.
+%% Starts to register if the session's state allows it. No registration may be active or under way.
 try_now(#state{own = undefined} = State) ->
     State;
 try_now(#state{link = up, own = Own} = State) ->
@@ -185,18 +186,19 @@ try_now(#state{link = connecting} = State) ->
 try_now(#state{link = {down, starting}} = State) ->
     State;
 try_now(#state{link = {down, {lost, _}}} = State) ->
-    %% There was a session. The next attempt shows whether there is another.
+    %% The session has just been lost. Wait for the result of the next attempt to reconnect.
     State;
 try_now(#state{link = {down, hangs}, own = #{resume := Resume}} = State) when
     is_binary(Resume); State#state.is_second
 ->
-    %% The peer is slow to restart. It will answer a session as soon as a plain request.
+    %% The peer is slow to restart. Wait, since a plain EPMD request would be answered no sooner.
     State;
 try_now(#state{link = {down, {unreachable, _} = Reason}} = State) ->
-    %% Nothing listens, so there is nothing to wait for. Tried again when the link changes.
+    %% Nothing listens, so let the node start. The next change of the session triggers a retry.
     answer({ok, -1}, State#state{refusal = Reason});
 try_now(#state{link = {down, _}, family = Family} = State) ->
-    %% A plain registration has no port for streams, and an older peer cannot replace it.
+    %% A node with open streams waits for a session: a plain registration has no port for streams,
+    %% and an older peer cannot move it into a session later.
     case epmesh_streams_api:exist() of
         true ->
             State;
@@ -267,18 +269,20 @@ epmd_says(Refusal, Socket, _, Timer, State) ->
     _ = erlang:cancel_timer(Timer),
     ok = gen_tcp:close(Socket),
     case {Refusal, can_replace(State)} of
-        %% Another container may have only the short name, which is no obstacle in a session.
+        %% The conflict may be with another container's short name. A session uses full names, so
+        %% try again there.
         {taken, true} -> try_now(State#state{way = none});
         {taken, false} -> taken(State#state{way = none});
         {{error, Reason}, _} -> retry_later(Reason, State#state{way = none})
     end.
 
-%% Erlang's epmd closes a session, and logs that. A port that is forwarded to a starting peer closes
-%% it too, but also the registration that follows.
+%% Whether the server that accepted the plain registration may be a peer, so that a session is worth
+%% another try. Erlang's epmd closes each session attempt, and logs it. A port that is forwarded to
+%% a starting peer closes the attempt too, but unlike epmd it also closed the previous registration.
 may_be_a_peer(#state{link = {down, plain_epmd}, refusal = Before}) -> Before =:= epmd_close;
 may_be_a_peer(_State) -> true.
 
-%% A node that still waits for the answer takes the creation from it.
+%% If the starting node still waits for the answer, it adopts the creation that epmd assigned.
 starting_with(_Creation, #state{own = Own, from = undefined}) -> Own;
 starting_with(Creation, #state{own = Own}) -> Own#{creation := Creation}.
 
@@ -287,7 +291,8 @@ kept(Own, Way, Creation, #state{family = Family} = State) ->
     Kept = State#state{own = Own, way = Way, refusal = undefined, is_second = false},
     answer({ok, Creation}, Kept).
 
-%% While the node starts, a taken name ends it, as with erl_epmd. Later it is tried again.
+%% In the mode `fail`, a duplicate name fails the node's start, as with erl_epmd. In other modes, or
+%% once the node runs, the registration is retried.
 taken(#state{from = From, mode = fail} = State) when From =/= undefined ->
     ok = forget(),
     answer({error, duplicate_name}, State#state{own = undefined, refusal = duplicate_name});

@@ -41,7 +41,7 @@ connect_first([Address | Others], Port, Options, Timeout) ->
         Result -> Result
     end.
 
-%% Runs a request that may wait forever in a separate process, whose end closes its sockets.
+%% Runs Ask in a separate process, which is killed after Timeout. That also closes its sockets.
 -spec within(timeout(), fun(() -> Answer)) -> Answer | {error, term()}.
 within(Timeout, Ask) ->
     {Pid, Mon} = spawn_monitor(fun() -> exit({answer, try_ask(Ask)}) end),

@@ -28,7 +28,7 @@ child_spec(Module) ->
 start_link(Module, Args) ->
     gen_server:start_link(?MODULE, #state{module = Module, args = Args}, []).
 
-%% undefined in the pause after a crash.
+%% The server's pid, or undefined during the pause after a crash.
 -spec server(Restarter :: pid()) -> pid() | undefined.
 server(Restarter) ->
     gen_server:call(Restarter, server, infinity).
@@ -61,7 +61,7 @@ handle_info({stable, Server}, #state{server = Server, pause_ms = Ms} = State) wh
 handle_info(_, State) ->
     {noreply, State}.
 
-%% Waits for the server, since a successor needs its name.
+%% Waits for the server to exit, so that its registered name is free for a new server.
 terminate(_Reason, #state{server = undefined}) ->
     ok;
 terminate(_Reason, #state{server = Server}) ->

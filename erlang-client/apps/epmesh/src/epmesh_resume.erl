@@ -1,5 +1,7 @@
-%% Decides which cable one end of a stream uses, and when it waits or ends. It is pure: an event and
-%% the time go in, and effects for epmesh_carrier come out. epmesh_ways decides when to dial.
+%% The state machine of one end of a *stream*: a distribution connection that survives the loss of
+%% its TCP connection to the relay (its *cable*). It decides which cable to use, and when to wait or
+%% end. The functions are pure: an event and the time go in, and effects for epmesh_carrier come
+%% out. epmesh_ways decides when to reconnect.
 %%
 %%              nothing is heard for 2 s
 %%    FLOWS ◄──────────────────────────────► SILENT
@@ -7,8 +9,9 @@
 %%     │ └─────────────► BROKEN ◄───────────────┘    the cable ends
 %%     └───────────────────┘ a new cable
 %%
-%% A new cable gets the next number from the caller, and the target takes only a higher number than
-%% it has. So both ends agree on the latest cable, however many attempts overlap.
+%% The connecting node (the caller) numbers each new cable, and the accepting node (the target)
+%% takes only a higher number than it has. So both ends agree on the latest cable, however many
+%% attempts overlap.
 -module(epmesh_resume).
 
 -export([new/2, step/3, ended/1, status/1, cables/1]).
@@ -20,16 +23,16 @@
 -define(MOST_REPLACED, 4).
 
 -type status() :: flows | silent | broken | ended.
-%% The carrier's socket, and what it needs to begin on a new one. This module only passes them on.
+%% A socket, and the handshake data needed to start using it. Both are opaque to this module.
 -type cable() :: term().
 -type opening() :: term().
 
 -type event() ::
-    %% Whether bytes have come since the last tick. A cable that is not read counts as heard.
+    %% IsHeard: bytes have arrived since the last tick, or flow control has paused reading.
     {tick, IsHeard :: boolean()}
-    %% Until distribution's handshake has begun, there is no connection to keep.
+    %% HasBegun: the stream has received data. Before that, there is no connection worth resuming.
     | {cable_ended, epmesh_chunks:notice() | no_notice, HasBegun :: boolean()}
-    %% The caller has reached the target; the target has been shown the caller's proof.
+    %% A new, authenticated cable: `dialled` on the caller's side, `offered` on the target's side.
     | {dialled, cable(), opening()}
     | {offered, cable(), Number :: non_neg_integer(), opening()}
     %% The other end has said where to continue on the new cable.
@@ -41,16 +44,17 @@
     {use, cable(), Number :: pos_integer(), opening()}
     %% Go on without a cable.
     | detach
-    %% A reset tells the relay that only the cable has ended. A close says that of the node.
+    %% Closes a cable. A TCP reset tells the relay that only the cable has ended, whereas a normal
+    %% close tells it that the node has ended the connection.
     | {reset | close, cable()}
-    %% For epmesh_ways.
+    %% Reports the new status to epmesh_ways.
     | {report, flows | silent | broken}
     | {wake_after, Ms :: pos_integer()}
     | finish.
 
 -record(resume, {
     status = flows :: status(),
-    %% none while it is broken.
+    %% The cable in use, or none while the status is `broken`.
     cable :: cable() | none,
     number = 0 :: non_neg_integer(),
     %% Whether the other end is known to use this cable.
@@ -60,7 +64,7 @@
     quiet_ticks = 0 :: non_neg_integer(),
     %% Whether the other end is behind a forwarded port, which may close while that node runs.
     is_forwarded :: boolean(),
-    %% The other node may have ended. Without a new cable by this time, it has.
+    %% Set when the other node may have stopped. Without a new cable by this time, the stream ends.
     grace_ends = never :: integer() | never
 }).
 
@@ -69,14 +73,14 @@
 -spec new(cable(), IsForwarded :: boolean()) -> resume().
 new(Cable, IsForwarded) -> #resume{cable = Cable, is_forwarded = IsForwarded}.
 
-%% The stream has ended by its own frames.
+%% Marks the stream as ended, for example after the carrier has read its end frame.
 -spec ended(resume()) -> resume().
 ended(S) -> S#resume{status = ended}.
 
 -spec status(resume()) -> status().
 status(#resume{status = Status}) -> Status.
 
-%% Those that it keeps besides the one in use.
+%% The replaced cables that are still open. The cable in use is not included.
 -spec cables(resume()) -> [cable()].
 cables(#resume{replaced = Replaced}) -> Replaced.
 
@@ -101,7 +105,7 @@ step({tick, _IsHeard}, _Now, #resume{status = broken} = S) ->
 step({tick, true}, _Now, S) ->
     become(flows, [], S#resume{quiet_ticks = 0});
 step({tick, false}, _Now, #resume{quiet_ticks = Quiet} = S) ->
-    %% Ticks, not the time: after a pause of this node, the cable's bytes may not be read yet.
+    %% Count ticks instead of elapsed time: if this node was paused, bytes may be waiting unread.
     case (Quiet + 1) * ms(tick) >= ms(silence) of
         true -> become(silent, [], S);
         false -> {[], S#resume{quiet_ticks = Quiet + 1}}
@@ -125,7 +129,7 @@ step(give_up, _Now, S) ->
 
 meaning(reset, _S) -> ended;
 meaning(no_notice, _S) -> broken;
-%% The other end may only have given up this attempt.
+%% The other end has not confirmed this cable yet, so it may only have abandoned this attempt.
 meaning(_Notice, #resume{is_shared = false}) -> broken;
 meaning(closed, #resume{is_forwarded = false}) -> ended;
 meaning(_LostOrForwarded, _S) -> doubtful.
@@ -136,7 +140,8 @@ doubt(Now, S) ->
 break(Effects, #resume{cable = Cable} = S) ->
     become(broken, [{reset, Cable}, detach | Effects], S#resume{cable = none}).
 
-%% The end of a cable that the target still uses could look like the end of this node.
+%% Keeps the old cable open until the target has switched, up to a limit. Closing it earlier could
+%% make the target think that this node has stopped.
 set_aside(#resume{cable = none} = S) ->
     {[], S};
 set_aside(#resume{cable = Cable, replaced = Replaced} = S) when length(Replaced) < ?MOST_REPLACED ->
@@ -144,7 +149,8 @@ set_aside(#resume{cable = Cable, replaced = Replaced} = S) when length(Replaced)
 set_aside(#resume{cable = Cable} = S) ->
     {[{reset, Cable}], S}.
 
-%% Using the cable reads its first bytes, which may be the next event. So that effect comes last.
+%% The `use` effect comes last, because executing it reads the cable's first bytes, which may
+%% trigger the next event.
 use(Before, Cable, Number, Opening, S) ->
     Fresh = S#resume{
         cable = Cable, number = Number, is_shared = false, quiet_ticks = 0, grace_ends = never

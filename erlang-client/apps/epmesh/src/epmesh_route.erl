@@ -1,6 +1,6 @@
-%% Chooses the way of a new connection by asking this host's peer, and waits for a peer on that way
-%% that restarts. A plain cable made meanwhile would end at the next restart. Runs in the caller's
-%% process.
+%% Chooses the route of a new connection by asking this host's peer (the epmesh daemon). If that
+%% peer or the target's peer is restarting, waits for it: a connection made in the meantime would
+%% not be resumable, and would break at the next restart. Runs in the caller's process.
 -module(epmesh_route).
 
 -export([ask/2, await/4]).
@@ -10,10 +10,13 @@
 -import(epmesh_times, [ms/1]).
 
 -type address() :: {inet:ip_address() | string(), inet:port_number()}.
-%% stream: the address serves a node that wants none. last: the same, but the wait for the node's
-%% peer is over. If that has just returned, it holds the call until the node has registered.
+%% - stream: a resumable connection through the relay. The address is the relay's listener, for a
+%%   node that does not want a stream.
+%% - last: as stream, but the wait for the target's peer has timed out. If that peer has just
+%%   returned, it holds the connection until the target has registered.
+%% - plain: an ordinary connection to this address.
 -type way() :: {stream, address() | undefined} | {last | plain, address()} | direct | none.
-%% During an outage: whose peer is away, and the way for a node that does not wait.
+%% During an outage, the answer says whose peer is down, and which route to use without waiting.
 -type answer() :: way() | {outage, own | target, way()}.
 
 -spec ask(Node :: binary(), inet | inet6) -> answer().
@@ -29,8 +32,8 @@ ask(Node, Family) ->
 unless(_IsFinal = true, Way) -> Way;
 unless(false, Way) -> {outage, own, Way}.
 
-%% Waits until there is a way, and has Take use it. A peer that was killed counts as running for a
-%% while, so Take may find an outage too. If there is time left, it can then return `again`.
+%% Waits for a route, and calls Take with it. A killed peer is still listed as up for a while, so
+%% Take may discover an outage itself. If HasTime is true, Take can return `again` to keep waiting.
 -spec await(Node :: binary(), inet | inet6, answer(), Take) -> Result when
     Take :: fun((way(), HasTime :: boolean()) -> again | Result).
 await(Node, Family, First, Take) ->
@@ -65,7 +68,8 @@ without(own, direct, Node, _Family) ->
         false -> direct
     end;
 without(target, Way, Node, Family) ->
-    %% The peer allows a direct connection only to a caller whose rules it can check.
+    %% Ask with this node's name, because the peer allows a direct connection only if it can check
+    %% that no rule cuts the two nodes.
     Request = {route, Node, Family},
     case epmesh_streams_api:is_on() andalso epmesh_exchange:ask_as_node(Request, ms(ask)) of
         {ok, {outage, direct, _}} -> direct;
@@ -76,8 +80,8 @@ without(target, Way, Node, Family) ->
 without(own, Way, _Node, _Family) ->
     Way.
 
-%% A peer that is back may not have either node's registration yet. But if no outage was reported,
-%% a node that is no longer listed has ended.
+%% Keeps waiting after an outage, because a restarted peer may not have either node's registration
+%% yet. If no outage was reported, a target that is no longer listed has stopped.
 ask_again(Before, Node, Family) ->
     IsRegistered = maps:get(registered, epmesh_registration:info()) =:= mesh,
     case {Before, ask(Node, Family)} of
@@ -98,8 +102,8 @@ back(Node, Way) ->
     ok = epmesh_streams_api:back([own, peer(target, Node)]),
     Way.
 
-%% The target's peer has the same rules as this node's own. It tells any reader whether they keep a
-%% pair from resuming.
+%% Asks the target's peer whether a rule cuts the two nodes, because the local peer is down. All
+%% peers have the same rules, and reveal a cut in their answer to any client's `resume` request.
 is_cut(Node) ->
     case epmesh_names:info(Node) of
         #{peer := Peer, address := Address} when is_binary(Peer), is_tuple(Address) ->

@@ -1,4 +1,5 @@
-%% Makes and ends the rules that cut or slow cables, for epmesh. Runs in the caller's process.
+%% Implements the functions of the module epmesh that add and remove rules, which cut or slow the
+%% relayed connections (cables) between nodes. Runs in the caller's process.
 -module(epmesh_rules).
 
 -export([cut/3, slow/3, partition/2, fix/2, fix_rule/1, fix_all/0]).
@@ -72,7 +73,8 @@ id(Outcome) -> proplists:get_value(rule, Outcome, none).
 
 remarks(Outcome) -> [It || It <- Outcome, not lists:member(element(1, It), [rule, remains])].
 
-%% A request that not every peer can handle has its own session, whose welcome is checked first.
+%% A request that needs newer features gets its own session, so that the peer's feature list can be
+%% checked before the request is sent.
 send(Request, []) ->
     case epmesh_operator:write(Request, ms(request)) of
         {ok, Outcome} ->
@@ -109,7 +111,7 @@ check(Needs, Welcome) ->
     end.
 
 has(_Feature, #{rules := true}) -> true;
-%% 0.3.0 holds a rule for a session, but has no feature bit that says so.
+%% Version 0.3 supports rules that end with their session, but has no feature bit for them.
 has(held, #{software := <<"0.3.", _/bits>>}) -> true;
 has(_Feature, _Welcome) -> false.
 
@@ -119,7 +121,7 @@ with_options(Options, Defaults, Do) ->
         error -> {error, {bad_option, Options}}
     end.
 
-%% The first of two values counts, as usual in keyword lists.
+%% Validates the options and applies defaults. If a key repeats, its first value wins.
 options(Options, Defaults) when is_map(Options) ->
     options(maps:to_list(Options), Defaults);
 options([], Defaults) ->

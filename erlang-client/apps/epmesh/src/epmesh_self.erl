@@ -1,5 +1,6 @@
-%% What this node is: its name and port, its way to other nodes, whether it is only a tool, and
-%% whether it is starting or stopping. No answer waits for a process of the client.
+%% Facts about this node: its name and port, how it reaches other nodes, whether it is a
+%% command-line tool, and whether it is starting or stopping. No function here calls a server of the
+%% client.
 -module(epmesh_self).
 
 -export([name/0, remember/1, listener/0, listen_port/0, is_forwarded/0, is_relayed/0]).
@@ -14,11 +15,11 @@
     node := binary(),
     port := inet:port_number(),
     family := inet | inet6,
-    %% The node starts with it, unless a plain registration gives it another.
+    %% The creation that the node starts with, unless a plain EPMD registration assigns another.
     creation := pos_integer()
 }.
 
-%% Empty if this VM has none yet.
+%% This node's full name, or <<>> if distribution is not running.
 -spec name() -> binary().
 name() ->
     case is_alive() of
@@ -26,12 +27,12 @@ name() ->
         false -> <<>>
     end.
 
-%% Called by net_kernel, which tells its port only once.
+%% Saves the node's name and port, which net_kernel reports only once. Must run in net_kernel.
 -spec remember(listener()) -> ok.
 remember(Listener) ->
     persistent_term:put(?MODULE, {self(), Listener}).
 
-%% undefined unless distribution runs, listens, and uses the client.
+%% Returns undefined unless distribution is running, listens on a port, and uses this client.
 -spec listener() -> listener() | undefined.
 listener() ->
     Kernel = whereis(net_kernel),
@@ -40,7 +41,7 @@ listener() ->
         _ -> undefined
     end.
 
-%% The new spelling of -erl_epmd_port. The erl_epmd of older releases does not know it.
+%% Reads the kernel setting that replaces -erl_epmd_port. erl_epmd ignores it in older OTP releases.
 -spec listen_port() -> {ok, inet:port_number()} | undefined.
 listen_port() ->
     case application:get_env(kernel, erl_epmd_node_listen_port) of
@@ -73,16 +74,18 @@ is_relayed() ->
 needs_peer() ->
     is_forwarded() orelse is_relayed().
 
-%% Until then a connection lacks the kernel's later processes, and a message is logged twice.
-%% Also false while that is unknown, so ask again.
+%% Whether the kernel application has finished starting. Before that, processes that a connection
+%% needs are missing, and log messages appear twice. Also returns false if the application
+%% controller does not answer, so callers should poll.
 -spec is_kernel_started() -> boolean().
 is_kernel_started() ->
     try
         lists:keymember(kernel, 1, application:which_applications(ms(poll)))
     catch
-        %% The application controller is silent during a stop, which may wait for the caller.
+        %% The controller does not answer while an application stops, and that application may be
+        %% waiting for the calling process.
         exit:{timeout, _} -> false;
-        %% Newer releases refuse the question while the node stops.
+        %% Newer OTP releases reject the call while the node stops.
         exit:terminating -> false
     end.
 
@@ -109,7 +112,7 @@ is_tool() ->
 has_flag(Flag, Values) ->
     lists:member({Flag, Values}, init:get_arguments()).
 
-%% These differ from an application's node only in their names.
+%% RabbitMQ's short-lived helper nodes can be recognised only by their names.
 is_helper_of_rabbitmq(#{node := <<"epmd-starter-", _/bits>>}) -> true;
 is_helper_of_rabbitmq(#{node := <<"rabbit_prelaunch_", _/bits>>}) -> true;
 is_helper_of_rabbitmq(_) -> false.

@@ -1,8 +1,9 @@
-%% The session with the peer. It maintains one connection, sends requests, and passes what the watch
-%% reports to epmesh_watch. While the peer restarts, hangs or is gone it keeps trying, and the known
-%% names stay.
+%% The session with the peer (the epmesh daemon). This server maintains one connection (the link),
+%% sends requests, and passes name updates to epmesh_watch. While the peer restarts, hangs or is
+%% down, the server keeps reconnecting, and the cached names stay.
 %%
-%% Data from its socket only comes as messages. Nothing that runs in net_kernel calls it.
+%% The socket is in active mode, so reads never block. Code that runs in net_kernel never calls this
+%% server.
 -module(epmesh_session).
 
 -behaviour(gen_server).
@@ -15,10 +16,11 @@
 
 -import(epmesh_times, [ms/1]).
 
-%% A C epmd in the peer's place logs unknown requests, so it only gets lookups. After this many that
-%% do not find the node's own name, a session is tried.
+%% Erlang's C epmd logs every attempt to open a session. So while it holds the peer's port, the port
+%% is only probed with lookups of this node's name. After this many probes that do not find the
+%% name, a session is tried anyway.
 -define(PLAIN_QUESTIONS, 30).
-%% Most requests that may wait for answers.
+%% The maximum number of requests that may wait for answers.
 -define(MOST_REQUESTS, 1000).
 
 -type link() :: up | connecting | {down, Reason :: term()}.
@@ -46,16 +48,18 @@
     %% because data or a close on it shows that the peer has stopped hanging.
     unanswered :: gen_tcp:socket() | undefined,
     received = <<>> :: binary(),
-    %% For the link's current state: the next attempt, the welcome's deadline, the next ping.
+    %% Depending on the link's state, the timer for the next attempt, the welcome or the next ping.
     timer :: reference() | undefined,
     heard = false :: boolean(),
     retry_ms = ms(first_retry) :: pos_integer(),
     next = 1 :: pos_integer(),
-    %% Invariant: each has a timer {timeout, _, {request, Number}}; unsent while the link is not up.
+    %% The pending requests. Each has a timer that sends {timeout, _, {request, Number}}. While the
+    %% link is not up, none of them has been sent.
     requests = #{} :: #{pos_integer() => request()},
     watch :: epmesh_watch:watch(),
     forget :: reference() | undefined,
-    %% Monitor of epmesh_plain, and how often it has asked since the last attempt to connect.
+    %% The monitor of the running epmesh_plain probe, and the number of probes since the last
+    %% attempt to open a session.
     question :: reference() | undefined,
     questions = 0 :: non_neg_integer()
 }).
@@ -81,7 +85,7 @@ request(Request, Timeout) ->
         _ -> call({request, Request, Timeout})
     end.
 
-%% The same, but the caller gets a message {Tag, {ok, _} | {error, _}}.
+%% Like request/2, but returns at once. The caller gets a message {Tag, {ok, _} | {error, _}}.
 -spec request_async(epmesh_codec:request(), pos_integer()) -> Tag :: reference().
 request_async(Request, Timeout) ->
     Tag = make_ref(),
@@ -98,12 +102,13 @@ announce() ->
 retry() ->
     gen_server:cast(?MODULE, retry).
 
-%% A stream waits, so the session must soon notice that the peer is gone, or back.
+%% Shortens the ping and retry timers. Called while a node-to-node connection waits for the peer, so
+%% that the session quickly notices that the peer is gone or back.
 -spec hurry() -> ok.
 hurry() ->
     gen_server:cast(?MODULE, hurry).
 
-%% Replaces the session, and ends everything that depends on it.
+%% Closes the session and opens a new one. Pending requests fail, and the node registers again.
 -spec reconnect() -> ok.
 reconnect() ->
     gen_server:cast(?MODULE, reconnect).
@@ -115,7 +120,8 @@ info() ->
         Info -> Info
     end.
 
-%% Whether the peer answers and knows the mesh. The earliest peers cannot tell and count as joined.
+%% Whether the peer answers and has joined the mesh. A peer too old for this request counts as
+%% joined.
 -spec has_joined() -> boolean().
 has_joined() ->
     case request(readiness, ms(ask)) of
@@ -188,9 +194,10 @@ handle_cast(Wish, State) when Wish =:= retry; Wish =:= hurry; Wish =:= reconnect
 handle_info({tcp, Socket, Data}, #state{link = {_, Socket}, received = Before} = State) ->
     {noreply, frames(State#state{received = <<Before/binary, Data/binary>>, heard = true})};
 handle_info({tcp_closed, Socket}, #state{link = {greeting, Socket}, received = <<>>} = State) ->
-    %% A forwarded port closes like a C epmd while the peer behind it restarts. So may a peer
-    %% that stops, and streams cannot wait for the slow way back. A hanging peer that is killed
-    %% closes in the same way.
+    %% A close before the welcome normally means a C epmd, which is retried only slowly. But there
+    %% are three exceptions, which keep the fast retries: a hanging peer may have been killed; a
+    %% forwarded port closes like this while the peer behind it restarts; and so may a stopping
+    %% peer, which open streams (resumable connections) need back quickly.
     HasHung = lists:member(State#state.outage, [hangs, {lost, hangs}]),
     case HasHung orelse epmesh_self:is_forwarded() orelse epmesh_streams_api:exist() of
         true -> {noreply, fail(closed, State)};
@@ -236,7 +243,7 @@ handle_info(_, State) ->
 terminate(Reason, _State) ->
     epmesh_restarter:exit_quietly(Reason).
 
-%% The link.
+%% Connecting and disconnecting.
 
 connect(#state{unanswered = Socket} = State) when Socket =/= undefined ->
     ok = gen_tcp:close(Socket),
@@ -268,12 +275,13 @@ timer(ping, State) ->
 ping(#state{link = {up, _}} = State) ->
     tell(ping, start_timer(ms(ping), ping, State#state{heard = false}));
 ping(State) ->
-    %% It is already broken.
+    %% An earlier send has already taken the link down.
     State.
 
-%% Handles what is at the port where a C epmd was.
+%% Handles the result of probing the port at which a C epmd was found.
 plain(epmd, State) ->
-    %% An epmd that no longer knows the name is a new one: OTP before 23.3 registers only once.
+    %% Set the counter to its limit, so that the first probe that misses the name tries a session. A
+    %% miss then means a new server, with which OTP before 23.3 does not register again.
     start_timer(ms(plain_retry), ask_plainly, State#state{questions = ?PLAIN_QUESTIONS});
 plain(unknown, #state{questions = Asked} = State) when Asked < ?PLAIN_QUESTIONS ->
     start_timer(ms(plain_retry), ask_plainly, State#state{questions = Asked + 1});
@@ -306,7 +314,7 @@ welcome(Welcome, #state{link = {greeting, Socket}, forget = Forget} = State) ->
 fail(_Reason, #state{link = {down, _}} = State) ->
     State;
 fail(Cause, #state{link = {Was, Socket}, requests = Requests, retry_ms = Ms} = State) ->
-    %% The peer may have carried out what was sent.
+    %% If the link was up, requests fail with `closed`, because the peer may have executed them.
     {Reason, Failure} =
         case Was of
             up -> {{lost, Cause}, closed};
@@ -406,12 +414,13 @@ ask(From, Request, Timeout, #state{next = Number, requests = Requests} = State) 
         _ -> More
     end.
 
-%% The peer may have returned since the last attempt, so a lookup does not wait for the next one.
+%% A lookup triggers a reconnect at once, because the peer may have returned since the last attempt.
 connects_at_once({lookup, _}, Reason) -> is_cheap_to_retry(Reason);
 connects_at_once(_Request, _Reason) -> false.
 
-%% After a timeout the next attempt would probably wait too, and a peer or epmd that has refused the
-%% session would log another refusal. A host without IPv6 reports other errors than econnrefused.
+%% Whether another attempt to connect would be fast and harmless. After a timeout it would probably
+%% block again, and a peer or epmd that has refused the session would log another refusal. A host
+%% without IPv6 reports a closed port with errors other than econnrefused.
 is_cheap_to_retry({unreachable, Error}) ->
     lists:member(Error, [econnrefused, eaddrnotavail, eafnosupport, enetunreach]);
 is_cheap_to_retry(Reason) ->
@@ -426,7 +435,7 @@ reply(#{from := From}, Reply) -> gen_server:reply(From, Reply).
 tell(Request, State) ->
     ask(none, Request, ms(ping), State).
 
-%% A watch is requested like anything else, but answered repeatedly.
+%% A watch has a request number, but is not in `requests`, because it gets many answers.
 begin_watch({Request, Watch}, #state{next = Number} = State) ->
     Begun = epmesh_watch:begun(Number, Watch),
     send(epmesh_codec:request(Number, Request), State#state{next = next(Number), watch = Begun}).
@@ -473,10 +482,11 @@ message({warning, Text, _Lag}, State) ->
 message(stop_question, State) ->
     tell({stopping, epmesh_self:is_stopping() orelse epmesh_signal:is_told_to_stop()}, State);
 message(_Unknown, State) ->
-    %% From a later version, which lets clients skip it.
+    %% A message from a newer peer. The protocol allows clients to ignore unknown types.
     State.
 
-%% A node of the peer's host may listen at an address that only this host reaches.
+%% Uses host-local addresses for the nodes of the peer's own host, which may listen only there. A
+%% container cannot reach those addresses.
 from_here(Nodes, #state{welcome = #{peer := Peer}}) ->
     case epmesh_kept:in_container() of
         true -> Nodes;
@@ -506,6 +516,6 @@ answer(Number, Answer, #state{requests = Requests} = State) ->
                     State#state{requests = Others}
             end;
         error ->
-            %% It has already timed out.
+            %% Nobody waits for this answer, for example because the request has timed out.
             State
     end.

@@ -7,7 +7,7 @@
 
 -import(epmesh_times, [ms/1]).
 
-%% Does not wait, because a handler may be running.
+%% Installs the hook from a separate process, because the signal server may be busy in a handler.
 -spec watch() -> ok.
 watch() ->
     Hook = {?MODULE, fun ?MODULE:observe/3, watching},

@@ -1,8 +1,10 @@
-%% A socket of epmesh_carrier. No function blocks, so the owner must bound what it writes.
+%% A non-blocking socket with flow control, for epmesh_carrier. Writes never block, so the owner
+%% must limit how much it writes.
 %%
-%% Reads come as messages, a number at a time. More are granted before the last is used, because a
-%% socket that stays active is polled faster. A read takes a fixed part of the owner's window, so
-%% reads that were granted before the window changed still fit into the largest one.
+%% Data arrives as messages, using {active, N}. More reads are granted before the last is used,
+%% because the VM polls a socket faster if it stays active. One read is at most a fixed fraction of
+%% the owner's window (its buffer limit), so reads granted before a resize still fit into the
+%% largest window.
 -module(epmesh_socket).
 
 -export([new/2, resize/2, read_bytes/1, write/2, queued/1, used/1, grant/3, is_paused/1]).
@@ -14,7 +16,7 @@
 -define(FEW_READS, 2).
 -define(NEVER_BUSY_BYTES, 1073741824).
 
-%% Reads: how many messages may still come.
+%% Reads is the number of data messages that the socket may still deliver.
 -type socket() :: {port(), Reads :: non_neg_integer()} | none.
 
 -spec new(gen_tcp:socket(), Window :: pos_integer()) -> socket().
@@ -44,11 +46,11 @@ queued({Port, _}) ->
         undefined -> 0
     end.
 
-%% Counts a message with data.
+%% Records that one of the granted data messages has arrived.
 -spec used(socket()) -> socket().
 used({Port, Reads}) -> {Port, Reads - 1}.
 
-%% Allows as many reads as fit into a window next to the bytes that are held.
+%% Grants as many reads as fit into the window, less the Held bytes that are already buffered.
 -spec grant(socket(), Window :: pos_integer(), Held :: non_neg_integer()) -> socket().
 grant({Port, Reads} = Socket, Window, Held) when Reads =< ?FEW_READS ->
     case ?READS_PER_WINDOW * (Window - Held) div Window of
@@ -70,7 +72,7 @@ is_paused(none) -> false.
 shutdown(none) -> ok;
 shutdown({Port, _}) -> check(Port, gen_tcp:shutdown(Port, write)).
 
-%% Drops what is queued, which would keep the port open, and the VM from halting.
+%% Closes the socket and discards queued output, which would keep the port open and block a halt.
 -spec close(socket()) -> ok.
 close(none) ->
     ok;
@@ -87,7 +89,7 @@ abort({Port, _}) ->
     _ = inet:setopts(Port, [{linger, {true, 0}}]),
     gen_tcp:close(Port).
 
-%% The owner hears of a failure after the data that was read before it.
+%% Reports a failure as a message, so that the owner first handles the data that arrived before it.
 check(_Port, ok) ->
     ok;
 check(Port, {error, Reason}) ->

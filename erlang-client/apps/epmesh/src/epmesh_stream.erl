@@ -1,8 +1,9 @@
-%% One end of a byte stream that continues over a new cable: docs/internals/streams.md. It is pure:
-%% each function returns the bytes to write to the current cable.
+%% One end of a byte stream that can continue over a new TCP connection (a cable); see
+%% docs/internals/streams.md. The functions are pure, and return the bytes to write to the current
+%% cable. The frames:
 %%
 %%   data      1 length:32 bytes
-%%   ack       2 position:64      the sender may forget all before it
+%%   ack       2 position:64      the sender may discard all bytes before the position
 %%   continue  3 position:64      first on each later cable: send again from here
 %%   end       4
 %%   ping      5                  asks for an ack
@@ -22,9 +23,10 @@
 
 -define(WINDOW_BYTES, 4194304).
 -define(ACK_BYTES, 524288).
-%% A small write costs its sender far more memory than its bytes.
+%% Also acknowledge after this many frames, because each small frame that the sender retains costs
+%% far more memory than its payload.
 -define(ACK_FRAMES, 256).
-%% Four bytes, with the nonce and the tag of TLS 1.2. TLS 1.3 needs less.
+%% The size of distribution's 4-byte tick with the nonce and tag of TLS 1.2. TLS 1.3 needs less.
 -define(TLS_TICK_BYTES, 28).
 
 %% resuming: there is a cable, but the other end has not said where to continue.
@@ -83,8 +85,8 @@ send(Bytes, #stream{is_complete = false, kept = Kept, sent = Sent} = S) ->
     Next = S#stream{kept = queue:in(Bytes, Kept), sent = Sent + byte_size(Bytes)},
     {if_open(data([Bytes]), S), Next}.
 
-%% The same within a window that may be too small for the other end to acknowledge by itself. It is
-%% asked to after each quarter.
+%% Like send/2, but if Window is too small to trigger the receiver's automatic acks, adds a ping
+%% after each quarter of the window.
 -spec send(binary(), Window :: pos_integer(), stream()) -> {iolist(), stream()}.
 send(Bytes, Window, #stream{sent = Before} = S) ->
     {Data, #stream{sent = After} = Next} = send(Bytes, S),
@@ -94,7 +96,7 @@ send(Bytes, Window, #stream{sent = Before} = S) ->
         false -> {Data, Next}
     end.
 
-%% Nothing more will be sent.
+%% Ends the output. The end frame is written now, or after the stream has resumed.
 -spec finish(stream()) -> {iolist(), stream()}.
 finish(#stream{phase = open} = S) -> {[?END], S#stream{is_complete = true, phase = finished}};
 finish(S) -> {[], S#stream{is_complete = true}}.
@@ -102,7 +104,8 @@ finish(S) -> {[], S#stream{is_complete = true}}.
 -spec ping(stream()) -> {iolist(), stream()}.
 ping(S) -> {if_open([?PING], S), S}.
 
-%% An ack, if one is due. Held bytes were received but not yet taken, and stay in the window.
+%% Returns an ack if one is due. Held counts the received bytes that the consumer has not taken yet.
+%% They are not acknowledged, so they still occupy the sender's window.
 -spec acknowledge(Held :: non_neg_integer(), stream()) -> {iolist(), stream()}.
 acknowledge(Held, #stream{received = Received, reported = Reported} = S) ->
     case Received - Held - Reported >= ?ACK_BYTES orelse S#stream.frames_until_ack =< 0 of
@@ -110,7 +113,7 @@ acknowledge(Held, #stream{received = Received, reported = Reported} = S) ->
         false -> {[], S}
     end.
 
-%% An ack, even if it says nothing new.
+%% Returns an ack even if the position has not changed, provided that the stream is open.
 -spec heartbeat(Held :: non_neg_integer(), stream()) -> {iolist(), stream()}.
 heartbeat(Held, #stream{phase = open, received = Received} = S) ->
     Taken = Received - Held,
@@ -124,11 +127,11 @@ break(S) -> S#stream{phase = broken}.
 %% Changes to a new cable. No more may be read from an earlier one.
 -spec resume(stream()) -> {iolist(), stream()}.
 resume(#stream{received = Received} = S) ->
-    %% The last ack may have been lost.
+    %% Make an ack due at once, because the last ack may have been lost with the old cable.
     Next = S#stream{phase = resuming, partial = <<>>, frames_until_ack = 0},
     {[<<?CONTINUE, Received:64>>], Next}.
 
-%% Reads the next pieces of the cable, which may be cut anywhere.
+%% Parses the next bytes from the cable. The pieces need not end at frame boundaries.
 -spec read([binary()], stream()) ->
     {more | ended | malformed, Data :: [binary()], Reply :: iolist(), stream()}.
 read(Pieces, S) ->

@@ -1,6 +1,7 @@
-%% Knows this node's streams and what they have borrowed from the epmesh_budget, and owns the port
-%% at which its peer's relay brings their cables. It runs epmesh_ways for those that wait. Its
-%% requests are in epmesh_streams_api.
+%% The registry of this node's streams: distribution connections through the peer's relay that can
+%% resume on a new TCP connection (a cable). This server tracks their memory (epmesh_budget), owns
+%% the port at which the relay delivers incoming cables, and runs epmesh_ways for interrupted
+%% streams. Its client functions are in epmesh_streams_api.
 -module(epmesh_streams).
 
 -behaviour(gen_server).
@@ -11,21 +12,23 @@
 -import(epmesh_times, [ms/1]).
 
 -define(MOST_STREAMS, 1024).
-%% Connections that are not yet the cable of a stream. A new one replaces the oldest.
+%% The limit for accepted connections still in their handshake. At the limit, the oldest is closed.
 -define(MOST_OPENINGS, 256).
 
 -record(state, {
     listener :: {inet:ip_address(), gen_tcp:socket(), Ticket :: binary()} | undefined,
     acceptor :: pid() | undefined,
     openings = [] :: [pid()],
-    %% Only those that this node has accepted have a key here.
+    %% The process of each stream. Only incoming streams have a key, by which a new cable finds
+    %% them.
     streams = #{} :: #{pid() => epmesh_opening:key() | none},
     loans = #{} :: epmesh_budget:loans(),
     ways = epmesh_ways:new() :: epmesh_ways:ways(),
-    %% For the deadline of the ways.
+    %% Fires at epmesh_ways:deadline/1.
     timer :: reference() | undefined,
     inquiry :: reference() | undefined,
-    %% The peers that new connections do not wait for, each with a timer that ends that.
+    %% Peers that recently failed to come back in time, so that new connections do not wait for
+    %% them. Each entry expires with its timer.
     given_up = #{} :: #{own | binary() => reference()}
 }).
 
@@ -35,7 +38,7 @@ start_link() ->
 
 init([]) ->
     self() ! check,
-    %% After a crash the peer must learn the new port.
+    %% After a restart of this server, renew the session so that the peer learns the new port.
     _ = epmesh_kept:stream_address() =:= undefined orelse epmesh_session:reconnect(),
     {ok, #state{}}.
 
@@ -103,7 +106,7 @@ handle_cast(resumed, State) ->
     ok = epmesh_kept:count_resumption(),
     {noreply, State}.
 
-%% The node has no descriptor left.
+%% The acceptor has failed, usually for lack of file descriptors. Try again after a pause.
 handle_info({'DOWN', _, process, Pid, _}, #state{acceptor = Pid} = State) ->
     _ = erlang:send_after(ms(poll), self(), accept),
     {noreply, State#state{acceptor = undefined}};

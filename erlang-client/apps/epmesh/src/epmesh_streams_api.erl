@@ -1,5 +1,9 @@
-%% Whether this node has streams, and what others ask or tell epmesh_streams about them. That server
-%% starts carriers, but never waits for one, or for the session. So any process may ask.
+%% The client functions of epmesh_streams, and the setting that enables streams. A stream is a
+%% relayed distribution connection that survives a restart of the peer (the epmesh daemon). Each
+%% runs in a proxy process, its carrier.
+%%
+%% The server never waits for a carrier or for the session, so any process may call it without risk
+%% of deadlock.
 -module(epmesh_streams_api).
 
 -export([is_on/0, check_setting/0, address/2, listen/1, ticket/0, accepted/0, join/0, publish/1]).
@@ -8,8 +12,9 @@
 
 -define(SERVER, epmesh_streams).
 
-%% Whether this node has streams. A tool on a host has none: it ends by halt(), which loses what a
-%% carrier holds. Elsewhere it needs a carrier anyway.
+%% Whether streams are enabled. By default they are off in a command-line tool, which ends with
+%% halt() and so would lose the data that a carrier has buffered. A tool that can only connect
+%% through the peer needs a carrier anyway, and so keeps them.
 -spec setting() -> true | {false, 'EPMESH_RESUME' | tool}.
 setting() ->
     case variable() of
@@ -27,7 +32,8 @@ setting() ->
 -spec is_on() -> boolean().
 is_on() -> setting() =:= true.
 
-%% A message that is logged before the kernel has started appears twice.
+%% Logs an invalid EPMESH_RESUME. Returns `later` until the kernel application has started, because
+%% the message would appear twice before that.
 -spec check_setting() -> ok | later.
 check_setting() ->
     case lists:member(variable(), ["", "true", "false"]) of
@@ -42,8 +48,9 @@ complain(false) ->
 
 variable() -> os:getenv("EPMESH_RESUME", "").
 
-%% Where the peer of a session can bring streams. Without a relay only EPMESH_VIA makes any, which
-%% is not worth a port that the network can reach.
+%% The address at which to accept streams from this session's peer. An address other than loopback
+%% is used only if the peer relays this node's connections. Otherwise only EPMESH_VIA clients would
+%% open streams, which does not justify a port that the network can reach.
 -spec address(epmesh_codec:welcome(), gen_tcp:socket()) -> inet:ip_address() | undefined.
 address(#{streams := KnowsStreams, through_peer := IsRelayed}, Session) ->
     case KnowsStreams andalso inet:sockname(Session) of
@@ -53,7 +60,8 @@ address(#{streams := KnowsStreams, through_peer := IsRelayed}, Session) ->
         _ -> undefined
     end.
 
-%% Opens the port at this address, or closes it. It serves only clients that show the ticket.
+%% Opens the port for incoming streams at Address, or closes it if Address is undefined. Only
+%% clients that present the returned ticket are served.
 -spec listen(inet:ip_address() | undefined) -> {inet:port_number(), Ticket :: binary()} | undefined.
 listen(Address) ->
     case is_on() of
@@ -64,19 +72,19 @@ listen(Address) ->
 -spec ticket() -> binary() | undefined.
 ticket() -> call(ticket, undefined).
 
-%% The acceptor has a connection, and serves it from now on.
+%% Tells the server that the calling acceptor now serves a connection, so a new acceptor is needed.
 -spec accepted() -> ok.
 accepted() -> gen_server:cast(?SERVER, {accepted, self()}).
 
-%% Counts the caller as a stream, unless there are too many, or resumption is off.
+%% Registers the calling process as a stream. Returns false if streams are off, or at their limit.
 -spec join() -> boolean().
 join() -> is_on() andalso call(join, false).
 
-%% Lets find/1 return the caller, unless the id is in use.
+%% Registers the calling process under the key's id for find/1. Returns false if the id is in use.
 -spec publish(epmesh_opening:key()) -> boolean().
 publish(Key) -> call({publish, Key}, false).
 
-%% For a stream that is older than the server.
+%% Registers the calling stream again after the server has restarted.
 -spec rejoin(epmesh_inquiry:ends(), epmesh_opening:key()) -> ok.
 rejoin(#{role := target}, Key) -> gen_server:cast(?SERVER, {rejoin, self(), Key});
 rejoin(#{role := caller}, _Key) -> gen_server:cast(?SERVER, {rejoin, self(), none}).
@@ -99,11 +107,12 @@ have_room() -> is_on() andalso call(have_room, false).
 -spec info() -> #{streams := non_neg_integer(), resumptions := non_neg_integer(), resume := term()}.
 info() -> (call(info, #{streams => 0, resumptions => 0}))#{resume => setting()}.
 
-%% A carrier asks for a window, and gets the message {window, Bytes}.
+%% Requests a buffer size for the calling carrier. The answer is the message {window, Bytes}.
 -spec borrow(Wish :: pos_integer(), Held :: non_neg_integer()) -> ok.
 borrow(Wish, Held) -> gen_server:cast(?SERVER, {borrow, self(), Wish, Held}).
 
-%% Events for epmesh_ways: the first two come from a carrier, the others from the session.
+%% Events for epmesh_ways. Carriers call report/2 and dialled/1, and the session calls linked/1 and
+%% listed/1.
 
 -spec report(epmesh_resume:status(), epmesh_inquiry:ends()) -> ok.
 report(Status, Ends) when Status =:= silent; Status =:= broken -> event({Status, self(), Ends});
@@ -123,7 +132,8 @@ event(Event) -> gen_server:cast(?SERVER, {event, Event}).
 -spec are_waiting() -> boolean().
 are_waiting() -> call(are_waiting, false).
 
-%% Whether a new connection waits for a peer. It does not if another has just waited in vain.
+%% Whether a new connection should wait for this peer to come back. False if another connection has
+%% recently timed out waiting for it.
 -spec awaits(Peer :: own | binary()) -> boolean().
 awaits(Peer) -> is_on() andalso call({awaits, Peer}, false).
 

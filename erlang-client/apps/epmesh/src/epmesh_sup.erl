@@ -21,8 +21,9 @@ init([]) ->
     Children = resolver() ++ lists:map(fun epmesh_restarter:child_spec/1, Servers),
     {ok, {#{strategy => one_for_one, intensity => 1000000, period => 1}, Children}}.
 
-%% The kernel starts the system's resolver at its first use, during the boot under net_sup. But
-%% that waits for the registration, which would wait for the peer's address.
+%% Starts OTP's native resolver if the peer is given by host name and the node is still booting.
+%% Otherwise OTP would start the resolver on first use under net_sup. But net_sup is blocked until
+%% the node has registered, and registering needs the peer's address.
 resolver() ->
     [
         #{id => resolver, start => {inet_gethost_native, start_link, []}, restart => temporary}
@@ -31,11 +32,12 @@ resolver() ->
         {ok, {[[_ | _] = _Name], _Port}} <- [epmesh_connector:peer()]
     ].
 
-%% Loads all modules of the client, and of the library for epmdless if that is on the code path.
-%% Later, an upgrade may have replaced their files, and Mix may have cut the code path.
+%% Loads all modules of the client, and of the epmdless library if that is on the code path. Loading
+%% them later is unsafe: an upgrade may have replaced their files, and Mix may have pruned the path.
 %%
-%% This uses no other module of the client: a release with an older copy has loaded only those that
-%% it knew. The packages look for this function's name, to tell a client that loads lazily.
+%% This function calls no other module of the client, because a release built with an older client
+%% has loaded only the modules that it knew. Keep the function's name: the package scripts search
+%% for it to tell this client from older ones that load lazily.
 -spec load_whole() -> ok | {error, [{module(), term()}]}.
 load_whole() ->
     Files = [File || Module <- [?MODULE, epmdless_sharing], [_ | _] = File <- [code:which(Module)]],
@@ -49,10 +51,10 @@ load_whole() ->
         {Name, code:get_mode()} =/= {"epmesh_preload", embedded}
     ]).
 
-%% The file server may not run yet.
+%% Uses erl_prim_loader, because the file server may not be running yet.
 modules_in(Directory) ->
     case erl_prim_loader:list_dir(Directory) of
         {ok, Files} -> [filename:rootname(F) || F <- Files, filename:extension(F) =:= ".beam"];
-        %% Removed since an earlier start of distribution, which has loaded them.
+        %% The directory was removed after an earlier start of distribution loaded the modules.
         error -> []
     end.

@@ -1,10 +1,11 @@
-%% Serves one connection of the relay to this node's port for streams. A new stream is led to
-%% distribution's own port, so its caller passes the handshake like any other.
+%% Serves one connection from the relay to this node's port for streams (resumable connections). A
+%% new stream is forwarded to distribution's own port, so the remote node must pass the normal
+%% distribution handshake.
 %%
 %%   relay    "epmesh-stream?" mode:8 ticket      0 are you there, 1 open, 2 resume
 %%   client   "epmesh-stream!" ok:8               1 yes, 0 no, 2 too many streams
 %%
-%% After a refusal the relay dials distribution itself.
+%% After a refusal the relay connects to distribution's port itself.
 -module(epmesh_target).
 
 -export([accept/2, step/2, listening/2]).
@@ -13,8 +14,9 @@
 
 -define(QUESTION_BYTES, 47).
 
-%% The sockets close when this process ends. It may wait for days, and a purge of old code would
-%% kill it if it had to return into this module. So a fold runs its steps, by tail calls.
+%% Accepts and serves one connection. The sockets close when this process exits. The accept may
+%% block for days, and a purge of old code would kill a process with this module on its stack. So
+%% lists:foldl/3 runs the steps, and each blocking step is a tail call.
 -spec accept(gen_tcp:socket(), Ticket :: binary()) -> term().
 accept(Listener, Ticket) ->
     lists:foldl(fun ?MODULE:step/2, Listener, [accept, {serve, Ticket}]).
@@ -58,7 +60,7 @@ offer({ok, Near}, Far) ->
 offer(_NotConnected, Far) ->
     answer(Far, 0).
 
-%% The next read shows a failure.
+%% A failed send is ignored, because the next read fails too.
 answer(Far, Ok) ->
     _ = gen_tcp:send(Far, ["epmesh-stream!", Ok]),
     ok.
@@ -78,7 +80,8 @@ open(Near, Far, {ok, Key, #{node := Node, creation := Creation, forwarded := For
 open(_Near, _Far, error) ->
     ok.
 
-%% Where distribution listens. At another address the same port may belong to another program.
+%% The address and port at which distribution listens. The address matters, because the same port at
+%% another address may belong to another program.
 bound() ->
     Kernel = whereis(net_kernel),
     case is_pid(Kernel) andalso {epmesh_self:listener(), process_info(Kernel, links)} of
@@ -86,7 +89,8 @@ bound() ->
         _ -> false
     end.
 
-%% The sockets that a listener has accepted have its port too, at the address that was dialled.
+%% Finds the listening socket with this port among Links. Accepted sockets are skipped: they have
+%% the same local port, but not necessarily the address that the listener is bound to.
 -spec listening(inet:port_number(), Links :: [pid() | port()]) ->
     {inet:ip_address(), inet:port_number()} | false.
 listening(Port, Links) ->
@@ -99,8 +103,8 @@ is_listening(Link) ->
         _ -> false
     end.
 
-%% Distribution will see its own address in place of the relay's. That changes nothing if the relay
-%% is on this host.
+%% Connects to distribution, which will see a local source address instead of the relay's. That is
+%% harmless if the relay is on this host. Otherwise it must not bypass an access check.
 connect({ok, {Relay, _}}, {ok, {Reached, _}}, {Bound, Port}) ->
     Address = address(Bound, Reached),
     IsLocal = Relay =:= Reached orelse element(1, Relay) =:= 127,
@@ -116,7 +120,8 @@ address({0, 0, 0, 0, 0, 0, 0, 0}, {127, _, _, _}) -> {0, 0, 0, 0, 0, 0, 0, 1};
 address({0, 0, 0, 0, 0, 0, 0, 0}, Reached) -> Reached;
 address(Bound, _Reached) -> Bound.
 
-%% With an allow list, TLS distribution also admits a certificate for the address that it sees.
+%% Whether hiding the relay's address bypasses no access check. check_ip tests the source address,
+%% and TLS distribution with an allow list accepts a certificate that names the source address.
 may_hide(Relay) ->
     ChecksIp = application:get_env(kernel, check_ip, false) =:= true,
     (not ChecksIp orelse is_in_own_network(Relay)) andalso
@@ -126,7 +131,7 @@ is_clear_text() ->
     Known = [error, {ok, [["inet_tcp"]]}, {ok, [["inet6_tcp"]]}],
     lists:member(init:get_argument(proto_dist), Known).
 
-%% The rule of check_ip.
+%% Whether Relay is in the subnet of a local interface, as the kernel's check_ip requires.
 is_in_own_network(Relay) ->
     Has = fun({Own, _, Mask}) -> inet_tcp:mask(Mask, Own) =:= inet_tcp:mask(Mask, Relay) end,
     case tuple_size(Relay) =:= 4 andalso inet:getif() of

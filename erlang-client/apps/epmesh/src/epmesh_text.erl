@@ -17,7 +17,7 @@ full_name(Name, Host) ->
             error
     end.
 
-%% In UTF-8; error if it is not a text().
+%% Converts an atom, string or binary to a UTF-8 binary. Returns error for other terms.
 -spec to_binary(term()) -> {ok, binary()} | error.
 to_binary(Text) when is_binary(Text) -> {ok, Text};
 to_binary(Text) when is_atom(Text) -> {ok, atom_to_binary(Text, utf8)};

@@ -1,9 +1,11 @@
-%% All times of the client, in milliseconds. epmesh_times_tests checks how they relate to each
-%% other, and to those of the peer.
+%% All timeouts and intervals of the client, in milliseconds. epmesh_times_tests checks how they
+%% relate to each other, and to those of the peer (the epmesh daemon).
 %%
-%% A *limit* bounds the wait for something that should happen. A *pause* says how often something is
-%% done. Tests replace limits, so that a busy machine decides no verdict: with the application's
-%% setting `times` at [{boot, 100}, {all, 120000}], the first entry that fits counts.
+%% A *limit* is a timeout that tests can override, so that a busy machine does not fail them. A
+%% *pause* is an interval or other duration that cannot be overridden. Overrides are in the
+%% application's setting `times`, such as [{boot, 100}, {all, 120000}]. The first match wins.
+%%
+%% A *stream* is a relayed connection that can resume on a new TCP connection (a *cable*).
 -module(epmesh_times).
 
 -export([ms/1, usual/1]).
@@ -21,7 +23,8 @@ given() ->
         undefined -> given(init:get_argument(epmesh))
     end.
 
-%% Flags reach the environment when the application is loaded, which a mere epmd module never is.
+%% Reads "-epmesh times" from the command line. Such flags reach the application environment only
+%% when the application is loaded, which does not happen if just the epmd module is used.
 given({ok, Flags}) -> lists:append([term(Text) || ["times", Text] <- Flags]);
 given(error) -> [].
 
@@ -34,150 +37,164 @@ term(Text) ->
 
 %% The session with the peer.
 
-%% For a TCP connection within this host, or to the peer.
+%% Timeout for a TCP connection within this host, or to the peer.
 usual(connect) -> {limit, 1000};
 usual(welcome) -> {limit, 2000};
 %% A peer that sends nothing from one ping to the next counts as hanging.
 usual(ping) -> {limit, 5000};
-%% In its place while a stream is silent. The first ping then comes after hurried_retry.
+%% Replaces `ping` while a stream is silent. The first ping is then sent after hurried_retry.
 usual(hurried_ping) -> {limit, 3000};
 %% Between attempts to connect. The pause doubles from the first to the last.
 usual(first_retry) -> {pause, 50};
 usual(last_retry) -> {pause, 2000};
-%% The longest one while a stream waits. A closed port costs no peer anything.
+%% The longest retry interval while a stream waits. Attempts on a closed port put no load on a peer.
 usual(hurried_retry) -> {pause, 100};
-%% For an answer without which a connection can go on.
+%% Timeout for a request to the peer during connection setup, which can continue without the answer.
 usual(ask) -> {limit, 1000};
-%% For an answer that a program or person waits for.
+%% Timeout for a request to the peer that a program or person waits for.
 usual(request) -> {limit, 5000};
-%% A restarted peer may know fewer names than before, until it has joined the mesh.
+%% How long cached names are kept after the peer has restarted, since it may not know them until it
+%% has joined the mesh.
 usual(joining) -> {limit, 5000};
-%% A program may list or write in a loop, while its peer is behind.
+%% The minimum interval between repeats of the warning that the peer's data may be stale.
 usual(repeat_warning) -> {pause, 10000};
-%% For loading the application, which waits while any other one stops.
+%% Timeout for loading the application, which blocks while any other application stops.
 usual(load) -> {limit, 2000};
 
-%% Erlang's own epmd in the peer's place.
+%% When Erlang's own epmd listens at the peer's port.
 
 usual(plain_answer) -> {limit, 2000};
-%% It logs each attempt at a session, so it is asked rarely.
+%% The interval between checks for a peer. It is long, because epmd logs each attempt at a session.
 usual(plain_retry) -> {pause, 10000};
-%% The mesh's names are kept this long, since it may have taken the port during a restart.
+%% How long cached names are kept, since epmd may only have taken the port while the peer restarted.
 usual(plain_keep) -> {limit, 60000};
 
 %% The node's registration.
 
-%% How long net_kernel waits for it during the start.
+%% How long a starting net_kernel waits for the registration.
 usual(boot) -> {limit, 2000};
 usual(register) -> {limit, 10000};
-%% As with erl_epmd, which the peer relies on after its restart.
+%% The interval between attempts to register. It equals erl_epmd's, which a restarted peer relies
+%% on.
 usual(register_again) -> {pause, 2000};
-%% A restarted peer may not know a name's holder, which gets this time to register first.
+%% After a restart of the peer, a node whose name was taken waits this long, so that the name's
+%% holder can register first.
 usual(holder) -> {limit, 2000};
 %% Between checks of whether the node holds its name.
 usual(standing) -> {pause, 1000};
-%% The loser of a name wins while the namesake's peer restarts, although that node still runs.
+%% How long a node that lost a name conflict waits before it believes that it has won. It also seems
+%% to win while the other node's peer restarts, although that node still runs.
 usual(namesake_restart) -> {pause, 60000};
-%% After an outage, the node's own earlier registration may still hold the name.
+%% How long after an outage a "name taken" answer is not believed, because the node's own earlier
+%% registration may still hold the name.
 usual(doubt) -> {pause, 10000};
-%% Docker's time to stop. A node that outlives it has ignored SIGTERM.
+%% How long a node counts as stopping after SIGTERM. This is Docker's grace period, so a node that
+%% lives longer has ignored the signal.
 usual(signal) -> {limit, 10000};
 
 %% The epmd inside a container.
 
 usual(local_answer) -> {pause, 1000};
 usual(local_request) -> {pause, 5000};
-%% After that epmd has ended.
+%% The delay before registering again after the container's epmd has stopped.
 usual(local_again) -> {pause, 50};
 
 %% A new connection, for which distribution allows 7 s.
 
-%% For the epmd of a node that the mesh lacks.
+%% Timeout for asking a host's epmd about a node that the mesh does not know.
 usual(epmd) -> {limit, 5000};
-%% The same for a listing, if the host has mappings and so may have no epmd.
+%% Timeout for listing the names at the epmd of a host that has mappings, and so may have no epmd.
 usual(unmapped) -> {pause, 2000};
-%% For a host name without which the client cannot go on. It outlasts two dead name servers.
+%% Timeout for resolving a host name that the client needs. It allows for two dead name servers.
 usual(resolve_required) -> {limit, 12000};
-%% For a host name that the client can do without.
+%% Timeout for resolving a host name when the client has a fallback.
 usual(resolve) -> {limit, 2000};
-%% For a name of this host. A name for loopback comes from a file, not from a name server.
+%% Timeout for checking whether a name of this host resolves to loopback. It is short, because such
+%% an answer comes from the hosts file, not from a name server.
 usual(resolve_local) -> {limit, 500};
-%% For checking a cached port during an outage: at the EPMD port of the node's host, which a
-%% firewall may close, or for a mapping at this node's peer, which may be starting.
+%% Timeout for confirming a cached port during an outage of the peer. It is short, because the
+%% remote EPMD port may be behind a firewall, and the local peer, which confirms mappings, may be
+%% starting.
 usual(current_port) -> {limit, 500};
-%% For a node's port that may be behind a firewall. It outlasts one lost SYN.
+%% Timeout for a test connection to a node's port, which a firewall may drop. Allows for one lost
+%% SYN.
 usual(probe) -> {limit, 1500};
-%% Distribution connects to a carrier at once, unless it only wanted to know the address.
+%% How long a local proxy port waits for distribution to connect. Distribution connects at once,
+%% unless it only wanted to know the address.
 usual(accept) -> {limit, 10000};
-%% For the peer to make a cable. It tries for 5 s.
+%% Timeout for the peer to connect a cable to another node. The peer itself tries for 5 s.
 usual(join) -> {limit, 6500};
-%% For a peer on the way that restarts. It leaves distribution half of its time.
+%% How long a new connection waits for a restarting peer: half of distribution's setup time.
 usual(outage) -> {limit, 3500};
-%% A peer that has not returned in time is not awaited again for this long. Newer releases look a
-%% node up twice for one connection, and applications connect to many nodes in turn.
+%% After such a wait has timed out, connections do not wait for that peer again for this long. Newer
+%% OTP releases look a node up twice per connection, and applications connect to many nodes in turn.
 usual(given_up) -> {pause, 10000};
-%% For the other node's peer, when it is asked for rules in place of the own.
+%% Timeout for asking the remote node's peer about cuts, while the local peer is down.
 usual(rules) -> {limit, 500};
-%% Between two looks at something that sends no event: an outage, a boot, a lack of descriptors.
+%% The polling interval for conditions that send no event, such as the end of an outage, of the
+%% boot, or of a shortage of file descriptors.
 usual(poll) -> {pause, 100};
 
 %% A stream.
 
-%% For the relay's greeting at the port for streams.
+%% Timeout for the relay's greeting on an incoming stream connection.
 usual(greeting) -> {limit, 5000};
-%% For the other end's first bytes, which a rule may slow down.
+%% Timeout for each read in a stream's handshake. It is long, because a rule may delay the traffic.
 usual(opening) -> {limit, 30000};
 usual(tick) -> {pause, 500};
 usual(heartbeat) -> {pause, 1000};
-%% A cable that has missed two heartbeats may lead to a peer that has vanished.
+%% A cable counts as silent after two missed heartbeats, since its peer may have vanished.
 usual(silence) -> {pause, 2000};
-%% The relay cannot tell whether the other node runs. If it does, it is back in this time.
+%% How long a stream waits for a new cable when the relay cannot tell whether the other node still
+%% runs. A running node reconnects within this time.
 usual(grace) -> {limit, 1000};
 %% How long the last bytes of a connection may wait for their receiver.
 usual(drain) -> {pause, 60000};
-%% A socket does not say when its queue gets shorter. The pause doubles up to this.
+%% The longest interval between polls of a socket's output queue, which sends no event as it drains.
 usual(last_queue_poll) -> {pause, 64};
 
-%% Streams that wait, see epmesh_ways.
+%% Reconnecting interrupted streams; see epmesh_ways.
 
-%% Between attempts on a closed way. The pause grows with the wait, from the first to the last.
+%% The shortest and longest interval between attempts to reach a peer. It grows during an outage.
 usual(first_scout) -> {pause, 100};
 usual(last_scout) -> {pause, 1000};
-%% The last if the cables are only silent. The other node is then usually frozen, and each attempt
-%% costs two peers a TLS handshake.
+%% The longest interval if the cables are silent but not closed. The other node is then usually
+%% frozen, and each attempt costs two peers a TLS handshake.
 usual(last_silent_scout) -> {pause, 15000};
-%% An attempt may hang at a peer's old address, so the next one waits no longer for it.
+%% How long a pending attempt holds back the next, since it may hang at a peer's old address.
 usual(overlap) -> {pause, 1000};
-%% Between two searches for reasons to give up.
+%% The interval between checks of whether interrupted streams should give up.
 usual(inquiry) -> {pause, 1000};
-%% A node that its running peer has not listed for this long has ended. A living one has registered
-%% again several times over, unless it is paused, and then its peer reserves the name.
+%% A node counts as stopped if its peer is up but has not listed it for this long. A live node would
+%% have retried its registration several times, unless it is paused, and then its peer reserves the
+%% name.
 usual(missing) -> {limit, 8000};
 
-%% The end of the node, see epmesh_flush.
+%% Delivering buffered data when the node stops; see epmesh_flush.
 
 usual(flush) -> {limit, 30000};
 usual(flush_stuck) -> {limit, 3000};
 usual(flush_poll) -> {pause, 10};
 
-%% Connecting by itself.
+%% Automatic connections; see epmesh_autoconnect.
 
-%% How long the start waits for the peer, and then for nodes that do not answer.
+%% How long startup waits for the first connection attempts.
 usual(start) -> {limit, 5000};
-%% While the boot is held up.
+%% The interval between checks for the kernel application while epmesh_boot suspends the boot.
 usual(boot_poll) -> {pause, 5};
 usual(connect_tick) -> {pause, 1000};
-%% Events are not enough: a very large mesh sends none, and distribution may start later.
+%% The interval between full listings of the names. Events are not enough: a very large mesh sends
+%% none, and distribution may start later.
 usual(refresh) -> {pause, 10000};
-%% For a peer to learn the host part of a new node, which saves guessing it.
+%% How long a peer gets to learn the host part of a new node, before the client guesses it.
 usual(learn) -> {pause, 1000};
-%% For the names of the peers' hosts, from which it is guessed otherwise.
+%% Timeout for fetching the peers' host names, from which a node's host part is guessed.
 usual(candidates) -> {limit, 2000};
-%% An attempt that fails later than this has timed out.
+%% A connection attempt that takes longer than this to fail counts as a timeout, not as a refusal.
 usual(refusal) -> {limit, 3000};
-%% Nothing but another attempt shows that a partition has ended.
+%% The interval between attempts to reach a node. Only an attempt shows that a partition has ended.
 usual(connect_again) -> {pause, 10000};
-%% Both nodes log a refusal, so the pause after one doubles from the first to the last.
+%% The backoff after a refused connection, which both nodes log. It doubles from first to last.
 usual(first_refused) -> {pause, 5000};
 usual(last_refused) -> {pause, 300000};
 
@@ -186,18 +203,18 @@ usual(last_refused) -> {pause, 300000};
 usual(dial) -> {limit, 3000};
 usual(tls) -> {limit, 3000};
 usual(handshake) -> {limit, 3000};
-%% For the other node to close a TLS connection first.
+%% How long a TLS test connection stays open, so that the other node can finish its handshake.
 usual(linger) -> {pause, 200};
 
 %% The library for epmdless.
 
-%% Between attempts to share a mapping, and between looks at the peers.
+%% The interval between attempts to share a mapping, and between polls of the list of peers.
 usual(share_again) -> {pause, 2000};
-%% A long list of peers is fetched less often.
+%% The polling interval is at least this much per peer, so that a long list is fetched less often.
 usual(look_per_peer) -> {pause, 50};
 
-%% After a crash of a server, the pause doubles from the first to the last. A server that has run
-%% as long as the last has recovered.
+%% The delay before restarting a crashed server doubles from first to last. A server that has run
+%% for last_restart counts as recovered.
 
 usual(first_restart) -> {pause, 100};
 usual(last_restart) -> {pause, 30000}.

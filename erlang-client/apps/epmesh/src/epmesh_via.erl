@@ -1,9 +1,11 @@
-%% Leads this node's connections through its peer: the one at EPMESH_VIA, usually a forwarded port,
-%% that of a container, if it has a relay, or this host's, if its relay can carry a stream.
+%% Routes this node's connections through its peer (the epmesh daemon). That applies in three cases:
+%% with EPMESH_VIA, which is usually a forwarded port; in a container whose peer has a relay; and on
+%% a host whose relay supports streams (resumable connections).
 %%
-%% An epmd module can only tell distribution an address and a port, and the peer must first be told
-%% which node is meant. So each connection gets a listener on loopback, and an epmesh_carrier.
-%% That never looks at the bytes, so any protocol over TCP works, including TLS.
+%% An epmd module can only give distribution an address and a port, but the peer must first be told
+%% which node to connect to. So each connection gets a listener on loopback, and a proxy process
+%% (epmesh_carrier). The proxy does not interpret the bytes, so any protocol over TCP works,
+%% including TLS.
 -module(epmesh_via).
 
 -export([carries/1, listen/2, check/1, explain/2]).
@@ -11,8 +13,8 @@
 
 -import(epmesh_times, [ms/1]).
 
-%% Whether the connection to an entry of the mesh goes through the peer. A container dials by itself
-%% where only a static-port rule or its own resolver knows the way.
+%% Whether a connection to this entry must go through the peer. A container connects directly if the
+%% entry comes from a static-port rule, or has only a host name for the container to resolve.
 -spec carries(epmesh:entry() | undefined) -> boolean().
 carries(#{source := Source, address := Address}) when Source =/= static, is_tuple(Address) ->
     epmesh_self:needs_peer();
@@ -27,7 +29,8 @@ check(Node) ->
         {error, _} = Error -> Error
     end.
 
-%% Opens a port that leads one connection to a node. The peer is not asked before that connection.
+%% Opens a loopback port that forwards one connection to Node. The peer is contacted only when that
+%% connection arrives.
 -spec listen(Node :: binary(), inet | inet6) ->
     {ok, inet:ip_address(), inet:port_number()} | {error, term()}.
 listen(Node, Family) ->
@@ -69,7 +72,7 @@ join(Near, Node) ->
         {stream, Far, Early, Key} ->
             Creation = erlang:system_info(creation),
             Caller = #{node => Own, creation => Creation, forwarded => epmesh_self:is_forwarded()},
-            %% The carrier notices a failure.
+            %% If sending fails, the carrier sees the socket close.
             _ = gen_tcp:send(Far, epmesh_opening:first(Key, Caller)),
             Ends = #{role => caller, own => Own, other => Node},
             Input = epmesh_chunks:read(Early, epmesh_chunks:new()),
@@ -84,7 +87,8 @@ join(Near, Node) ->
             report(Node, Reason)
     end.
 
-%% A node that needs its peer has no other way, and does not wait for it.
+%% A node that can only connect through its peer tries once. Other nodes wait for a restarting peer,
+%% and can fall back to another route.
 open(Own, Node, Key) ->
     case epmesh_self:needs_peer() of
         true ->
@@ -115,7 +119,8 @@ may_be_outage({error, {refused, _}}, _Node) ->
 may_be_outage({error, Reason}, _Node) ->
     Reason =:= no_peer orelse Reason =:= plain_epmd;
 may_be_outage({ok, _Plain, _}, Node) ->
-    %% The relay goes around a peer that it has found dead since the lookup.
+    %% A plain connection instead of a stream may mean that the relay bypassed the target's peer,
+    %% because it has found that peer dead since the lookup.
     case epmesh_route:ask(Node, inet) of
         {outage, target, _} -> true;
         _ -> false
@@ -150,9 +155,10 @@ connect(_Own, Node, _NoStream) ->
 join_ms() ->
     max(ms(join), net_kernel:connecttime() - 500).
 
-%% Distribution gives no reason. This is not logged: a remote shell that cannot connect halts the
-%% VM before the logger has written anything. A container stays as silent as any node, since it may
-%% try again for days; epmesh:diagnose/1 has the reason.
+%% Prints why a connection through EPMESH_VIA failed, since distribution gives no reason. This
+%% bypasses the logger, because a remote shell that cannot connect halts before the logger has
+%% written anything. A container prints nothing, since it may retry for days; epmesh:diagnose/1
+%% gives the reason there.
 report(Node, Reason) ->
     case epmesh_self:is_forwarded() of
         true -> io:put_chars(standard_error, [explain(Node, Reason), $\n]);

@@ -1,8 +1,9 @@
-%% The state of the session's watch. It handles what the peer reports: fills epmesh_names, and
-%% notifies subscribers. Runs in the session's process.
+%% The state of the session's watch, its subscription to name changes at the peer. This module
+%% applies the peer's updates to the cache epmesh_names, and notifies subscribers. Runs in the
+%% session's process.
 %%
-%% In a mesh of more than ?MOST_NAMES names, only names that were looked up are watched. The oldest
-%% gives way if there are too many.
+%% In a mesh of more than ?MOST_NAMES names, only names that were looked up are watched. If there
+%% are too many of those, the oldest watch is dropped.
 -module(epmesh_watch).
 
 -export([new/0, kind/1, begin_all/1, begun/2, watched/3, failed/3, found/2, sweep/2, forget/1]).
@@ -20,14 +21,15 @@
 
 -type watch() :: #{
     kind := all | on_demand | none,
-    %% Number of the watch for all names.
+    %% The request number of the watch for all names.
     number := pos_integer() | undefined,
-    %% The version of all names that is known; undefined while parts are missing.
+    %% The version up to which the cache is complete; undefined in the middle of a multi-part
+    %% update.
     version := epmesh_codec:version() | undefined,
     run := integer() | undefined,
     generation := non_neg_integer(),
     filling := boolean(),
-    %% On demand: the watched names by number, oldest first.
+    %% With the kind on_demand: the request number and name of each watch, oldest first.
     named := [{pos_integer(), binary()}],
     %% What the request being sent asks to watch: all names, or one node. See begun/2.
     begins := all | binary()
@@ -43,7 +45,7 @@ new() ->
         number => undefined,
         version => undefined,
         run => undefined,
-        %% A new one, so that rows of a crashed session process are swept.
+        %% A fresh generation, so that the rows left by a crashed session get removed.
         generation => erlang:unique_integer([positive]),
         filling => false,
         named => [],
@@ -131,7 +133,7 @@ watched(Number, {watched, Kind, _More, _Version, Nodes, Gone}, #{named := Named}
             lists:foreach(fun(Node) -> enter(Node, 0) end, Nodes),
             lists:foreach(fun take/1, Ended);
         false ->
-            %% Under way when the watch was ended.
+            %% This update was already in flight when its watch was cancelled.
             ok
     end,
     {[], Watch}.
@@ -158,14 +160,15 @@ sweep(#{generation := Generation} = Watch) ->
     lists:foreach(fun(Record) -> tell(down, Record) end, epmesh_names:sweep(Generation)),
     Watch.
 
-%% A restarted peer has had time to join. Another snapshot may have begun meanwhile.
+%% Removes the cached names that a restarted peer still lacks after it has had time to join the
+%% mesh. Does nothing if another snapshot has begun since.
 -spec sweep({sweep, non_neg_integer()}, watch()) -> watch().
 sweep({sweep, Generation}, #{generation := Generation, filling := false, kind := all} = Watch) ->
     sweep(Watch);
 sweep(_, Watch) ->
     Watch.
 
-%% A C epmd has taken the peer's place for good.
+%% Drops all cached names, because Erlang's C epmd has permanently replaced the peer.
 -spec forget(watch()) -> watch().
 forget(#{generation := Generation} = Watch) ->
     sweep(Watch#{kind := none, version := undefined, generation := Generation + 1}).
@@ -179,7 +182,7 @@ enter({_, _, Record} = Node, Generation) ->
 take(Node) ->
     lists:foreach(fun(Record) -> tell(down, Record) end, epmesh_names:remove(Node)).
 
-%% Subscribers, kept where they outlive the session's process.
+%% Subscribers are stored in epmesh_kept, so that they survive a crash of the session.
 
 -spec subscribe(pid()) -> reference().
 subscribe(Pid) ->

@@ -1,16 +1,19 @@
-%% Decides when the waiting streams of a node dial, and when they give up. It is pure: an event and
-%% the time go in, and effects for epmesh_streams come out.
+%% Decides when a node's interrupted streams reconnect, and when they give up. A stream is a
+%% resumable distribution connection over a TCP connection (a cable) through the relays of the
+%% peers, the epmesh daemons. Only the end that opened a stream (the caller) dials; the other end is
+%% the target. The functions are pure: an event and the time go in, and effects for epmesh_streams
+%% come out.
 %%
-%% Streams wait together if they wait for the same thing, a *way*: this node's own peer, or the peer
-%% of the other nodes. While a way is closed, its streams take turns as its one scout:
+%% Streams share a *route* if they wait for the same peer: the local peer, or that of their remote
+%% nodes. While a route is closed, its streams take turns to probe it, one at a time:
 %%
-%%    a ──x                 ──ok                     x: an attempt has failed, so the way is closed
-%%    b      ──x                ──ok                 ok: it is open, and the others follow,
-%%    c            ──x          ──ok                     four at a time
+%%    a ──x                 ──ok                  x: an attempt has failed, so the route is closed
+%%    b      ──x                ──ok              ok: the route is open, and the others follow,
+%%    c            ──x          ──ok                  four at a time
 %%    d                         ──ok
 %%         100 ms … 1 s apart
 %%
-%% News ends a pause at once: the own peer is back, or the mesh lists an awaited node again.
+%% The backoff ends at once when the local peer is back, or the mesh lists an awaited node again.
 -module(epmesh_ways).
 
 -export([new/0, step/3, deadline/1, awaited/1]).
@@ -19,17 +22,17 @@
 
 -import(epmesh_times, [ms/1]).
 
-%% A node's attempts on one way. More would only queue at the peers, and miss their deadline there.
+%% The limit for concurrent attempts on an open route. More would queue at the peers and time out.
 -define(WINDOW, 4).
 
-%% The stream's carrier.
+%% Identifies a stream. In production this is the pid of its epmesh_carrier.
 -type id() :: term().
 
 -type event() ::
     {silent | broken, id(), epmesh_inquiry:ends()}
-    %% It flows again, or has ended.
+    %% The stream works again, or has ended.
     | {done, id()}
-    %% cut: a rule keeps this pair of nodes apart.
+    %% The result of an attempt. cut: a rule blocks traffic between the two nodes.
     | {dialled, id(), cable | cut | failed}
     | {link, IsUp :: boolean()}
     | {listed, Nodes :: [binary()]}
@@ -39,23 +42,24 @@
 -type effect() ::
     {dial | give_up, id()}
     | {inquire, epmesh_inquiry:questions()}
-    %% The session must soon notice that its peer hangs, or is back.
+    %% Makes epmesh_session check sooner whether the local peer hangs or is back.
     | hurry.
 
 -record(stream, {
     ends :: epmesh_inquiry:ends(),
     cause :: silent | broken | cut,
     since :: integer(),
-    %% The lowest goes next: a caller to dial, a target to ask for a rule.
+    %% Round-robin order. The caller with the lowest turn dials next, and the target with the lowest
+    %% turn is the next to ask whether a rule has reset it.
     turn = 0 :: non_neg_integer(),
-    %% It does not dial before this time, because its attempt is under way, or has just failed.
+    %% The stream does not dial before this time, because an attempt is running or has just failed.
     busy_until :: integer(),
     is_dialling = false :: boolean(),
-    %% Since when the other node's peer runs, and does not list it.
+    %% Since when the remote node has been missing from the list of its peer, while that peer is up.
     missing :: integer() | undefined
 }).
 
-%% next: when one of its streams may dial. since: the last sign that it may open.
+%% next: when a stream may next dial on this route. since: when the backoff was last reset.
 -record(way, {is_open = false :: boolean(), since :: integer(), next :: integer()}).
 
 -type key() :: own | {silent | broken, PeerOrNode :: binary()} | {cut, id()}.
@@ -63,7 +67,7 @@
 -record(ways, {
     is_linked = true :: boolean(),
     streams = #{} :: #{id() => #stream{}},
-    %% Invariant: it has the keys of the callers' ways, and no other.
+    %% Invariant: holds exactly the routes on which a caller is waiting.
     ways = #{} :: #{key() => #way{}},
     turns = 0 :: non_neg_integer(),
     inquiry = idle :: idle | running | {due, integer()}
@@ -98,7 +102,7 @@ handle({Cause, Id, Ends}, Now, #ways{streams = Streams} = S) when
     New = #stream{ends = Ends, cause = Cause, since = Now, busy_until = Now},
     Known = maps:get(Id, Streams, New),
     Waits = put_stream(Id, Known#stream{cause = Cause}, S),
-    %% It must not inherit the long pauses of those that have waited before it.
+    %% Reset the route's backoff, so that a newly interrupted stream does not inherit a long delay.
     {[hurry || Cause =:= silent], renew(Id, Now, Now + ms(first_scout), Waits)};
 handle({done, Id}, _Now, S) ->
     {[], remove([Id], S)};
@@ -130,14 +134,14 @@ put_stream(Id, Stream, #ways{streams = Streams} = S) -> S#ways{streams = Streams
 
 remove(Ids, #ways{streams = Streams} = S) -> S#ways{streams = maps:without(Ids, Streams)}.
 
-%% Ways.
+%% Routes and their backoff.
 
 key(_Id, _Stream, #ways{is_linked = false}) -> own;
 key(Id, #stream{cause = cut}, _S) -> {cut, Id};
 key(_Id, #stream{cause = Cause, ends = #{peer := Peer}}, _S) -> {Cause, Peer};
 key(_Id, #stream{cause = Cause, ends = #{other := Other}}, _S) -> {Cause, Other}.
 
-%% Lets the pauses of a stream's way begin again, with a scout at this time or earlier.
+%% Resets the backoff of a stream's closed route, and schedules a probe for Latest or earlier.
 renew(Id, Now, Latest, #ways{streams = Streams, ways = Ways} = S) ->
     Key = key(Id, map_get(Id, Streams), S),
     case Ways of
@@ -151,7 +155,8 @@ dialled(cable, Id, Stream, Now, #ways{ways = Ways} = S) ->
     Open = #way{is_open = true, since = Now, next = Now},
     remove([Id], S#ways{ways = Ways#{key(Id, Stream, S) => Open}});
 dialled(Refusal, Id, #stream{cause = Before} = Stream, Now, #ways{ways = Ways} = S) ->
-    %% A cut says nothing about the way of the others. A silent cable carries on after it by itself.
+    %% A cut affects only this pair of nodes, so the stream gets a separate route. A silent stream
+    %% stays `silent`, because its cable continues by itself when the cut ends.
     Refused = Stream#stream{
         cause = cause(Before, Refusal), is_dialling = false, busy_until = Now + ms(first_scout)
     },
@@ -164,7 +169,8 @@ cause(silent, _Refusal) -> silent;
 cause(_Before, cut) -> cut;
 cause(_Before, failed) -> broken.
 
-%% The session tries to reach the own peer, so that scout is only for a session that cannot.
+%% The delay until the next probe. The session already reconnects to the local peer, so that route
+%% is probed slowly, only in case the session cannot connect.
 pause(own, _WaitedMs) -> ms(last_scout);
 pause({silent, _}, WaitedMs) -> between(ms(first_scout), WaitedMs, ms(last_silent_scout));
 pause(_Key, WaitedMs) -> between(ms(first_scout), WaitedMs div 8, ms(last_scout)).
@@ -187,8 +193,9 @@ dial(Now, #ways{streams = Streams, ways = Before} = S) ->
     Begin = fun({Id, Stream}, Acc) -> take_turn(Id, Stream#stream{is_dialling = true}, Acc) end,
     {[{dial, Id} || {Id, _} <- Dials], lists:foldl(Begin, S#ways{ways = Ways}, Dials)}.
 
-%% The streams that dial now, and when the next one may. A scout may hang at a peer's old address,
-%% so it soon counts as failed. The others may only be queueing, and get all their time.
+%% Returns the streams that dial now, and when the next may. A probe may hang at a peer's old
+%% address, so it soon counts as failed. Attempts on an open route may only be queued, so they get
+%% the full timeout.
 due(_Key, #way{is_open = true}, Free, Busy, Now) ->
     Room = max(0, ?WINDOW - length([It || #stream{is_dialling = true} = It <- Busy])),
     Due = [{Id, It#stream{busy_until = Now + ms(join)}} || {Id, It} <- lists:sublist(Free, Room)],
@@ -213,7 +220,8 @@ in_turn(Role, Streams) ->
 take_turn(Id, Stream, #ways{turns = Turns} = S) ->
     put_stream(Id, Stream#stream{turn = Turns + 1}, S#ways{turns = Turns + 1}).
 
-%% Reasons to give up. A silent cable may be in a cut, which must hide the other node's end.
+%% Checking whether streams should give up. Silent streams are only checked for a timeout: they may
+%% be cut by a rule, and a simulated partition must not reveal that the other node has stopped.
 
 inquire(Now, #ways{inquiry = Inquiry, streams = Streams} = S) ->
     case Inquiry of
@@ -224,7 +232,8 @@ inquire(Now, #ways{inquiry = Inquiry, streams = Streams} = S) ->
         {due, _} -> ask(S#ways{inquiry = running})
     end.
 
-%% A caller hears of a rule when it dials. A target needs a connection to ask, so they take turns.
+%% A caller learns of a reset rule when it dials. A target must open a connection to the peer to
+%% ask, so the targets take turns.
 ask(#ways{streams = Streams, is_linked = IsLinked} = S) ->
     IsBroken = fun(_Id, #stream{cause = Cause}) -> IsLinked andalso Cause =/= silent end,
     Broken = maps:filter(IsBroken, Streams),
@@ -239,7 +248,8 @@ ask(#ways{streams = Streams, is_linked = IsLinked} = S) ->
         [] -> {Effects, S}
     end.
 
-%% The time of a reservation counts too, so that a reservation does not delay the news of an end.
+%% Records since when the remote node is unlisted. Time during which its peer reserves the name
+%% counts too, so that the stream can give up as soon as the reservation ends.
 note_missing(#stream{ends = #{other := Other}, missing = Since} = Stream, #{nodes := Nodes}, Now) ->
     case lists:member(maps:get(Other, Nodes, unknown), [missing, reserved]) of
         true when Since =:= undefined -> Stream#stream{missing = Now};
@@ -253,7 +263,8 @@ has_ended(Id, #stream{ends = Ends, since = Since, missing = Missing}, Facts, Now
     Now - Since > PatienceMs orelse lists:member(Id, Reset) orelse
         (IsMissing andalso Now - Missing >= ms(missing)) orelse has_successor(Ends, Nodes).
 
-%% Only a target knows the other node's creation. A caller finds a successor when it dials.
+%% Whether the remote node has restarted, as shown by a new creation. Only a target knows the old
+%% creation. A caller discovers a restart when it dials.
 has_successor(#{other := Other, creation := Old}, Nodes) ->
     case Nodes of
         #{Other := {creation, New}} -> New =/= Old;

@@ -1,4 +1,5 @@
-%% How a node starts with anything or nothing at the peer's port, and goes on from there.
+%% Tests how a node starts and recovers when its peer's port has an epmd, a broken server or
+%% nothing.
 -module(epmesh_boot_SUITE).
 
 -include_lib("common_test/include/ct.hrl").
@@ -39,7 +40,7 @@ groups() ->
             server_hangs_netKernelAnswersAtOnce,
             peerVariable_isAName_firstAttemptConnects
         ]},
-        %% These mostly wait for the client's next attempt.
+        %% These cases run in parallel, because they spend most of their time waiting for a retry.
         {waiting, [parallel], [
             epmd_stays_itIsToldOnceWhatItDoesNotKnow,
             peer_replacesEpmd_stockNodeFindsIt
@@ -164,7 +165,8 @@ epmd_stays_itIsToldOnceWhatItDoesNotKnow(Config) ->
     ?assertMatch([_], [Line || Line <- Said, string:find(Line, "garbage") =/= nomatch]),
     epmesh_world:stop_epmd(Epmd).
 
-%% The module has no registration here that ends with the epmd.
+%% This node registers through erl_epmd, so the client has no connection that would close when the
+%% epmd stops. It must find the new peer by polling.
 peer_replacesEpmd_stockNodeFindsIt(Config) ->
     Port = epmesh_world:free_port(),
     Epmd = epmesh_world:c_epmd(Port, ["-d"]),
@@ -175,7 +177,8 @@ peer_replacesEpmd_stockNodeFindsIt(Config) ->
     {ok, _} = epmesh_world:call(Node, {application, ensure_all_started, [epmesh]}),
     Link = fun() -> maps:get(link, epmesh_world:call(Node, {epmesh, info, []})) end,
     epmesh_world:until(fun() -> Link() =:= {down, plain_epmd} end),
-    %% Unless it has once found its name, a node that never registers again waits five minutes.
+    %% Wait until a poll has found the node's name. Otherwise, on an OTP that never registers again,
+    %% the client would take five minutes to try a session.
     _ = epmesh_world:said_until(Epmd, "sent PORT2_RESP (ok)"),
     epmesh_world:stop_epmd(Epmd),
     _ = epmesh_world:peer(?config(dir, Config), Port),
@@ -247,7 +250,7 @@ peerVariable_isMalformed_nodeStarts(Config) ->
 peerVariable_isAName_nodeConnects(Config) ->
     connects_by_name(Config, ?SHORT).
 
-%% The resolver starts later than the time for connecting would end.
+%% The resolver becomes available only after 2 s, which is longer than the connect timeout.
 peerVariable_isAName_firstAttemptConnects(Config) ->
     connects_by_name(Config, 2000).
 
@@ -268,7 +271,8 @@ mix_prunesTheCodePath_nodeStillConnects(Config) ->
      || App <- [kernel, stdlib]
     ],
     true = epmesh_world:call(A, {code, set_path, [Kept]}),
-    %% The loader remembers -pa, which a client in ERL_LIBS does not have.
+    %% Prune the loader's path too. It remembers -pa, which a real client in ERL_LIBS would not
+    %% have.
     ok = epmesh_world:call(A, {erl_prim_loader, set_path, [Kept]}),
     ?assertEqual(pong, epmesh_world:call(A, {net_adm, ping, [B]})).
 
@@ -287,7 +291,7 @@ stop_ofDistribution_isCleanAndMayStartAgain(Config) ->
     Epmd = epmesh_world:c_epmd(Port),
     Node = epmesh_world:node(?config(dir, Config), undefined, #{port => Port}),
     Start = {net_kernel, start, [['late@localhost', shortnames]]},
-    %% The application starts first here, and what it started serves distribution too.
+    %% Start the application before distribution, which then shares the client's processes.
     {ok, _} = epmesh_world:call(Node, {application, ensure_all_started, [epmesh]}),
     [
         begin

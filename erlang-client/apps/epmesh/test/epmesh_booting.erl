@@ -5,7 +5,8 @@
 
 -export([connect/1]).
 
-%% In a boot, the supervisor that starts the resolver is busy until the registration gives up.
+%% Blocks the supervisor that starts the resolver for BusyMs, as a pending registration does in a
+%% boot.
 -spec connect(non_neg_integer()) -> term().
 connect(BusyMs) ->
     Resolver = monitor(process, inet_gethost_native),

@@ -1,4 +1,4 @@
-%% What streams may cost in memory.
+%% Tests the limits on the buffer memory of resumable connections.
 -module(epmesh_budget_tests).
 
 -include_lib("eunit/include/eunit.hrl").

@@ -20,7 +20,7 @@ slow_invalidOptions_areRefused_test_() ->
      || Bad <- [#{}, 50, [50], [{latency, -1}], [{jitter, 60001}], [{latency, 1}, {treatment, reset}]]
     ].
 
-%% Not at epmd's port, where the user's own peer would obey.
+%% Uses a free port, because a developer's real peer at the EPMD port would execute these cuts.
 rules_withoutAPeer_sayThat_test() ->
     with_peer_at(epmesh_world:free_port(), fun without_a_peer/0).
 
@@ -40,7 +40,8 @@ partition_invalidArguments_areRefused_test() ->
 fixRule_invalidId_isRefused_test_() ->
     [?_assertEqual({error, {bad_rule, Bad}}, epmesh:fix_rule(Bad)) || Bad <- [undefined, 7, {x}]].
 
-%% The server only sends a welcome without features, so a request that is sent has no outcome.
+%% The fake peer announces no features and answers no request. So `refused` shows that the client
+%% did not send the request, and `outcome_unknown` that it did.
 olderPeer_isNotAskedForWhatItLacks_test_() ->
     Cut = fun(Options) -> fun() -> epmesh:cut_cables(a@h1, b@h1, Options) end end,
     [

@@ -27,8 +27,8 @@ names_test_() ->
         ]
     ].
 
-%% Any EPMD client can register a name that is too long for an atom. Such a name used to crash the
-%% application on each node with auto_connect.
+%% Any EPMD client can register a name that is too long for an atom. Such a name must not crash the
+%% nodes that have auto_connect.
 names_tooLongForAnAtom_none_test() ->
     Longest = lists:duplicate(252, $ä) ++ "@h2",
     ?assertEqual([Longest], names("a@h1", Longest, #{})),

@@ -1,11 +1,11 @@
-%% Keeps real time out of the verdicts of all suites; rebar.config installs it.
+%% A Common Test hook that keeps a slow machine from failing tests; rebar.config installs it.
 %%
-%% Each node that a case starts inherits ?HANG as the client's deadlines and as net_setuptime. A
-%% case that needs a deadline to pass shortens it, see epmesh_world:deadlines/1. Peers get ?HANG
-%% for those of their deadlines that no case needs to pass.
+%% Each node that a case starts inherits the very long timeout ?HANG for the client's timeouts and
+%% for net_setuptime. A case that needs a timeout to expire shortens it; see
+%% epmesh_world:deadlines/1. Peers get ?HANG for those timeouts that no case needs to expire.
 %%
-%% A suite's group `timing` has the checks that only real time can show. It runs with the real
-%% deadlines, and only if ERLANG_TESTS is "timing". No other case runs then.
+%% A suite's group `timing` has the checks that need real time. It runs with the real timeouts, and
+%% only if ERLANG_TESTS is "timing". No other case runs then.
 -module(epmesh_clock_hook).
 
 -include("epmesh_test.hrl").
@@ -35,7 +35,7 @@ post_end_per_group(_Suite, Group, _Config, Result, Before) ->
     _ = Group =:= timing andalso set(patient()),
     {Result, Before}.
 
-%% A node's own flags come after ERL_AFLAGS, and so win.
+%% The environment with long timeouts. A node's own flags come after ERL_AFLAGS, and so override it.
 patient() ->
     Kernel = ["-kernel net_setuptime ", ?HANG div 1000, " -kernel net_ticktime ", ?CASE_SECONDS],
     OfPeers = ["-Depmesh.test.deadlines=disk=", ?HANG, ",stop=", ?HANG, ",stay=", ?HANG],

@@ -292,7 +292,7 @@ shortBody_isMalformed_test_() ->
                 Length =/= older_end(Frame)
             ])}
      || File <- files("answer-") ++ files("welcome"),
-        %% Without its only field, this is the answer of an older peer.
+        %% Truncating this answer's only field gives the valid answer of an older peer.
         File =/= "answer-removed",
         %% This client skips these answers, or all but their first field.
         not lists:any(
@@ -312,8 +312,8 @@ longerBody_isRead_test_() ->
         byte_size(frame(File)) =/= older_end(frame(File))
     ].
 
-%% Where an older peer ends its answer to a change of the rules, a route or a connect.
-%% Known fields follow there.
+%% The length at which an older peer's answer to a rule change, a route or a connect request ends. A
+%% frame cut there is valid, and bytes appended there would be read as the newer fields.
 older_end(<<Type, _Number:32, _More, Remarks/binary>> = Frame) when
     Type >= 176, Type =< 178; Type =:= 182; Type =:= 183
 ->

@@ -1,4 +1,5 @@
-%% auto_connect among nodes that are frozen, refuse or hide their names, and a client that crashes.
+%% Tests auto_connect with nodes that are frozen, refuse connections or do not reveal their full
+%% names, and tests recovery from crashes inside the client.
 -module(epmesh_connect_SUITE).
 
 -include_lib("common_test/include/ct.hrl").
@@ -44,7 +45,8 @@ end_per_suite(Config) ->
 end_per_testcase(_Case, _Config) ->
     epmesh_world:stop_all().
 
-%% An attempt outlasts the test, so the nodes must be dialled at the same time.
+%% An attempt on a frozen node lasts longer than the test, so this passes only if nodes are dialled
+%% in parallel.
 start_frozenNodes_connectsTheOthers(Config) ->
     beside_frozen_nodes(Config, #{start => ?SHORT}, fun(A) ->
         State = fun(Name) -> call(A, {net_kernel, node_info, [Name, state]}) end,
@@ -69,7 +71,7 @@ beside_frozen_nodes(Config, Deadlines, Await) ->
         [epmesh_world:signal(Node, "CONT") || Node <- Frozen]
     end.
 
-%% Without the epmd module the peer never learns these names.
+%% The peer cannot learn the full names of TLS nodes that lack our epmd module, so they are guessed.
 start_tlsAndLongNames_connects(Config) ->
     Tls = #{
         flags => ["-start_epmd", "false", "-setcookie", "epmesh", "-pa", epmesh_world:ebin()],
@@ -127,13 +129,13 @@ purge_inTheWaitForThePeer_leavesTheServer(Config) ->
     Children = call(A, {supervisor, which_children, [epmesh_sup]}),
     {_, Restarter, _, _} = lists:keyfind(epmesh_autoconnect, 1, Children),
     Server = call(A, {epmesh_restarter, server, [Restarter]}),
-    %% As an upgrade does. It returns only between two callbacks.
+    %% Suspend the server as a code upgrade does. This returns only if no callback is blocking.
     ok = call(A, {sys, suspend, [Server, ?HANG]}),
     {module, _} = call(A, {code, load_file, [epmesh_autoconnect]}),
     _ = call(A, {code, purge, [epmesh_autoconnect]}),
     ?assertEqual(ok, call(A, {sys, resume, [Server, ?HANG]})).
 
-%% The report of the bad pattern shows that the wait begins.
+%% Starts a node that waits for its peer. The log line about the bad pattern marks the wait's start.
 start_waiting(Config, Applications) ->
     Env = [{"EPMESH_AUTO_CONNECT", "typo, b@*"}, {"EPMESH_WAIT_SECONDS", "600"}],
     A = start(Config, undefined, #{env => Env}),

@@ -161,7 +161,7 @@ tlsAgainstClearText(Config) ->
     ?assertEqual(ok, diagnose(A, tls2@localhost)),
     true = call(A, {erlang, set_cookie, [tls2@localhost, another]}),
     pang(A, tls2@localhost, cookie, "another cookie"),
-    %% Its own certificate is not the authority of the others.
+    %% This node trusts only its own certificate, which did not sign the other nodes' certificates.
     Pem = filename:join(?config(priv_dir, Config), "node.pem"),
     Flags = ["server_certfile", Pem, "client_cacertfile", Pem, "client_verify", "verify_peer"],
     Strict = start(Config, tls3, #{args => ["-proto_dist", "inet_tls", "-ssl_dist_opt" | Flags]}),
@@ -190,7 +190,7 @@ autoConnectNever(Config) ->
     true = call(A, {net_kernel, connect_node, [plain@localhost]}),
     ?assertEqual(ok, diagnose(A, plain@localhost)).
 
-%% The ping would wait for the other node to connect.
+%% This test does not ping after the disconnect, because the ping would wait for the other node.
 autoConnectOnce(Config) ->
     A = start(Config, once, #{args => ["-kernel", "dist_auto_connect", "once"]}),
     B = start(Config, lost, #{}),
@@ -201,7 +201,7 @@ autoConnectOnce(Config) ->
     _ = call(A, {sys, get_status, [net_kernel, ?HANG]}),
     ?assertMatch({pang, #{cause := auto_connect, own := once}}, diagnose(A, lost@localhost)).
 
-%% No host has that address, so no connection can start from it.
+%% This host does not have the source address in the options, so every connection fails to bind.
 connectOptions_areThoseOfDistribution(Config) ->
     Options = ["-kernel", "inet_dist_connect_options", "[{ip,{192,0,2,1}}]"],
     A = start(Config, bound, #{args => Options}),
@@ -231,7 +231,8 @@ silentPeer_isNotOk(Shared) ->
     ok = epmesh_world:give_deadlines(A, ?SHORT_ANSWERS),
     ?assertMatch({unknown, #{cause := cuts_unknown}}, diagnose(A, far@localhost)).
 
-%% The other node's epmd answers, but only this node's peer knows whether that port is a relay's.
+%% The other node's epmd answers, but only the silent peer could tell whether the returned port
+%% belongs to a relay, where a cut may apply.
 silentPeer_beforeConnecting_isNotOk(Config) ->
     {ok, Silent} = gen_tcp:listen(0, [{ip, {127, 0, 0, 1}}]),
     {ok, Port} = inet:port(Silent),
@@ -302,7 +303,7 @@ pang(From, Node, Cause, Words) ->
 diagnose(From, Node) ->
     call(From, {epmesh, diagnose, [Node]}).
 
-%% With the epmd module, and without.
+%% The two shared nodes: one with the epmd module epmesh_epmd, and one without.
 both(Config) ->
     [?config(client, Config), ?config(plain, Config)].
 

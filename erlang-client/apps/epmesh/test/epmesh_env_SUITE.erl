@@ -9,7 +9,7 @@
 
 -define(LINE_OF_README, "eval \"$(\"$EPMESH\" env --client)\"").
 
-%% What Mix does before it runs a project's code.
+%% Prunes the code path, as Mix does before it runs a project's code.
 -define(PRUNE, "code:set_path([code:lib_dir(A) ++ \"/ebin\" || A <- [kernel, stdlib]]), ").
 
 -define(START,
@@ -38,7 +38,7 @@ buildTools_installedRelease(Config) ->
 buildTools_newestRelease(Config) ->
     epmesh_project:with_newest(fun(Bin) -> compare(Bin, mix_commands(), Config) end).
 
-%% A shell keeps its variables when the package is removed.
+%% An open shell keeps ERL_AFLAGS after the package is removed, and erl must still work there.
 removedClient_stopsNoProgram(Config) ->
     Shell = shell(installed(), directory(Config), epmesh_world:free_port()),
     Remove = "; ERL_AFLAGS=$(echo \"$ERL_AFLAGS\" | sed s,/ebin,/removed,); ",

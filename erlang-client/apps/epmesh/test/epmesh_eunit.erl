@@ -21,14 +21,14 @@ main() ->
 run(Modules) ->
     eunit:test(lists:map(fun module/1, Modules)).
 
-%% Also gives the client long deadlines.
+%% Returns all unit tests, and sets the client's timeouts to ?HANG.
 -spec tests() -> [{Title :: string(), [tuple()]}].
 tests() ->
     ok = epmesh_world:give_deadlines(#{all => ?HANG}),
     [_ | _] = Files = filelib:wildcard("erlang-client/apps/*/test/*_tests.erl", epmesh_tree:root()),
     [module(list_to_atom(filename:basename(File, ".erl"))) || File <- Files].
 
-%% The title is EUnit's own, from which the report gets its name.
+%% Uses the title that EUnit would give the module, because the report file is named after it.
 module(Module) ->
     Names = [Name || {Name, 0} <- Module:module_info(exports)],
     Ends = fun(Suffix) -> [N || N <- Names, lists:suffix(Suffix, atom_to_list(N))] end,

@@ -1,4 +1,4 @@
-%% The client in an application that knows nothing of it.
+%% Tests the client when it is added by flags to an application that does not depend on it.
 -module(epmesh_guest_SUITE).
 
 -include_lib("common_test/include/ct.hrl").
@@ -84,7 +84,7 @@ purge_ofTheContainersEpmd_keepsItsNames(Config) ->
     _ = code:purge(epmesh_local_epmd),
     ?assertMatch({port, Listens, _}, call(A, {erl_epmd, port_please, ["a", "localhost"]})).
 
-%% A process may pass through the old code, but none may wait there.
+%% A purge kills processes that run old code, so no process of the client may block in its own code.
 purge_ofAConnectedNode_killsNoProcess(Config) ->
     Options = #{env => [{"EPMESH_AUTO_CONNECT", "purge*@*"}]},
     [A, _] = Nodes = [start(Config, Name, Options) || Name <- [purge1, purge2]],

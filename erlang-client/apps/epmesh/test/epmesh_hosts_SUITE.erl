@@ -45,7 +45,7 @@ start(Config) ->
         {'DOWN', Monitor, process, _, Reason} -> ct:fail(Reason)
     end.
 
-%% Owns the peers, which end with it.
+%% Sets up the network and runs the peers, which stop when this process exits.
 keep(Suite, Prefix, Dir) ->
     ok = run("ip netns add ~sbridge", [Prefix]),
     ok = inside(Prefix, "bridge", "ip link add br0 type bridge", []),
@@ -173,7 +173,7 @@ node_listeningOnOneAddress_isReachedFromItsHost(Config) ->
         epmesh_world:until(fun() -> ping(Tool, 2, Name) =:= pong end)
     end,
     lists:foreach(Reach, [{"a", "{127,0,0,1}"}, {"b", "{127,0,1,1}"}, {"c", "{10,213,79,2}"}]),
-    %% Other hosts must not take that for their own loopback.
+    %% Other hosts must get the host's network address for a node that listens on loopback.
     Far = node(Config, 3, far),
     Ask = {epmesh_epmd, address_please, ["a", host(2), inet]},
     epmesh_world:until(fun() -> element(2, epmesh_world:call(Far, Ask)) =:= {10, 213, 79, 2} end).
@@ -194,7 +194,7 @@ container_registersWithThePeerOfItsHost(Config) ->
     ?assertEqual(pong, ping(B, 4, "c")),
     ?assertEqual(pong, ping(C, 2, "b")),
     ?assertMatch({ok, [{"c", _}]}, epmesh_world:call(B, {net_adm, names, [host(4)]})),
-    %% Only the host itself may write.
+    %% A container may not add mappings. Only clients on the peer's own host may.
     ?assertMatch(
         {error, {not_allowed, <<"not allowed from another host", _/binary>>}},
         epmesh_world:call(C, {epmesh, add_node, ["d@" ++ host(4), 8002]})
@@ -211,7 +211,7 @@ container_registersWithThePeerOfItsHost(Config) ->
     epmesh_world:stop(C),
     until_known(B, 1).
 
-%% It starts anyway, and is registered once that is allowed.
+%% The node starts although it may not register, and registers once that is allowed.
 container_thatMayNotRegister_isToldWhy(Config) ->
     %% A second address of the container, which is not in register-allow.
     Prefix = ?config(prefix, Config),
@@ -258,7 +258,8 @@ operatorToken_staysOnItsHost(Config) ->
     ?assertEqual(WithToken, Hears(Here, "127.0.0.1")),
     ?assertEqual(WithToken, Hears(Here, address(2))).
 
-%% b has no client, and its peer lists it as b@nowhere2.
+%% b does not use the client, so its peer assumes the name b@nowhere2, and a must guess the real
+%% one.
 autoConnect_tlsNodesNamedByAddress_meet(Config) ->
     Tls = ["-proto_dist", "inet_tls" | epmesh_world:tls(?config(dir, Config))],
     Start = fun(N, Name, Flags) ->

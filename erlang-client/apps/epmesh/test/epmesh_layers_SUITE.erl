@@ -1,5 +1,5 @@
-%% The client can be read from the bottom up. This is a suite because xref needs the debug
-%% information of rebar3's build.
+%% Checks that the client's modules have no dependency cycles. This is a Common Test suite because
+%% xref needs the debug information of rebar3's build.
 -module(epmesh_layers_SUITE).
 
 -include_lib("stdlib/include/assert.hrl").

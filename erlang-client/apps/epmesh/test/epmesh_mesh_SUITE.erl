@@ -53,7 +53,8 @@ init_per_testcase(Case, Config) ->
 end_per_testcase(_Case, _Config) ->
     epmesh_world:stop_all().
 
-%% What epmdless is used for, but here one add_node is enough. No epmd knows b.
+%% No epmd knows b. With the epmdless library every node would need add_node; here one call is
+%% enough.
 addNode_onOneNode_isEnoughForAll(Config) ->
     BPort = epmesh_world:free_port(),
     _ = epmesh_world:node(?config(dir, Config), b, #{
@@ -145,7 +146,7 @@ badInput_isAnErrorTerm(Config) ->
             {{lookup, [nobody]}, {error, {bad_name, nobody}}}
         ]
     ],
-    %% An error that only the peer can find.
+    %% The client accepts this name, and the peer rejects it.
     ?assertMatch(
         {error, {bad_argument, <<"host part", _/binary>>}},
         epmesh_world:call(A, {epmesh, add_node, ["b@a b", 8002]})
@@ -203,7 +204,7 @@ writes_needTheTokenOfTheOperator(Config) ->
     ?assertEqual([], epmesh_world:call(A, {epmesh, list_nodes, []})),
     C = Start(c, #{args => ["-epmesh", "operator_file", "\"" ++ Token ++ "\""]}),
     ?assertEqual(ok, epmesh_world:call(C, Add)),
-    %% The node's own session has no token, and goes on.
+    %% Writes with a token use a separate connection, so the node's own session stays up.
     ?assertMatch(
         #{link := up, registration := #{registered := mesh}},
         epmesh_world:call(C, {epmesh, info, []})
@@ -214,7 +215,7 @@ write_whileAnApplicationStops_works(Config) ->
     A = start(Config, a),
     assert_removes_in_stop(A, A).
 
-%% Nothing has loaded the application on b.
+%% The epmesh application is not loaded on b, so the write tries to load it during the stop.
 firstWrite_whileAnApplicationStops_works(Config) ->
     assert_removes_in_stop(start(Config, a), start(Config, b, #{deadlines => #{load => ?SHORT}})).
 
@@ -381,7 +382,8 @@ application_withoutTheModule_knowsTheMesh(Config) ->
     Info = epmesh_world:call(S, {epmesh, info, []}),
     ?assertEqual(#{registered => no}, maps:get(registration, Info)).
 
-%% Tools do so before they become nodes. There are more mappings than fit into a frame.
+%% Tools use the client before they start distribution. The test adds more mappings than fit into
+%% one frame.
 vmThatIsNoNode_mayAskAndWrite(Config) ->
     A = start(Config, a),
     #{registration := #{listens := Port}} = epmesh_world:call(A, {epmesh, info, []}),

@@ -1,5 +1,5 @@
-%% Nodes with a wrong pattern, kind of name or cookie once stayed apart in silence, and doctor found
-%% nothing.
+%% A wrong pattern, a mix of short and long names, or a wrong cookie keeps nodes from connecting.
+%% Each problem must be logged, and shown by "epmesh doctor".
 -module(epmesh_mistakes_SUITE).
 
 -include_lib("common_test/include/ct.hrl").

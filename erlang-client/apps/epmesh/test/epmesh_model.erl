@@ -1,17 +1,19 @@
-%% Nodes on two hosts in virtual time. Their streams run the client's epmesh_stream, epmesh_resume
-%% and epmesh_ways. This module stands in for carriers, sessions and peers.
+%% Simulates nodes on two hosts in virtual time. Their streams (resumable connections) run the real
+%% epmesh_stream, epmesh_resume and epmesh_ways. This module simulates the rest: the proxy processes
+%% (carriers), the TCP connections (cables), the sessions and the daemons (peers).
 %%
-%% A node is {Host, N}. An end is {Stream, caller | target}, and a stream {Caller, Target}. Each end
-%% sends the next number at some ticks, and checks that it gets the other's in order.
+%% A node is {Host, N}, a stream is {Caller, Target}, and an end is {Stream, caller | target}. At
+%% random ticks each end sends the next number, and it checks that the other end's arrive in order.
 -module(epmesh_model).
 
 -export([new/1, run/2, fault/2, statuses/1, attempts/1, undelivered/1]).
 
-%% The pause of a dial that gets no answer.
+%% How long a connection attempt takes to fail if a peer hangs.
 -define(HUNG_MS, 6500).
 
 -record(side, {resume, stream, cable, is_heard = false}).
-%% mute: a peer on it hangs, and it holds these events. lost: that peer has been replaced.
+%% mute: one of the cable's peers hangs, and the listed events are held back. lost: the hanging peer
+%% was replaced, so the cable drops everything.
 -record(cable, {stream, state = open :: open | {mute, list()} | lost | reset, arrives = 0}).
 
 -record(world, {
@@ -19,7 +21,7 @@
     events = gb_sets:new(),
     count = 0,
     peers = #{1 => up, 2 => up},
-    %% linked | unlinked | ended
+    %% The state of each node: linked (it has a session with its peer), unlinked or ended.
     nodes,
     ways,
     sides = #{},
@@ -34,7 +36,7 @@
 -type name() :: {Host :: 1..2, pos_integer()}.
 -type fault() ::
     {stop | hang | continue, Host :: 1..2}
-    %% Whether the mesh's entries of its nodes change meanwhile.
+    %% Starts a peer. The flag says whether other nodes get updates for the names on its host.
     | {start, Host :: 1..2, HasNews :: boolean()}
     | {break, Percent :: 1..100}
     | {kill, name()}
@@ -72,7 +74,7 @@ until(End, #world{events = Events} = W) ->
 later(Ms, Event, #world{now = Now, events = Events, count = Count} = W) ->
     W#world{events = gb_sets:add({Now + Ms, Count, Event}, Events), count = Count + 1}.
 
-%% What the tests see.
+%% Accessors for the tests.
 
 -spec statuses(world()) -> #{{name(), name()} => [epmesh_resume:status()]}.
 statuses(#world{sides = Sides} = W) ->
@@ -139,7 +141,7 @@ change_cable(Id, Change, #world{cables = Cables} = W) ->
     #{Id := #cable{state = State} = Cable} = Cables,
     W#world{cables = Cables#{Id := Cable#cable{state = Change(State)}}}.
 
-%% Bytes on their way are lost, and each end learns of it at its own time.
+%% Resets a cable. Bytes in flight are lost, and each end notices after its own random delay.
 reset(Id, #world{cables = Cables} = W) ->
     case Cables of
         #{Id := #cable{state = State, stream = Stream}} when State =/= lost, State =/= reset ->
@@ -168,9 +170,9 @@ pass(Id, From, What, #world{now = Now, cables = Cables} = W) ->
 
 happen({proof, Id, End, Number}, #world{cables = Cables} = W) ->
     case {(map_get(Id, Cables))#cable.state, is_running(End, W) andalso rand:uniform(30)} of
-        %% The target had read it before the reset.
+        %% Simulate a target that read the caller's proof just before the cable was reset.
         {reset, Dice} when Dice =/= false -> later(1, {reset, Id, End}, offer(Id, End, Number, W));
-        %% The target has given up waiting for it.
+        %% One time in 30, simulate a target that has timed out waiting for the proof.
         {open, 1} -> pass(Id, End, {notice, closed}, W);
         _ -> happen({arrive, Id, End, {offer, Number}}, W)
     end;
@@ -211,7 +213,7 @@ link({linked, HasNews}, {Host, _} = Node, #world{nodes = Nodes, peers = Peers} =
 link(_Down, Node, #world{nodes = Nodes} = W) ->
     ways(Node, {link, false}, W#world{nodes = Nodes#{Node := unlinked}}).
 
-%% The carrier.
+%% The simulation of epmesh_carrier.
 
 tick(End, #world{sent = Sent} = W) ->
     #side{stream = Stream, is_heard = IsHeard} = Side = side(End, W),
@@ -275,7 +277,7 @@ resume(End, Event, W) ->
     lists:foldl(CarryOut, put_side(End, Side#side{resume = Resume}, W), Effects).
 
 carry_out({use, Id, Number, _}, {_, caller} = End, Side, #world{now = Now, cables = All} = W) ->
-    %% A slow cable is replaced before its proof has come.
+    %% Sometimes delay the proof, so that the cable is replaced before the target has seen it.
     Ms = rarely(3000),
     Slowed = W#world{cables = All#{Id := (map_get(Id, All))#cable{arrives = Now + Ms}}},
     use(Id, End, Side, later(Ms, {proof, Id, other(End), Number}, Slowed));
@@ -304,7 +306,7 @@ carry_out(finish, End, Side, W) ->
 use(Id, End, #side{stream = Stream} = Side, W) ->
     write(End, epmesh_stream:resume(Stream), put_side(End, Side#side{cable = Id}, W)).
 
-%% The server of a node's streams, and what its attempts and inquiries find.
+%% The simulation of epmesh_streams, including the results of its reconnects and liveness checks.
 
 ways(Node, _Event, #world{nodes = Nodes} = W) when map_get(Node, Nodes) =:= ended ->
     W;

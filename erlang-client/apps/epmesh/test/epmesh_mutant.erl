@@ -1,4 +1,5 @@
-%% Shows that seeds can fail: runs them on a module with one piece of its source replaced.
+%% Mutation testing: runs a test with one piece of a module's source replaced, to show that the test
+%% can fail.
 -module(epmesh_mutant).
 
 -export([with/4]).

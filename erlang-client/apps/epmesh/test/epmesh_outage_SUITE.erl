@@ -10,7 +10,7 @@
 -define(NODES, 50).
 %% A lookup takes microseconds; the rest allows for the scheduler of a busy machine.
 -define(AT_ONCE_MS, 200).
-%% How much two successive boots may differ in the median on a busy machine.
+%% The allowed median difference between a boot with the client and one without, on a busy machine.
 -define(BUSY_MS, 700).
 
 all() ->
@@ -61,7 +61,7 @@ outages(Config, LookUp, Notice) ->
     ct:pal("stopped"),
     ok = epmesh_world:signal(Again, "STOP"),
     LookUp(Nodes),
-    %% Before the nodes have noticed, and after.
+    %% Look the nodes up again after they have noticed that the peer hangs.
     Notice(Nodes),
     LookUp(Nodes),
     ok = epmesh_world:signal(Again, "CONT"),
@@ -79,10 +79,11 @@ outages(Config, LookUp, Notice) ->
     all_known(Nodes),
 
     ?assertEqual([], lists:flatmap(fun epmesh_world:crashes/1, Nodes)),
-    %% Nothing else is logged either: an outage is not news to the node.
+    %% An outage of the peer must not produce any other log messages either.
     ?assertEqual([], [Log || Node <- Nodes, Log <- [epmesh_world:log(Node)], Log =/= <<>>]).
 
-%% The pings' deadline is short only while no answer can come.
+%% Shortens the ping timeout until all nodes have noticed the stopped peer. It is then restored, so
+%% that a slow machine cannot cause further timeouts.
 notice_the_hang(Nodes) ->
     Pings = #{ping => ?SHORT, hurried_ping => ?SHORT},
     [epmesh_world:give_deadlines(Node, Pings) || Node <- Nodes],
@@ -97,7 +98,7 @@ boot_besideAStoppedPeer_registersLater(Config) ->
     ok = epmesh_world:signal(Peer, "STOP"),
     Deadlines = #{boot => 2 * ?SHORT, welcome => ?SHORT},
     Node = epmesh_world:node(Dir, a, #{port => Port, deadlines => Deadlines}),
-    %% Without a welcome, the node has sent a plain registration.
+    %% Wait until the session's handshake times out, and the node falls back to plain EPMD.
     Outage = fun() -> maps:get(outage, epmesh_world:call(Node, {epmesh, info, []})) end,
     epmesh_world:until(fun() -> Outage() =:= hangs end),
     ok = epmesh_world:give_deadlines(Node, #{}),
@@ -105,7 +106,7 @@ boot_besideAStoppedPeer_registersLater(Config) ->
     epmesh_world:until(fun() -> is_registered(Node, [mesh]) end),
     ?assertEqual([], epmesh_world:crashes(Node)).
 
-%% A restarted peer takes a node with another creation for another node.
+%% The registered creation must be the node's real one, or a restarted peer would not recognise it.
 boot_beforeThePeersAnswer_isListedWithItsCreation(Config) ->
     Port = epmesh_world:free_port(),
     Dir = ?config(dir, Config),
@@ -124,10 +125,10 @@ boot_beforeThePeersAnswer_isListedWithItsCreation(Config) ->
         end
     end).
 
-%% Compared with erl itself in the same situation, in the same minute.
+%% Boots with and without the client alternate, so that both see the same machine load.
 boot_isAsQuickAsErlsOwn(Config) ->
     Port = epmesh_world:free_port(),
-    %% Without epmd, erl ends halfway through its boot unless it has this flag.
+    %% Without an epmd, a stock node fails to boot unless it has -erl_epmd_port.
     ?assertMatch({_, 1}, boot(Port, stock())),
     beside(Port, "nothing", ["-erl_epmd_port", "0" | stock()]),
     Epmd = epmesh_world:c_epmd(Port),

@@ -1,5 +1,5 @@
-%% Distribution and the application start and stop in any order. The client once belonged to the
-%% first of them, and ended with it.
+%% Distribution and the epmesh application may start and stop in any order. The client must keep
+%% running as long as either needs it.
 -module(epmesh_owner_SUITE).
 
 -include_lib("common_test/include/ct.hrl").
@@ -85,7 +85,8 @@ vm_stopsWithASubscriber_isSilent(Config) ->
     Args = epmesh_world:flags() ++ ["-eval", Script],
     ?assertEqual({0, <<>>}, epmesh_world:erl(?config(port, Config), Args, [])).
 
-%% Runs on the node, and leaves the events in its mailbox.
+%% Runs on the node under test. The events stay in this process's mailbox, where events/0 reads
+%% them.
 subscribe() ->
     true = register(?MODULE, self()),
     {ok, _} = epmesh:subscribe(),

@@ -1,4 +1,4 @@
-%% Users' projects that take the client as docs/erlang-client.md says, and their build tools.
+%% Builds sample projects that depend on the client as docs/erlang-client.md describes.
 -module(epmesh_project).
 
 -include_lib("stdlib/include/assert.hrl").
@@ -14,7 +14,7 @@ with_newest(Test) ->
         false -> {skip, "needs OTP 29 and Elixir 1.19, which bin/verify --all fetches"}
     end.
 
-%% The same with the system's mix.
+%% Calls Test with the directory of the system's mix, or skips.
 with_mix(Test) ->
     case {os:find_executable("mix"), os:find_executable("git")} of
         {Mix, Git} when is_list(Mix), is_list(Git) -> Test(filename:dirname(Mix));
@@ -47,7 +47,8 @@ mix_release(Bin, Dependency, Dir) ->
 flags() ->
     block("```\n-start_epmd", "").
 
-%% The page's code block that begins like this. REPOSITORY becomes a repository in Dir.
+%% Returns the code block of docs/erlang-client.md that starts with Begin. The placeholder
+%% REPOSITORY is replaced with a git repository created in Dir.
 block(Begin, Dir) ->
     {ok, Page} = file:read_file(filename:join(epmesh_tree:root(), "docs/erlang-client.md")),
     [_, Rest] = string:split(Page, Begin),
@@ -59,7 +60,8 @@ block(Begin, Dir) ->
         _ -> string:replace(Text, "REPOSITORY", ["file://", repository(Dir)])
     end.
 
-%% The source tree may not be a clone, or may have uncommitted changes.
+%% Copies the client into a new git repository, because the source tree may not be a clone, or may
+%% have uncommitted changes.
 repository(Dir) ->
     Repository = filename:join(Dir, "repository"),
     Client = filename:join(Repository, "erlang-client"),

@@ -18,7 +18,7 @@ start(To) ->
     end),
     #{port => Port, connections => Connections}.
 
-%% Applies to the connections that are open now. {slow, Ms}: a pause for each 16 KiB of the node.
+%% Injects a fault into the open connections. {slow, Ms} pauses for each 16 KiB that the node sends.
 -spec tell(map(), reset | close | silence | {slow, pos_integer()}) -> ok.
 tell(#{connections := Connections}, Fault) ->
     lists:foreach(fun({Pid}) -> Pid ! Fault end, ets:tab2list(Connections)).

@@ -28,7 +28,7 @@ init_per_testcase(Case, Config) ->
 end_per_testcase(_Case, _Config) ->
     epmesh_world:stop_all().
 
-%% Empty projects that fetch the client with git, configured as the page says.
+%% An empty project fetches the client with git, configured as docs/erlang-client.md says.
 rebar3Release_ofThePage_isSeen(Config) ->
     case {os:find_executable("rebar3"), os:find_executable("git")} of
         {Rebar3, Git} when is_list(Rebar3), is_list(Git) -> rebar3(?config(dir, Config));
@@ -48,7 +48,7 @@ rebar3(Dir) ->
     Env = [{"ERL_EPMD_PORT", integer_to_list(Port)}],
     Release = spawned(Script, ["foreground"], App, Env),
     epmesh_world:until(fun() -> seen(Port) =:= ["my_app"] orelse seen(Port) end),
-    %% The script has two ways to ask.
+    %% The release script pings with either erl_call or nodetool. Test both.
     [
         ?assertEqual({0, <<"pong\n">>}, run(Script, ["ping"], App, More ++ Env))
      || More <- [[], [{"USE_NODETOOL", "1"}]]
@@ -56,7 +56,8 @@ rebar3(Dir) ->
     ?assertMatch({0, _}, run(Script, ["stop"], App, [{"USE_NODETOOL", "1"} | Env])),
     ended(Release).
 
-%% The release names only epmdless, as it did before the move. The lock file still has the original.
+%% Simulates a migration: the release lists only epmdless, and rebar.lock still pins the original
+%% epmdless library.
 epmdless_oneLineForRebar3_bringsTheClient(Config) ->
     Dir = ?config(dir, Config),
     lock_original(Dir),
@@ -68,7 +69,7 @@ epmdless_oneLineForRebar3_bringsTheClient(Config) ->
     {0, _} = run("rebar3", ["release"], Dir, []),
     has_client(Dir).
 
-%% An empty application stands for the original.
+%% Creates a rebar.lock that pins an empty stand-in for the original epmdless library.
 lock_original(Dir) ->
     Original = filename:join(Dir, "original"),
     write(Original, "src/epmdless.app.src", "{application, epmdless, [{vsn, \"0.3.0\"}]}.\n"),

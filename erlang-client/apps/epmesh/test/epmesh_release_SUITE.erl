@@ -34,7 +34,7 @@ release_bootsJoinsAndAnswers(Config) ->
     end),
     Eval = "eval 'maps:get(link, epmesh:info()).'",
     ?assertMatch({0, <<"up", _/binary>>}, Do("mesh_example1", Eval)),
-    %% The script's other way, which it chooses itself for nodes with TLS or IPv6.
+    %% Also test nodetool, which the script uses instead of erl_call for nodes with TLS or IPv6.
     Nodetool = fun(Command) ->
         run(Script ++ " " ++ Command, [{env, [{"USE_NODETOOL", "1"} | Env("mesh_example1")]}])
     end,
@@ -50,8 +50,8 @@ release_bootsJoinsAndAnswers(Config) ->
      || Release <- Releases
     ].
 
-%% Each command of the script empties vm.args and writes it again, also "ping" while the node reads
-%% it. So the node gets its own copy, in Dir.
+%% Every command of the release script rewrites vm.args, so a "ping" could empty the file while the
+%% node reads it. The node therefore gets its own copy, in Dir.
 foreground(Script, Env, Dir, Ping) ->
     ok = file:make_dir(Dir),
     Release = open_port({spawn_executable, Script}, [
@@ -75,7 +75,7 @@ console(Script, Env, Host) ->
             said(Console, iolist_to_binary(["(mesh_example1@", Host, ")1>"]), <<>>),
             port_command(Console, "{answer, element(1, mesh_example:who())}.\n"),
             said(Console, iolist_to_binary(["{answer,mesh_example1@", Host, "}"]), <<>>),
-            %% It does not end with its input, so this presses Ctrl-G, then q.
+            %% The remote shell does not exit at the end of its input, so press Ctrl-G and then q.
             port_command(Console, [7]),
             said(Console, <<"-->">>, <<>>),
             port_command(Console, "q\n"),
@@ -94,7 +94,7 @@ said(Port, Expected, Before) ->
             ok
     end.
 
-%% With a stand-in for libcluster, of two modules.
+%% Two stub modules stand in for libcluster.
 elixirStrategy_connects(Config) ->
     case os:find_executable("elixir") of
         false -> {skip, "needs elixir (Debian: apt-get install elixir)"};
@@ -132,7 +132,7 @@ strategy(Config) ->
     ),
     epmesh_world:stop_all().
 
-%% What hex.pm gives to a project: a tar that contains a tar of the files.
+%% A hex.pm package is a tar file that contains a tar file of the sources.
 package_compilesAlone(Config) ->
     Client = filename:join(epmesh_tree:root(), "erlang-client"),
     {0, _} = run("./package", [{cd, Client}]),

@@ -1,5 +1,5 @@
-%% Streams through outages, by seeds in epmesh_model. That model fails at a byte that is doubled or
-%% out of order.
+%% Seeded simulations of resumable connections (streams) through outages of their peers. The
+%% simulator, epmesh_model, fails if a byte is duplicated or out of order.
 -module(epmesh_resume_tests).
 
 -include_lib("eunit/include/eunit.hrl").
@@ -7,7 +7,7 @@
 -import(epmesh_model, [run/2, fault/2, attempts/1, statuses/1]).
 
 -define(SEEDS, 100).
-%% With the time to resume, that is below the 45 s which the default net_ticktime allows.
+%% The outage plus ?RESUME_MS stays below the 45 s of silence that the default net_ticktime allows.
 -define(LONGEST_OUTAGE_MS, 36000).
 -define(RESUME_MS, 8000).
 
@@ -93,7 +93,7 @@ scene() ->
     Survive = fun(_, World) -> outage(fun(It) -> It end, Streams, World) end,
     Survived = lists:foldl(Survive, run(1000, epmesh_model:new(Streams)), [1, 2, 3]),
     Killed = outage(fun(World) -> fault({kill, Victim}, World) end, Streams, Survived),
-    %% Behind a silent cable, a node's end is hidden until the ticks have ended.
+    %% A stream whose connection is silent ends only by its timeout of 90 s, so run for longer.
     Last = run(92000, fault(stop_sending, Killed)),
     {Orphans, Others} = lists:partition(fun({A, B}) -> lists:member(Victim, [A, B]) end, Streams),
     Statuses = statuses(Last),
@@ -104,7 +104,7 @@ scene() ->
 outage(Meanwhile, Streams, Before) ->
     Ms = rand:uniform(pick([300, 2000, 7000, ?LONGEST_OUTAGE_MS])),
     Host = rand:uniform(2),
-    %% After a short outage the mesh may have the same entries as before.
+    %% After a short outage the mesh's entries may be unchanged, so that nodes get no update.
     Start = fun(Its) -> {start, Its, Ms > 3000 orelse rand:uniform(2) =:= 1} end,
     {Begin, End} = pick([
         {[{stop, Host}], [Start(Host)]},
@@ -120,7 +120,8 @@ outage(Meanwhile, Streams, Before) ->
     After = run(?RESUME_MS, Up),
     Statuses = maps:values(statuses(After)),
     ?assertEqual([], [Both || [_, _] = Both <- Statuses, Both =/= [flows, flows]]),
-    %% A node has at most two ways, whose scouts slow down from ten a second to one.
+    %% Bound the attempts: a node waits for at most two peers, and its probes of each slow down from
+    %% ten a second to one.
     Scouts = 2 * length(lists:usort([Caller || {Caller, _} <- Streams])) * (35 + Ms div 1000),
     ?assert(attempts(After) - attempts(Before) =< Scouts + 4 * length(Streams)),
     After.

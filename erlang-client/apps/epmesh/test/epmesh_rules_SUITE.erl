@@ -1,4 +1,4 @@
-%% Rules as tests make them, with real peers and ordinary nodes.
+%% Tests the API for cuts, delays and partitions, with real peers and ordinary nodes.
 -module(epmesh_rules_SUITE).
 
 -include_lib("common_test/include/ct.hrl").
@@ -65,7 +65,7 @@ rule_reachesOtherRelays(Config) ->
     ok = call(Vm, fix_cables, []),
     epmesh_world:until(fun() -> ping(A, b@localhost) =:= pong end).
 
-%% A peer waits only 1.4 s for the other relays to confirm.
+%% This needs real time, because a peer waits only 1.4 s for the other relays to confirm a rule.
 rule_isInForceOnOtherRelays(Config) ->
     {Vm, A} = far_cable(Config),
     Round = fun(_) ->
@@ -76,7 +76,7 @@ rule_isInForceOnOtherRelays(Config) ->
     end,
     lists:foreach(Round, lists:seq(1, 20)).
 
-%% Returns a node of one peer, and a node of another peer that is connected with b there.
+%% Starts two peers. Returns a node on one, and the node a on the other, where a is connected to b.
 far_cable(Config) ->
     Gossip = integer_to_list(epmesh_world:free_port()),
     Far = peer(Config, epmesh_world:free_port(), ["--gossip-port", Gossip]),
@@ -87,7 +87,8 @@ far_cable(Config) ->
     epmesh_world:until(fun() -> lists:keymember(cable, 1, call(Vm, cables, [])) end),
     {Vm, A}.
 
-%% The scenes share a peer. Each runs in one process of the node a, which holds its rules.
+%% The scenarios share a peer. Each runs in one process on node a, so that its rules with `for =>
+%% caller` last for the whole scenario.
 rules_addUp_andEndAlone(Config) ->
     Peer = peer(Config, epmesh_world:free_port(), ["--gossip-port", "0"]),
     [A, _, _] = [vm(Peer, Name) || Name <- [a, b, c]],
@@ -105,7 +106,7 @@ partitions(A, B, C) ->
     ?assertEqual([pong, pang], Pings()),
     {ok, _} = epmesh:partition([B, [C, A]], Options),
     ?assertEqual({[pang, pong], 1}, {Pings(), sockets()}),
-    %% This replaces only a part of the last partition, so that one is still held.
+    %% This replaces only part of the previous partition, whose socket must therefore stay open.
     {ok, _} = epmesh:partition([B, C], Options),
     ?assertEqual({[pang, pong], 2}, {Pings(), sockets()}),
     ?assertEqual({ok, none, []}, epmesh:partition([[A, B, C]], [with_id])),

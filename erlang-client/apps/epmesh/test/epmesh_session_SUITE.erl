@@ -1,4 +1,4 @@
-%% The session with a fake peer, which can do what a real one does not do on demand.
+%% Tests the session against a scripted fake peer, which can misbehave on demand.
 -module(epmesh_session_SUITE).
 
 -include_lib("common_test/include/ct.hrl").
@@ -62,7 +62,8 @@ lookup_readsTheTable_whilePeerIsAway(_Config) ->
     ?assertMatch({ok, #{port := 4000}}, epmesh:lookup('a@h')),
     ?assertMatch({ok, [{"a", 4000}]}, epmesh_epmd:names("h")).
 
-%% The session gets the end of its connection and then the request, before any timer can fire.
+%% Suspending the session queues the disconnect and the lookup together, so that no retry timer can
+%% fire between them.
 lookup_betweenAttemptsToConnect_reachesThePeer(_Config) ->
     Peer = welcomed(),
     _ = watched(Peer),
@@ -160,7 +161,7 @@ registration_taken_isRefusedAtBootAndRetriedLater(_Config) ->
     Again = welcomed(),
     {Third, _} = request(Again, 40),
     answer(Again, Third, 255, <<11:16, 1, 5:16, "taken">>),
-    %% Two seconds later.
+    %% The client retries the registration two seconds later.
     {_, <<1:16, "x", _/binary>>} = request(Again, 40).
 
 registration_ofAnOlderPeer_goesOverEpmd(_Config) ->
@@ -204,7 +205,7 @@ frameTooLong_endsTheSession(_Config) ->
     _ = welcomed(),
     ok.
 
-%% The link is down only until the next attempt, so each attempt is refused until that is seen.
+%% The reason is visible only between two attempts, so refuse each attempt until the test sees it.
 busyPeer_isToldAsReason(_Config) ->
     epmesh_world:until(fun() ->
         Peer = greeted(),
@@ -237,7 +238,7 @@ refuse(Peer) ->
 unansweredRequest_isATimeout(_Config) ->
     _ = welcomed(),
     ?assertEqual({error, timeout}, epmesh_session:request({lookup, <<"a@h">>}, ?SHORT)),
-    %% The callback then asks the resolver.
+    %% After such a timeout, address_please falls back to resolving the host name.
     epmesh_world:give_deadlines(?SHORT_ANSWERS),
     ?assertEqual({error, nxdomain}, epmesh_epmd:address_please("a", "no.such.host.invalid", inet)).
 

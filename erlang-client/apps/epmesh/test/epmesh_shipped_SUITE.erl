@@ -1,4 +1,4 @@
-%% The client as bin/package compiles it, on the oldest and the newest release that the page names.
+%% Tests the client as bin/package compiles it, on the oldest and the newest supported OTP release.
 -module(epmesh_shipped_SUITE).
 
 -include_lib("common_test/include/ct.hrl").
@@ -106,7 +106,7 @@ runs(Bin, Release, Config) ->
     epmesh_world:until(fun() -> call(A, {erlang, nodes, []}) =:= [b@localhost] end),
     ?assertEqual(ok, call(B, {epmdless_client, add_node, [c@localhost, 8003]})),
     ?assertMatch({ok, #{port := 8003}}, call(A, {epmesh, lookup, [c@localhost]})),
-    %% Releases differ most in how they match binaries.
+    %% Run the codec tests on the node, because OTP releases differ most in binary matching.
     Tests = [epmesh_codec_tests, epmesh_alive_tests],
     [load_source(A, Module) || Module <- [epmesh_eunit, epmesh_tree | Tests]],
     ?assertEqual(ok, call(A, {epmesh_eunit, run, [Tests]})),

@@ -1,6 +1,6 @@
-%% A host that shuts down signals its peer and its nodes at once. The peer once ended first, so the
-%% nodes of other hosts waited for its return until they missed their ticks. Here that would take
-%% longer than any wait.
+%% A host that shuts down signals its peer (the epmesh daemon) and its nodes at the same time. If
+%% the peer just exited, nodes on other hosts would wait for its return until their tick timeout. In
+%% these tests that timeout is longer than any wait, so they would fail.
 -module(epmesh_shutdown_SUITE).
 
 -include_lib("common_test/include/ct.hrl").
@@ -45,7 +45,8 @@ node_stopsTooSlowly_countsAsEnded(Config) ->
 node_drainsInItsOwnSignalHandler_countsAsStopping(Config) ->
     shut_down(?SHORT, trap_sigterm, Config, fun(_Peer, _Observer, _Stopping) -> ok end).
 
-%% The node that keeps running neither holds up the peer nor loses its connection.
+%% Stops a peer and one of its two nodes. The other node must neither delay the peer's exit nor lose
+%% its connection.
 shut_down(StayMs, Delay, Config, Meanwhile) ->
     Options = ["EPMESH_JAVA_OPTIONS=", os:getenv("EPMESH_JAVA_OPTIONS"), ",stay=", StayMs],
     Join = ["--gossip-port", "0", "--join", ?config(seed, Config)],

@@ -17,7 +17,8 @@ start_application(Call) ->
     ok = application:load({application, ?MODULE, [{mod, {?MODULE, {self(), Call}}}]}),
     ok = application:start(?MODULE).
 
-%% Also stops it, and returns the call's result.
+%% Starts and stops an application that makes this call in its stop/1, and returns the call's
+%% result.
 -spec apply_in_stop({module(), atom(), [term()]}) -> term().
 apply_in_stop(Call) ->
     ok = start_application(Call),
@@ -50,7 +51,7 @@ belongs_in_stop() ->
     end,
     apply_in_stop({erlang, apply, [Ask, []]}).
 
-%% Keeps a stop from ending until this name gets the message go.
+%% Registers the calling process as Name, and blocks until it receives `go`. Used to delay a stop.
 -spec hold(atom()) -> ok.
 hold(Name) ->
     true = register(Name, self()),

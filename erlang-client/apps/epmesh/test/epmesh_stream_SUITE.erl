@@ -1,6 +1,7 @@
-%% Connections between nodes with the client, through two real peers that come and go.
+%% Tests streams, the connections between nodes that survive a restart of the relaying daemons (the
+%% peers). Two real peers are stopped, killed and replaced.
 %%
-%% net_ticktime is ten minutes here. So a nodedown that a test sees is not due to missing ticks.
+%% net_ticktime is ten minutes here, so a nodedown that a test sees is not due to missing ticks.
 -module(epmesh_stream_SUITE).
 
 -include_lib("common_test/include/ct.hrl").
@@ -11,10 +12,10 @@
 
 -import(epmesh_world, [call/2, until/1]).
 
-%% For cases in which a stream must give up on its other end.
+%% Realistic timeouts, for cases in which a stream must conclude that its remote node has stopped.
 -define(GIVING_UP, #{grace => 1000, missing => 8000}).
 
-%% bin/verify --long sets the variable.
+%% bin/verify --long sets ERLANG_TESTS=long.
 all() ->
     quick() ++ [Case || os:getenv("ERLANG_TESTS") =:= "long", Case <- long()].
 
@@ -66,7 +67,8 @@ init_per_testcase(Case, Config) when
     Case =:= stop_onASlowLink_deliversAll
 ->
     [{deadlines, ?GIVING_UP} | Config];
-%% A ping that is late by accident only replaces a session, which the case does anyway.
+%% Short ping timeouts are safe here: a spurious timeout only renews a session, as the case does
+%% anyway.
 init_per_testcase(network_resetOrSilent_isUnnoticed, Config) ->
     [{deadlines, #{ping => 3000, hurried_ping => 3000}} | Config];
 init_per_testcase(_Case, Config) ->
@@ -143,7 +145,8 @@ ends_duringAnOutage_areSeenAfterIt(Config) ->
     lists:foreach(fun alone/1, [A | lists:append(Running)]),
     [connect(A, Successor) || Successor <- Successors].
 
-%% The namesake meets the new peer first, which has forgotten the holder.
+%% The node with the duplicate name reaches the restarted peer first. That peer has lost its data,
+%% and so does not know the name's holder.
 refusedNamesake_doesNotWinARestart(Config) ->
     {_, Holder} = Pair = traffic({node(h1, Config), node(h2, Config)}),
     Options = #{short => maps:get(short, Holder), args => ["-erl_epmd_port", "0"]},
@@ -173,7 +176,7 @@ silentCut_staysSilent_andBounded(Config) ->
     kill(Doomed),
     Before = call(A, {erlang, memory, [binary]}),
     _ = call(A, {erlang, spawn, [epmesh_traffic, send, [name(B), 4000]]}),
-    %% Longer than the silence after which the caller tries another cable.
+    %% Wait longer than the 2 s of silence after which a stream tries to reconnect.
     timer:sleep(3000),
     ?assertEqual(0, call(B, {epmesh_traffic, count, []})),
     ?assertMatch([_, _], connected(A)),
@@ -191,7 +194,7 @@ ordinaryNode_getsAPlainCable(Config) ->
     kill(Ordinary),
     lists:foreach(fun alone/1, Callers).
 
-%% This test plays the relay and the caller, to know what an observer would see.
+%% The test acts as the relay and the connecting node, so it can replay what an eavesdropper sees.
 stranger_cannotContinueAStream(Config) ->
     B = node(h2, #{args => ["-kernel", "net_setuptime", "120"]}, Config),
     {Port, Ticket} = call(B, {epmesh_streams_api, listen, [{127, 0, 0, 1}]}),
@@ -247,7 +250,7 @@ address_checks(Config) ->
         "ip link set lo up && ip addr add 192.0.2.2/24 dev lo label lo:1 && "
         "ip route add local 198.51.100.0/24 dev lo && exec erl \"$@\"",
     Exec = {os:find_executable("unshare"), ["-n", "sh", "-c", Script, "sh"]},
-    %% A client without a peer leaves its port for streams to the test.
+    %% No peer listens at port 1, so the test controls where the node listens for streams.
     Start = fun(Args) -> epmesh_world:node(Dir, b, #{port => 1, exec => Exec, args => Args}) end,
     Knocks = fun(Node) ->
         Relays = [{192, 0, 2, 1}, {198, 51, 100, 1}],
@@ -291,7 +294,7 @@ stop_whileAPeerIsDown_deliversAll(Config) ->
     ok = epmesh_world:give_deadlines(Job, #{flush_stuck => ?SHORT}),
     ok = call(Job, {epmesh_traffic, send, [name(B), 1]}),
     stop(Job),
-    %% The outage lasts longer than a node waits for a connection that is merely stuck.
+    %% Outlast flush_stuck: a stopping node must wait longer for a peer than for a stuck connection.
     timer:sleep(2000),
     start_peer(h1, "127.0.0.1", Config),
     until(fun() -> call(B, {epmesh_traffic, count, []}) =:= 1 end).
@@ -305,7 +308,7 @@ connect_toANodeThatHasJustEnded_awaitsNoPeer(Config) ->
     until(fun() -> call(A, {epmesh, lookup, [name(B)]}) =:= {error, not_found} end),
     {ok, Socket} = gen_tcp:connect(Address, Port, [{active, false}]),
     ?assertEqual({error, closed}, gen_tcp:recv(Socket, 0)),
-    %% A connection that had waited in vain would have left a note for the next one.
+    %% If the connection had timed out waiting for a peer, awaits/1 would now return false.
     ?assert(call(A, {epmesh_streams_api, awaits, [atom_to_binary(name(B))]})).
 
 streams_beyondTheLimit_arePlain(Config) ->
@@ -339,7 +342,7 @@ elixirScript_deliversAll(Config) ->
         Elixir -> elixir_script(Elixir, Config)
     end.
 
-%% Its own hook is older than the client's, and so runs later.
+%% The script adds its exit hook before the client does, so Elixir runs the script's hook later.
 elixir_script(Elixir, Config) ->
     B = node(h1, Config),
     true = call(B, {epmesh_traffic, sink, []}),
@@ -354,7 +357,8 @@ elixir_script(Elixir, Config) ->
     ?assertEqual(800, call(B, {epmesh_traffic, count, []})).
 
 connect_duringAnOutage_waitsOrGoesDirectly(Config) ->
-    %% It expects other peers at h1's port.
+    %% These nodes use h2's peer. Their EPMD port is h1's, so that they can ask h1's peer about
+    %% cuts.
     OnH2 = #{
         port => port(h1, Config),
         env => [{"EPMESH_PEER", lists:concat(["127.0.0.1:", port(h2, Config)])}]
@@ -378,7 +382,7 @@ connect_duringAnOutage_waitsOrGoesDirectly(Config) ->
     until(fun() -> length(connected(Y)) =:= 3 end),
     ?assertMatch(#{streams := 2}, info(Y)).
 
-%% Peers. They end with the process that has started them, so one process does that for all cases.
+%% A peer stops when the process that started it exits, so this process starts them for all cases.
 
 keep(Peers) ->
     receive

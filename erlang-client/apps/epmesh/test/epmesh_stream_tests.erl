@@ -1,4 +1,5 @@
-%% Two ends of a stream over cables that break at any byte, also while they resume.
+%% Tests two ends of an epmesh_stream over simulated connections (cables) that can break at any
+%% byte, even while the stream resumes.
 -module(epmesh_stream_tests).
 
 -include_lib("eunit/include/eunit.hrl").

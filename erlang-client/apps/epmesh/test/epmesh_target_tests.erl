@@ -1,5 +1,5 @@
-%% A node with a connection over loopback once took that for the only address of its distribution.
-%% It declined all streams from its container's peer, whose next restart ended those connections.
+%% An accepted loopback connection must not be mistaken for distribution's listener. The node would
+%% seem to listen only on loopback, and so decline resumable connections from its container's relay.
 -module(epmesh_target_tests).
 
 -include_lib("eunit/include/eunit.hrl").

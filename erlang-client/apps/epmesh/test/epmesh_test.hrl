@@ -1,10 +1,10 @@
-%% The bound of every wait, in milliseconds. A wait only bounds a hang, so it never decides a
-%% verdict on a busy machine.
+%% The timeout for all waits, in milliseconds. It is long enough that only a hung test reaches it,
+%% even on a busy machine.
 -define(HANG, 120000).
 
-%% A deadline that a test needs to pass. Nothing else in that test may need to beat it.
+%% A timeout that a test wants to expire. No other step of that test may have to finish within it.
 -define(SHORT, 100).
 -define(SHORT_ANSWERS, #{ask => ?SHORT, request => ?SHORT}).
 
-%% The bound of a whole test. It is longer than a wait, so that the wait can say what is missing.
+%% The timeout for a whole test. It exceeds ?HANG, so that a wait fails first and reports its cause.
 -define(CASE_SECONDS, (5 * ?HANG div 1000)).

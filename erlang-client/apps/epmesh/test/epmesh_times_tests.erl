@@ -3,7 +3,8 @@
 
 -include_lib("eunit/include/eunit.hrl").
 
-%% Distribution's default net_setuptime, and the shortest silence that its default ticks survive.
+%% Distribution's default net_setuptime, and the silence that its default net_ticktime always
+%% allows.
 -define(SETUP_MS, 7000).
 -define(TICKS_MS, 45000).
 
@@ -35,7 +36,7 @@ ms_givenByATest_replacesOnlyLimits_test() ->
 
 usual(Name) -> element(2, epmesh_times:usual(Name)).
 
-%% A constant such as Duration.ofMillis(3_500).
+%% Reads a constant such as Duration.ofMillis(3_500) from the relay's Java source.
 of_relay(Name) ->
     File = "relay/src/main/java/io/epmesh/relay/Connector.java",
     {ok, Source} = file:read_file(filename:join(epmesh_tree:root(), File)),

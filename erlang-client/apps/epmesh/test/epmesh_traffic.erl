@@ -6,7 +6,8 @@
 -export([start/1, rounds/1, echo/1, sink/0, send/2, count/0, hog/1, reload/0, fill/1, knock/3]).
 -export([job/1, carriers/0, carried_bytes/0]).
 
-%% Sends numbered messages to a node, and checks their echoes. Any other message ends it.
+%% Starts a process that sends numbered messages to Node and checks their echoes. Any other message,
+%% such as nodedown, crashes the process.
 start(Node) ->
     Rounds = counters:new(1, []),
     Pid = spawn(fun() ->
@@ -67,7 +68,7 @@ spin(Deadline) ->
     after 0 -> erlang:monotonic_time(millisecond) < Deadline andalso spin(Deadline)
     end.
 
-%% As a tool does that reloads all modules.
+%% Reloads and purges all modules of the client, as a code reloading tool would.
 reload() ->
     _ = application:load(epmesh),
     {ok, Modules} = application:get_key(epmesh, modules),
@@ -83,17 +84,18 @@ carriers() ->
         Flush -> maps:values(sys:get_state(Flush, ?HANG))
     end.
 
-%% The binaries that carriers keep alive.
+%% The total size of the binaries that the connections' proxy processes (carriers) refer to.
 carried_bytes() ->
     Infos = [process_info(Carrier, binary) || Carrier <- carriers()],
     lists:sum([Size || {binary, Binaries} <- Infos, {_, Size, _} <- Binaries]).
 
-%% Takes the places of this many streams.
+%% Registers Count dummy processes as streams, to reach the node's limit.
 fill(Count) ->
     Hold = fun() -> epmesh_streams_api:join() andalso next() end,
     lists:foreach(fun(_) -> spawn(Hold) end, lists:seq(1, Count)).
 
-%% Asks for a new stream as a relay at From would, which has dialled To.
+%% Acts as a relay: connects from address From to this node's stream port at To, and asks for a
+%% stream.
 knock(From, To, Ticket) ->
     {Port, Own} = epmesh_streams_api:listen(To),
     {ok, Socket} = gen_tcp:connect(To, Port, [binary, {active, false}, {ip, From}]),

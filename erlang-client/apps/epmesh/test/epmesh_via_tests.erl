@@ -37,7 +37,7 @@ listen_bytesThatCameWithTheAnswer_areNotLost_test() ->
         ?assertEqual({error, closed}, gen_tcp:recv(Socket, 0, ?HANG))
     end).
 
-%% Without EPMESH_VIA this would be a C epmd, which is asked again only after 10 s.
+%% Without EPMESH_VIA, a close after the hello would indicate a C epmd, and delay the retry by 10 s.
 session_closedByTheForward_triesAgainSoon_test() ->
     {ok, Listener} = gen_tcp:listen(0, [binary, {ip, {127, 0, 0, 1}}, {active, false}]),
     {ok, Port} = inet:port(Listener),
@@ -54,7 +54,7 @@ session_closedByTheForward_triesAgainSoon_test() ->
         end
     end).
 
-%% The sentence after the node and the address.
+%% Fails to connect, and returns the error message without its prefix.
 reason() ->
     {error, Reason} = epmesh_exchange:connect(?NODE, ?HANG),
     Start = "epmesh: cannot reach b@h2 through EPMESH_VIA=" ++ os:getenv("EPMESH_VIA") ++ ": ",

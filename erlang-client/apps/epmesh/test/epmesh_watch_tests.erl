@@ -93,7 +93,7 @@ on_demand() ->
     ?assertEqual([{unwatch, ?WATCH}], Requests),
     ?assertEqual({on_demand, 0}, {epmesh_watch:kind(Watch), epmesh_names:size()}),
 
-    %% Reports that were under way are ignored.
+    %% Updates that were in flight when the watch was cancelled are ignored.
     {[], Watch} = epmesh_watch:watched(?WATCH, snapshot(false, {1, 5}, Many), Watch),
     ?assertEqual(0, epmesh_names:size()),
 
@@ -108,7 +108,7 @@ on_demand() ->
     {[], Begun} = epmesh_watch:watched(2, Gone, Begun),
     ?assertEqual([], known()),
 
-    %% A new session starts with all names.
+    %% A new session first tries to watch all names again.
     ?assertMatch({{watch, undefined, undefined}, _}, epmesh_watch:begin_all(Begun)).
 
 oldest() ->

@@ -1,4 +1,4 @@
-%% When waiting streams dial and ask. epmesh_resume_tests has whole outages.
+%% Tests when interrupted streams reconnect or give up. epmesh_resume_tests simulates whole outages.
 -module(epmesh_ways_tests).
 
 -include_lib("eunit/include/eunit.hrl").
@@ -87,7 +87,8 @@ steps(Events, Now) ->
     end,
     lists:foldl(Step, {[], epmesh_ways:new()}, Events).
 
-%% The effects of a minute with their times, if each attempt and inquiry is answered at once.
+%% Simulates a minute in which each attempt and check is answered at once. Returns [{TimeMs,
+%% Effect}].
 minute(Events, Answer) ->
     minute(0, steps(Events, 0), Answer).
 

@@ -16,7 +16,7 @@
 -export([spawned/3, until/2, until/1, keep/1, release/1]).
 -export([deadlines/1, give_deadlines/1, give_deadlines/2, await_full_name/2, synced_log/1]).
 
-%% The line after a program's output.
+%% The marker line that the wrapper shell prints when its program has exited.
 -define(ENDED, "epmesh_world_program_ended").
 -define(TIMES_FLAG, "-epmesh times (\\S+) ").
 
@@ -31,7 +31,7 @@ free_port() ->
 peer(Dir, Port) ->
     peer(Dir, Port, ["--gossip-port", "0"], []).
 
-%% The same, started through another command.
+%% Like peer/2, with these flags. By is a command prefix, such as ["ip", "netns", "exec", Name].
 peer(Dir, Port, Flags, By) ->
     Command = filename:join(epmesh_tree:root(), "bin/epmesh"),
     Data = filename:join(Dir, "peer-" ++ integer_to_list(Port)),
@@ -43,8 +43,8 @@ peer(Dir, Port, Flags, By) ->
     ok = until_up(maps:get(process, Peer), []),
     Peer.
 
-%% Starts a program, which ends with its caller at the latest. If it has ended before, its process
-%% id may belong to another program by then. The id of the shell's process group cannot.
+%% Starts a program that is killed when the calling process exits. The wrapper shell kills its own
+%% process group, because the program's pid may have been reused if the program has exited earlier.
 spawned(Command, Args, Port) ->
     %% The child prints its id itself, so that it comes before the program's output.
     Script =
@@ -139,7 +139,8 @@ accept(Listen, Treat) ->
     Servant ! go,
     accept(Listen, Treat).
 
-%% Calls Start in a process that outlives init_per_suite, and so do its peers and nodes.
+%% Calls Start in a process that outlives init_per_suite, so that the peers and nodes it starts do
+%% too.
 -spec keep(fun(() -> Result)) -> {Keeper :: pid(), Result}.
 keep(Start) ->
     Caller = self(),
@@ -162,8 +163,8 @@ release(Keeper) ->
         {'DOWN', Monitor, process, _, _} -> ok
     end.
 
-%% The variable that gives a new VM's client these limits, by their names in epmesh_times, or `all`.
-%% The others are as in the VMs that this one starts.
+%% The environment variable that overrides a new VM's client timeouts. The keys are names from
+%% epmesh_times, or `all`. Other timeouts are inherited from this VM's ERL_ZFLAGS.
 -spec deadlines(#{atom() => pos_integer()}) -> {string(), string()}.
 deadlines(Given) ->
     Times = lists:flatten(io_lib:format("-epmesh times ~w ", [times(Given)])),
@@ -180,18 +181,20 @@ times(Given) ->
             maps:to_list(Given)
     end.
 
-%% Gives this VM's client these limits in place of the last ones. One that has begun keeps its time.
+%% Replaces the timeout overrides of this VM's client. Timers that already run are not affected.
 -spec give_deadlines(#{atom() => pos_integer()}) -> ok.
 give_deadlines(Given) ->
     application:set_env(epmesh, times, times(Given), [{persistent, true}]).
 
-%% The same for a node. If its application were loaded later, its flags would win.
+%% Like give_deadlines/1, on another node. Loads the application first, because loading it later
+%% would overwrite the setting with the node's flags.
 -spec give_deadlines(map(), #{atom() => pos_integer()}) -> ok.
 give_deadlines(Node, Given) ->
     _ = call(Node, {application, load, [epmesh]}),
     call(Node, {application, set_env, [epmesh, times, times(Given)]}).
 
-%% A peer must ask a node without the client for its host part. Only then do rules find it.
+%% Waits until the peer has verified a node's full name, since rules match the node only after that.
+%% The peer must ask a node that does not use the client for its host part.
 -spec await_full_name(Asker :: map(), node()) -> ok.
 await_full_name(Asker, Name) ->
     until(fun() ->
@@ -205,7 +208,8 @@ await_full_name(Asker, Name) ->
 is_other_release() ->
     os:getenv("OTP_UNDER_TEST") =/= false.
 
-%% OTP 23 and 24 do not have the module peer.
+%% OTP 23 and 24 lack OTP's module `peer`, so nodes on another release load it from the test
+%% modules.
 controllable() ->
     case is_other_release() of
         true -> ["-pa", tests()];
@@ -225,11 +229,11 @@ flags() ->
     ["-start_epmd", "false", "-epmd_module", "epmesh_epmd", "-setcookie", "epmesh"] ++
         ["-pa", ebin(), tests()].
 
-%% The modules that tests run on nodes.
+%% The directory of the compiled test modules, for the code path of nodes.
 tests() ->
     os:getenv("OTP_UNDER_TEST_EBIN", filename:dirname(code:which(?MODULE))).
 
-%% Flags for a node with a TLS certificate, which accepts any other.
+%% Flags for a TLS node that has a certificate, and does not verify those of other nodes.
 tls(Dir) ->
     Chain = #{
         root => [{key, {rsa, 2048, 65537}}],
@@ -272,7 +276,7 @@ node(Dir, Name, Options) ->
             _ -> #{name => Name, host => maps:get(host, Options, "localhost")}
         end,
     Start = Named#{
-        %% Closing its input ends a node at once; peer's other ways wait for seconds.
+        %% Closing standard input stops a node at once. The other shutdown options take seconds.
         shutdown => close,
         longnames => maps:get(longnames, Options, false),
         connection => standard_io,
@@ -287,7 +291,7 @@ node(Dir, Name, Options) ->
     _ = put(?MODULE, [Node | started()]),
     Node.
 
-%% Ends the nodes that this process has started, and waits, since others may take their names.
+%% Stops the nodes that this process has started, and waits until their names are free for reuse.
 stop_all() ->
     Nodes = started(),
     lists:foreach(fun close/1, Nodes),
@@ -299,7 +303,7 @@ close(#{control := Control}) ->
     try
         peer:stop(Control)
     catch
-        %% It had already ended.
+        %% The node has already stopped.
         exit:_ -> ok
     end.
 
@@ -328,7 +332,8 @@ log(#{log := Log}) ->
         {error, enoent} -> <<>>
     end.
 
-%% With all that the node has logged until now. The handler reports an error after 10 s.
+%% Flushes the node's log and returns it. Retries, because filesync gives up after 10 s on a busy
+%% machine.
 -spec synced_log(map()) -> binary().
 synced_log(Node) ->
     until(fun() -> call(Node, {logger_std_h, filesync, [default]}) =:= ok end),
