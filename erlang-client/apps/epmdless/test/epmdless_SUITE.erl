@@ -10,30 +10,30 @@
 all() ->
     [
         variablePorts_addNodeOnOneNode_makesAFullMesh,
-        setNodes_replacesTheOwnMappings,
+        setNodes_replacesOnlyThisNodesMappings,
         remoteShell_takesThePortFromTheEnvironment,
         remoteShell_withThePortOfATunnel_ignoresALocalNodeOfThatName,
-        staticPort_isThatOfEveryNode,
-        protoDist_takesItsPort,
-        protoDist_takesItsTransport,
+        staticPort_isUsedForAllNodes,
+        protoDist_listensOnConfiguredPort,
+        protoDist_usesConfiguredTransport,
         protoDist_whileAnApplicationStops_connects,
-        commonPort_reachesNodesThatHaveNotMoved,
-        commonPort_comesAfterMappingsAndTheMesh,
-        takenName_doesNotEndTheStart,
+        fallbackPort_reachesUnmigratedNodes,
+        fallbackPort_hasLowestPriority,
+        duplicateName_nodeStillStarts,
         withoutPeer_mappingsWorkAndAreLoggedOnce,
         withoutPeer_anyNameOfTheHostFindsTheNode,
-        withoutToken_mappingsHoldOnTheirNode,
-        peerAppears_sharesOnceAndARemovalHolds,
+        withoutToken_mappingsApplyOnlyLocally,
+        peerAppears_mappingsAreShared_andRemovalsAreNotUndone,
         lateChanges_replaceOnlyOlderMappings,
         olderPeer_getsNoLateChange,
-        twoAddresses_theOwnCountsWhileItAccepts,
-        twoAddresses_ofARegisteredNode_theOwnCounts,
-        twoAddresses_withoutAnOwnMapping_theNameCounts,
+        twoAddresses_localMappingWinsWhileItsPortIsOpen,
+        twoAddresses_registeredNode_localMappingWins,
+        twoAddresses_noLocalMapping_resolvedAddressWins,
         resolverHangs_isAwaitedOnlyIfTheKnownAddressIsDead,
-        nameLeadsNowhere_fallsBackWithOneWarning,
-        outdatedMapping_givesWayToTheCommonPort,
+        resolvedAddressIsDead_usesMeshAddressAndWarnsOnce,
+        outdatedMapping_fallbackPortIsUsed,
         lonePeerLosesItsData_mappingsAreSharedAgain,
-        peerOfAMeshLosesItsData_aRemovalHolds,
+        meshPeerLosesItsData_removalIsNotUndone,
         hostThatOnlyTheNodeResolves_isSharedByAddress,
         otherEpmdModule_getsTheErrorsOfTheMesh
     ].
@@ -90,7 +90,7 @@ variablePorts_addNodeOnOneNode_makesAFullMesh(Config) ->
     ),
     ?assertEqual([], lists:flatmap(fun epmesh_world:crashes/1, [A, B, C])).
 
-setNodes_replacesTheOwnMappings(Config) ->
+setNodes_replacesOnlyThisNodesMappings(Config) ->
     Port = epmesh_world:free_port(),
     _ = epmesh_world:peer(?config(dir, Config), Port),
     A = start(Config, Port, a, epmdless_client, []),
@@ -156,7 +156,7 @@ remoteShell_withThePortOfATunnel_ignoresALocalNodeOfThatName(Config) ->
     ?assertEqual(str(Far), Reached(epmdless_client, [{"EPMDLESS_REMSH_PORT", str(Tunnel)}], [])),
     ?assertEqual({badrpc, nodedown}, Reached(epmesh_epmd, [], ["-erl_epmd_port", str(Closed)])).
 
-staticPort_isThatOfEveryNode(Config) ->
+staticPort_isUsedForAllNodes(Config) ->
     Port = str(epmesh_world:free_port()),
     Nobody = epmesh_world:free_port(),
     One = fun(Name, Host) ->
@@ -178,7 +178,7 @@ staticPort_isThatOfEveryNode(Config) ->
     epmesh_world:until(fun() -> nodes_of(B) =:= ['test@127.0.0.2', 'test@127.0.0.4'] end),
     epmesh_world:until(fun() -> nodes_of(C) =:= ['test@127.0.0.2', 'test@127.0.0.3'] end).
 
-protoDist_takesItsPort(Config) ->
+protoDist_listensOnConfiguredPort(Config) ->
     Port = epmesh_world:free_port(),
     _ = epmesh_world:peer(?config(dir, Config), Port),
     Given = [epmesh_world:free_port() || _ <- [a, b, c]],
@@ -202,7 +202,7 @@ protoDist_takesItsPort(Config) ->
     ?assertEqual(pong, ping(C, 'a@localhost')),
     epmesh_world:until(fun() -> nodes_of(B) =:= ['a@localhost', 'c@localhost'] end).
 
-protoDist_takesItsTransport(Config) ->
+protoDist_usesConfiguredTransport(Config) ->
     Dir = ?config(dir, Config),
     Port = epmesh_world:free_port(),
     _ = epmesh_world:peer(Dir, Port),
@@ -225,7 +225,7 @@ proto() ->
     ["-proto_dist", "epmdless_proto"].
 
 %% The nodes with Plain flags stand in for nodes that still use the original epmdless library.
-commonPort_reachesNodesThatHaveNotMoved(Config) ->
+fallbackPort_reachesUnmigratedNodes(Config) ->
     Port = str(epmesh_world:free_port()),
     Nobody = epmesh_world:free_port(),
     One = fun(Host, Flags) ->
@@ -247,7 +247,7 @@ commonPort_reachesNodesThatHaveNotMoved(Config) ->
     ?assertEqual(pong, ping(Moved, 'app@127.0.0.3')),
     epmesh_world:until(fun() -> nodes_of(Moved) =:= ['app@127.0.0.3', 'app@127.0.0.4'] end).
 
-commonPort_comesAfterMappingsAndTheMesh(Config) ->
+fallbackPort_hasLowestPriority(Config) ->
     Port = epmesh_world:free_port(),
     _ = epmesh_world:peer(?config(dir, Config), Port),
     [APort, BPort, Closed] = [epmesh_world:free_port() || _ <- [a, b, closed]],
@@ -267,7 +267,7 @@ commonPort_comesAfterMappingsAndTheMesh(Config) ->
     ok = dist(A, add_node, ['b@localhost', Closed]),
     leads(A, "b", BPort).
 
-takenName_doesNotEndTheStart(Config) ->
+duplicateName_nodeStillStarts(Config) ->
     Port = epmesh_world:free_port(),
     _ = epmesh_world:c_epmd(Port),
     First = start(Config, Port, a, epmdless_client, []),
@@ -304,7 +304,7 @@ withoutPeer_anyNameOfTheHostFindsTheNode(Config) ->
     ?assertEqual(ok, Client(remove_node, ['b@localhost'])),
     ?assertEqual([], Client(list_nodes, [])).
 
-withoutToken_mappingsHoldOnTheirNode(Config) ->
+withoutToken_mappingsApplyOnlyLocally(Config) ->
     Dir = ?config(dir, Config),
     [Token, Copy] = [filename:join(Dir, Name) || Name <- ["operator", "copy"]],
     ok = file:write_file(Token, "0123456789abcdef"),
@@ -335,7 +335,7 @@ withoutToken_mappingsHoldOnTheirNode(Config) ->
     lists_ports(Operator, [{"old", 8002}, {"y", 8002}]),
     logged_once(A, "or run \"epmesh add-node y@localhost 8002\"").
 
-peerAppears_sharesOnceAndARemovalHolds(Config) ->
+peerAppears_mappingsAreShared_andRemovalsAreNotUndone(Config) ->
     Port = epmesh_world:free_port(),
     Way = epmdless_way:new(Port, current),
     A = start(Config, maps:get(port, Way), a, epmdless_client, []),
@@ -401,7 +401,7 @@ olderPeer_getsNoLateChange(Config) ->
     lists_ports(Operator, [{"x", 8001}]).
 
 %% The node resolves the host to 127.0.0.2, and the peer to another address.
-twoAddresses_theOwnCountsWhileItAccepts(Config) ->
+twoAddresses_localMappingWinsWhileItsPortIsOpen(Config) ->
     Port = epmesh_world:free_port(),
     _ = epmesh_world:peer(?config(dir, Config), Port),
     A = start(Config, Port, a, epmdless_client, []),
@@ -430,7 +430,7 @@ twoAddresses_theOwnCountsWhileItAccepts(Config) ->
     ?assertEqual({Own, BPort}, place(A, "b")),
     ok = gen_tcp:close(Slow).
 
-twoAddresses_ofARegisteredNode_theOwnCounts(Config) ->
+twoAddresses_registeredNode_localMappingWins(Config) ->
     Port = epmesh_world:free_port(),
     _ = epmesh_world:peer(?config(dir, Config), Port),
     A = start(Config, Port, a, epmdless_client, []),
@@ -443,7 +443,7 @@ twoAddresses_ofARegisteredNode_theOwnCounts(Config) ->
     ?assertEqual(pong, ping(A, b@localhost)).
 
 %% The original epmdless uses the address that the host name resolves to, which may be in a VPN.
-twoAddresses_withoutAnOwnMapping_theNameCounts(Config) ->
+twoAddresses_noLocalMapping_resolvedAddressWins(Config) ->
     Port = epmesh_world:free_port(),
     _ = epmesh_world:peer(?config(dir, Config), Port),
     BPort = epmesh_world:free_port(),
@@ -491,7 +491,7 @@ resolverHangs_isAwaitedOnlyIfTheKnownAddressIsDead(Config) ->
     ?assertEqual({Now, BPort}, place(A, "b")).
 
 %% The advertised address is reserved for documentation (RFC 5737). The test never connects to it.
-nameLeadsNowhere_fallsBackWithOneWarning(Config) ->
+resolvedAddressIsDead_usesMeshAddressAndWarnsOnce(Config) ->
     Port = epmesh_world:free_port(),
     Flags = ["--gossip-port", "0", "--host-name", "db", "--advertise", "192.0.2.7"],
     _ = new_peer(Config, Port, Flags),
@@ -504,7 +504,7 @@ nameLeadsNowhere_fallsBackWithOneWarning(Config) ->
     [?assertEqual({ok, InMesh, 8001, 6}, epmesh_world:call(A, Ask)) || _ <- [first, second]],
     logged_once(A, "using 192.0.2.7 for a node on \"db\", because nothing answers at 127.0.0.2").
 
-outdatedMapping_givesWayToTheCommonPort(Config) ->
+outdatedMapping_fallbackPortIsUsed(Config) ->
     [Port, Nobody, Common, Old] = [epmesh_world:free_port() || _ <- [peer, nobody, common, old]],
     _ = epmesh_world:peer(?config(dir, Config), Port),
     A = start(Config, Port, a, epmdless_client, [{"EPMDLESS_REMSH_PORT", str(Common)}]),
@@ -532,7 +532,7 @@ lonePeerLosesItsData_mappingsAreSharedAgain(Config) ->
     ?assertEqual([], ports(A) ++ epmesh_world:crashes(A)).
 
 %% The node's peer is the seed, so at first it is alone and cannot know that it is behind.
-peerOfAMeshLosesItsData_aRemovalHolds(Config) ->
+meshPeerLosesItsData_removalIsNotUndone(Config) ->
     [Port, OtherPort, Gossip] = [epmesh_world:free_port() || _ <- [own, other, gossip]],
     Seed = ["--host-name", "near", "--gossip-port", str(Gossip)],
     Join = ["--host-name", "far", "--gossip-port", "0", "--join", "127.0.0.1:" ++ str(Gossip)],

@@ -8,15 +8,15 @@
 -compile([export_all, nowarn_export_all]).
 
 all() ->
-    [{group, cuts}, start_findsTheProxy_andMakesANode, orders_thatMakeNoSense_areRefused].
+    [{group, cuts}, start_findsTheProxy_andMakesANode, cut_invalidSides_isRefused].
 
 %% The group `timing` runs with short, real timeouts: Erlang itself closes the connections that are
 %% cut, and the other connections must not time out. Each case has its own peer.
 groups() ->
     Cuts = [
-        twoIslands_seeExactlyThemselves_untilTheyAreFixed,
+        cut_twoGroups_areIsolatedUntilFixed,
         cutBeforeAnyConnection_keepsThemApart,
-        oneWay_endsTheConnection_andLetsNoneBegin
+        oneWayCut_closesConnection_andBlocksNewOnes
     ],
     [{cuts, [parallel], Cuts}, {timing, [], Cuts}].
 
@@ -34,7 +34,7 @@ init_per_testcase(Case, Config) ->
 end_per_testcase(_Case, _Config) ->
     epmesh_world:stop_all().
 
-twoIslands_seeExactlyThemselves_untilTheyAreFixed(Config) ->
+cut_twoGroups_areIsolatedUntilFixed(Config) ->
     Nodes = [N1, N2, N3, N4, N5] = [stock(Config, N) || N <- [node1, node2, node3, node4, node5]],
     Operator = operator(Config, Nodes),
     [?assertEqual(pong, ping(N1, full(N))) || N <- [N2, N3, N4, N5]],
@@ -97,7 +97,7 @@ vm(Config) ->
 
 %% The receiver hears nothing and times out. Its close reaches the sender, as only one direction is
 %% stalled. No connection can begin, since a handshake needs both.
-oneWay_endsTheConnection_andLetsNoneBegin(Config) ->
+oneWayCut_closesConnection_andBlocksNewOnes(Config) ->
     Nodes = [N1, N2] = [stock(Config, N) || N <- [node1, node2]],
     Operator = operator(Config, Nodes),
     ?assertEqual(pong, ping(N1, full(N2))),
@@ -116,7 +116,7 @@ oneWay_endsTheConnection_andLetsNoneBegin(Config) ->
     epmesh_world:until(fun() -> ping(N2, full(N1)) =:= pong end),
     ?assertEqual(true, meshed(Nodes)).
 
-orders_thatMakeNoSense_areRefused(Config) ->
+cut_invalidSides_isRefused(Config) ->
     Operator = operator(Config, [stock(Config, node1)]),
     ?assertMatch(
         {error, {bad_argument, <<"sides overlap", _/binary>>}},

@@ -16,10 +16,10 @@ all() ->
         nothing_listens_nodeStarts,
         nothing_listens_nodeRegistersWhenEpmdComes,
         epmd_listens_nodeIsRegistered,
-        epmd_listens_lookupsAreAsErlEpmds,
+        epmd_listens_lookupsMatchErlEpmd,
         epmd_hasTheName_nodeFails,
-        epmd_hasTheName_nodeWithPortOfItsOwnStarts,
-        nodeListenPort_isTheOtherSpellingOfErlEpmdPort,
+        epmd_hasTheName_nodeWithFixedPortStarts,
+        nodeListenPort_behavesLikeErlEpmdPort,
         epmd_restarts_nodeRegistersAgain,
         {group, waiting},
         server_hangs_nodeStarts,
@@ -42,7 +42,7 @@ groups() ->
         ]},
         %% These cases run in parallel, because they spend most of their time waiting for a retry.
         {waiting, [parallel], [
-            epmd_stays_itIsToldOnceWhatItDoesNotKnow,
+            epmd_keepsRunning_getsOnlyOneSessionAttempt,
             peer_replacesEpmd_stockNodeFindsIt
         ]}
     ].
@@ -93,7 +93,7 @@ epmd_listens_nodeIsRegistered(Config) ->
     ),
     epmesh_world:stop_epmd(Epmd).
 
-epmd_listens_lookupsAreAsErlEpmds(Config) ->
+epmd_listens_lookupsMatchErlEpmd(Config) ->
     Port = epmesh_world:free_port(),
     Epmd = epmesh_world:c_epmd(Port),
     A = start(Config, Port),
@@ -138,10 +138,10 @@ epmd_hasTheName_nodeFails(Config) ->
     ?assertNotEqual(nomatch, binary:match(Said, <<"seems to be in use">>)),
     epmesh_world:stop_epmd(Epmd).
 
-epmd_hasTheName_nodeWithPortOfItsOwnStarts(Config) ->
+epmd_hasTheName_nodeWithFixedPortStarts(Config) ->
     starts_beside_namesake(Config, ["-erl_epmd_port"]).
 
-nodeListenPort_isTheOtherSpellingOfErlEpmdPort(Config) ->
+nodeListenPort_behavesLikeErlEpmdPort(Config) ->
     starts_beside_namesake(Config, ["-kernel", "erl_epmd_node_listen_port"]).
 
 epmd_restarts_nodeRegistersAgain(Config) ->
@@ -157,7 +157,7 @@ epmd_restarts_nodeRegistersAgain(Config) ->
     epmesh_world:stop_epmd(Successor).
 
 %% A session's first request is garbage to the C epmd, which logs it even as a daemon.
-epmd_stays_itIsToldOnceWhatItDoesNotKnow(Config) ->
+epmd_keepsRunning_getsOnlyOneSessionAttempt(Config) ->
     Port = epmesh_world:free_port(),
     Epmd = epmesh_world:c_epmd(Port, ["-d"]),
     _ = start(Config, Port),

@@ -3,12 +3,12 @@
 
 -include_lib("eunit/include/eunit.hrl").
 
-cut_namesThatAreNone_areRefused_test() ->
+cut_invalidNames_areRefused_test() ->
     ?assertEqual({error, {bad_name, 7}}, epmesh:cut_cables([a@h1, 7], [b@h2])),
     ?assertEqual({error, {bad_name, {x}}}, epmesh:cut_cables([a@h1], {x})),
     ?assertEqual({error, {bad_name, b}}, epmesh:fix_cables(a@h1, [c@h2 | b])).
 
-cut_optionsThatAreNone_areRefused_test_() ->
+cut_invalidOptions_areRefused_test_() ->
     [
         ?_assertEqual({error, {bad_option, Bad}}, epmesh:cut_cables([a@h1], [b@h2], Bad))
      || Bad <- [#{for => -1}, #{for => 0}, #{one_way => yes}, #{treatment => slow}, #{untl => 1}]
@@ -21,7 +21,7 @@ slow_invalidOptions_areRefused_test_() ->
     ].
 
 %% Uses a free port, because a developer's real peer at the EPMD port would execute these cuts.
-rules_withoutAPeer_sayThat_test() ->
+rules_withoutAPeer_returnNoPeer_test() ->
     with_peer_at(epmesh_world:free_port(), fun without_a_peer/0).
 
 without_a_peer() ->
@@ -42,7 +42,7 @@ fixRule_invalidId_isRefused_test_() ->
 
 %% The fake peer announces no features and answers no request. So `refused` shows that the client
 %% did not send the request, and `outcome_unknown` that it did.
-olderPeer_isNotAskedForWhatItLacks_test_() ->
+olderPeer_unsupportedRequest_isNotSent_test_() ->
     Cut = fun(Options) -> fun() -> epmesh:cut_cables(a@h1, b@h1, Options) end end,
     [
         ?_assertMatch({error, {Code, _}}, with_welcome(Version, Call))

@@ -85,11 +85,11 @@ warning_isRead_test() ->
     ?assertMatch(#{unreached := [<<"h2">>, <<"h3">>]}, Lag),
     ?assertMatch(<<"this peer cannot reach h2, h3. ", _/bits>>, Text).
 
-stopQuestion_andItsAnswer_areGolden_test() ->
+stopQuery_andItsAnswer_areGolden_test() ->
     ?assertEqual(stop_question, decoded("stop-question")),
     ?assertEqual(golden("request-stopping"), epmesh_codec:request(?NUMBER, {stopping, true})).
 
-mistakes_areGolden_test() ->
+problems_areGolden_test() ->
     Request = {mistakes, <<"a@b">>, [{cookie, <<"no">>, <<"do">>}]},
     ?assertEqual(golden("request-mistakes"), epmesh_codec:request(?NUMBER, Request)).
 
@@ -109,7 +109,7 @@ welcome_isRead_test() ->
         decoded("welcome")
     ).
 
-welcome_ofAPeerThatLeads_saysSo_test() ->
+welcome_withRouteFeature_setsAskForRoutes_test() ->
     {ok, Frame, <<>>} = epmesh_codec:split(golden("welcome")),
     Start = binary:part(Frame, 0, byte_size(Frame) - 4),
     ?assertMatch(
@@ -119,7 +119,7 @@ welcome_ofAPeerThatLeads_saysSo_test() ->
 connect_isAnsweredWithoutABody_test() ->
     ?assertEqual({answer, ?ANSWERED, ok}, decoded("answer-connect")).
 
-way_isRead_test() ->
+route_isRead_test() ->
     ?assertEqual(
         {answer, ?ANSWERED, {route, {{0, 0, 0, 0, 0, 0, 0, 1}, 40001}}}, decoded("answer-route")
     ).
@@ -174,7 +174,7 @@ peers_areRead_test() ->
         decoded("answer-peers-quarantined")
     ).
 
-remarks_areRead_test() ->
+ruleWarnings_areRead_test() ->
     ?assertEqual(
         {answer, ?ANSWERED,
             {part, false, [
@@ -278,7 +278,7 @@ errors_areRead_test() ->
     ),
     ?assertEqual({error, ?ANSWERED, taken, <<"a is taken">>}, decoded("answer-error-taken")).
 
-unknownType_isToldAsSuch_test() ->
+unknownType_decodesAsUnknown_test() ->
     ?assertEqual({unknown, 200}, epmesh_codec:decode(<<200, 0:32>>)).
 
 %% Every truncated answer is malformed: none crashes, and none passes as an answer.

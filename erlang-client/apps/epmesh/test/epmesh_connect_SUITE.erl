@@ -19,16 +19,16 @@ all() ->
         application_stoppedUnderDistribution_nodeStaysInTheMesh,
         application_stoppedInTheWaitForThePeer_stops,
         distribution_restartedInTheWaitForThePeer_registers,
-        purge_inTheWaitForThePeer_leavesTheServer,
-        standing_whileAnApplicationStops_answers,
-        dial_failure_onlyARefusalLengthensThePause,
+        purge_whileWaitingForPeer_serverSurvives,
+        nameStatus_whileAnApplicationStops_answers,
+        dial_failure_backsOffOnlyAfterRefusal,
         outage_isLoggedOnce,
         crash_atEachStart_isLoggedOnceAndTheNodeWorks,
         crash_ofTheSession_nodeIsRegisteredAgain
     ].
 
 groups() ->
-    [{timing, [], [start_frozenNodes_hasConnectedTheOthers]}].
+    [{timing, [], [start_frozenNodes_othersAreConnectedOnReturn]}].
 
 suite() ->
     [{timetrap, {seconds, ?CASE_SECONDS}}].
@@ -54,7 +54,7 @@ start_frozenNodes_connectsTheOthers(Config) ->
         until(fun() -> lists:map(State, Names) =:= [{ok, pending}, {ok, up}, {ok, pending}] end)
     end).
 
-start_frozenNodes_hasConnectedTheOthers(Config) ->
+start_frozenNodes_othersAreConnectedOnReturn(Config) ->
     beside_frozen_nodes(Config, #{}, fun(_A) -> ok end).
 
 beside_frozen_nodes(Config, Deadlines, Await) ->
@@ -124,7 +124,7 @@ distribution_restartedInTheWaitForThePeer_registers(Shared) ->
     _ = epmesh_world:peer(?config(priv_dir, Config), ?config(port, Config)),
     await_listed_and_connected(start(Config, b, #{}), renamed@localhost).
 
-purge_inTheWaitForThePeer_leavesTheServer(Config) ->
+purge_whileWaitingForPeer_serverSurvives(Config) ->
     A = start_waiting(with_unused_port(Config), []),
     Children = call(A, {supervisor, which_children, [epmesh_sup]}),
     {_, Restarter, _, _} = lists:keyfind(epmesh_autoconnect, 1, Children),
@@ -148,10 +148,10 @@ await_listed_and_connected(Observer, Name) ->
     until(fun() -> element(1, call(Observer, {epmesh, lookup, [Name]})) =:= ok end),
     until(fun() -> call(Observer, {erlang, nodes, []}) =:= [Name] end).
 
-standing_whileAnApplicationStops_answers(Config) ->
+nameStatus_whileAnApplicationStops_answers(Config) ->
     ?assert(call(start(Config, undefined, #{}), {epmesh_stopping, belongs_in_stop, []})).
 
-dial_failure_onlyARefusalLengthensThePause(Config) ->
+dial_failure_backsOffOnlyAfterRefusal(Config) ->
     [A, B] = [start(Config, Name, #{}) || Name <- [a, b]],
     true = call(B, {erlang, set_cookie, [b@localhost, another]}),
     Dial = {?MODULE, dial, [entry(A, "b@localhost"), b@localhost]},

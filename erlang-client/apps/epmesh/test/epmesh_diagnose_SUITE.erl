@@ -30,7 +30,7 @@ all() ->
         autoConnectNever,
         autoConnectOnce,
         connectOptions_areThoseOfDistribution,
-        fixedPort_isNoOldRelease,
+        fixedPort_isNotReportedAsOldRelease,
         tls_logsNothing,
         silentPeer_isNotOk,
         silentPeer_beforeConnecting_isNotOk,
@@ -208,7 +208,7 @@ connectOptions_areThoseOfDistribution(Config) ->
     ?assertMatch({pang, #{reason := eaddrnotavail}}, diagnose(A, plain@localhost)),
     ?assertEqual(pang, call(A, {net_adm, ping, [plain@localhost]})).
 
-fixedPort_isNoOldRelease(Config) ->
+fixedPort_isNotReportedAsOldRelease(Config) ->
     {ok, #{port := Port}} = call(?config(client, Config), {epmesh, lookup, [plain@localhost]}),
     Args = ["-dist_listen", "false", "-erl_epmd_port", integer_to_list(Port)],
     A = start(Config, fixed, maps:put(args, Args, ordinary())),

@@ -11,7 +11,7 @@
 
 all() ->
     [
-        ownEpmdModule_isDisplaced_nodeSaysSo,
+        secondEpmdModuleFlag_isIgnoredWithWarning,
         autoConnect_isNotInherited_butOutlastsARestart,
         purge_ofTheContainersEpmd_keepsItsNames,
         purge_ofAConnectedNode_killsNoProcess
@@ -33,7 +33,7 @@ end_per_suite(Config) ->
 end_per_testcase(_Case, _Config) ->
     epmesh_world:stop_all().
 
-ownEpmdModule_isDisplaced_nodeSaysSo(Config) ->
+secondEpmdModuleFlag_isIgnoredWithWarning(Config) ->
     Args = ["-epmd_module", "my_epmd", "-epmd_module", "epmesh_epmd"],
     A = start(Config, displaced, #{args => Args}),
     ?assertMatch(

@@ -14,14 +14,14 @@
 
 all() ->
     [
-        nodes_meetByFullName,
+        nodes_unresolvableHosts_connectByFullName,
         addNode_onOneHost_isEnoughForAll,
         node_listeningOnOneAddress_isReachedFromItsHost,
         container_registersWithThePeerOfItsHost,
         container_thatMayNotRegister_isToldWhy,
         container_listeningOnLoopback_isToldWhy,
         operatorToken_staysOnItsHost,
-        autoConnect_tlsNodesNamedByAddress_meet,
+        autoConnect_tlsNodesNamedByAddress_connect,
         mixRelease_systemsElixir_formsACluster,
         mixRelease_newestElixir_formsACluster
     ].
@@ -129,7 +129,7 @@ init_per_testcase(Case, Config) ->
 end_per_testcase(_Case, _Config) ->
     epmesh_world:stop_all().
 
-nodes_meetByFullName(Config) ->
+nodes_unresolvableHosts_connectByFullName(Config) ->
     ?assertMatch({error, nxdomain}, inet:getaddr(host(1), inet)),
     A = node(Config, 1, a),
     B = node(Config, 2, b),
@@ -260,7 +260,7 @@ operatorToken_staysOnItsHost(Config) ->
 
 %% b does not use the client, so its peer assumes the name b@nowhere2, and a must guess the real
 %% one.
-autoConnect_tlsNodesNamedByAddress_meet(Config) ->
+autoConnect_tlsNodesNamedByAddress_connect(Config) ->
     Tls = ["-proto_dist", "inet_tls" | epmesh_world:tls(?config(dir, Config))],
     Start = fun(N, Name, Flags) ->
         epmesh_world:node(?config(dir, Config), Name, #{

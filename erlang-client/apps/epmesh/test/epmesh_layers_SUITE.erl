@@ -4,12 +4,12 @@
 
 -include_lib("stdlib/include/assert.hrl").
 
--export([all/0, modules_callEachOther_inNoCircle/1]).
+-export([all/0, moduleDependencies_haveNoCycle/1]).
 
 all() ->
-    [modules_callEachOther_inNoCircle].
+    [moduleDependencies_haveNoCycle].
 
-modules_callEachOther_inNoCircle(_Config) ->
+moduleDependencies_haveNoCycle(_Config) ->
     {ok, Xref} = xref:start([{xref_mode, functions}]),
     [
         {ok, [_ | _]} = xref:add_directory(Xref, filename:join(code:lib_dir(App), "ebin"))

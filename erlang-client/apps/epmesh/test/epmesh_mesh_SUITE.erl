@@ -12,7 +12,7 @@ all() ->
         addNode_onOneNode_isEnoughForAll,
         names_areThoseOfTheMesh,
         names_ofAMappedHost_leaveOutNodesElsewhere,
-        subscriber_isToldOfEachChange,
+        subscriber_getsUpAndDownEvents,
         badInput_isAnErrorTerm,
         writes_needTheTokenOfTheOperator,
         write_whileAnApplicationStops_works,
@@ -27,10 +27,10 @@ all() ->
         erlCall_findsTheNode,
         initRestart_registersAgain,
         codeUpgrade_keepsTheSession,
-        stockNodes_meetNodesOfTheModule,
+        stockNodes_connectWithClientNodes,
         autoConnect_connects,
         application_withoutTheModule_knowsTheMesh,
-        vmThatIsNoNode_mayAskAndWrite
+        vmWithoutDistribution_canReadAndWrite
     ].
 
 suite() ->
@@ -113,7 +113,7 @@ names_ofAMappedHost_leaveOutNodesElsewhere(Config) ->
         ok = epmesh_world:call(A, {epmesh, remove_node, ['db@legacy']})
     end.
 
-subscriber_isToldOfEachChange(Config) ->
+subscriber_getsUpAndDownEvents(Config) ->
     A = start(Config, a),
     Node = 'late@localhost',
     %% The control connection only carries calls, so the events are fetched by calls.
@@ -355,7 +355,7 @@ codeUpgrade_keepsTheSession(Config) ->
     ?assertMatch(#{link := up}, epmesh_world:call(A, {epmesh, info, []})),
     ?assertEqual([], epmesh_world:crashes(A)).
 
-stockNodes_meetNodesOfTheModule(Config) ->
+stockNodes_connectWithClientNodes(Config) ->
     A = start(Config, a),
     S = start(Config, s, #{flags => stock()}),
     ?assertEqual(pong, ping(A, 's@localhost')),
@@ -384,7 +384,7 @@ application_withoutTheModule_knowsTheMesh(Config) ->
 
 %% Tools use the client before they start distribution. The test adds more mappings than fit into
 %% one frame.
-vmThatIsNoNode_mayAskAndWrite(Config) ->
+vmWithoutDistribution_canReadAndWrite(Config) ->
     A = start(Config, a),
     #{registration := #{listens := Port}} = epmesh_world:call(A, {epmesh, info, []}),
     Vm = start(Config, undefined),

@@ -11,7 +11,7 @@
 -import(epmesh_world, [call/2, until/1]).
 
 all() ->
-    [mistakes_areLoggedOnce_andShownWhileTheyLast].
+    [problems_areLoggedOnce_andShownWhileTheyLast].
 
 suite() ->
     [{timetrap, {seconds, ?CASE_SECONDS}}].
@@ -19,7 +19,7 @@ suite() ->
 end_per_testcase(_Case, _Config) ->
     epmesh_world:stop_all().
 
-mistakes_areLoggedOnce_andShownWhileTheyLast(Config) ->
+problems_areLoggedOnce_andShownWhileTheyLast(Config) ->
     {Dir, Port} = {?config(priv_dir, Config), epmesh_world:free_port()},
     _ = epmesh_world:peer(Dir, Port),
     Start = fun(Name, Pattern, Options) ->

@@ -16,12 +16,12 @@
 all() ->
     [
         nodes_outliveTheirPeer,
-        boot_besideAStoppedPeer_registersLater,
+        boot_peerIsFrozen_registersLater,
         boot_beforeThePeersAnswer_isListedWithItsCreation
     ].
 
 groups() ->
-    [{timing, [], [lookups_inAnOutage_answerAtOnce, boot_isAsQuickAsErlsOwn]}].
+    [{timing, [], [lookups_inAnOutage_answerAtOnce, boot_isAsFastAsWithoutClient]}].
 
 suite() ->
     [{timetrap, {seconds, ?CASE_SECONDS}}].
@@ -91,7 +91,7 @@ notice_the_hang(Nodes) ->
     [epmesh_world:until(fun() -> link_of(Node) =/= up end) || Node <- Nodes],
     [epmesh_world:give_deadlines(Node, #{}) || Node <- Nodes].
 
-boot_besideAStoppedPeer_registersLater(Config) ->
+boot_peerIsFrozen_registersLater(Config) ->
     Port = epmesh_world:free_port(),
     Dir = ?config(dir, Config),
     Peer = epmesh_world:peer(Dir, Port),
@@ -126,7 +126,7 @@ boot_beforeThePeersAnswer_isListedWithItsCreation(Config) ->
     end).
 
 %% Boots with and without the client alternate, so that both see the same machine load.
-boot_isAsQuickAsErlsOwn(Config) ->
+boot_isAsFastAsWithoutClient(Config) ->
     Port = epmesh_world:free_port(),
     %% Without an epmd, a stock node fails to boot unless it has -erl_epmd_port.
     ?assertMatch({_, 1}, boot(Port, stock())),

@@ -12,9 +12,9 @@
 
 all() ->
     [
-        subscription_distributionStopsAndIsRenamed_goesOn,
+        subscription_distributionRestartsUnderNewName_continues,
         application_stopsUnderDistribution_keepsTheSession,
-        lastAttachment_ends_endsTheTree,
+        lastUserDetaches_supervisionTreeStops,
         tree_isKilled_applicationStartsAnother,
         vm_stopsWithASubscriber_isSilent
     ].
@@ -34,7 +34,7 @@ end_per_suite(Config) ->
 end_per_testcase(_Case, _Config) ->
     epmesh_world:stop_all().
 
-subscription_distributionStopsAndIsRenamed_goesOn(Config) ->
+subscription_distributionRestartsUnderNewName_continues(Config) ->
     A = start(Config, undefined),
     distribute(A, first@localhost),
     until(fun() -> is_map(call(A, {epmesh_names, info, [<<"first@localhost">>]})) end),
@@ -58,7 +58,7 @@ application_stopsUnderDistribution_keepsTheSession(Config) ->
     ?assertEqual(Session, pid(A, epmesh_session)),
     ?assertMatch(#{registration := #{registered := mesh}}, info(A)).
 
-lastAttachment_ends_endsTheTree(Config) ->
+lastUserDetaches_supervisionTreeStops(Config) ->
     A = start(Config, undefined),
     distribute(A, early@localhost),
     ok = call(A, {application, start, [epmesh]}),

@@ -11,7 +11,7 @@
 
 all() ->
     [
-        rebar3Release_ofThePage_isSeen,
+        rebar3Release_asDocumented_registers,
         epmdless_oneLineForRebar3_bringsTheClient,
         epmdless_oneLineForMix_bringsTheClient,
         rabbitMq_isFoundByItsTools
@@ -29,7 +29,7 @@ end_per_testcase(_Case, _Config) ->
     epmesh_world:stop_all().
 
 %% An empty project fetches the client with git, configured as docs/erlang-client.md says.
-rebar3Release_ofThePage_isSeen(Config) ->
+rebar3Release_asDocumented_registers(Config) ->
     case {os:find_executable("rebar3"), os:find_executable("git")} of
         {Rebar3, Git} when is_list(Rebar3), is_list(Git) -> rebar3(?config(dir, Config));
         _ -> {skip, "needs rebar3 and git (Debian: apt-get install rebar3 git)"}

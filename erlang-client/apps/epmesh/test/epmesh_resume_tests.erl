@@ -41,7 +41,7 @@ restart_ofAFullMesh_takesFewAttempts_test() ->
         ?assert(attempts(Back) - attempts(Waiting) < 2 * Broken)
     end).
 
-notice_thatLeavesDoubt_endsTheStreamUnlessItResumes_test() ->
+ambiguousClose_endsStreamUnlessResumedInGracePeriod_test() ->
     Grace = epmesh_times:ms(grace),
     Doubt = fun(Notice, IsForwarded) ->
         New = epmesh_resume:new(first, IsForwarded),

@@ -9,10 +9,10 @@
 
 all() ->
     [
-        allOthers_leavesTheSideConnected,
-        forCaller_endsWithItsHolder,
+        cutFromAllOthers_keepsConnectionsWithinTheSide,
+        ruleForCaller_endsWhenCallerExits,
         rule_reachesOtherRelays,
-        rules_addUp_andEndAlone
+        rules_combine_andEndIndependently
     ].
 
 groups() ->
@@ -21,7 +21,7 @@ groups() ->
 suite() ->
     [{timetrap, {seconds, ?CASE_SECONDS}}].
 
-allOthers_leavesTheSideConnected(Config) ->
+cutFromAllOthers_keepsConnectionsWithinTheSide(Config) ->
     Peer = peer(Config, epmesh_world:free_port(), ["--gossip-port", "0"]),
     [A, _, _] = [vm(Peer, Name) || Name <- [a, b, c]],
     Side = [a@localhost, b@localhost],
@@ -41,7 +41,7 @@ allOthers_leavesTheSideConnected(Config) ->
     ?assertEqual([pong, pong], Pings()),
     ?assertMatch({error, {bad_argument, _}}, call(A, cut_cables, ["*", "*"])).
 
-forCaller_endsWithItsHolder(Config) ->
+ruleForCaller_endsWhenCallerExits(Config) ->
     Port = epmesh_world:free_port(),
     Peer = peer(Config, Port, ["--gossip-port", "0"]),
     [Vm, Doomed] = [vm(Peer, Name) || Name <- [tester, doomed]],
@@ -89,7 +89,7 @@ far_cable(Config) ->
 
 %% The scenarios share a peer. Each runs in one process on node a, so that its rules with `for =>
 %% caller` last for the whole scenario.
-rules_addUp_andEndAlone(Config) ->
+rules_combine_andEndIndependently(Config) ->
     Peer = peer(Config, epmesh_world:free_port(), ["--gossip-port", "0"]),
     [A, _, _] = [vm(Peer, Name) || Name <- [a, b, c]],
     Nodes = [a@localhost, b@localhost, c@localhost],

@@ -20,7 +20,7 @@ all() ->
         registration_ofAnOlderPeer_goesOverEpmd,
         garbage_endsTheSession_notTheNode,
         frameTooLong_endsTheSession,
-        busyPeer_isToldAsReason,
+        busyPeer_isReportedAsLinkDownReason,
         unansweredRequest_isATimeout,
         unansweredWrite_mayHaveHappened,
         unknownFrame_isSkipped,
@@ -206,7 +206,7 @@ frameTooLong_endsTheSession(_Config) ->
     ok.
 
 %% The reason is visible only between two attempts, so refuse each attempt until the test sees it.
-busyPeer_isToldAsReason(_Config) ->
+busyPeer_isReportedAsLinkDownReason(_Config) ->
     epmesh_world:until(fun() ->
         Peer = greeted(),
         Closed = monitor(process, Peer),

@@ -14,7 +14,7 @@ all() ->
         oldestRelease_runsIt,
         newestRelease_runsIt,
         newestRelease_compilesTheTests,
-        unfitRelease_saysSo,
+        unsupportedOtp_printsError,
         start_leavesNothingToLoadLater
     ].
 
@@ -49,7 +49,7 @@ newestRelease_compilesTheTests(_Config) ->
         ?assertEqual({0, <<>>}, epmesh_project:run(filename:join(Bin, "erlc"), Args, Client, []))
     end).
 
-unfitRelease_saysSo(Config) ->
+unsupportedOtp_printsError(Config) ->
     Root = epmesh_tree:root(),
     Otp23 = filename:join(Root, "target/otp/bullseye"),
     case filelib:is_dir(Otp23) of

@@ -13,7 +13,7 @@
 
 all() ->
     [
-        node_stopsWithItsPeer_isServedToItsEnd,
+        node_stopsWithItsPeer_isRelayedUntilItExits,
         node_stopsTooSlowly_countsAsEnded,
         node_drainsInItsOwnSignalHandler_countsAsStopping
     ].
@@ -32,7 +32,7 @@ end_per_suite(Config) ->
 end_per_testcase(_Case, _Config) ->
     epmesh_world:stop_all().
 
-node_stopsWithItsPeer_isServedToItsEnd(Config) ->
+node_stopsWithItsPeer_isRelayedUntilItExits(Config) ->
     shut_down(?HANG, start_application, Config, fun(Peer, Observer, Stopping) ->
         _ = epmesh_world:said_until(Peer, "waiting for nodes that stop too"),
         ?assertEqual(pong, call(Observer, {net_adm, ping, [Stopping]})),

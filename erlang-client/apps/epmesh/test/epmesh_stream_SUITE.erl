@@ -22,17 +22,17 @@ all() ->
 long() ->
     [
         network_resetOrSilent_isUnnoticed,
-        ends_duringAnOutage_areSeenAfterIt,
-        refusedNamesake_doesNotWinARestart
+        disconnects_duringOutage_areDetectedAfterwards,
+        duplicateName_peerRestarts_holderKeepsName
     ].
 
 quick() ->
     [
-        realEnds_areSeenAtBothEnds,
-        reset_fixedAtOnce_isFinal,
-        silentCut_staysSilent_andBounded,
+        nodeStopsOrDisconnects_streamEnds,
+        resetRule_fixedAtOnce_streamDoesNotResume,
+        stallingCut_deliversNothing_andBoundsMemory,
         ordinaryNode_getsAPlainCable,
-        stranger_cannotContinueAStream,
+        clientWithoutSecret_cannotResumeStream,
         cookieAndAllowList_stillRefuse,
         addressChecks_areNotBypassed,
         carrier_survivesBusyNodeAndNewCode,
@@ -61,9 +61,9 @@ end_per_suite(Config) ->
     exit(?config(keeper, Config), kill).
 
 init_per_testcase(Case, Config) when
-    Case =:= realEnds_areSeenAtBothEnds;
-    Case =:= ends_duringAnOutage_areSeenAfterIt;
-    Case =:= silentCut_staysSilent_andBounded;
+    Case =:= nodeStopsOrDisconnects_streamEnds;
+    Case =:= disconnects_duringOutage_areDetectedAfterwards;
+    Case =:= stallingCut_deliversNothing_andBoundsMemory;
     Case =:= stop_onASlowLink_deliversAll
 ->
     [{deadlines, ?GIVING_UP} | Config];
@@ -107,7 +107,7 @@ network_resetOrSilent_isUnnoticed(Config) ->
     flows(Pair),
     [epmesh_proxy:tell(Proxy, close) || Proxy <- [One, Two]].
 
-realEnds_areSeenAtBothEnds(Config) ->
+nodeStopsOrDisconnects_streamEnds(Config) ->
     A = node(h1, Config),
     Disconnect = fun(B) -> true = call(B, {erlang, disconnect_node, [name(A)]}) end,
     Try = fun(End, B, Order) ->
@@ -121,7 +121,7 @@ realEnds_areSeenAtBothEnds(Config) ->
     ],
     Try(fun kill/1, laptop(#{port => port(h1, Config)}, Config), fun lists:reverse/1).
 
-ends_duringAnOutage_areSeenAfterIt(Config) ->
+disconnects_duringOutage_areDetectedAfterwards(Config) ->
     A = node(h1, Config),
     Callers = [node(h2, Config) || _ <- lists:seq(1, 4)],
     Targets = [node(h2, Config) || _ <- lists:seq(1, 4)],
@@ -147,7 +147,7 @@ ends_duringAnOutage_areSeenAfterIt(Config) ->
 
 %% The node with the duplicate name reaches the restarted peer first. That peer has lost its data,
 %% and so does not know the name's holder.
-refusedNamesake_doesNotWinARestart(Config) ->
+duplicateName_peerRestarts_holderKeepsName(Config) ->
     {_, Holder} = Pair = traffic({node(h1, Config), node(h2, Config)}),
     Options = #{short => maps:get(short, Holder), args => ["-erl_epmd_port", "0"]},
     Namesake = start_node(h2, Options, Config),
@@ -161,14 +161,14 @@ refusedNamesake_doesNotWinARestart(Config) ->
     ok = epmesh_world:signal(Holder, "CONT"),
     flows(Pair).
 
-reset_fixedAtOnce_isFinal(Config) ->
+resetRule_fixedAtOnce_streamDoesNotResume(Config) ->
     {A, B} = traffic({node(h1, Config), node(h2, Config)}),
     {ok, _} = call(A, {epmesh, cut_cables, [name(A), name(B), #{treatment => reset}]}),
     ok = call(A, {epmesh, fix_cables, []}),
     lists:foreach(fun alone/1, [A, B]),
     until(fun() -> connects(A, B) end).
 
-silentCut_staysSilent_andBounded(Config) ->
+stallingCut_deliversNothing_andBoundsMemory(Config) ->
     [A, B, Doomed] = [node(Host, Config) || Host <- [h1, h2, h2]],
     [connect(A, Other) || Other <- [B, Doomed]],
     true = call(B, {epmesh_traffic, sink, []}),
@@ -195,7 +195,7 @@ ordinaryNode_getsAPlainCable(Config) ->
     lists:foreach(fun alone/1, Callers).
 
 %% The test acts as the relay and the connecting node, so it can replay what an eavesdropper sees.
-stranger_cannotContinueAStream(Config) ->
+clientWithoutSecret_cannotResumeStream(Config) ->
     B = node(h2, #{args => ["-kernel", "net_setuptime", "120"]}, Config),
     {Port, Ticket} = call(B, {epmesh_streams_api, listen, [{127, 0, 0, 1}]}),
     Dial = fun(Mode, Bytes) ->

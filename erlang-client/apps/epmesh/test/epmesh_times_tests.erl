@@ -14,14 +14,14 @@ newConnection_fitsIntoDistributionsTime_test() ->
     ?assert(usual(ask) + usual(epmd) < ?SETUP_MS),
     ?assert(usual(ask) + usual(resolve_local) + usual(resolve) + 2 * usual(probe) < ?SETUP_MS).
 
-client_outwaitsThePeer_test() ->
+clientTimeouts_exceedRelayTimeouts_test() ->
     ?assert(usual(join) > of_relay("CALL_PATIENCE") + of_relay("RETURN_PATIENCE")),
     ?assert(usual(greeting) > of_relay("CALL_PATIENCE")).
 
-peer_outwaitsTheClient_test() ->
+relayTimeout_exceedsClientRetryIntervals_test() ->
     ?assert(of_relay("RETURN_PATIENCE") > max(usual(last_retry), usual(register_again))).
 
-waitingStream_isTriedSeveralTimesBeforeItsTicksEnd_test() ->
+interruptedStream_retriesSeveralTimesBeforeTickTimeout_test() ->
     ?assert(usual(silence) >= 2 * usual(heartbeat)),
     ?assert(usual(grace) > usual(first_scout)),
     ?assert(usual(missing) >= 4 * usual(register_again)),

@@ -3,18 +3,18 @@
 
 -include_lib("eunit/include/eunit.hrl").
 
-silentCable_withoutNews_isDialledEverMoreRarely_test() ->
+silentCable_withoutUpdates_backsOffExponentially_test() ->
     Times = [At || {At, {dial, a}} <- minute([{silent, a, ends(caller, a)}], fun fails/1)],
     ?assertEqual([0, 100, 200, 400, 800, 1600, 3200, 6400, 12800, 25600, 40600, 55600], Times).
 
-manyStreams_waitAtTheCostOfOne_test() ->
+manyStreams_samePeer_makeAsFewAttemptsAsOne_test() ->
     Cost = fun(Count) ->
         Ids = [{Role, N} || Role <- [caller, target], N <- lists:seq(1, Count)],
         length(minute([{broken, Id, ends(Role, N)} || {Role, N} = Id <- Ids], fun fails/1))
     end,
     ?assertEqual(Cost(1), Cost(40)).
 
-ownPeerAway_allWaysHaveOneScout_test() ->
+localPeerDown_allStreamsShareOneProbe_test() ->
     Streams = [{broken, N, (ends(caller, N))#{peer => N}} || N <- lists:seq(1, 40)],
     Effects = minute([{link, false} | Streams], fun fails/1),
     ?assertEqual(lists:seq(0, 60000, 1000), [At || {At, {dial, _}} <- Effects]).
@@ -27,7 +27,7 @@ cutPairs_doNotDelayTheOthers_test() ->
     Effects = minute([{broken, Id, ends(caller, Id)} || Id <- [free | lists:seq(1, 9)]], Answer),
     ?assertEqual(10, length([At || {At, {dial, free}} <- Effects, At > 50000])).
 
-openWay_isDialledByFourAtATime_test() ->
+openRoute_allowsFourConcurrentAttempts_test() ->
     {[{dial, 1}], Waiting} = steps([{broken, N, ends(caller, N)} || N <- lists:seq(1, 9)], 0),
     {Effects, Open} = epmesh_ways:step({dialled, 1, cable}, 1, Waiting),
     ?assertEqual([{dial, N} || N <- [2, 3, 4, 5]], Effects),
@@ -37,11 +37,11 @@ targets_takeTurnsToAskForARule_test() ->
     Effects = minute([{broken, Id, ends(target, Id)} || Id <- [a, b]], none),
     ?assertMatch([a, b, a | _], [Id || {_, {inquire, #{rules := [{Id, _} | _]}}} <- Effects]).
 
-silentCable_hidesTheOtherNodesEnd_test() ->
+silentCable_doesNotCheckRemoteNode_test() ->
     Effects = minute([{silent, a, ends(target, a)}], none),
     ?assertEqual([#{nodes => [], rules => []}], lists:usort([It || {_, {inquire, It}} <- Effects])).
 
-facts_ofAnEnd_giveUp_test() ->
+restartResetOrTimeout_givesUp_test() ->
     {[], Waiting} = steps([{broken, a, (ends(target, a))#{creation => 7}}], 0),
     Effects = fun(Facts) ->
         element(1, epmesh_ways:step({inquired, maps:merge(nothing(), Facts)}, 9, Waiting))
