@@ -26,7 +26,7 @@ class FullNameTest {
     }
 
     @Test
-    void parse_noAt_saysSo() {
+    void parse_missingAtSign_isRejected() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> FullName.parse("x"))
                 .withMessage("node name: 'x' (expected: exactly one @, as in name@host)");

@@ -26,7 +26,7 @@ class GlobTest {
         "**, a@h, true",
         "a@*@*, a@h, false",
     })
-    void matches_pattern_asShells(String pattern, String node, boolean expected) {
+    void matches_wildcards_followShellRules(String pattern, String node, boolean expected) {
         assertThat(Glob.parse(pattern).matches(FullName.parse(node))).isEqualTo(expected);
     }
 

@@ -101,7 +101,7 @@ class MappingRulesTest {
     }
 
     @Test
-    void localhost_removed_sparesOtherHostsButNotThoseThatLeft() {
+    void removeLocalhost_removesOnlyOwnAndDepartedHostsMappings() {
         List.of("h1", "h2", "gone").forEach(host -> add(local(host, 1)));
         assertThat(MappingChanges.remove(LOCAL, mesh.table(1)))
                 .extracting(MappingChange::key)

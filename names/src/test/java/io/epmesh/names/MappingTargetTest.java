@@ -67,7 +67,7 @@ class MappingTargetTest {
         "app@h2,       db,        ,          10.0.0.9,  10.0.0.9",
         "app@web,      h3,        ,          10.0.0.3,  10.0.0.3"
     })
-    void mapping_hostMoves_leadsWhereItsWriterMeant(
+    void mapping_hostChangesAddress_followsHostUnlessPinned(
             String node,
             @Nullable String host,
             @Nullable String address,
@@ -128,7 +128,7 @@ class MappingTargetTest {
     }
 
     @Test
-    void otherName_twoHostsTakeIt_andOnePeerStops_neitherGetsTheMapping() {
+    void dnsName_claimedByTwoPeers_mappingFollowsNeither() {
         add("app@web", "db", null);
         mesh.describe(4, "10.0.0.44", "db");
         mesh.describe(5, "10.0.0.55", "db");
@@ -146,7 +146,7 @@ class MappingTargetTest {
 
     @ParameterizedTest
     @CsvSource({"app@h2,", "app@web, h2"})
-    void nameOfAPeer_onItsSecondNetwork_leadsThereWhileTheHostHasThatAddress(
+    void peerName_resolvesToSecondaryAddress_isPinnedWhileHostHasIt(
             String name, @Nullable String host) {
         resolver.put("h2", "10.1.0.2");
         NodeMapping stored = add(name, host, null);
@@ -185,7 +185,7 @@ class MappingTargetTest {
         "app@127.0.0.5,         ,          127.0.0.5",
         "app@localhost,         db,        10.0.0.9"
     })
-    void nodeOnLoopback_leadsThere_unlessAnotherHostIsGiven(
+    void loopbackNodeName_mapsToLoopbackUnlessHostIsGiven(
             String name, @Nullable String host, String expected) {
         NodeMapping stored = add(name, host, null);
         assertThat(stored.address()).isEqualTo(expected);
@@ -220,7 +220,7 @@ class MappingTargetTest {
     }
 
     @Test
-    void otherName_hostGetsAPeer_followsIt() {
+    void dnsName_hostStartsAPeer_mappingFollowsPeer() {
         add("app@web", "db", null);
         assertLeads(APP, "10.0.0.9");
         mesh.describe(4, "10.0.0.44", "db");
@@ -236,7 +236,7 @@ class MappingTargetTest {
     }
 
     @Test
-    void host_isRenamedAndMoves_isFollowedAndNotItsNamesake() {
+    void host_withDuplicateName_isFollowedThroughMoveAndRename() {
         mesh.describe(3, "10.0.0.3", "h2");
         add("app@web", "10.0.0.3", null);
         assertLeads(APP, "10.0.0.3");
@@ -248,7 +248,7 @@ class MappingTargetTest {
 
     @ParameterizedTest
     @CsvSource({"h2", "10.0.0.2"})
-    void peer_stopsAndLeaves_namesakeGetsNothing_butItsReplacementDoes(String host) {
+    void peer_leaves_mappingFollowsReplacementNotSameNamedHost(String host) {
         add("app@web", host, null);
         mesh.describe(4, "10.0.0.44", "h2");
         NameTable own = mesh.table(2);
@@ -276,7 +276,7 @@ class MappingTargetTest {
     }
 
     @Test
-    void peer_diesAndLeaves_lastAddressThenTheStoredOne() {
+    void peer_diesThenLeaves_mappingUsesLastThenStoredAddress() {
         add("app@web", "h2", null);
         mesh.describe(2, "10.0.0.22", "h2");
         mesh.phase(2, Phase.ORPHANED);

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class NodePatternTest {
     @Test
-    void parse_hostAlone_isAllOfIt() {
+    void parse_bareHost_matchesAllNodesOfHost() {
         assertThat(pattern("h1")).isEqualTo(pattern("*@h1"));
         assertThat(pattern("h1").isName()).isFalse();
         assertThat(pattern("h1").hasLiteralHost()).isTrue();
@@ -26,7 +26,7 @@ class NodePatternTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "@", "a@", "@h", "a@b@c", "a b@h"})
-    void parse_whatIsNone_isRefused(String text) {
+    void parse_invalidPattern_isRejected(String text) {
         assertThatIllegalArgumentException().isThrownBy(() -> pattern(text));
     }
 
@@ -54,7 +54,7 @@ class NodePatternTest {
     /// Tries all names of up to five letters a and b. A pattern must match all names of a pattern
     /// that it covers, and two must overlap exactly if a name fits both.
     @Test
-    void coversAndOverlaps_randomPatterns_areWhatTheNamesSay() {
+    void coversAndOverlaps_randomPatterns_agreeWithBruteForce() {
         List<FullName> names = new ArrayList<>();
         texts("ab", 5).forEach(name -> names.add(new FullName(name, "h")));
         Random random = new Random(7);
@@ -84,7 +84,7 @@ class NodePatternTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a@h1", "a@h1 b@h1 c@h1", "b@h1 a@h1", "a@h1  b@h1", "a@h1 ?"})
-    void pair_ofAnotherKey_isNone(String name) {
+    void pair_fromInvalidKey_isEmpty(String name) {
         assertThat(NodePair.of(new Key(4, Bytes.utf8(name)))).isEmpty();
         assertThat(NodePair.of(new Key(3, Bytes.utf8("a@h1 b@h1")))).isEmpty();
     }

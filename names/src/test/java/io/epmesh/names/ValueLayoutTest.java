@@ -69,7 +69,7 @@ class ValueLayoutTest {
     }
 
     @Test
-    void description_withAddressesAndNamesakes_appendsThemIfTheyFit() {
+    void description_addressesAndSameNamePeers_areAppendedIfTheyFit() {
         PeerDescription more =
                 PEER.withAddresses(List.of("::2")).withNamesakes(List.of(MeshState.id(2)));
 
@@ -145,7 +145,7 @@ class ValueLayoutTest {
 
     @ParameterizedTest
     @MethodSource("layouts")
-    void encode_isAsWrittenHere(Layout layout) {
+    void encode_matchesGoldenBytes(Layout layout) {
         assertThat(layout.value()).hasToString(layout.hex().replaceAll("\\s+", ""));
     }
 
@@ -165,7 +165,7 @@ class ValueLayoutTest {
 
     @ParameterizedTest
     @MethodSource("layouts")
-    void decode_cutAnywhere_isNothing(Layout layout) {
+    void decode_truncatedValue_isEmpty(Layout layout) {
         byte[] whole = layout.value().toArray();
         for (int length = 0; length < whole.length; length++) {
             assertThat(layout.read().decode(Bytes.copyOf(Arrays.copyOf(whole, length))))
@@ -176,7 +176,7 @@ class ValueLayoutTest {
 
     @ParameterizedTest
     @MethodSource("layouts")
-    void decode_anyBytes_isAValueOrNothing(Layout layout) {
+    void decode_randomBytes_neverThrows(Layout layout) {
         Random random = new Random(20_251_120);
         byte[] whole = layout.value().toArray();
         int read = 0;
@@ -217,7 +217,7 @@ class ValueLayoutTest {
     }
 
     @Test
-    void localAddress_isAFieldMore_thatFormerVersionsNeitherWriteNorRead() {
+    void localAddress_isOptionalTrailingField() {
         Bytes value = new FieldWriter().string("::1").toBytes();
         Bytes longer = Bytes.copyOf(HexFormat.of().parseHex("" + NODE.encode() + value));
 
@@ -228,7 +228,7 @@ class ValueLayoutTest {
     }
 
     @Test
-    void relayPort_isAFieldMore_thatFormerVersionsNeitherWriteNorRead() {
+    void relayPort_isOptionalTrailingField() {
         Bytes value = PEER.withRelayPort(4372).encode();
 
         assertThat(value).hasToString(PEER.encode() + "1114");
@@ -238,7 +238,7 @@ class ValueLayoutTest {
     }
 
     @Test
-    void decode_ofAnotherKind_isNothing() {
+    void decode_wrongKeyKind_isEmpty() {
         Key other = new Key(999, NODE.key().name());
 
         assertThat(NodeRegistration.decode(other, NODE.encode())).isEmpty();
@@ -255,7 +255,7 @@ class ValueLayoutTest {
     }
 
     @Test
-    void decode_valuesOutOfRange_areNothing() {
+    void decode_valueOutOfRange_isEmpty() {
         Bytes portZero = new FieldWriter().u16(0).string("a").string("").string("h").toBytes();
         Bytes noAddress = new FieldWriter().u16(1).string("").string("").string("h").toBytes();
         Bytes noHosts =
@@ -269,7 +269,7 @@ class ValueLayoutTest {
     }
 
     @Test
-    void encode_textBeyondItsLength_isRefused() {
+    void encode_tooLongForLengthField_isRejected() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new FieldWriter().bytes(Bytes.utf8("x".repeat(0x1_0000))))
                 .withMessage("length: 65536 (expected: 0..65535)");

@@ -24,7 +24,7 @@ class VerifierTest {
     private final Random random = new Random(7);
 
     @Test
-    void of_sameLivingPeers_isTheSameInAllEyes() {
+    void of_sameLivePeers_allPeersChooseSameVerifier() {
         List<PeerId> living = ids(9);
         for (PeerId owner : ids(50)) {
             Optional<PeerId> chosen = Verifier.of(owner, snapshot(living, living.getFirst()));
@@ -34,7 +34,7 @@ class VerifierTest {
     }
 
     @Test
-    void of_manyOwners_spreadsOverTheLiving() {
+    void of_manyOwners_spreadsEvenlyOverLivePeers() {
         List<PeerId> living = ids(8);
         Snapshot snapshot = snapshot(living, living.getFirst());
         Map<PeerId, Integer> loads = new HashMap<>();
@@ -48,7 +48,7 @@ class VerifierTest {
     }
 
     @Test
-    void of_aPeerFewer_movesItsOwnersOnly() {
+    void of_verifierRemoved_reassignsOnlyItsOwners() {
         List<PeerId> living = ids(8);
         PeerId lost = living.getFirst();
         Snapshot before = snapshot(living, lost);
@@ -61,7 +61,7 @@ class VerifierTest {
     }
 
     @Test
-    void of_nobodyLiving_isNobody() {
+    void of_noLivePeers_isEmpty() {
         assertThat(Verifier.of(ids(1).getFirst(), snapshot(List.of(), ids(1).getFirst())))
                 .isEmpty();
     }

@@ -83,7 +83,7 @@ class ChurnTest {
 
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc")
-    void cablesThatAreCutAndFixed_areTheseAlone_andLeaveNothing() throws Exception {
+    void cutAndFix_manyCables_affectsOnlySelectedAndLeaksNoSockets() throws Exception {
         long sockets = openSockets();
         for (int round = 0; round < 20; round++) {
             int first = round * 37 % CABLES;

@@ -35,7 +35,7 @@ class DeadCablesTest {
     }
 
     @Test
-    void oneEndCloses_theOtherNever_ends() throws Exception {
+    void sweep_halfClosedAndIdleCable_isClosed() throws Exception {
         ends.source().close();
         assertThat(ends.target().getInputStream().read()).isEqualTo(-1);
 
@@ -46,7 +46,7 @@ class DeadCablesTest {
     }
 
     @Test
-    void idleOrHalfClosedAndInUse_stays() throws Exception {
+    void sweep_idleOpenOrActiveHalfClosedCable_isKept() throws Exception {
         sweep(2 * DeadCables.STILL_SWEEPS);
         ends.source().shutdownOutput();
 
@@ -58,7 +58,7 @@ class DeadCablesTest {
     }
 
     @Test
-    void oneEndClosesInACut_staysSilent() throws Exception {
+    void sweep_oneEndClosedDuringCut_cableIsKept() throws Exception {
         get(relays.here.govern((_, _, _) -> new Treatment(Effect.stall(), Effect.stall())));
         ends.source().close();
 

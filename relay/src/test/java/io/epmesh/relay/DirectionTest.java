@@ -29,7 +29,7 @@ class DirectionTest {
 
     /// Without a shared limit, 500 delayed cables with 4 MiB each would exhaust the peer's memory.
     @Test
-    void received_allSlowCablesHoldTooMuch_eachWaitsForItsOwnData() {
+    void received_memoryLimitReached_pausesOnlyCablesWithBufferedData() {
         Direction first = slow(one);
         Direction second = slow(two);
         first.received(Unpooled.buffer().writeZero(1_000));

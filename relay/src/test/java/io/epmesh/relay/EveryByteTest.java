@@ -91,7 +91,7 @@ class EveryByteTest {
         boolean isWholeForth = relays.advanceDuring(forth::arrivedWhole);
         boolean isWholeBack = relays.advanceDuring(back::arrivedWhole);
         if (forth.wasReset() || back.wasReset()) {
-            assertThat(mayReset).as("an order explains the reset").isTrue();
+            assertThat(mayReset).as("a rule explains the reset").isTrue();
         } else {
             assertThat(isWholeForth && isWholeBack).as("all data arrives").isTrue();
         }

@@ -92,7 +92,7 @@ class HandoverTest {
     }
 
     @Test
-    void handover_toAServiceThatSpeaksFirst_passesNothingOfIt() throws Exception {
+    void handover_targetSpeaksFirst_resetsWithoutForwarding() throws Exception {
         try (Socket source = Nodes.connect(port);
                 Socket reached = accept(target)) {
             assertThat(read(source, 6)).isEqualTo("JOINED");
@@ -102,7 +102,7 @@ class HandoverTest {
     }
 
     @Test
-    void handover_toAClosedPort_saysSoAndCloses() throws Exception {
+    void handover_closedPort_repliesNotReachedAndCloses() throws Exception {
         target.close();
 
         try (Socket source = Nodes.connect(port)) {

@@ -35,7 +35,7 @@ class ListingCodecTest {
                     + "00 00 00 0000000000000003 0000000000000004 0000000000000005";
 
     @Test
-    void cable_hasTheseBytes_andIsReadWhenTheyAreWhole() {
+    void cable_matchesGoldenBytesAndDecodesOnlyWhenComplete() {
         byte[] bytes = HexFormat.of().parseHex(BYTES.replace(" ", ""));
         ByteBuf out = Unpooled.buffer();
         ListingCodec.encode(Map.of(7L, PLAIN), out);

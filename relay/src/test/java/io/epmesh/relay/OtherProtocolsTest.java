@@ -89,27 +89,27 @@ class OtherProtocolsTest {
     }
 
     @Test
-    void source_thatGoesOnBeforeTheAnswer_getsNoMoreThrough() throws IOException {
+    void source_sendsMoreBeforeTheAnswer_isReset() throws IOException {
         greet(greeting("a@h1"));
         send(source, "\r\nFLUSHALL\r\n");
         assertRefused(Refusal.SOURCE_IS_NO_NODE);
     }
 
     @Test
-    void source_thatEndsInItsFirstMessage_getsOnlyTheEndThrough() throws IOException {
+    void source_closesWithinFirstMessage_onlyCloseIsForwarded() throws IOException {
         send(source, "\0\100n\0\r\nFLUSHALL\r\n");
         source.shutdownOutput();
         assertThat(target.getInputStream().read()).isEqualTo(-1);
     }
 
     @Test
-    void target_thatSpeaksFirst_isNotHeard() throws IOException {
+    void target_speaksFirst_isReset() throws IOException {
         send(target, "220 private\r\n");
         assertRefused(Refusal.TARGET_IS_NO_NODE);
     }
 
     @Test
-    void target_withAnotherAnswer_isNotHeard() throws IOException {
+    void target_answersInAnotherProtocol_isReset() throws IOException {
         greet(greeting("a@h1"));
         send(target, "HTTP/1.1 400 private\r\n");
         assertRefused(Refusal.TARGET_IS_NO_NODE);

@@ -109,14 +109,14 @@ class RelayTest {
     }
 
     @Test
-    void cable_toOneThatDoesNotRead_holdsBackTheSender() throws Exception {
+    void cable_receiverDoesNotRead_appliesBackpressure() throws Exception {
         assertWaitsForTheTarget(join());
     }
 
     /// Covers the workaround for a Netty bug: a write that has to wait on a half-closed socket
     /// fails, which silently truncates the data.
     @Test
-    void cable_toOneThatHasHalfClosedAndReadsLate_losesNothing() throws Exception {
+    void cable_halfClosedReceiverReadsLate_losesNoData() throws Exception {
         Pair pair = join();
         pair.target().shutdownOutput();
         assertThat(pair.source().getInputStream().read()).isEqualTo(-1);
@@ -190,7 +190,7 @@ class RelayTest {
     }
 
     @Test
-    void cutOneWay_carriesTheOther() throws Exception {
+    void cut_oneWay_forwardsOppositeDirection() throws Exception {
         Pair pair = join();
         govern(new Treatment(STALLED, OPEN));
         send(pair.source(), "no");
@@ -202,7 +202,7 @@ class RelayTest {
     }
 
     @Test
-    void cut_beforeThereIsACable_holdsAcceptedOnesUntilTheFix() throws Exception {
+    void cut_newConnection_waitsUntilTheFix() throws Exception {
         govern(CUT);
         try (Socket source = connect(open("b@h1"))) {
             send(source, greeting("a@h1"));
@@ -253,7 +253,7 @@ class RelayTest {
     }
 
     @Test
-    void delay_ofOneWay_keepsOrderAndTakesItsTime() throws Exception {
+    void delay_oneWay_addsLatencyAndKeepsOrder() throws Exception {
         Pair pair = join();
         govern(new Treatment(new Effect.Slow(Duration.ofMillis(80), Duration.ofMillis(40)), OPEN));
         StringBuilder sent = new StringBuilder();
@@ -271,7 +271,7 @@ class RelayTest {
     }
 
     @Test
-    void delay_lifted_passesWhatWaits() throws Exception {
+    void delay_removed_forwardsQueuedData() throws Exception {
         Pair pair = join();
         govern(new Treatment(new Effect.Slow(Duration.ofMinutes(1), Duration.ZERO), OPEN));
         send(pair.source(), "soon");
@@ -325,7 +325,7 @@ class RelayTest {
     }
 
     @Test
-    void open_notAskedForAgain_closesTheListenerAndKeepsCables() throws Exception {
+    void listener_idleTimeout_closesButKeepsCables() throws Exception {
         Pair pair = join();
         int port = pair.source().getPort();
         loop.advance(LIMITS.listenerIdle().minusSeconds(1));

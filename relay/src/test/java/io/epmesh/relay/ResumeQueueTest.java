@@ -27,7 +27,7 @@ class ResumeQueueTest {
     }
 
     @Test
-    void add_again_keepsThePlaceOfTheStream() {
+    void add_sameRequestAgain_keepsQueuePosition() {
         add(1, "a", 1);
         add(1, "b", 1);
         add(1, "a", 2);

@@ -33,33 +33,33 @@ class SourceReaderTest {
     }
 
     @Test
-    void hello_ofTls_isNobody() {
+    void tlsClientHello_yieldsNoName() {
         check(HexFormat.of().parseHex("160301020001"), "nobody");
     }
 
     @Test
-    void greeting_withANameThatEndsBeyondIt_isNobody() {
+    void greeting_nameLengthExceedsMessage_yieldsNoName() {
         byte[] bytes = Nodes.greeting("a@h1");
         bytes[2 + 1 + 8 + 4 + 1] = 9;
         check(bytes, "nobody");
     }
 
     @Test
-    void greeting_withControlCharacters_isNobody() {
+    void greeting_withControlCharacters_yieldsNoName() {
         check(Nodes.greeting("a\n@h1"), "nobody");
     }
 
     /// An overlong name must be rejected, because it would make the relay's whole listing
     /// undecodable.
     @Test
-    void greeting_withANameLongerThanAny_isNobody() {
+    void greeting_nameTooLong_yieldsNoName() {
         check(Nodes.greeting("a@" + "h".repeat(TunnelCodec.MAX_NAME_BYTES - 1)), "nobody");
         String longest = "a@" + "h".repeat(TunnelCodec.MAX_NAME_BYTES - 2);
         check(Nodes.greeting(longest), longest);
     }
 
     @Test
-    void greeting_longerThanAny_isNobodyBeforeItEnds() {
+    void greeting_tooLong_yieldsNoNameWithoutWaitingForTheRest() {
         byte[] bytes = new byte[SendName.MAX_BYTES];
         bytes[0] = (byte) 0xff;
         bytes[2] = 'N';

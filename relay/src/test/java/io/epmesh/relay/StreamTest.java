@@ -129,7 +129,7 @@ class StreamTest {
     }
 
     @Test
-    void nodeIsKilled_isARealEnd() throws Exception {
+    void nodeIsKilled_otherNodeGetsClosedMarker() throws Exception {
         Relays.Ends ends = stream();
         streams.close();
         abort(ends.target());
@@ -248,7 +248,7 @@ class StreamTest {
     }
 
     @Test
-    void resume_ofNodesThatDoNotAnswer_holdsUpNoOther() throws Exception {
+    void resume_unresponsiveNodes_doNotBlockOtherAttempts() throws Exception {
         Socket oldest = connect(ConnectMode.RESUME_STREAM);
         Socket itsTarget = answer(2, "");
         for (int i = 0; i < 8; i++) {
@@ -276,7 +276,7 @@ class StreamTest {
     }
 
     @Test
-    void plainCable_isListedWithTheAnswerOfThePort() throws Exception {
+    void plainCable_streamRefused_isListedWithTheReason() throws Exception {
         for (String answer : List.of("epmesh-stream!\0", "epmesh-stream!\2", "220")) {
             Socket source = connect(ConnectMode.OPEN_STREAM);
             answer(1, answer);

@@ -46,7 +46,7 @@ class TunnelFramesTest {
 
     /// A direction counts the capacity of what it holds. A slice would hide the rest of the buffer.
     @Test
-    void read_fewBytesInALargeBuffer_showsTheMemoryThatTheyKeep() {
+    void read_fewBytesInALargeBuffer_exposesFullCapacity() {
         tunnel.writeInbound(Unpooled.buffer(256 << 10).writeInt(1).writeByte(7));
         ByteBuf data = tunnel.readInbound();
         assertThat(data.capacity()).isEqualTo(256 << 10);
@@ -54,7 +54,7 @@ class TunnelFramesTest {
     }
 
     @Test
-    void connection_thatEndsWithoutTheLastFrame_isNoHalfClose() {
+    void connection_endsWithoutCloseMarker_isAborted() {
         tunnel.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
         assertThat(tunnel.isOpen()).isFalse();
     }

@@ -122,7 +122,7 @@ class TunnelTest {
     /// A TLS handshake takes milliseconds, and an unauthenticated client can start many. On the
     /// event loop they would hold up all cables.
     @Test
-    void handshakes_areNotComputedByTheLoop() throws Exception {
+    void tlsHandshakes_runOffTheEventLoop() throws Exception {
         join();
         assertThat(NotingTrust.threads())
                 .isNotEmpty()
@@ -184,7 +184,7 @@ class TunnelTest {
     }
 
     @Test
-    void request_inAVersionThatIsNotSpoken_isAnsweredWithThoseThatAre() throws Exception {
+    void request_unsupportedVersion_isAnsweredWithSupportedRange() throws Exception {
         try (Relay plain = plain(new TunnelVersions(2, 5));
                 Socket stranger = connect(plain.tunnelAddress().orElseThrow().getPort())) {
             send(stranger, HexFormat.of().parseHex("65720602"));
@@ -223,7 +223,7 @@ class TunnelTest {
     }
 
     @Test
-    void relay_thatSaysNoMoreThanMalformed_isAskedInVersionOne() throws Exception {
+    void request_oldRelayAnswersMalformed_isRetriedWithVersionOne() throws Exception {
         try (Relay newer = plain(new TunnelVersions(1, 2));
                 ServerSocket old = Nodes.listening()) {
             var listing = newer.cablesOf(address(old)).toCompletableFuture();
@@ -251,7 +251,7 @@ class TunnelTest {
     }
 
     @Test
-    void strangers_beyondTheLimit_giveWayToTheNewest() throws Exception {
+    void pendingConnections_overTheLimit_oldestIsClosed() throws Exception {
         ManualIoThread loop = new ManualIoThread();
         try (Relay plain =
                         Relays.start(
@@ -277,7 +277,7 @@ class TunnelTest {
 
     /// TLS hides the source's name from this relay, but the relay of the source's host can find it.
     @Test
-    void sourceThatDoesNotSayItsName_isAskedOfTheRelayOfItsHost() throws Exception {
+    void remoteTlsSource_isIdentifiedByItsHostsRelay() throws Exception {
         List<InetSocketAddress> asked = new CopyOnWriteArrayList<>();
         SourceFinder knows =
                 (client, server) -> {

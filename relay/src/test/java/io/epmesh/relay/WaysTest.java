@@ -53,7 +53,7 @@ class WaysTest {
     }
 
     @Test
-    void connection_thatDoesNotSayWhose_waitsForWhatIsFound() throws Exception {
+    void connection_withoutNodeName_waitsForSourceLookup() throws Exception {
         try (Socket source = connect(open(address(target)))) {
             send(source, HELLO_OF_TLS);
             assertThat(get(asked)).containsExactly(source.getLocalPort(), source.getPort());
@@ -68,13 +68,13 @@ class WaysTest {
     }
 
     @Test
-    void connection_ofWhichNothingIsFound_hasTheFallback() throws Exception {
+    void connection_sourceNotFound_usesFallbackName() throws Exception {
         found.complete(Optional.empty());
         assertFallback();
     }
 
     @Test
-    void finder_thatFails_leavesTheFallback() throws Exception {
+    void sourceLookup_fails_usesFallbackName() throws Exception {
         found.completeExceptionally(new IllegalStateException("on purpose, by a test"));
         assertFallback();
     }
@@ -89,7 +89,7 @@ class WaysTest {
     }
 
     @Test
-    void connection_thatEndsWhileItsNodeIsLookedFor_leavesNothing() throws Exception {
+    void connection_resetDuringSourceLookup_leavesNoCable() throws Exception {
         try (Socket source = connect(open(address(target)))) {
             send(source, HELLO_OF_TLS);
             get(asked);
@@ -103,7 +103,7 @@ class WaysTest {
     /// that event, the cable would never end.
     @Test
     @EnabledOnOs(OS.LINUX)
-    void connection_thatClosesWhileItsNodeIsLookedFor_becomesNoCable() throws Exception {
+    void connection_closedDuringSourceLookup_createsNoCable() throws Exception {
         try (Socket source = connect(open(address(target)))) {
             send(source, HELLO_OF_TLS);
             get(asked);
@@ -115,7 +115,7 @@ class WaysTest {
     }
 
     @Test
-    void greeting_isNotLookedFor() throws Exception {
+    void connection_withNodeName_skipsSourceLookup() throws Exception {
         try (Socket source = connect(open(address(target)))) {
             send(source, greeting("a@h1"));
             try (Socket _ = accept(target)) {
@@ -126,7 +126,7 @@ class WaysTest {
     }
 
     @Test
-    void target_isDialledWhereItListens() throws Exception {
+    void target_firstAddressRefuses_nextAddressIsTried() throws Exception {
         InetSocketAddress closed;
         try (ServerSocket one = Nodes.listening()) {
             closed = address(one);

@@ -23,7 +23,7 @@ class TextFileTest {
     }
 
     @Test
-    void read_asEditorsSaveIt_isTheSameText() throws Exception {
+    void read_utf8OrUtf16WithBom_returnsSameText() throws Exception {
         for (Charset charset : List.of(UTF_8, UTF_16LE, UTF_16BE)) {
             assertThat(TextFile.read(file("\ufeffh1 = Größe\r\n", charset)))
                     .as(charset.name())

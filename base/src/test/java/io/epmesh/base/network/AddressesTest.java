@@ -44,7 +44,7 @@ class AddressesTest {
     }
 
     @Test
-    void systemFiles_shortForm_countsAsForResolvers() {
+    void systemFiles_shortAddressForm_isAccepted() {
         assertThat(ResolvConf.parse(List.of("nameserver 127.1")).servers())
                 .containsExactly(new InetSocketAddress(Addresses.LOOPBACK_V4, 53));
         assertThat(HostsLine.parse("127.1 h1"))

@@ -57,7 +57,7 @@ class ReachableAddressTest {
     }
 
     @Test
-    void find_isTheAddressFromWhichTheOthersAreReached_notTheMainOne() {
+    void find_remoteSeed_prefersRouteSourceToMainAddress() {
         connect(HERE);
         known.addAll(List.of(HERE, ELSEWHERE));
 
@@ -75,7 +75,7 @@ class ReachableAddressTest {
     }
 
     @Test
-    void find_addressHasChanged_isTheNewOne_andTheOldOneWhileThereIsNone() {
+    void find_addressChanges_keepsOldAddressUntilNewOneExists() {
         known.add(ELSEWHERE);
         connect(HERE);
         assertThat(address.find()).isEqualTo(HERE);
@@ -99,7 +99,7 @@ class ReachableAddressTest {
 
     @ParameterizedTest
     @CsvSource({"192.0.2.1, 10.0.0.1", "192.0.2.1, fd00::1", "2001:db8::1, fd00::1"})
-    void find_othersAreReachedFromASecondAddress_isThatOne(String main, String second) {
+    void find_routeSourceChanges_returnsNewSource(String main, String second) {
         known.add(ELSEWHERE);
         connect(address(main));
         assertThat(address.find()).isEqualTo(address(main));
@@ -108,7 +108,7 @@ class ReachableAddressTest {
     }
 
     @Test
-    void find_seedsNameASecondAddressInTheSameNetwork_isThatOne() {
+    void find_seedIsSecondaryLocalAddress_returnsSeed() {
         connect(HERE);
         interfaces.put(address("10.0.0.101"), "eth0");
         known.addAll(List.of(BRIDGE, ELSEWHERE, address("10.0.0.101")));
@@ -116,7 +116,7 @@ class ReachableAddressTest {
     }
 
     @Test
-    void find_nobodyElseIsKnown_isTheAddressOfThisHostsNameOrTheMainOne() {
+    void find_noRemoteSeeds_returnsLocalSeedOrMainAddress() {
         assertThat(address.find()).isEqualTo(BRIDGE);
 
         interfaces.put(HERE, "eth0");

@@ -12,7 +12,7 @@ final class GivenDeadlinesTest {
     private static final Duration USUAL = Duration.ofSeconds(5);
 
     @Test
-    void of_nameThatWasNotGiven_staysAsUsual() {
+    void of_nameWithoutOverride_returnsDefault() {
         Deadlines given = GivenDeadlines.parse("session=7,disk=8");
 
         assertThat(given.of("session", USUAL)).hasMillis(7);
@@ -22,7 +22,7 @@ final class GivenDeadlinesTest {
     }
 
     @Test
-    void of_withAll_prefersTheOwnName() {
+    void of_namedOverride_takesPrecedenceOverAll() {
         Deadlines given = GivenDeadlines.parse("all=9,session=7");
 
         assertThat(given.of("session", USUAL)).hasMillis(7);
@@ -32,7 +32,7 @@ final class GivenDeadlinesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "session", "session=5s", "session=-1", "all=1,"})
-    void parse_otherForm_namesTheProperty(String text) {
+    void parse_malformedText_errorNamesTheProperty(String text) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> GivenDeadlines.parse(text))
                 .withMessageContainingAll("epmesh.test.deadlines", "NAME=MILLISECONDS");

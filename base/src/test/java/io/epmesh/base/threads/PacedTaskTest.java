@@ -13,7 +13,7 @@ class PacedTaskTest {
     private static final long START = Long.MAX_VALUE - 100 * MILLI;
 
     @Test
-    void request_severalBeforeTheRun_shareIt() {
+    void request_repeatedBeforeRun_isCoalesced() {
         EmbeddedChannel manual = new EmbeddedChannel();
         AtomicInteger runs = new AtomicInteger();
         PacedTask task = new PacedTask(manual.eventLoop(), runs::incrementAndGet);

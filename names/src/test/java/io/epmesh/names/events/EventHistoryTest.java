@@ -19,7 +19,7 @@ class EventHistoryTest {
     private EventHistory history = EventHistory.begin(0xcafe);
 
     @Test
-    void after_known_isWhatCameBehindIt() {
+    void after_knownId_returnsLaterEvents() {
         next(DRAFT, Draft.of(Kind.LOST));
         next(Draft.of(Kind.CONFLICT));
         assertThat(after("0000cafe-1")).containsExactly("lost", "conflict");
@@ -28,7 +28,7 @@ class EventHistoryTest {
     }
 
     @Test
-    void after_unknown_isAll() {
+    void after_unknownId_returnsAllEvents() {
         next(DRAFT, Draft.of(Kind.LOST));
         assertThat(after("0000beef-1")).as("of another run").hasSize(2);
         assertThat(after("0000cafe-9")).as("not given out yet").hasSize(2);
@@ -50,7 +50,7 @@ class EventHistoryTest {
     }
 
     @Test
-    void old_areForgotten_andTheGapShows() {
+    void next_historyFull_evictsOldestAndLeavesGapInIds() {
         for (int i = 0; i < EventHistory.MAX_EVENTS + 10; i++) {
             next(DRAFT);
         }
@@ -60,7 +60,7 @@ class EventHistoryTest {
     }
 
     @Test
-    void manyOfOneKind_areCounted_othersAreTold() {
+    void next_manyEventsOfOneKind_summarizesOnlyThatKind() {
         List<Draft> drafts = new ArrayList<>(Collections.nCopies(10_000, DRAFT));
         drafts.add(Draft.of(Kind.PEER_UP));
         history = history.next(AT, drafts);
@@ -72,7 +72,7 @@ class EventHistoryTest {
     }
 
     @Test
-    void text_quotesWhatIsNoPlainWord() {
+    void toString_emptyOrSpecialValue_isQuoted() {
         next(
                 Draft.of(Kind.MAPPED)
                         .with("node", "a@h1")
@@ -84,7 +84,7 @@ class EventHistoryTest {
     }
 
     @Test
-    void id_thatIsNone_isNotParsed() {
+    void parseId_malformedText_isEmpty() {
         assertThat(EventId.parse("0000cafe-1")).contains(new EventId(0xcafe, 1));
         assertThat(List.of("", "cafe-1", "0000cafe-", "0000cafe--1", "0000CAFE-1", "0000cafe-1 "))
                 .allSatisfy(text -> assertThat(EventId.parse(text)).isEmpty());

@@ -38,7 +38,7 @@ class KnownRulesTest {
     private long writers;
 
     @Test
-    void table_concurrentFix_isOpenWhoeverWins() {
+    void table_concurrentFix_cancelsEvenANewerCut() {
         stand(PAIR.key(), put(100, cut("ever")), put(50, PairValue.fix("h2")));
         assertThat(table(0).entries()).isEmpty();
         stand(PAIR.key(), put(100, cut("ever")));
@@ -57,14 +57,14 @@ class KnownRulesTest {
     }
 
     @Test
-    void table_orderOfALaterVersion_mayBeAFix() {
+    void table_undecodableValue_disablesRuleAndIsKept() {
         stand(PAIR.key(), put(100, cut("ever")), put(50, Bytes.utf8("?")));
         assertThat(table(0).entries()).isEmpty();
         assertThat(stale(1_000_000)).isEmpty();
     }
 
     @Test
-    void table_cutOfTenMinutes_endsByTheClockThatSaysSoFirst() {
+    void table_timedCut_expiresByMonotonicOrWallClock() {
         stand(PAIR.key(), put(0, cut("10m")));
         assertThat(table(599).entries().getFirst().remaining()).contains(Duration.ofSeconds(1));
         assertThat(table(600).entries()).isEmpty();
@@ -85,7 +85,7 @@ class KnownRulesTest {
     }
 
     @Test
-    void table_otherKeys_areNotItsBusiness() {
+    void table_unrelatedOrMalformedKeys_areIgnored() {
         stand(new Key(NodeMapping.KIND, Bytes.utf8("a@h1 b@h2")), put(0, cut("ever")));
         stand(new Key(NodePair.KIND, Bytes.utf8("nonsense")), put(0, cut("ever")));
         assertThat(table(0).entries()).isEmpty();
@@ -93,7 +93,7 @@ class KnownRulesTest {
     }
 
     @Test
-    void effect_severalOrders_theMostSevereCounts() {
+    void effect_severalRules_mostSevereWins() {
         stand(PAIR.key(), put(0, value(slow(50), slow(50), "ever")));
         stand(pair("h1", "*@h2").key(), put(0, value(slow(70), Effect.open(), "ever")));
         assertThat(effect(A, B)).isEqualTo(slow(70));
@@ -106,7 +106,7 @@ class KnownRulesTest {
     }
 
     @Test
-    void effect_oneWay_isOfWhatTheLeftSends() {
+    void effect_oneWayRule_affectsOnlyLeftToRight() {
         for (String[] way : new String[][] {{"a@h1", "b@h2"}, {"b@h2", "a@h1"}}) {
             RuleRequest request =
                     new RuleRequest(
@@ -124,7 +124,7 @@ class KnownRulesTest {
     }
 
     @Test
-    void stale_cut_isRemovedWhenItWasKnownForItsTime() {
+    void stale_cutKnownForItsWholeDuration_isRemoved() {
         Candidate cut = put(0, cut("10m"));
         stand(PAIR.key(), cut);
         assertThat(stale(599)).isEmpty();
@@ -135,7 +135,7 @@ class KnownRulesTest {
     }
 
     @Test
-    void stale_fix_isKeptForADayAndTakesTheCutsBesideItAlong() {
+    void stale_fixAfterADay_isRemovedWithConcurrentCuts() {
         Candidate cut = put(0, cut("ever"));
         Candidate fix = put(1, PairValue.fix("h2"));
         stand(PAIR.key(), cut, fix);

@@ -40,7 +40,7 @@ class NodeMatcherTest {
         "told@127.0.0.1, told@h1, true",
         "told@127.0.0.1, told@127.0.0.2, false",
     })
-    void matches_anotherNameOfTheNode_onlyIfItMayHaveIt(
+    void matches_otherHostPart_onlyIfItCanReferToSameNode(
             String end, String pattern, boolean matches) {
         assertThat(
                         new NodeMatcher(mesh.table(1), FullName.parse(end))

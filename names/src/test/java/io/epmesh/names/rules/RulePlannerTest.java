@@ -21,7 +21,7 @@ class RulePlannerTest {
     private final RuleStore store = new RuleStore();
 
     @Test
-    void fix_underWiderRules_endsItsOwnAndNamesThem() {
+    void fix_withBroaderRules_removesExactRuleAndReportsOthers() {
         add(sides("h1", "h2"), SLOW);
         add(sides("a@h1", "b@h2,c@h3"), SLOW);
         add(sides("a@h1", "b@h2"), Effect.stall());

@@ -18,7 +18,7 @@ class RuleRequestTest {
             Sides.parse(List.of("a@h1", "b@h1"), List.of("c@h2", "d@h2", "c@h2"));
 
     @Test
-    void values_areOneOfEachPair() {
+    void values_twoSides_hasOneValuePerPair() {
         RuleRequest request = request(Effect.stall(), false);
         assertThat(request.values("h1", new RuleId(1), Optional.empty())).hasSize(4);
         assertThat(ISLANDS.pairs()).hasSize(4);
@@ -26,7 +26,7 @@ class RuleRequestTest {
     }
 
     @Test
-    void islands_thatOverlap_areRefused() {
+    void sides_overlapping_areRejected() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Sides.parse(List.of("a@h1", "b@h1"), List.of("c@h2", "h1")))
                 .withMessage(
@@ -42,7 +42,7 @@ class RuleRequestTest {
     }
 
     @Test
-    void islands_ofNobodyOrTooMany_areRefused() {
+    void sides_emptyOrTooLarge_areRejected() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Sides.parse(List.of(), List.of("h1")))
                 .withMessageStartingWith("sides: [], [*@h1]");

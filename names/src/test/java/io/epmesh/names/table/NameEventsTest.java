@@ -30,7 +30,7 @@ class NameEventsTest {
     }
 
     @Test
-    void firstTable_isAStart_withTheNodesThatItGoesOnWith() {
+    void firstTable_emitsOnlyStartedAndAdoptedEvents() {
         NodeRegistration adopted = MeshState.adopted(MeshState.verified("a@h1", 1));
         mesh.register(1, adopted);
         mesh.register(1, MeshState.verified("b@h1", 2));
@@ -45,7 +45,7 @@ class NameEventsTest {
     }
 
     @Test
-    void peer_comesAndGoesAndLeaves_isAnEventEach() {
+    void peer_eachPhaseChange_emitsAnEvent() {
         mesh.describe(2, "10.0.0.2", "h2", "h2.test");
         assertThat(events()).containsExactly(peer("peer-up"));
         assertThat(moves(Phase.ORPHANED)).containsExactly(peer("peer-orphaned"));
@@ -62,7 +62,7 @@ class NameEventsTest {
     }
 
     @Test
-    void peer_whoseNewRunIsHeardBeforeItsEntries_isUp() {
+    void peer_newIncarnationArrivesBeforeEntries_emitsPeerUp() {
         mesh.describe(2, "10.0.0.2", "h2");
         events();
         moves(Phase.ORPHANED);
@@ -72,7 +72,7 @@ class NameEventsTest {
     }
 
     @Test
-    void peer_restartsBeforeItIsMissed_isUpOnce() {
+    void peer_restartsBeforeDeclaredDead_emitsPeerUpOnce() {
         mesh.describe(2, "10.0.0.2", "h2");
         events();
         mesh.restart(2);
@@ -81,13 +81,13 @@ class NameEventsTest {
     }
 
     @Test
-    void peer_onlyToldOfByOthers_isNoEvent() {
+    void peer_neverSeenAlive_emitsNoEvent() {
         mesh.describe(2, "10.0.0.2", "h2");
         assertThat(moves(Phase.ORPHANED)).isEmpty();
     }
 
     @Test
-    void peer_thatTellsTooMuch_isQuarantinedAndReleased() {
+    void peer_exceedsLimits_isQuarantinedAndReleased() {
         mesh.describe(2, "10.0.0.2", "h2");
         events();
         mesh.quarantine(2);
@@ -103,25 +103,25 @@ class NameEventsTest {
         mesh.register(1, MeshState.verified("a@h1", 1));
         assertThat(events()).as("it said its name").isEmpty();
         mesh.register(1, MeshState.verified("a@h1", 9));
-        assertThat(events()).as("another life").containsExactly(node("registered", "a@h1", 9, 1));
+        assertThat(events()).as("a restarted node").containsExactly(node("registered", "a@h1", 9, 1));
         mesh.unregister(1, "a");
         assertThat(events()).containsExactly(node("lost", "a@h1", 9, 1));
     }
 
     @Test
-    void node_thatTellsAnotherHostThanAssumed_isNamed() {
+    void node_reportsDifferentHostPart_emitsNamed() {
         mesh.register(1, MeshState.assumed("a@h1", 1));
         events();
         mesh.register(1, MeshState.verified("a@h1.test", 1));
         assertThat(events()).containsExactly(node("named", "a@h1.test", 1, 1) + " was=a@h1");
         mesh.register(1, MeshState.verified("a@mesh", 9));
         assertThat(events())
-                .as("another life under another name")
+                .as("a restarted node with another name")
                 .containsExactly(node("registered", "a@mesh", 9, 1) + " was=a@h1.test");
     }
 
     @Test
-    void node_ofAnotherHost_thatTellsALoopbackName_isLostOnlyWhenItEnds() {
+    void remoteNode_reportsLoopbackName_isLostOnlyWhenItUnregisters() {
         mesh.describe(2, "10.0.0.2", "h2");
         mesh.register(2, MeshState.assumed("a@h2", 1));
         events();
@@ -156,7 +156,7 @@ class NameEventsTest {
     }
 
     @Test
-    void node_ofAPeerThatGoesOnWithIt_isAdopted_andRegistersAgain() {
+    void node_survivesPeerRestart_emitsAdoptedThenRegistered() {
         mesh.register(1, MeshState.verified("a@h1", 1));
         events();
         mesh.register(1, MeshState.adopted(MeshState.verified("a@h1", 1)));

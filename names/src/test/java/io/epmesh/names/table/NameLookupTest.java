@@ -34,7 +34,7 @@ class NameLookupTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a@h1", "a@h1.test", "a@localhost", "a@127.0.0.1"})
-    void full_ofANodeHere_isAsItIsRegistered(String name) {
+    void full_localNode_prefersRegistrationToStaleTable(String name) {
         here.put("a", assumed("a@h1", 9001));
         assertThat(full(name)).as("the table is behind").hasValue(9001);
         mesh.register(1, assumed("a@h1", 9000));
@@ -44,7 +44,7 @@ class NameLookupTest {
     }
 
     @Test
-    void full_ofAnotherHost_isAsTheTableShows() {
+    void full_otherHostPart_usesTable() {
         here.put("a", verified("a@h1", 9001));
         mesh.register(2, verified("a@h2", 9002));
 
@@ -69,7 +69,7 @@ class NameLookupTest {
     }
 
     @Test
-    void here_isANodeOfWhateverHostPart_elseAMapping() {
+    void here_localNodeWithAnyHostPart_winsOverMapping() {
         mesh.map("a@h1", "10.0.0.1", 8001);
         assertThat(here("a")).hasValue(8001);
         here.put("a", verified("a@elsewhere", 9001));
@@ -79,7 +79,7 @@ class NameLookupTest {
     }
 
     @Test
-    void assumed_isAnyNodeThatHasNotSaidItsHostPart() {
+    void assumed_findsOnlyNodesWithUnverifiedHostPart() {
         here.put("a", assumed("a@h1", 9001));
         here.put("b", verified("b@h1", 9002));
         mesh.register(2, assumed("c@h2", 9003));
@@ -94,7 +94,7 @@ class NameLookupTest {
     /// A node's entry must not change when it reaches the table, or the dashboard would show a
     /// spurious change.
     @Test
-    void entryOfANodeHere_isTheOneThatTheTableShows() {
+    void localEntry_beforePublication_equalsLaterTableEntry() {
         here.put("a", verified("a@h1", 9001));
         Optional<NodeEntry> before = lookup().full(FullName.parse("a@h1"));
         mesh.register(1, verified("a@h1", 9001));

@@ -36,7 +36,7 @@ class NameTableSequenceTest {
     @Tag("integration")
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
-    void followed_equalsMadeAnew(long seed) {
+    void incrementalTable_randomChanges_equalsRebuiltTable(long seed) {
         Random random = new Random(seed);
         for (int peer = 1; peer <= PEERS; peer++) {
             mesh.describe(peer, "10.0.0." + peer, "h" + peer, "shared");

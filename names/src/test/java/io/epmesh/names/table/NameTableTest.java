@@ -108,7 +108,7 @@ class NameTableTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"10.0.0.2", "10.9.9.9"})
-    void mapping_ofARegisteredCNode_isLeftAloneUntilThatUnregisters(String address) {
+    void mapping_ofRegisteredCNode_forbidsProbesUntilNodeUnregisters(String address) {
         mesh.map("c@h2", address, 9002);
         mesh.register(2, cNode("c", "h2", 9002));
         mesh.phase(2, Phase.ORPHANED);
@@ -161,7 +161,7 @@ class NameTableTest {
     }
 
     @Test
-    void lookupHere_conflict_answersOurOwnThoughItLoses() {
+    void lookupHere_conflict_returnsLocalEntryEvenIfItLoses() {
         mesh.register(1, since("a", "h1", 9001, 2_000));
         mesh.register(2, since("a", "h1", 9002, 1_000));
 
@@ -182,7 +182,7 @@ class NameTableTest {
     }
 
     @Test
-    void lookupHere_noNode_answersTheMappingOfOurFirstName() {
+    void lookupHere_noNode_returnsMappingForCanonicalHostName() {
         mesh.map("a@h1.test", "10.0.0.1", 8002);
         mesh.map("a@h1", "10.0.0.1", 8001);
         mesh.map("a@h2", "10.0.0.2", 8003);
@@ -224,7 +224,7 @@ class NameTableTest {
     }
 
     @Test
-    void gone_isWithdrawn_andTheRestStays() {
+    void orphanedNodes_oneVerifiedGone_onlyThatNodeIsWithdrawn() {
         mesh.register(2, verified("a@h2", 1));
         mesh.register(2, verified("b@h2", 2));
         mesh.register(2, verified("c@h2", 3));
@@ -242,7 +242,7 @@ class NameTableTest {
     }
 
     @Test
-    void left_takesAllOfItsNames() {
+    void peer_leaves_allItsNamesAreRemoved() {
         mesh.register(2, verified("a@h2", 1));
         NameTable before = mesh.publish(NameTable.empty(id(1)), 1);
         mesh.phase(2, Phase.LEFT);
@@ -281,7 +281,7 @@ class NameTableTest {
     }
 
     @Test
-    void peerOfHost_isTheLivingOneOfLeastId() {
+    void peerOfHost_severalPeers_returnsLivePeerWithLowestId() {
         mesh.describe(4, "10.0.0.4", "h2");
         NameTable both = mesh.table(1);
         mesh.phase(2, Phase.ORPHANED);
@@ -297,7 +297,7 @@ class NameTableTest {
     }
 
     @Test
-    void whatNoNodeCanBe_isCarriedButNotShown() {
+    void entries_invalidKeysOrValues_areNotListed() {
         Bytes good = verified("a@h2", 1).encode();
         mesh.write(2, NodeRegistration.key(""), good);
         mesh.write(2, NodeRegistration.key("a@b"), good);
@@ -319,7 +319,7 @@ class NameTableTest {
     /// A mapping with an empty address must be ignored. An exception would stop every peer, and
     /// again at each restart, because the mapping is in all journals.
     @Test
-    void mappingWithoutAddress_isNoMapping() {
+    void mapping_emptyAddress_isIgnored() {
         Bytes value = new FieldWriter().u16(8001).string("").string("").string("h1").toBytes();
         mesh.put(NodeMapping.key(FullName.parse("a@x")), value);
 
@@ -327,7 +327,7 @@ class NameTableTest {
     }
 
     @Test
-    void describedByNobody_hasNoEntries() {
+    void peer_withoutDescription_hasNoEntries() {
         mesh.register(5, verified("a@h5", 1));
         NameTable before = mesh.publish(NameTable.empty(id(1)), 1);
         mesh.describe(5, "10.0.0.5", "h5");

@@ -39,12 +39,12 @@ class NameHistoryTest {
     }
 
     @Test
-    void changedSince_newest_isNothing() {
+    void changedSince_currentVersion_hasNoChanges() {
         assertThat(changedSince(history.version()).orElseThrow()).isEmpty();
     }
 
     @Test
-    void changedSince_anotherRunOrTheFuture_isNotKnown() {
+    void changedSince_otherIncarnationOrFutureVersion_isUnknown() {
         assertThat(changedSince(new NameVersion(8, 1))).isEmpty();
         assertThat(changedSince(new NameVersion(7, 2))).isEmpty();
         assertThat(changedSince(new NameVersion(7, -1))).isEmpty();
@@ -79,7 +79,7 @@ class NameHistoryTest {
     }
 
     @Test
-    void next_nodeSaysItsName_movesIt() {
+    void next_nodeReportsFullName_changesOldAndNewName() {
         mesh.register(2, MeshState.assumed("b@h2", 2));
         publish();
         NameVersion before = history.version();
