@@ -11,7 +11,7 @@ module io.epmesh.gossip {
     requires io.netty.transport.classes.epoll;
     requires java.logging;
     requires java.naming;
-    requires transitive java.sql; // in the signature of Transactions
+    requires transitive java.sql; // in the signature of JdbcTransactions.Work
     requires org.jgroups;
     requires transitive org.pcollections; // snapshots hand out persistent maps
 

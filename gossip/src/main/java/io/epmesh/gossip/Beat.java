@@ -1,11 +1,12 @@
 package io.epmesh.gossip;
 
-/// Proof that a peer was running: its incarnation, and a number that rises over time.
+/// A heartbeat, which proves that a peer was running. Heartbeats are ordered by incarnation, then
+/// by number.
 ///
 /// @param incarnation rises at each start of the peer, from 1
 /// @param number rises within an incarnation, from 1
 public record Beat(long incarnation, long number) implements Comparable<Beat> {
-    /// No beat heard yet.
+    /// Stands for "no heartbeat received yet". Every real heartbeat is later.
     public static final Beat NONE = new Beat(0, 0);
 
     public boolean isAfter(Beat other) {

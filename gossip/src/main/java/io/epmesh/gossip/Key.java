@@ -30,7 +30,8 @@ public record Key(int kind, Bytes name) implements Comparable<Key>, FieldWriter.
         return other instanceof Key key && kind == key.kind && name.equals(key.name);
     }
 
-    /// Written by hand for speed; see [PeerId#hashCode].
+    /// Written by hand, because the method that a record generates is slower. See
+    /// [PeerId#hashCode].
     @Override
     public int hashCode() {
         return 31 * kind + name.hashCode();

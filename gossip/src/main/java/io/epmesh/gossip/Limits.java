@@ -9,20 +9,20 @@ public final class Limits {
     /// Bytes of one value: EPMD's Extra field (1,020) and room to describe a node.
     public static final int VALUE_BYTES = 8_192;
 
-    /// Entries of one owner: a node at each port of a host, and those about the peer itself. Other
-    /// peers quarantine an owner with more.
+    /// Entries that one peer may publish: a node at each port of its host, plus 64 entries about
+    /// the peer itself. Other peers quarantine (ignore the entries of) a peer that publishes more.
     public static final int OWNER_ENTRIES = 65_536 + 64;
 
     /// Bytes of all keys and values of one owner: 256 for each entry. Other peers quarantine an
     /// owner with more.
     public static final long OWNER_BYTES = 16 << 20;
 
-    /// Peers known at once. A new one replaces the one that has been down longest; if there is
-    /// none, it is ignored.
+    /// Peers known at once. At the limit, a new peer replaces the peer that has been down longest.
+    /// If no peer is down, the new peer is ignored.
     public static final int OWNERS = 16_384;
 
-    /// Mappings in the mesh. A local write beyond this is refused. A remote one is accepted, since
-    /// peers that accept different ones would never agree.
+    /// Mappings in the mesh. A local write beyond this limit is refused. Writes of other peers are
+    /// always accepted, since peers that refused different writes would never converge.
     public static final int MAPPINGS = 100_000;
 
     /// Bytes of all mappings' keys and values. The whole state fits into one message and one
@@ -33,17 +33,19 @@ public final class Limits {
     /// Changes of mappings in one write.
     public static final int CHANGES = 10_000;
 
-    /// Writers in the version vector: one for each run of a peer that wrote at least once.
+    /// Writers in the version vector. Each incarnation of a peer that writes a mapping adds a
+    /// writer.
     public static final int WRITERS = 65_536;
 
-    /// Dots that one write supersedes: concurrent writes of one key that its writer saw.
+    /// Earlier writes that one write can supersede. There are several only if a key has concurrent
+    /// values.
     public static final int SUPERSEDED = 4_096;
 
-    /// Bytes of one message before it is split into parts. The largest is the state of a writer of
-    /// an older peer: 32 MiB of mappings, and their framing.
+    /// Bytes of one message before it is split into parts. The largest message holds all mappings
+    /// of one writer: up to 32 MiB if an older release wrote them, plus framing.
     public static final int MESSAGE_BYTES = 40 << 20;
 
-    /// Bytes of a part's slice, and of the longest message that is not split.
+    /// Payload bytes in each part of a split message. Messages up to this size are not split.
     public static final int PART_BYTES = 32 << 10;
 
     /// Bytes of all messages that are being reassembled.

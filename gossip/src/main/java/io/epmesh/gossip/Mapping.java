@@ -10,7 +10,8 @@ import java.util.List;
 ///
 /// @param candidates at least one; the first is the winner on every peer that knows them all
 public record Mapping(Key key, List<Candidate> candidates) {
-    /// The later clock first, then the higher dot. The clock only decides between concurrent puts.
+    /// Orders candidates by wall-clock time, latest first, then by the higher dot. The clock only
+    /// decides between concurrent puts.
     private static final Comparator<Candidate> WINNER_FIRST =
             Comparator.comparingLong(Candidate::wallMillis)
                     .thenComparing(Candidate::dot)

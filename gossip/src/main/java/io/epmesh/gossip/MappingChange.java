@@ -5,11 +5,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/// A local change of one key. It supersedes what its writer saw under the key, except for [#end]
-/// and [#replace], which name what they supersede.
+/// A local change of one key. It supersedes all values that this peer knows under the key, except
+/// that [#end] and [#replace] supersede only the given writes.
 ///
 /// @param value the new value; empty to remove
-/// @param only the writes to remove; empty for all
+/// @param only the writes to supersede; empty for all
 /// @param madeMillis see [#asOf]; empty for a change that is made now
 public record MappingChange(
         Key key, Optional<Bytes> value, Optional<Set<Dot>> only, OptionalLong madeMillis) {
@@ -42,9 +42,10 @@ public record MappingChange(
         return new MappingChange(key, Optional.empty(), Optional.of(dots));
     }
 
-    /// The same change, for a client that made it earlier and could not hand it in. It leaves later
-    /// writes alone, and as a put it does nothing if there is one. A put has the earlier time, so
-    /// it also loses to later writes that have not arrived yet.
+    /// Returns a backdated copy of this change, for a client that made it earlier but could not
+    /// submit it then. The copy does not supersede writes with a later time, and a put does nothing
+    /// if such a write exists. A put is stored with the earlier time, so it also loses to later
+    /// writes that have not arrived yet.
     ///
     /// @param wallMillis ms since 1970 on this host's clock; a time in the future counts as now
     public MappingChange asOf(long wallMillis) {

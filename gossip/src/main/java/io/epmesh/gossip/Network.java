@@ -21,32 +21,35 @@ public interface Network extends AutoCloseable {
     /// @param message owned by the network from now on, must not be changed
     void send(PeerId to, byte[] message);
 
-    /// Sends to one run of a peer. After a host was cloned, that need not be the newest.
+    /// Sends to a specific incarnation of a peer. After a host was cloned, two incarnations with
+    /// the same id may be running.
     ///
-    /// @param incarnation its newest one, or one that has just spoken
+    /// @param incarnation the peer's newest incarnation, or an incarnation from which a message has
+    ///   just arrived
     /// @param message owned by the network from now on, must not be changed
     default void send(PeerId to, long incarnation, byte[] message) {
         send(to, message);
     }
 
-    /// Sends to a few addresses where a peer may be that is not in the [#view]. Does nothing if
-    /// none is due.
+    /// Searches for more peers: sends to a few known addresses, such as seeds, at which no member
+    /// of the [#view] listens. Does nothing if no address is due for another attempt.
     ///
     /// @param message owned by the network from now on, must not be changed
     void sendToVacantAddresses(byte[] message);
 
-    /// Sets the peers that count as running, so that the network looks for others elsewhere.
+    /// Sets the peers that count as running. [#sendToVacantAddresses] skips their addresses.
     ///
     /// @param living without this peer
     default void view(Set<PeerId> living) {}
 
-    /// Whether this peer need not wait for others. Its seeds name only itself, or it was in a mesh
-    /// before and has tried those peers in vain. Once true, it stays true.
+    /// Whether this peer may stop waiting for other peers at startup. That is so if its seeds name
+    /// only itself, or if it was in a mesh before and has failed to reach those peers. Once true,
+    /// the result stays true.
     default boolean mayStartAlone() {
         return false;
     }
 
-    /// Whether its seeds name only this peer. Once true, it stays true.
+    /// Whether the configured seeds name no peer except this one. Once true, the result stays true.
     default boolean isOnlySeed() {
         return false;
     }
@@ -58,7 +61,8 @@ public interface Network extends AutoCloseable {
     /// Receives a network's events. Calls come from the network's own threads, several at a time.
     /// They must only enqueue, and must not call the network.
     interface Listener {
-        /// This peer can be reached now, or at a new address. What it sent just before is lost.
+        /// The network has started to listen, for the first time or at a new address. Messages that
+        /// this peer sent just before are lost.
         void listening();
 
         /// A message arrived.
@@ -66,17 +70,19 @@ public interface Network extends AutoCloseable {
         /// @param message a private copy; the message itself names the sender
         void received(byte[] message);
 
-        /// A peer looks for the mesh by JGroups' own discovery, as peers of version 1 do.
+        /// Another peer has sent a JGroups discovery request, which is how peers of gossip protocol
+        /// version 1 look for the mesh.
         ///
         /// @param peer never this peer
         void discoveryRequested(PeerId peer);
 
-        /// A message to a peer waits for a connection, so its silence means nothing yet. Reported
-        /// for each such message.
+        /// A message to `peer` is waiting for a connection to open, so no answer can be expected
+        /// yet. Reported for each such message.
         void connecting(PeerId peer);
 
-        /// A message does not reach a peer's host: that acknowledges nothing, or cannot be dialled.
-        /// Reported for each such message. Without a report, a silent peer counts as merely slow.
+        /// A message cannot reach the host of `peer`: the host sends no TCP acknowledgements, or
+        /// cannot be dialled. Reported for each such message. Without this report, a silent peer
+        /// counts only as slow.
         void unreachable(PeerId peer);
 
         /// A connection to or from a peer has ended, or could not be opened. This happens with
@@ -85,11 +91,13 @@ public interface Network extends AutoCloseable {
         /// @param peer never this peer
         void disconnected(PeerId peer);
 
-        /// Strong evidence that a peer's process has ended: its host refuses connections. May be
-        /// repeated. May be wrong, since packet filters refuse too, and is not revoked.
+        /// The host of `peer` refuses connections, which is strong evidence that the peer's process
+        /// has ended. The report may be repeated. It may be wrong, since packet filters refuse
+        /// connections too, and it is never withdrawn.
         ///
         /// @param peer never this peer
-        /// @param incarnation the run that was dialled; a clone with a later one may be running
+        /// @param incarnation the incarnation that was dialled; a clone with a later incarnation
+        ///   may be running
         void connectionRefused(PeerId peer, long incarnation);
     }
 }

@@ -25,8 +25,8 @@ public record PeerId(long high, long low) implements Comparable<PeerId>, FieldWr
         return other instanceof PeerId peer && high == peer.high && low == peer.low;
     }
 
-    /// Written by hand, like that of other map keys: the generated one is slower, and creating it
-    /// at first use adds milliseconds to each start.
+    /// Written by hand, as in other records that are map keys. The generated method is slower, and
+    /// the JVM's linking of it at first use adds milliseconds to each start.
     @Override
     public int hashCode() {
         return 31 * Long.hashCode(high) + Long.hashCode(low);

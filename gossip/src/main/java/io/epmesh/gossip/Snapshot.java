@@ -26,14 +26,16 @@ public record Snapshot(PeerId self, PMap<PeerId, OwnerView> owners, PMap<Key, Ma
         LEFT
     }
 
-    /// One owner and its entries.
+    /// One peer and the entries that it owns.
     ///
-    /// @param stamp of its entries
-    /// @param beat its last known beat
-    /// @param quarantined it published more than one owner may, so its entries are ignored
-    /// @param entries what it published; none while it is quarantined
-    /// @param findings about its entries; empty while it is living
-    /// @param description its last value under [Key#DESCRIPTION], also after it left; may be empty
+    /// @param stamp the version of the entries
+    /// @param beat the owner's last known heartbeat
+    /// @param quarantined whether the owner published more than the limits allow, so that its
+    ///   entries are ignored
+    /// @param entries what the owner published; none while it is quarantined
+    /// @param findings the results of checking the entries; empty while the owner is living
+    /// @param description the owner's last value under [Key#DESCRIPTION], also after it left; may
+    ///   be empty
     public record OwnerView(
             PeerId id,
             Stamp stamp,

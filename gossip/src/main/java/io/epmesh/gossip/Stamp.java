@@ -1,10 +1,10 @@
 package io.epmesh.gossip;
 
-/// Identifies a published state of an owner's entries. The higher stamp is newer, and a lower one
-/// is never applied after it.
+/// The version of the entries that one peer, their owner, has published. A higher version is newer,
+/// and a lower version is never applied after it.
 ///
 /// @param incarnation rises at each start of the owner, from 1
-/// @param version rises with each change within an incarnation, from 1; [#LEFT] ends it
+/// @param version rises with each change within an incarnation, from 1; [#LEFT] is the last
 public record Stamp(long incarnation, long version) implements Comparable<Stamp> {
     /// The version of an owner that has left for good: it has no entries, and this incarnation has
     /// no later version.

@@ -4,8 +4,9 @@ import io.epmesh.base.bytes.FieldReader;
 import io.epmesh.base.bytes.FieldWriter;
 import java.util.HexFormat;
 
-/// 128 random bits that identify a writer of mappings. Each run of a peer draws them at its first
-/// write, so a cloned or rolled-back data directory never gives two writes the same number.
+/// 128 random bits that identify a writer of mappings. Each incarnation of a peer generates a new
+/// id at its first write, so a cloned or rolled-back data directory never gives two writes the same
+/// id and counter.
 public record WriterId(long high, long low) implements Comparable<WriterId>, FieldWriter.Fields {
     @Override
     public int compareTo(WriterId other) {

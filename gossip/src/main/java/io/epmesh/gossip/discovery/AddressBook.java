@@ -22,24 +22,26 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Knows where peers listen, and decides at which addresses to look for more. It does no I/O, so
-/// the simulator runs it too. Guarded by itself.
+/// Records where peers listen, and decides at which addresses to look for more peers. It does no
+/// I/O, so the simulator runs it too. Thread-safe: its monitor guards all fields.
 ///
-/// An address is *vacant* while no living member listens there, whichever peers did before. Vacant
-/// addresses are tried again and again: that joins a mesh, heals a partition of any length, and
-/// finds a host that was installed again. Each source has its own turn, so that one full of dead
-/// entries holds up no other.
+/// An address is *vacant* while no living member listens there. Vacant addresses are retried
+/// periodically. That joins a mesh, heals a partition of any length, and finds a host that was
+/// reinstalled. Each source of addresses (a seed list, a DNS name and so on) has its own budget of
+/// attempts in each round, which is one call of [#dueAddresses]. So a source full of dead entries
+/// delays no other source.
 ///
-/// In a large mesh, the search for a lost member is left to the peers that were sending to it. A
-/// host that is only held up accepts each dial, and has to answer all those handshakes when it runs
-/// again. Partitions still heal, because each one separates some peers that were neighbours.
+/// In a large mesh, the search for a lost member is left to the peers that were sending to it. The
+/// host of a peer that is only paused accepts every connection, and the peer has to answer all
+/// those handshakes when it resumes. Partitions still heal, because every partition separates some
+/// peers that were neighbours.
 public final class AddressBook {
     public static final int MAX_PER_SOURCE = 256;
     static final int MAX_MET = 1_024;
 
-    /// The addresses of the members that were lost last are tried like those of a source, forever.
-    /// Others are tried rarely, and for a week, since a fleet of containers leaves thousands
-    /// behind.
+    /// How many addresses of the most recently lost members are retried forever, like seeds. The
+    /// addresses of other lost members are retried rarely and only for a week, since a fleet of
+    /// containers leaves thousands behind.
     static final int RETRIED_FOREVER = 6;
 
     private static final long FORGET_AFTER = TimeUnit.DAYS.toNanos(7);
@@ -47,33 +49,39 @@ public final class AddressBook {
     private static final long LONGEST_PAUSE = TimeUnit.SECONDS.toNanos(6);
     private static final long RARE_PAUSE = TimeUnit.SECONDS.toNanos(60);
 
-    /// A pause is at most the time that the address has been vacant, divided by this.
+    /// The backoff between attempts is the time that the address has been vacant, divided by this
+    /// number.
     private static final int PAUSE_SHARE = 8;
 
     /// A whole mesh tries the address of a lost member about as often as this many peers would.
     private static final int SEARCHERS = 8;
 
-    /// A peer sends to each neighbour within this time, and to a suspect one until it is dead.
+    /// How long the book remembers that a message was sent to an address. Within this time a peer
+    /// sends to each of its neighbours, including suspects until they are declared dead.
     private static final long RECENT = TimeUnit.SECONDS.toNanos(30);
 
-    /// A source gets one attempt a turn, and one more for every so many retries that are due.
+    /// In each round a source gets one attempt, plus one for each group of this many retries that
+    /// are due.
     private static final int DUE_PER_ATTEMPT = 3;
 
     private static final int MAX_ATTEMPTS = 3;
 
-    /// A seed's less likely port is added to one in so many attempts. Taking turns instead would
-    /// double the time that a partition needs to heal.
+    /// A seed may have two possible ports. The less likely port is tried as well on every third
+    /// attempt. Alternating between the ports would double the time that a partition needs to heal.
     private static final int ATTEMPTS_PER_ALTERNATIVE = 3;
 
-    /// What this peer had to do with the member that listened at an address.
+    /// This peer's relation to the member that listened at an address that is now vacant.
     private enum Role {
-        /// It was sending to the member when that was lost, as only a few peers do.
+        /// This peer was sending to the member when the member was lost. Only a few peers have this
+        /// role.
         NEIGHBOUR,
 
-        /// It saw the member go, and so knows that its neighbours search for it.
+        /// This peer saw the member go down but was not sending to it, so it can leave the search
+        /// to the member's neighbours.
         BYSTANDER,
 
-        /// It did not see a member go there. Those that did may have ended since.
+        /// This peer did not see a member go down at the address. It cannot leave the search to the
+        /// peers that did, since they may have stopped.
         LATECOMER
     }
 
@@ -81,14 +89,15 @@ public final class AddressBook {
         final InetSocketAddress address;
         final Role role;
 
-        /// The least pause between attempts in a large mesh, before [#share] stretches it.
+        /// The minimum pause between attempts in a large mesh, before it is multiplied by [#share].
+        /// Zero unless this peer is a bystander.
         final long patience;
 
         final long since;
         long due;
         long attempts;
 
-        /// When it was last tried, or became vacant.
+        /// When the address was last tried, or became vacant.
         long triedAt;
 
         Vacancy(InetSocketAddress address, Role role, long patience, long since, long due) {
@@ -101,10 +110,11 @@ public final class AddressBook {
         }
     }
 
-    /// The newest run is current, unless it is silent while an older one speaks: a clone may have
-    /// ended before its original heard of it.
+    /// Up to two incarnations of one peer, as exist after its host was cloned. The newest is
+    /// current, unless it has been silent while an older incarnation still sends: a clone may have
+    /// stopped before the original noticed it.
     ///
-    /// @param other the run besides the current one that was heard of last
+    /// @param other the most recently heard incarnation besides the current one
     private record Runs(Destination current, long heardAt, Destination other) {
         Runs and(Destination run, long now) {
             if (run.incarnation() == current.incarnation()) {
@@ -149,8 +159,8 @@ public final class AddressBook {
 
     /// Records where a peer listens. A full book drops the oldest peer that is not living.
     ///
-    /// @param incarnation of the run that was heard of
-    /// @param listens where it is dialled, resolved
+    /// @param incarnation the incarnation of the peer that listens there
+    /// @param listens the resolved address at which to dial the peer
     public synchronized void learn(PeerId peer, long incarnation, InetSocketAddress listens) {
         if (peer.equals(self)) {
             return;
@@ -167,21 +177,22 @@ public final class AddressBook {
         meet(listens);
     }
 
-    /// Where a peer's current run listens; empty if unknown.
+    /// Where a peer's current incarnation listens; empty if unknown.
     public synchronized Optional<Destination> find(PeerId peer) {
         return Optional.ofNullable(peers.get(peer)).map(Runs::current);
     }
 
-    /// The same for a message that is about to be sent, which this book records.
+    /// Returns where a peer's current incarnation listens, and records that a message is being sent
+    /// there. See `Role.NEIGHBOUR`.
     public synchronized Optional<Destination> route(PeerId peer) {
         Optional<Destination> run = find(peer);
         run.ifPresent(it -> sentAt.put(it.listens(), nanoTime.getAsLong()));
         return run;
     }
 
-    /// Where one run of a peer listens; empty if unknown.
+    /// Where a specific incarnation of a peer listens; empty if unknown.
     ///
-    /// @param incarnation its current one, or one that has just spoken
+    /// @param incarnation the current incarnation, or one from which a message has just arrived
     public synchronized Optional<Destination> find(PeerId peer, long incarnation) {
         return Optional.ofNullable(peers.get(peer)).stream()
                 .flatMap(runs -> Stream.of(runs.current(), runs.other()))
@@ -208,7 +219,8 @@ public final class AddressBook {
         sources.put(source, List.copyOf(addresses));
     }
 
-    /// Replaces the second addresses of seeds. A member at either address occupies both.
+    /// Sets each seed's alternative address: the same host at another port. If a member listens at
+    /// either address, neither is tried.
     synchronized void alternatives(Map<InetSocketAddress, InetSocketAddress> bySeed) {
         alternatives.clear();
         bySeed.forEach((seed, other) -> {
@@ -217,7 +229,7 @@ public final class AddressBook {
         });
     }
 
-    /// Adds addresses where peers were met in an earlier run.
+    /// Adds addresses where this peer met others before it restarted.
     ///
     /// @param addresses from [#met]
     public synchronized void remember(Collection<InetSocketAddress> addresses) {
@@ -262,7 +274,8 @@ public final class AddressBook {
         return met.contains(other) && !met.contains(seed) ? other : seed;
     }
 
-    /// It is first due with the second attempt, since the first one usually succeeds.
+    /// The seed's alternative address, if it is to be tried with this attempt. It is first tried
+    /// with the second attempt, since the first attempt usually succeeds.
     private Optional<InetSocketAddress> dueAlternative(InetSocketAddress seed) {
         return Optional.ofNullable(vacancies.get(seed))
                 .filter(it -> it.attempts % ATTEMPTS_PER_ALTERNATIVE == 2)
@@ -273,18 +286,22 @@ public final class AddressBook {
         return Math.max(leastPause(vacancy.address), pause(vacancy, LONGEST_PAUSE, now));
     }
 
-    /// All peers lose a seed at the same moment. If each hurried, all would be connected to it when
-    /// it restarts. The longest pause holds in any mesh: perhaps only this peer can reach the seed.
+    /// The minimum pause between attempts at a seed. For a seed that was a member, the pause grows
+    /// with the mesh: all peers lose the seed at the same moment, and if each retried quickly, all
+    /// would connect to it when it restarts. The pause is capped in a mesh of any size, since this
+    /// peer may be the only one that can reach the seed.
     private long leastPause(InetSocketAddress seed) {
         return met.contains(seed) ? Math.min(share() * LEAST_PAUSE, LONGEST_PAUSE) : LEAST_PAUSE;
     }
 
-    /// How many peers share the work of one searcher.
+    /// The factor by which this peer lengthens its pauses, so that the whole mesh makes about as
+    /// many attempts as [#SEARCHERS] peers would.
     private int share() {
         return Math.max(1, living.size() / SEARCHERS);
     }
 
-    /// A member has few neighbours in a mesh of any size, so each of them is a whole searcher.
+    /// The factor for a peer in this role. Neighbours do not lengthen their pauses, since a member
+    /// has few neighbours in a mesh of any size.
     private int share(Role role) {
         return role == Role.NEIGHBOUR ? 1 : share();
     }
@@ -312,9 +329,9 @@ public final class AddressBook {
                 .toList();
     }
 
-    /// Leaves out the addresses that this peer leaves to others for now. A bystander still tries
-    /// each one rarely, since the network may open another path than the one that failed. In a
-    /// small mesh or island, all peers search.
+    /// Filters out the addresses whose search this peer leaves to other peers for now. A bystander
+    /// still tries each address occasionally, since its path to the member may recover before the
+    /// neighbours' paths do. In a small mesh or partition, all peers search.
     private List<Vacancy> ours(List<Vacancy> vacant, long now) {
         int share = share();
         return vacant.stream()
@@ -326,7 +343,8 @@ public final class AddressBook {
         return share(vacancy.role) * pause(vacancy, LONGEST_PAUSE, now);
     }
 
-    /// Takes new addresses first, in their order, then those that have waited longest.
+    /// Chooses the addresses to try now, and schedules their next attempts. Untried addresses come
+    /// first, in list order, then the most overdue.
     private List<InetSocketAddress> choose(
             List<Vacancy> vacant, int most, ToLongFunction<Vacancy> longestPause, long now) {
         List<Vacancy> due =
@@ -349,7 +367,8 @@ public final class AddressBook {
         return chosen.stream().map(it -> it.address).toList();
     }
 
-    /// Carries a vacancy over from the last turn, or starts one that is due within `delay`.
+    /// Returns the address's vacancy from the previous round, or creates a vacancy whose first
+    /// attempt is due within `delay`.
     private Vacancy vacancy(
             InetSocketAddress address,
             Map<InetSocketAddress, Vacancy> before,

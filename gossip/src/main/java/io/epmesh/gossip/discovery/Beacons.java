@@ -31,14 +31,16 @@ import java.util.function.Predicate;
 public final class Beacons implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Beacons.class.getName());
 
-    /// In the range for use within an organisation (IPv4), and with link-local scope (IPv6).
+    /// The multicast groups. The IPv4 group is administratively scoped, and the IPv6 group is
+    /// link-local.
     private static final InetAddress GROUP_IPV4 = InetAddress.ofLiteral("239.255.69.80");
 
     private static final InetAddress GROUP_IPV6 = InetAddress.ofLiteral("ff12::4550:4d42");
 
     public static final int MAX_HEARD = 64;
 
-    /// A partition that is still running sends several beacons in this time.
+    /// How long a beacon's address is kept. Any group of peers that is still running sends several
+    /// beacons in this time.
     private static final Duration EXPIRY = Duration.ofSeconds(30);
 
     /// Callbacks into the mesh, called on the thread `gossip-beacon`.
@@ -135,7 +137,7 @@ public final class Beacons implements AutoCloseable {
                 receiver.receive(packet);
                 receive(packet);
             } catch (SocketTimeoutException _) {
-                // time to send
+                // The receive timeout has expired, so the next beacon is due.
             } catch (IOException e) {
                 warnOnce(e);
             }

@@ -3,7 +3,8 @@ package io.epmesh.gossip.discovery;
 import java.sql.SQLException;
 import java.util.regex.Pattern;
 
-/// Says what an operator can do about a failure of the database of `join`.
+/// Says what an operator can do about a failure of the discovery database that the `join` setting
+/// names.
 public final class DatabaseAdvice {
     public static final String GENERAL =
             "check the database and join-password-file; the user must be allowed to create, read"
@@ -29,8 +30,9 @@ public final class DatabaseAdvice {
         };
     }
 
-    /// PgBouncer has one code for all its errors, and the driver one for most failed connections,
-    /// so only the message distinguishes them.
+    /// Chooses the advice by the error text. SQL states do not distinguish these cases: PgBouncer
+    /// uses one state for all its errors, and the driver uses one state for most failed
+    /// connections.
     private static String ofMessage(String message) {
         if (message.contains("unsupported startup parameter")) {
             return "a pooler refuses this setting; remove it from the URL";

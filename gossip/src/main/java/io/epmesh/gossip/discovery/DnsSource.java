@@ -7,8 +7,9 @@ import java.net.UnknownHostException;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Resolves a name with the system's resolver. This is not a JGroups protocol, because the result
-/// is needed before there is a channel: a peer listens on the address that leads to these hosts.
+/// Resolves a name with the system's resolver. This class is not a JGroups protocol, because the
+/// result is needed before the channel exists: the peer binds to the local address that has a route
+/// to the resolved hosts.
 record DnsSource(String name, int port) implements Source {
     @Override
     public Found find() throws IOException {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// whose `join` names another host never does: it cannot distinguish an empty mesh from a broken
 /// network. The thread `gossip-join` writes the fields; any thread may read them.
 public final class InitialDiscovery {
-    /// How long a peer tries the peers of its earlier runs.
+    /// How long a restarted peer tries to reach the peers that it knew before.
     static final long REJOIN_NANOS = TimeUnit.SECONDS.toNanos(8);
 
     /// How long to wait for DNS or a shared list, where hosts that start together appear one by
@@ -39,8 +39,9 @@ public final class InitialDiscovery {
     private volatile boolean isOnlySeed;
 
     private record Listening(InetSocketAddress bound, InetSocketAddress advertised, long since) {
-        /// Any address of this host counts, since its name often resolves to 127.0.1.1. But if this
-        /// peer is bound to loopback, another one may listen at another address of 127.0.0.0/8.
+        /// Whether `address` leads to this peer. Any address of this host with the bound port
+        /// counts, since the host's name often resolves to 127.0.1.1. But if this peer is bound to
+        /// loopback, a different peer may listen at another address of 127.0.0.0/8.
         boolean isAt(InetSocketAddress address) {
             boolean mayBeAnother =
                     bound.getAddress().isLoopbackAddress()
@@ -66,7 +67,7 @@ public final class InitialDiscovery {
         this.nanoTime = nanoTime;
     }
 
-    /// Sets the addresses where earlier runs met peers.
+    /// Sets the addresses where this peer met others before it restarted.
     public void remember(List<InetSocketAddress> addresses) {
         remembered = addresses;
     }
@@ -82,7 +83,7 @@ public final class InitialDiscovery {
         return own != null && own.isAt(address);
     }
 
-    /// Once true, it stays true.
+    /// Whether this peer may stop waiting for others. Once true, the result stays true.
     public boolean isOver() {
         if (!isOver && hasEnded()) {
             isOver = true;
@@ -90,8 +91,8 @@ public final class InitialDiscovery {
         return isOver;
     }
 
-    /// Whether `join` leads to no other host, whatever earlier runs have met. Once true, it stays
-    /// true.
+    /// Whether the `join` setting leads to no other host. Remembered peers do not count. Once true,
+    /// the result stays true.
     public boolean isOnlySeed() {
         Listening own = port;
         if (!isOnlySeed && (targets.isEmpty() || (own != null && namesOnly(own)))) {
@@ -100,7 +101,7 @@ public final class InitialDiscovery {
         return isOnlySeed;
     }
 
-    /// Whether an earlier run has met other peers. False until the port is open.
+    /// Whether this peer met others before it restarted. False until the port is open.
     public boolean remembersOthers() {
         List<InetSocketAddress> known = remembered;
         Listening own = port;
@@ -128,7 +129,8 @@ public final class InitialDiscovery {
                                 && found.get(target).stream().allMatch(own::isAt));
     }
 
-    /// Silence on a multicast group proves nothing, since the link may be down.
+    /// Whether a target's list of peers can be taken as complete after `searched` nanoseconds. That
+    /// is never so for multicast, since silence may mean that the link is down.
     private static boolean isComplete(JoinTarget target, long searched) {
         return switch (target) {
             case JoinTarget.Peer _ -> true;

@@ -32,7 +32,9 @@ public final class JdbcTransactions {
     private static final int MAX_PASSWORD_BYTES = 4_096;
     private static final String TRUST_STORE = "javax.net.ssl.trustStore";
 
-    /// A value that is not valid stays in the URL, and the driver reports it.
+    /// Matches the URL's `currentSchema` parameter, which is removed and applied to each
+    /// transaction instead. A value with an invalid percent escape does not match, so it stays in
+    /// the URL and the driver reports it.
     private static final Pattern SCHEMA =
             Pattern.compile("(?<=[?&])currentSchema=((?:[^&%]|%\\p{XDigit}{2})*+)(?:&|$)");
 
@@ -58,9 +60,9 @@ public final class JdbcTransactions {
         }
     }
 
-    /// The launcher turns Java's trust store off to save memory, but the driver's
-    /// `DefaultJavaSSLFactory` needs it. The mesh's own connections never use it. With a type, such
-    /// as PKCS11, `NONE` is the operator's choice.
+    /// Turns Java's default trust store back on. The launcher sets it to `NONE` to save memory,
+    /// since connections between peers never use it, but the driver's `DefaultJavaSSLFactory` needs
+    /// it. If a store type such as PKCS11 is set too, `NONE` comes from the operator and stays.
     public static void restoreTrustStore() {
         if (System.getProperty(TRUST_STORE + "Type") == null) {
             System.getProperties().remove(TRUST_STORE, "NONE");
@@ -88,9 +90,9 @@ public final class JdbcTransactions {
         }
     }
 
-    /// Makes the server time out before the driver does; lower timeouts stay. No timeout applies to
-    /// a commit that waits for a standby, so commits are local. A row that is lost that way is
-    /// written again.
+    /// Makes the server time out before the driver does, unless the server's timeouts are lower
+    /// already. Also makes the commit skip the wait for a standby server, since no timeout applies
+    /// to that wait. A row that is lost in a failover is written again.
     private static void setTimeouts(Connection connection) throws SQLException {
         int socketMillis = connection.getNetworkTimeout();
         int millis = (socketMillis == 0 ? TIMEOUT_SECONDS * 1_000 : socketMillis) / 5 * 4;
@@ -124,7 +126,8 @@ public final class JdbcTransactions {
         properties.setProperty("assumeMinServerVersion", "9.6"); // sends the name at login
         properties.setProperty("connectTimeout", Integer.toString(TIMEOUT_SECONDS));
         properties.setProperty("socketTimeout", Integer.toString(TIMEOUT_SECONDS));
-        properties.setProperty("prepareThreshold", "0"); // for poolers
+        // poolers may not support prepared statements
+        properties.setProperty("prepareThreshold", "0");
         if (passwordFile.isPresent()) {
             properties.setProperty("password", password(passwordFile.get()));
         }

@@ -10,9 +10,10 @@ import org.jspecify.annotations.Nullable;
 /// The thread `gossip-join` of a network. It joins the mesh, and again after each failure or change
 /// of address, until it is closed. Thread-safe.
 public final class JoinLoop {
-    /// Joins, and returns when the network has left again.
+    /// One attempt to join the mesh. After a successful join it blocks until this peer leaves
+    /// again.
     public interface Attempt {
-        /// {@return false if it has failed}
+        /// {@return false if the attempt to join has failed}
         boolean run() throws InterruptedException;
     }
 

@@ -6,7 +6,8 @@ package io.epmesh.gossip.discovery;
 /// @param text what fails
 /// @param advice what an operator can do
 public record JoinProblem(String target, String text, String advice) {
-    /// The advice for the port that users know best.
+    /// The advice for a `join` target with EPMD's port, which users easily confuse with the gossip
+    /// port.
     public static final String NOT_EPMD =
             "that is the port of epmd: leave the port out of join, and restart this peer";
 

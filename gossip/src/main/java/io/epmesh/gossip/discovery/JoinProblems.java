@@ -27,15 +27,17 @@ public final class JoinProblems {
     private static final int MAX_OTHER_KEYS = 64;
     private static final int EPMD_PORT = 4369;
 
-    /// A partition stalls the one or two connections to a host. If more stall, small packets have
-    /// opened new ones in between.
+    /// After this many stalled connections to a host, its path is reported as dropping large
+    /// packets. A partition stalls only the one or two connections that are open. More stalls mean
+    /// that new connections were opened in between, so small packets get through.
     private static final int STALLS_OF_A_BAD_PATH = 3;
 
     private final ConcurrentMap<String, JoinProblem> sources = new ConcurrentHashMap<>();
     private final Cache<InetSocketAddress, DialFailure> dials =
             Caffeine.newBuilder().maximumSize(AddressBook.MAX_MET).executor(Runnable::run).build();
 
-    /// How many connections to each host have stalled on large packets since such packets arrived.
+    /// For each host, how many connections have stalled on large packets since a large packet last
+    /// got through.
     private final Cache<InetAddress, Integer> stalls =
             Caffeine.newBuilder()
                     .maximumSize(AddressBook.MAX_MET)
@@ -54,8 +56,8 @@ public final class JoinProblems {
 
     private final Set<Logged> logged = ConcurrentHashMap.newKeySet();
 
-    /// Each kind is logged once until the source works again, so that one kind does not mask
-    /// another.
+    /// The kinds of failure of an address source. Each kind is logged once until the source works
+    /// again, so that one kind does not hide another.
     public enum Fault {
         HANGS,
         FAILS,
@@ -83,8 +85,9 @@ public final class JoinProblems {
         }
     }
 
-    /// A dial has failed. A key that has never worked stays the reason until the address answers: a
-    /// mesh that goes down afterwards does not make it right.
+    /// Records why a dial has failed. If this peer's key has never worked, a key mismatch is not
+    /// overwritten by later failures: the key is still wrong if the remote peer goes down
+    /// afterwards.
     public void failed(InetSocketAddress address, DialFailure failure) {
         dials.asMap()
                 .merge(
@@ -103,7 +106,7 @@ public final class JoinProblems {
         isKeyProven = is;
     }
 
-    /// The addresses at which this peer has found another key.
+    /// The addresses whose dials failed because the remote peer has a different mesh key.
     Set<InetSocketAddress> refusingKey() {
         return dials.asMap().entrySet().stream()
                 .filter(it -> it.getValue().step() == DialFailure.Step.KEY)
@@ -116,7 +119,8 @@ public final class JoinProblems {
         return dials.asMap().keySet().stream().filter(it -> !failedAfterConnecting(it)).toList();
     }
 
-    /// A connection to or from a host failed, because that has another key.
+    /// Records that a connection to or from `host` failed because the host has a different mesh
+    /// key.
     public void otherKey(InetAddress host) {
         otherKeys.put(host, Addresses.text(host));
     }
@@ -169,7 +173,8 @@ public final class JoinProblems {
                 .toList();
     }
 
-    /// Logs each step at which the addresses of a target fail, once until [#joined].
+    /// Logs why dials to a target's addresses fail. Each kind of failure is logged once for each
+    /// target, until [#joined] is called.
     public void logDials(String target, List<InetSocketAddress> addresses) {
         dials.getAllPresent(addresses)
                 .forEach((address, failure) -> {
@@ -222,8 +227,9 @@ public final class JoinProblems {
         };
     }
 
-    /// The target differs from every item of `join`, so that another problem with the same address
-    /// does not hide this one.
+    /// Describes a path that drops large packets. The label `path to ADDRESS` differs from that of
+    /// every `join` target, so that another problem with the same address does not hide this
+    /// problem.
     private static JoinProblem pathProblem(InetAddress host) {
         String address = Addresses.text(host);
         return new JoinProblem(

@@ -29,7 +29,8 @@ public interface MeshNetwork extends Network {
     /// network that has only one address ignores them.
     default void alsoListenOn(List<InetAddress> addresses) {}
 
-    /// For each family, the address to which another peer connected first since the port was bound.
+    /// For IPv4 and for IPv6, the first local address at which another peer has connected since the
+    /// port was bound.
     default List<InetAddress> firstCalledAt() {
         return List.of();
     }

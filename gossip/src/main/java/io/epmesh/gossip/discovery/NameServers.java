@@ -37,14 +37,16 @@ public final class NameServers {
         }
     }
 
-    /// Unlike other resolvers, JNDI also accepts a port.
+    /// Converts a `nameserver` value to the host part of a URL; empty if it is invalid. A port is
+    /// allowed, because JNDI, unlike other resolvers, accepts one.
     private static Optional<String> server(String text) {
         return HostPort.parseAddress(text)
                 .map(it -> host(it.getAddress()) + ":" + it.getPort())
                 .or(() -> Addresses.parseAsResolvers(text).map(NameServers::host));
     }
 
-    /// A scope becomes a number, since a URL cannot hold the name of every interface.
+    /// Formats an address for a URL. An IPv6 scope is written as a number, since some interface
+    /// names are not valid in a URL.
     private static String host(InetAddress address) {
         String text = address.getHostAddress();
         return address instanceof Inet6Address v6

@@ -3,11 +3,11 @@ package io.epmesh.gossip.discovery;
 import java.util.List;
 import java.util.Optional;
 
-/// What a peer's network tells an operator.
+/// The state of a peer's network, for an operator.
 ///
 /// @param problems what keeps the peer from finding others
-/// @param otherKeys the addresses of the hosts that have recently used another key
-/// @param stack empty for the default one
+/// @param otherKeys the addresses of the hosts that have recently used a different mesh key
+/// @param stack the custom JGroups stack; empty if the default stack is used
 public record NetworkReport(
         List<JoinProblem> problems, List<String> otherKeys, Optional<Stack> stack) {
     /// The report of the default stack when nothing is wrong.

@@ -16,10 +16,10 @@ import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/// A peer's search for the others, on any stack: where to look, what has failed there, and when to
-/// stop waiting. The thread `gossip-join` drives it; any thread may ask.
+/// A peer's search for other peers, with any JGroups stack: where to look, what has failed there,
+/// and when to stop waiting. The thread `gossip-join` drives the search; any thread may query it.
 public final class PeerSearch implements AutoCloseable {
-    /// Stands for the addresses that no item of `join` names.
+    /// The label under which problems are reported for addresses that no `join` target names.
     private static final String OTHER_PEERS = "peers";
 
     private final AddressBook book;
@@ -70,7 +70,8 @@ public final class PeerSearch implements AutoCloseable {
         return initial;
     }
 
-    /// Reads the addresses of earlier runs, and starts to resolve those of `join`.
+    /// Loads the peer addresses that were saved before the restart, and starts to resolve the
+    /// `join` targets.
     public void start() throws InterruptedException {
         remembered = memory.map(RememberedPeers::load).orElse(List.of());
         book.remember(remembered);
@@ -78,7 +79,8 @@ public final class PeerSearch implements AutoCloseable {
         seeds.resolve();
     }
 
-    /// This peer uses a key from now on.
+    /// Sets the mesh key that this peer uses from now on. The key counts as proven if the
+    /// remembered peers were met with it.
     public void use(MeshKey next) {
         key = Optional.of(next);
         problems.setKeyProven(memory.filter(it -> it.wereMetWith(next)).isPresent());
@@ -119,7 +121,7 @@ public final class PeerSearch implements AutoCloseable {
         return hosts(seeds.of(_ -> true));
     }
 
-    /// The hosts where earlier runs met peers.
+    /// The hosts where this peer met others before it restarted.
     public List<InetAddress> rememberedHosts() {
         return hosts(remembered);
     }
@@ -145,10 +147,13 @@ public final class PeerSearch implements AutoCloseable {
         return new NetworkReport(all, problems.otherKeys(), Optional.empty());
     }
 
-    /// Whether the mesh runs, but with another key. Only this peer's own dials count, so callers
-    /// cannot hold it up. The address of a former peer may belong to a stranger by now, so it
-    /// counts only if this peer's key has changed since. And a seed whose key has worked is not
-    /// outvoted by one other host.
+    /// Whether the mesh is running but uses a different key, in which case this peer must not start
+    /// alone.
+    ///
+    /// Only outgoing connections count, so that clients which connect with a wrong key cannot delay
+    /// the start. The address of a former peer may belong to another mesh by now, so it counts only
+    /// if this peer's current key has never worked. If this peer is itself a seed and its key has
+    /// worked, at least two addresses must refuse the key.
     private boolean isKeyRefused() {
         Set<InetSocketAddress> refusing = problems.refusingKey();
         long refusals =

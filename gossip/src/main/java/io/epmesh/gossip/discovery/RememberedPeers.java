@@ -36,7 +36,8 @@ public final class RememberedPeers {
     /// The addresses in the file.
     private Set<InetSocketAddress> stored = Set.of();
 
-    /// In hexadecimal; empty if the key is not known.
+    /// A hexadecimal tag that identifies the mesh key with which the peers were met; empty if the
+    /// key is not known.
     private String keyTag = "";
 
     private String storedKeyTag = "";
@@ -77,7 +78,7 @@ public final class RememberedPeers {
         }
     }
 
-    /// Whether the peers were met with an identity of this key file.
+    /// Whether the stored peers were met with `key`, or with another key of the same key file.
     boolean wereMetWith(MeshKey key) {
         return !keyTag.isEmpty() && key.made(HexFormat.of().parseHex(keyTag), TAGGED);
     }

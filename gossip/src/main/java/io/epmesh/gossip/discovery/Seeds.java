@@ -100,8 +100,9 @@ public final class Seeds implements AutoCloseable {
         }
     }
 
-    /// This host gets none, because its other port may belong to a node. Neither does a host whose
-    /// other port is listed too, because it has two peers.
+    /// Maps each seed address to the same host at its target's other port. The local host is left
+    /// out, because its other port may belong to an Erlang node. So is a host whose other port is a
+    /// seed too, because that host runs two peers.
     private Map<InetSocketAddress, InetSocketAddress> findAlternatives() {
         Set<InetSocketAddress> listed = Set.copyOf(of(_ -> true));
         Map<InetSocketAddress, InetSocketAddress> all = new HashMap<>();

@@ -22,11 +22,13 @@ import java.util.Objects;
 import java.util.Set;
 import org.pcollections.PMap;
 
-/// The entries of another peer, and the findings about them while they are orphaned. Owned by the
-/// gossip thread.
+/// This peer's copy of the entries of another peer, their owner. While the owner is down, the
+/// entries are orphaned, and this class also holds the result of their last verification. Owned by
+/// the gossip thread.
 ///
-/// Invariants: `stamp` never falls; `verdict` is [Verdict#NONE] while the owner is living;
-/// `entries` are within the limits, and empty while it is quarantined.
+/// Invariants: the state version never decreases; the verification is [Verdict#NONE] while the
+/// owner is living; `entries` are within the limits, and empty while the owner is quarantined for
+/// exceeding them.
 public final class Owner {
     /// Minimum time between two pulls of the same state.
     public static final long PULL_NANOS = 200_000_000L;
@@ -47,15 +49,15 @@ public final class Owner {
     /// Keeps the description available while the owner has no entries.
     private Bytes lastDescription = Bytes.EMPTY;
 
-    /// Whether the entries at `stamp` exceed the limits of one owner.
+    /// Whether the current version of the entries exceeds the limits for one owner.
     private boolean quarantined;
 
-    /// The newest stamp that the owner announced, directly or through another peer.
+    /// The newest state version that the owner announced, directly or through another peer.
     private Stamp announced = Stamp.NONE;
 
     private Beat beat = Beat.NONE;
 
-    /// Whether its entries are shown as current; see [#follow].
+    /// Whether the owner's entries are shown as current; see [#follow].
     private boolean living;
 
     private Verdict verdict = Verdict.NONE;
@@ -123,7 +125,7 @@ public final class Owner {
                         .put(verdict.verifier()));
     }
 
-    /// Whether any version of its entries has arrived.
+    /// Whether any version of the owner's entries has arrived.
     public boolean isKnown() {
         return stamp.isAfter(Stamp.NONE);
     }
@@ -132,12 +134,12 @@ public final class Owner {
         return living;
     }
 
-    /// Whether its entries are known, but it is not living and has not left.
+    /// Whether the owner's entries are known, but the owner is not living and has not left.
     public boolean isOrphaned() {
         return isKnown() && !living && !stamp.isLeft();
     }
 
-    /// Whether it announced newer entries than are known here.
+    /// Whether the owner has announced newer entries than this peer holds.
     public boolean isBehind() {
         return announced.isAfter(stamp);
     }
@@ -148,7 +150,7 @@ public final class Owner {
         }
     }
 
-    /// Whether its entries may be requested now. If so, records the request.
+    /// Whether the rate limit allows a pull of the owner's entries now. If so, records the pull.
     public boolean mayPull(long now) {
         if (now - pulledAt < (quarantined ? QUARANTINE_PULL_NANOS : PULL_NANOS)) {
             return false;
@@ -157,7 +159,7 @@ public final class Owner {
         return true;
     }
 
-    /// Replaces the entries with a state that has a newer stamp. Returns the changed keys.
+    /// Replaces the entries with a newer version. Returns the changed keys.
     Set<Key> replace(OwnerState state) {
         OwnerLine line = state.line();
         boolean isEmpty = line.stamp().isLeft() || line.is(Mark.QUARANTINED);
@@ -224,7 +226,8 @@ public final class Owner {
         return true;
     }
 
-    /// The owner's line for other peers, with the marks and the age from membership.
+    /// The summary of this owner that is sent to other peers. Membership supplies the status marks
+    /// and the time since the owner was last heard.
     public OwnerLine line(Set<Mark> marks, long ageNanos) {
         long age = Math.max(0, ageNanos / 1_000_000);
         Verdict brief = verdict.withoutFindings();

@@ -39,7 +39,7 @@ public final class Owners {
     /// Invariant: has one owner for each member, sorted by id.
     private final Map<PeerId, Owner> others;
 
-    /// Invariant: the sum of the others' fingerprints.
+    /// Invariant: the sum of the fingerprints of the owners in `others`.
     private long othersFingerprint;
 
     /// Owners whose announced entries had not arrived. [#behind()] removes those that have caught
@@ -93,7 +93,7 @@ public final class Owners {
         return others.values();
     }
 
-    /// Records a stamp that an owner announced, directly or through another peer.
+    /// Records a state version that an owner announced, directly or through another peer.
     public void announce(PeerId id, Stamp heard) {
         Owner owner = find(id).orElseThrow();
         owner.announce(heard);
@@ -108,7 +108,8 @@ public final class Owners {
         return behind;
     }
 
-    /// Covers everything that affects lookups; equal on peers that give the same answers.
+    /// A hash of all owner state that affects lookups. It is equal on peers that give the same
+    /// answers.
     public long fingerprint() {
         return othersFingerprint
                 + Owner.fingerprint(self(), own.stamp(), Owner.CURRENT, Verdict.NONE);
@@ -145,7 +146,8 @@ public final class Owners {
         return Arrival.APPLIED;
     }
 
-    /// Applies a verdict. Returns whether it was newer than the current one.
+    /// Applies a verification of an orphaned owner's entries. Returns whether it replaced the
+    /// current verification.
     public boolean judge(Owner owner, Verdict verdict) {
         long before = owner.fingerprint();
         boolean applied = owner.judge(verdict);
@@ -173,7 +175,8 @@ public final class Owners {
         if (!after.stamp().equals(before.stamp())) {
             publisher.entriesChanged(after, keys);
         }
-        // An orphan's beat is published, since verdicts must name the last one.
+        // The last condition publishes a new heartbeat of an orphaned owner, since a verification
+        // of its entries must refer to its latest heartbeat.
         if (after.phase() != before.phase()
                 || after.quarantined() != before.quarantined()
                 || after.stamp().incarnation() != before.stamp().incarnation()

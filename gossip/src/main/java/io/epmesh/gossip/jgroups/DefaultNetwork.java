@@ -245,7 +245,8 @@ public final class DefaultNetwork implements MeshNetwork {
                                 timing.close().toMillis()));
     }
 
-    /// Returns whether this peer was a member. It has left by then.
+    /// Joins the mesh, and blocks until the network is closed or this peer's address changes.
+    /// Returns false if the attempt failed.
     private boolean attempt(Listener listener) throws InterruptedException {
         NetworkSettings.Place place = settings.place().get();
         try (NettyTransport bottom = bind(place, listener);
@@ -292,7 +293,8 @@ public final class DefaultNetwork implements MeshNetwork {
                 timing);
     }
 
-    /// Without multicast, only the seeds are left.
+    /// Starts multicast discovery. Returns null if it is not configured or not available, in which
+    /// case only the other `join` targets are used.
     private @Nullable Beacons beacons(GossipPort port) {
         Optional<JoinTarget.Multicast> target =
                 settings.join().targets().stream()

@@ -90,7 +90,7 @@ final class FilePing extends FILE_PING implements SharedList.Store {
                     unreadable.add(file);
                 }
             } catch (IOException e) {
-                if (Files.exists(file)) { // otherwise its coordinator has just resigned
+                if (Files.exists(file)) { // otherwise its writer has just deleted it
                     unreadable.add(file);
                 }
             }

@@ -13,7 +13,7 @@ public final class JGroupsProcess {
     private static final Map<String, Level> LEVELS =
             Map.of(
                     "org.jgroups", Level.WARNING,
-                    // Repeats many times that a host has only a loopback address.
+                    // This logger warns repeatedly if the host has only a loopback address.
                     "org.jgroups.stack.Configurator", Level.SEVERE);
 
     /// Strong references: a logger that is garbage-collected loses its level.
@@ -24,7 +24,8 @@ public final class JGroupsProcess {
 
     /// Applies the settings. Must be called before the first channel is made.
     public static void prepare() {
-        // Read once, when JGroups first deserializes a Java object, which our messages never are.
+        // Forbids Java deserialization, which our messages never need. JGroups reads the property
+        // once, when it first deserializes an object.
         System.setProperty("jgroups.deserialization.filter", "!*");
         LogFactory.useJdkLogger(true);
         ExtendedUUID.setPrintFunction(PeerAddress::print);

@@ -48,7 +48,8 @@ final class JdbcPing extends JDBC_PING2 implements SharedList.Store {
                 SET cluster = excluded.cluster, ip = excluded.ip, coord = excluded.coord
                 """);
         setDeleteSingleSql("DELETE FROM epmesh_peers WHERE address = ?");
-        // JGroups cannot parse an invalid row, so such rows read as port 0.
+        // JGroups cannot parse an invalid row, so the query replaces such a row with a placeholder
+        // at port 0, which list() filters out.
         setSelectAllPingdataSql(
                 """
                 SELECT CASE WHEN valid THEN address ELSE 'uuid://0-0-0-0-0' END,
@@ -115,7 +116,8 @@ final class JdbcPing extends JDBC_PING2 implements SharedList.Store {
         return all;
     }
 
-    /// JGroups' own query would close the connection before the commit.
+    /// Reads this mesh's rows. JGroups' own query method is not used, because it would close the
+    /// connection before the commit.
     private List<PingData> select(Connection connection) throws Exception {
         List<PingData> all = new ArrayList<>();
         try (PreparedStatement query = connection.prepareStatement(select_all_pingdata_sql)) {
@@ -145,7 +147,8 @@ final class JdbcPing extends JDBC_PING2 implements SharedList.Store {
         }
     }
 
-    /// A peer that resigns writes nothing: the coordinator corrects its row.
+    /// Writes changed rows and deletes expired rows. A peer that resigns as coordinator passes no
+    /// members and so writes nothing: the remaining coordinator corrects that peer's row.
     @Override
     public void update(List<PingData> members, Set<Address> expired) throws IOException {
         List<PingData> changed = SharedList.missing(members, rows);

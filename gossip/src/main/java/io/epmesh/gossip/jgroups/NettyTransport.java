@@ -30,16 +30,19 @@ import org.jgroups.util.ByteArrayDataOutputStream;
 import org.jgroups.util.MaxOneThreadPerSender;
 import org.jgroups.util.Util;
 
-/// Sends JGroups' messages over a [GossipPort]. Sending never blocks, so each message is a frame at
-/// once. Addresses say where their peer listens, so no cache is needed.
+/// A JGroups transport that sends messages over a [GossipPort]. Sending never blocks, so each
+/// message is sent immediately as one frame, without bundling. Each logical address contains the
+/// peer's socket address, so no address cache is needed.
 final class NettyTransport extends TP implements AutoCloseable {
     private static final int FLAGS_AT = Short.BYTES;
     private static final int TYPE_AT = FLAGS_AT + Byte.BYTES;
 
-    /// Messages of one sender that may wait for their thread; more are dropped. Ours never wait.
+    /// JGroups' limit on the queued messages of one sender; more are dropped. Gossip messages
+    /// bypass that queue, see [Dispatch].
     private static final int MAX_PER_SENDER = 512;
 
-    /// Interval of a clock that nothing here reads.
+    /// The update interval of JGroups' time service. It is long because nothing in this stack reads
+    /// that clock.
     private static final long CLOCK_MILLIS = 60_000;
 
     private final GossipPort port;
@@ -137,8 +140,8 @@ final class NettyTransport extends TP implements AutoCloseable {
         return new InetSocketAddress(ip.getIpAddress(), ip.getPort());
     }
 
-    /// JGroups accepts only its own minor release. Its neighbours must pass too, or hosts could not
-    /// be upgraded one by one.
+    /// Accepts JGroups versions that are at most one minor release away. By default JGroups accepts
+    /// only its own minor release, which would prevent rolling upgrades.
     @Override
     protected boolean versionMatch(short version, Address sender) {
         boolean neighbour =
@@ -155,9 +158,9 @@ final class NettyTransport extends TP implements AutoCloseable {
         return neighbour;
     }
 
-    /// Whether a frame is a single message of a type that peers send. The others are not needed,
-    /// and some of them nest. Gossip is a `BytesMessage`; the other two come from the JGroups
-    /// protocols of version 1 peers.
+    /// Whether a frame is a single message of a type that peers send. Other types are refused,
+    /// since they are not needed and some can contain nested messages. Gossip uses `BytesMessage`;
+    /// empty and object messages come from the JGroups protocols of peers of gossip version 1.
     static boolean isExpected(byte[] frame) {
         if (frame.length < TYPE_AT + Short.BYTES || (frame[FLAGS_AT] & LIST) != 0) {
             return false;
@@ -181,7 +184,8 @@ final class NettyTransport extends TP implements AutoCloseable {
             Util.writeMessage(message, out, false);
             byte[] frame = Arrays.copyOf(out.buffer(), out.position());
             if (peer.get().listens().equals(listens)) {
-                // A predecessor, or a peer behind another NAT: dialling would reach this peer.
+                // The destination has this peer's own address: it used the address earlier, or is
+                // behind another NAT. Dialling would reach this peer itself.
                 port.sendIfConnected(peer.get(), frame);
             } else {
                 port.send(peer.get(), frame);

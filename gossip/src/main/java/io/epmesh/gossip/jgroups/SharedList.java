@@ -36,8 +36,8 @@ final class SharedList implements Source {
     /// A store is read up to this many entries.
     static final int MAX_ENTRIES = 20_000;
 
-    /// How long a peer that is not a member stays listed. By then a running one has joined, or
-    /// lists itself again.
+    /// How long a peer that is not a member stays in the list. If that peer is running, it has
+    /// joined by then, or adds itself again.
     static final Duration EXPIRY = Duration.ofSeconds(30);
 
     /// Patterns of valid entries, in the dialects of both Java and PostgreSQL. JGroups would ask
@@ -50,7 +50,8 @@ final class SharedList implements Source {
     static final String ADDRESS_PATTERN =
             "((%s[.]){3}%s|([0-9a-f]{1,4}:){7}[0-9a-f]{1,4}):%s".formatted(OCTET, OCTET, PORT);
 
-    /// Intervals between the checks of a member that is not the coordinator.
+    /// How many polling intervals a member that is not the coordinator waits between reads of the
+    /// store.
     private static final int FOLLOWER_INTERVALS = 6;
 
     /// In a large mesh members check more rarely, so that about this many check in each interval.

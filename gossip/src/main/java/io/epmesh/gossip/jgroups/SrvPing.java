@@ -51,7 +51,7 @@ final class SrvPing extends DNS_PING implements Source {
         dnsResolver(new Resolver(null)); // or JGroups would load JNDI while the channel starts
     }
 
-    /// Each round closes its own resolver.
+    /// Does nothing, because each call of [#find] closes its own resolver.
     @Override
     public void destroy() {}
 
@@ -80,7 +80,8 @@ final class SrvPing extends DNS_PING implements Source {
         return new Found(List.copyOf(requested), Optional.empty());
     }
 
-    /// The answer grows with the mesh, and it is enough if one member finds a new peer.
+    /// Polls less often in a larger mesh: the DNS answer grows with the mesh, and it is enough if
+    /// one member finds a new peer.
     @Override
     public int intervals() {
         return Math.max(1, view.size() / READERS);
@@ -110,7 +111,8 @@ final class SrvPing extends DNS_PING implements Source {
             super(context);
         }
 
-        /// JGroups calls this for each record.
+        /// JGroups calls this for each SRV record. The host is only noted here, and
+        /// [#resolveSRVEntries] decides whether to resolve it.
         @Override
         protected List<Address> resolveIPEntries(String host, String port) {
             listed.add(new Service(host, port));

@@ -49,8 +49,9 @@ public record Identity(PeerId peer, long incarnation, boolean persistent) {
         return next;
     }
 
-    /// The identity of the run after `last`, or of the first run. The caller must store it before
-    /// it is used. Two runs after copies of `last` get different incarnations.
+    /// The identity for the start that follows `last`, or for the first start. The caller must
+    /// store it before use. Two peers that start from copies of `last` almost certainly get
+    /// different incarnations.
     public static Identity next(Optional<Identity> last, RandomGenerator random, long micros) {
         PeerId peer =
                 last.map(Identity::peer)
@@ -90,7 +91,8 @@ public record Identity(PeerId peer, long incarnation, boolean persistent) {
             if (!Files.exists(file)) {
                 throw noDraft;
             }
-            // This needs no free space. The text fits into one sector, so it cannot be torn.
+            // The disk may be full, and overwriting in place needs no free space. The text fits
+            // into one sector, so the write cannot be torn.
             overwrite(file, text);
             return;
         }

@@ -103,8 +103,9 @@ public final class Journal implements AutoCloseable {
         return new Opened(journal, scan.records, scan.size - scan.end, Optional.empty());
     }
 
-    /// Links `aside` to the file, or copies it where there are no links. The only good records stay
-    /// in `file` until it is replaced.
+    /// Keeps the damaged file under the name `aside`, as a hard link or otherwise as a copy. The
+    /// file is not renamed, because a crash before its replacement is written would then lose the
+    /// intact records.
     private static void preserve(Path file, Path aside) throws IOException {
         Files.deleteIfExists(aside);
         try {
@@ -167,7 +168,7 @@ public final class Journal implements AutoCloseable {
         try {
             return !keyOf(file).equals(key) || Files.size(file) != end;
         } catch (IOException e) {
-            // In a closed directory, the open file still works.
+            // After other errors, such as lost access to the directory, the open file still works.
             return e instanceof NoSuchFileException;
         }
     }
@@ -287,7 +288,7 @@ public final class Journal implements AutoCloseable {
             }
             int checksum = in.getInt();
             if (length > in.remaining()) {
-                return false; // torn
+                return false; // a crash left the record incomplete
             }
             byte[] payload = new byte[length];
             in.get(payload);

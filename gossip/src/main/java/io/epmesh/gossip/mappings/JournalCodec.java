@@ -30,8 +30,9 @@ public final class JournalCodec {
         return out.toArray();
     }
 
-    /// Applies a record. Writes after a gap are left out: the missing ones were lost with an
-    /// unsynced tail, and a peer will send both again.
+    /// Applies a journal record. A write is skipped if earlier writes of its writer are missing, as
+    /// happens when a crash loses records that were not synced. Another peer will send both the
+    /// missing and the skipped writes again.
     ///
     /// @throws MalformedException if this version cannot read the record
     public static Mappings replay(Mappings before, byte[] record) {

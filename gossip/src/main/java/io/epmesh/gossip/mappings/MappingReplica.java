@@ -63,8 +63,8 @@ public final class MappingReplica {
         return hasChanged;
     }
 
-    /// Records for the journal, in the order of their arrival: a write may depend on a state before
-    /// it.
+    /// Returns and clears the records that wait for the journal. They are in order of arrival,
+    /// since a write may depend on a state that was merged before it.
     public List<Bytes> drainRemoteRecords() {
         List<Bytes> drained = List.copyOf(unjournaled);
         unjournaled.clear();

@@ -140,7 +140,7 @@ public final class Mappings {
         return bytes;
     }
 
-    /// Covers the whole state, so it is equal on peers that have converged.
+    /// A hash of the whole state, which is equal on peers that have converged.
     public long fingerprint() {
         return fingerprint;
     }
@@ -206,7 +206,8 @@ public final class Mappings {
         return lines;
     }
 
-    /// The writers whose state here differs from `lines`.
+    /// The states of the writers that differ from, or are missing in, another peer's version
+    /// vector.
     public List<WriterState> newsFor(List<WriterLine> lines) {
         Map<WriterId, Long> theirs = new HashMap<>();
         lines.forEach(line -> theirs.put(line.writer(), line.hash()));
@@ -220,7 +221,7 @@ public final class Mappings {
         return news;
     }
 
-    /// Whether the sender of `lines` may know something that is unknown here.
+    /// Whether the peer that sent this version vector may know something that this peer does not.
     public boolean mayLearnFrom(List<WriterLine> lines) {
         return lines.stream().anyMatch(line -> writer(line.writer()).hash() != line.hash());
     }

@@ -109,7 +109,7 @@ public final class Writes {
                 }
             }
             if (writes.size() == before && removesAny(request, mappings)) {
-                waiting.addFirst(request); // this batch removes the same, but may yet fail
+                waiting.addFirst(request); // retry: this batch has the same removal, but may fail
                 break;
             }
             if (writes.size() == before) { // there is nothing to remove
@@ -191,7 +191,8 @@ public final class Writes {
         return change.value().isPresent() && later(change, staged).isEmpty();
     }
 
-    /// The writes that were made after a late change, see [MappingChange#asOf].
+    /// The key's writes that are newer than a backdated change; empty if the change is not
+    /// backdated. See [MappingChange#asOf].
     private static List<Dot> later(MappingChange change, Mappings staged) {
         Mapping mapping = staged.byKey().get(change.key());
         if (mapping == null || change.madeMillis().isEmpty()) {

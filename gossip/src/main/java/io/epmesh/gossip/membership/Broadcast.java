@@ -15,14 +15,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 
-/// Floods news and reports on members along the [Neighbours]. A peer that learns something forwards
-/// it once, to the neighbours that are not known to have it. Anti-entropy finds what this misses.
-/// Owned by the gossip thread.
+/// Floods state updates and membership reports through the mesh, by way of the [Neighbours]. A peer
+/// that learns something new forwards it once, to the neighbours that are not known to have it.
+/// Anti-entropy repairs what the flood misses. Owned by the gossip thread.
 public final class Broadcast {
     private final Neighbours neighbours;
     private final Outbox outbox;
 
-    /// What waits to be sent, with its receivers. A copy that arrives meanwhile saves one.
+    /// The updates that wait for [#flush], each with its receivers. [#arrived] removes receivers
+    /// that get the update from elsewhere.
     private final Map<Message, Set<PeerId>> news = new LinkedHashMap<>();
 
     /// For each receiver, the members to report on.
@@ -33,14 +34,16 @@ public final class Broadcast {
         this.outbox = outbox;
     }
 
-    /// Sends a message of `origin` on its way, at the end of this step.
+    /// Queues a message for the neighbours, except for `origin`, which created it. [#flush] sends
+    /// it.
     public void spread(Message message, PeerId origin) {
         Set<PeerId> receivers = new TreeSet<>(neighbours.choice().fanOut());
         receivers.remove(origin);
         news.put(message, receivers);
     }
 
-    /// A copy has arrived. Its sender needs none, nor do the members that it sends copies to.
+    /// Records that `sender` has sent this peer a copy of a queued message. The message is then not
+    /// forwarded to the sender, nor to the members that the sender forwards to.
     public void arrived(Message message, PeerId sender) {
         Set<PeerId> receivers = news.get(message);
         if (receivers != null) {
@@ -63,7 +66,9 @@ public final class Broadcast {
         reports.computeIfAbsent(to, _ -> new TreeSet<>()).add(subject);
     }
 
-    /// `sender` has reported the same. Links may be failing, so nothing is assumed about others.
+    /// Cancels the report on `subject` to `sender`, which has just reported the same state. Unlike
+    /// in [#arrived], the sender's neighbours still get the report, since the sender's links may be
+    /// failing.
     void agreed(PeerId subject, PeerId sender) {
         reports.getOrDefault(sender, Collections.emptySet()).remove(subject);
     }

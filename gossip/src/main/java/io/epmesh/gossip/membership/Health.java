@@ -4,12 +4,14 @@ package io.epmesh.gossip.membership;
 /// every timeout while this peer or its neighbours are slow. Time in which this peer did not run
 /// counts for no timer. Owned by the gossip thread.
 final class Health {
-    /// The round trip that each step of the multiplier allows for. A shorter pause is ignored.
+    /// The multiplier needs one step for each this much round-trip time. Also, a pause of this
+    /// process counts only if it is longer than this.
     private static final long STEP_NANOS = 200_000_000L;
 
     private static final int MAX_MULTIPLIER = 8;
 
-    /// A peer that starts has measured nothing, and many hosts may be starting with it.
+    /// Starts at half the maximum, since a new peer has no measurements yet, and many hosts may be
+    /// starting at the same time.
     private int multiplier = MAX_MULTIPLIER / 2;
 
     private long origin;
@@ -50,12 +52,15 @@ final class Health {
         multiplier = Math.min(multiplier + 1, MAX_MULTIPLIER);
     }
 
-    /// A probe has failed because of the network, which is no sign of load.
+    /// Lowers the multiplier after a probe that failed because of the network, since such a failure
+    /// does not indicate overload.
     void relax() {
         multiplier = Math.max(multiplier - 1, 1);
     }
 
-    /// This peer should have run at `due`. A pause counts once, however often it is noticed.
+    /// Detects a pause of this process, which should have run at `due` but runs only `now`. The
+    /// pause is taken out of the [#clock] and raises the multiplier, only once even if several
+    /// calls report it.
     void resumed(long due, long now) {
         long pause = Math.min(now - due, now - resumedAt);
         if (pause > STEP_NANOS) {

@@ -15,15 +15,17 @@ public record Member(PeerId id, MemberState state, long since, long heardAt) {
     /// A member that left is remembered until no peer can bring its entries back.
     private static final long LEFT_NANOS = 7 * DEAD_NANOS;
 
-    /// No peer reports on a healthy member, so it may not have been heard for days when it goes
-    /// down. At most this much of that silence counts towards its reaping.
+    /// Peers do not report on healthy members, so `heardAt` may be days old when a member goes
+    /// down. At most this much of the time before it went down counts towards its removal from the
+    /// table.
     private static final long UNHEARD_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     public boolean isUp() {
         return state.isUp();
     }
 
-    /// The silence that this peer reports, so that all peers reap the member at about one time.
+    /// The nanoseconds since the member was last heard, as reported to other peers, so that all
+    /// peers remove a dead member at about the same time.
     public long age(long now) {
         return isUp() ? now - heardAt : Math.min(now - heardAt, now - since + UNHEARD_NANOS);
     }

@@ -2,33 +2,35 @@ package io.epmesh.gossip.membership;
 
 import io.epmesh.gossip.Beat;
 
-/// Whether a member is running, as of one of its beats. The states are those of SWIM (Das, Gupta,
-/// Motivala; 2002), and a [Beat] is what that paper calls an incarnation number.
+/// Whether a member is running, as of one of its heartbeats. The states are those of SWIM (Das,
+/// Gupta, Motivala; 2002), and a [Beat] is what that paper calls an incarnation number.
 ///
 /// ```
 ///           a probe fails,            the suspicion
 ///           here or elsewhere         times out
-///   Alive ───────────────► Suspect ───────────────► Dead        any ──► Left, until a later run
+///   Alive ───────────────► Suspect ───────────────► Dead        any ──► Left, until a restart
 ///     ▲                       │                       │
 ///     └───────────────────────┴───────────────────────┘
-///             the member refutes with a later beat
+///             the member refutes with a later heartbeat
 /// ```
 public sealed interface MemberState {
 
     Beat beat();
 
-    /// No probe has failed since that beat.
+    /// No probe has failed since this heartbeat.
     record Alive(Beat beat) implements MemberState {}
 
-    /// A probe has failed since that beat.
+    /// A probe has failed since this heartbeat.
     ///
-    /// @param refused its host refused a connection, so the process has probably ended
+    /// @param refused whether the member's host refused a connection, so that the process has
+    ///   probably ended
     record Suspect(Beat beat, boolean refused) implements MemberState {}
 
-    /// It did not refute a suspicion in time.
+    /// The member did not refute a suspicion in time.
     record Dead(Beat beat) implements MemberState {}
 
-    /// It left, or was forgotten. Nothing follows in the same incarnation.
+    /// The member left the mesh, or was removed with `forget`. This state is final within an
+    /// incarnation.
     record Left(Beat beat) implements MemberState {}
 
     /// Whether the member counts as running. A suspect still does.
@@ -36,8 +38,9 @@ public sealed interface MemberState {
         return this instanceof Alive || this instanceof Suspect;
     }
 
-    /// The state after a report. This is the only way in which a state changes: the later beat
-    /// wins, and at the same beat the worse news. Only `Alive` brings a member back.
+    /// Returns the state after a report; states change only through this method. The later
+    /// heartbeat wins, and with equal heartbeats the more severe state wins. Only an `Alive` report
+    /// revives a member that is down.
     default MemberState merge(MemberState report) {
         boolean isLater = report.beat().isAfter(beat());
         boolean isSameRun = report.beat().incarnation() == beat().incarnation();

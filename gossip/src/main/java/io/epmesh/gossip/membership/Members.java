@@ -32,13 +32,13 @@ public final class Members {
 
     private long ignored;
 
-    /// Follows the table.
+    /// Is notified of changes of the member table.
     public interface Listener {
         /// A member was added, has changed its state, or was reaped. The table shows that already.
         void changed(PeerId id, MemberState before, long now);
     }
 
-    /// Knows no others yet.
+    /// Creates an empty table.
     public Members(PeerId self) {
         this(self, TreePMap.empty(), Rings.EMPTY.plus(self));
     }
@@ -49,8 +49,9 @@ public final class Members {
         this.rings = rings;
     }
 
-    /// The same members as one of them would know them, without this peer. Both tables share their
-    /// memory, so that a simulation can start many peers that have met.
+    /// Returns a copy of this table from the point of view of `member`, in which this peer does not
+    /// appear. Both tables share their memory, so that a simulation can start many peers that
+    /// already know each other.
     public Members asKnownBy(PeerId member) {
         return new Members(member, table.minus(member), rings.minus(Set.of(self)));
     }
@@ -89,9 +90,11 @@ public final class Members {
         return rings;
     }
 
-    /// Adds an unknown member, unless it is due to be reaped or there is no room.
+    /// Adds a member that is not in the table, unless it has been down for too long or there is no
+    /// room.
     ///
-    /// @param reported decides only that; the member starts as [#UNKNOWN]
+    /// @param reported the member's reported state, used only to decide whether to add it; the
+    ///   member starts as [#UNKNOWN]
     /// @return whether the member is in the table
     public boolean admit(PeerId id, MemberState reported, long heardAt, long now) {
         Member candidate = new Member(id, reported, reported.isUp() ? now : heardAt, heardAt);
@@ -131,16 +134,16 @@ public final class Members {
         listeners.forEach(listener -> listener.changed(id, before, now));
     }
 
-    /// Drops the members that have been down for too long. A dead one leaves no tombstone, which
-    /// would expel it if it was only cut off.
+    /// Drops the members that have been down for too long. A dead member leaves no tombstone,
+    /// because a tombstone would keep it from rejoining if it was only partitioned.
     void reap(long now) {
         table.values().stream()
                 .filter(member -> member.isExpired(now))
                 .forEach(member -> change(member.id(), table.minus(member.id()), now));
     }
 
-    /// In a full table the member that has been down longest is dropped, so all peers keep the
-    /// same.
+    /// Returns whether the table has room for `candidate`. A full table drops the member that has
+    /// been down longest, so that all peers keep the same members.
     private boolean makeRoom(Member candidate, long now) {
         if (table.size() >= Limits.OWNERS) {
             table.values().stream()
@@ -150,7 +153,7 @@ public final class Members {
                     .ifPresent(oldest -> change(oldest.id(), table.minus(oldest.id()), now));
         }
         boolean hasRoom = table.size() < Limits.OWNERS;
-        if (!hasRoom && Long.bitCount(++ignored) == 1) { // the 1st, 2nd, 4th, 8th …: no flood
+        if (!hasRoom && Long.bitCount(++ignored) == 1) { // logs only the 1st, 2nd, 4th, …
             LOG.log(
                     Level.WARNING,
                     "ignoring peer {0}: the limit of {1} known peers is reached",

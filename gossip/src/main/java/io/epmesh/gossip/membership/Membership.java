@@ -29,17 +29,19 @@ import java.util.random.RandomGenerator;
 /// [Broadcast] reports a failure to all, and [Suspicions] gives the member time to refute it. This
 /// class turns messages and time into their inputs. Owned by the gossip thread.
 public final class Membership {
-    /// The pause between two probes at rest, and so the longest between two ticks.
+    /// The interval between probes in a healthy mesh, which is also the longest interval between
+    /// ticks.
     public static final long PERIOD_NANOS = ProbeSchedule.PERIOD_NANOS;
 
-    /// The least time from a probe until its unreachable member is dead.
+    /// The minimum time from the first probe of an unreachable member until it is declared dead.
     public static final long DETECTION_NANOS =
             (1 + Probes.UNREACHABLE_TIMEOUTS + Suspicions.ROUNDS) * Probes.TIMEOUT_NANOS;
 
     /// The time in which a peer probes all its neighbours on the rings.
     private static final long CYCLE_NANOS = 2 * Rings.COUNT * PERIOD_NANOS;
 
-    /// Reports wait this long, and ticks are this far apart, so that reports share a message.
+    /// The longest delay of a report, and the minimum interval between ticks, so that several
+    /// reports share a message.
     private static final long BATCH_NANOS = 20_000_000L;
 
     private final Members members;
@@ -65,11 +67,12 @@ public final class Membership {
     private long suspicionCount;
     private long refutationCount;
 
-    /// What the replica adds to the messages of membership, which does not read it.
+    /// Supplies the replication data that is piggybacked on membership messages. This class does
+    /// not interpret the data.
     public interface Payload {
         Digest digest();
 
-        /// The line that carries the state of a member, or of this peer.
+        /// The summary that reports the state of a member or of this peer; empty for an unknown id.
         Optional<OwnerLine> line(PeerId id, long now);
     }
 
@@ -115,7 +118,8 @@ public final class Membership {
         return new MembershipStatistics(health.multiplier(), suspicionCount, refutationCount);
     }
 
-    /// Makes this peer's beat later than `known`. Returns whether it had to rise.
+    /// Increments this peer's heartbeat, unless it is later than `known` already. Returns whether
+    /// it was incremented.
     public boolean raiseBeatAbove(Beat known) {
         if (beat.isAfter(known)) {
             return false;
@@ -124,13 +128,13 @@ public final class Membership {
         return true;
     }
 
-    /// The current run of a member has sent a message.
+    /// Records that the current incarnation of a member has sent a message.
     public void heard(PeerId id, Beat theirs, long now) {
         members.heard(id, now);
         members.merge(id, new Alive(theirs), now);
         probes.heard(id);
         if (members.state(id) instanceof Dead) {
-            probes.ping(id, id); // only a later beat brings it back
+            probes.ping(id, id); // only a later heartbeat revives a dead member
         }
     }
 
@@ -149,7 +153,7 @@ public final class Membership {
             members.heard(id, line.heardAt(now));
             members.merge(id, report, now);
             if (report instanceof Alive && probes.heardIndirectly(id, line.heardAt(now))) {
-                requestDigest(reporter, now); // anti-entropy would otherwise lose this period
+                requestDigest(reporter, now); // replaces the digest that the probe did not get
             }
         }
         if (report.equals(members.state(id))) {
@@ -162,9 +166,9 @@ public final class Membership {
         }
     }
 
-    /// Another peer's dead member is only a suspect here, so that it can refute. If the sender only
-    /// suspects a member, its line proves that this run exists but not that it is alive, so a dead
-    /// member stays dead.
+    /// The state that a received summary stands for. A member that the sender considers dead
+    /// becomes only a suspect here, so that it can refute. A summary marked only `UNSURE` proves
+    /// that the incarnation exists but not that it is alive, so a dead member stays dead.
     private static MemberState stateIn(OwnerLine line, MemberState known) {
         if (line.is(Mark.SUSPECTED)) {
             return new Suspect(line.beat(), line.is(Mark.REFUSED));
@@ -174,7 +178,7 @@ public final class Membership {
                 : new Alive(line.beat());
     }
 
-    /// A member's state as the marks of its line.
+    /// Encodes a member's state as the marks of the summary that is sent to other peers.
     public Set<Mark> marks(Member member, long now) {
         return switch (member.state()) {
             case Alive _ -> isUnsure(member, now) ? Set.of(Mark.UNSURE) : Set.of();
@@ -185,7 +189,9 @@ public final class Membership {
         };
     }
 
-    /// A peer that was paused may have missed a member's death.
+    /// Whether this peer cannot confirm that a member is alive. Either a probe is overdue, or this
+    /// peer was paused recently and has not heard the member since, so it may have missed the
+    /// member's death.
     private boolean isUnsure(Member member, long now) {
         boolean isUnheard = member.heardAt() - stalledAt < 0;
         return probes.isOverdue(member.id()) || (isUnheard && now - stalledAt < DETECTION_NANOS);
@@ -216,7 +222,7 @@ public final class Membership {
         }
     }
 
-    /// Answers a probe, or takes the answer to one.
+    /// Answers a probe, or handles the answer to a probe of this peer.
     public void probed(PeerId sender, Summary summary, long now) {
         Optional<Probe> probe = summary.probe();
         neighbours.setDependent(sender, probe.filter(Probe::relies).isPresent());
@@ -244,9 +250,9 @@ public final class Membership {
         }
     }
 
-    /// Probes a member whose entries do not arrive. If it ended right after it was met, no other
-    /// peer knows it, so none would probe it. A member that is no neighbour gets more time, because
-    /// its probe takes a new connection.
+    /// Probes a member whose announced entries do not arrive. If the member stopped right after it
+    /// contacted this peer, no other peer knows it, so no other peer would probe it. The wait is
+    /// longer for a member that is not a neighbour, because probing it needs a new connection.
     public void verify(PeerId id, long now) {
         Member member = members.find(id).orElseThrow();
         long wait = neighbours.all().contains(id) ? Probes.TIMEOUT_NANOS : DETECTION_NANOS;
@@ -255,7 +261,7 @@ public final class Membership {
         }
     }
 
-    /// Whether this peer has heard the current run of a member itself.
+    /// Whether this peer has received a message directly from the member's current incarnation.
     public boolean isContact(PeerId id) {
         return probes.isContact(id);
     }
@@ -285,8 +291,9 @@ public final class Membership {
         probes.report(id, Probes.Link.UNREACHABLE);
     }
 
-    /// A connection has ended. Only neighbours probe the member then. Otherwise every peer that has
-    /// just probed it indirectly would too.
+    /// Handles the end of a connection by probing the member, but only if it is a neighbour.
+    /// Otherwise every peer that had connected briefly for an indirect probe would probe the member
+    /// too.
     public void disconnected(PeerId id, long now) {
         wake(now);
         if (neighbours.all().contains(id)) {
@@ -294,8 +301,9 @@ public final class Membership {
         }
     }
 
-    /// A member's host refuses connections. That says little if it has never been reached, or if an
-    /// earlier run was dialled, such as the original of a clone.
+    /// Handles a refused connection, which speeds up the suspicion of a neighbour. It counts only
+    /// as a disconnect if this peer has never heard the member directly, or if an older incarnation
+    /// was dialled, such as the original of a cloned host.
     public void refused(PeerId id, long incarnation, long now) {
         wake(now);
         boolean isCurrent = incarnation >= members.state(id).beat().incarnation();
@@ -306,8 +314,8 @@ public final class Membership {
         }
     }
 
-    /// Call before each event, which may be the first after this peer was paused. A timer that is
-    /// set before the stall is noticed would be late by its whole length.
+    /// Detects that this process was paused. Call it before each event: a timer that is set before
+    /// the pause is detected would fire late by the length of the pause.
     public void wake(long now) {
         if (now - awakeAt > PERIOD_NANOS + 2 * Probes.TIMEOUT_NANOS) {
             health.resumed(awakeAt, now);
@@ -342,8 +350,9 @@ public final class Membership {
         return Math.clamp(in, 1, broadcast.hasReports() ? BATCH_NANOS : PERIOD_NANOS);
     }
 
-    /// Repeats suspicions to the suspects, and to a few neighbours, which answer if they know a
-    /// refutation. Its broadcast may be stuck at slow peers.
+    /// Sends suspicions again to the suspects that are neighbours, and to a few other neighbours,
+    /// which answer if they know a refutation. The broadcast of a refutation may be delayed at slow
+    /// peers.
     private void repeat(List<PeerId> suspects) {
         suspects.stream()
                 .filter(neighbours.all()::contains)
@@ -353,8 +362,9 @@ public final class Membership {
         }
     }
 
-    /// Tries an unreachable member again. A probe would also find it dead if no other peer probes
-    /// it, but may cost a broadcast. So the whole mesh sends about one in each cycle.
+    /// Tries an unreachable member again, usually with a digest request that has no timeout. A real
+    /// probe also detects the death of a member that no other peer probes, but may cause a
+    /// broadcast. So probes are chosen at random, about one in each cycle in the whole mesh.
     private void retry(PeerId id, long now) {
         if (random.nextInt(members.rings().size()) == 0) {
             probe(id, now);
@@ -375,7 +385,7 @@ public final class Membership {
             suspicions.start(id, suspect, now);
             broadcast.report(id);
         } else if (state instanceof Alive) {
-            // A new member needs no report: the broadcast of its entries carries its beat.
+            // A new member needs no report: the broadcast of its entries carries its heartbeat.
             if (!(before instanceof Alive) && !before.equals(Members.UNKNOWN)) {
                 broadcast.report(id);
             }
@@ -388,7 +398,8 @@ public final class Membership {
         }
     }
 
-    /// Probes and reachability apply to one run of a member, and only while it is up.
+    /// Clears a member's probe and reachability state, which is valid only for one incarnation, and
+    /// only while the member is up.
     private void reset(PeerId id, MemberState before, long now) {
         requesters.remove(id);
         probes.reset(id);

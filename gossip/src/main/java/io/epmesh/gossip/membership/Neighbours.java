@@ -26,19 +26,22 @@ public final class Neighbours {
     private final RandomGenerator random;
     private final Set<PeerId> unreachable = new LinkedHashSet<>();
 
-    /// Members that rely on this peer.
+    /// Members that have chosen this peer as a substitute neighbour, or as their entry point to the
+    /// mesh.
     private final Set<PeerId> dependents = new HashSet<>();
 
-    /// Members that forward nothing. They are always neighbours, and hold no place on the rings.
+    /// Members that forward no broadcasts (peers of protocol version 1). They are always
+    /// neighbours, and have no position on the rings.
     private final Set<PeerId> passive = new TreeSet<>();
 
     /// The last members that answered this peer's search for the mesh.
     private final LinkedHashSet<PeerId> entryPoints = new LinkedHashSet<>();
 
-    /// A peer that has just entered does not know yet which members it reaches.
+    /// Whether this peer has just joined. It does not know yet which members it can reach, so it
+    /// keeps its entry points as neighbours.
     private boolean isEntering;
 
-    /// Null after a change of the rings or of the fields above.
+    /// The cached selection of neighbours. Null after a change of the rings or of the fields above.
     private @Nullable Choice choice;
 
     /// @param rings without the passive members
@@ -119,13 +122,14 @@ public final class Neighbours {
         choice = null;
     }
 
-    /// This peer has had the time to try its neighbours.
+    /// Ends the joining phase, once this peer has had time to probe all its neighbours.
     void settled() {
         choice = isEntering ? null : choice;
         isEntering = false;
     }
 
-    /// A member has entered or left the rings, has restarted, or was reaped.
+    /// Discards what is known about reaching a member, after it came up, went down, restarted or
+    /// was removed from the table.
     void reset(PeerId id) {
         passive.retainAll(members.table().keySet());
         unreachable.remove(id);

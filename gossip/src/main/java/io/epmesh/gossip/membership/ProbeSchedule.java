@@ -12,18 +12,20 @@ import java.util.Map;
 import java.util.Optional;
 
 /// Decides which member to probe next: in each period, the neighbour whose last exchange with this
-/// peer is the oldest. So a member that vanishes is soon due at one of its neighbours, and the cost
-/// does not grow with the mesh. Owned by the gossip thread; times are those of [Health#clock].
+/// peer is the oldest. So a member that vanishes is soon probed by one of its neighbours, and the
+/// cost does not grow with the mesh. Owned by the gossip thread; times are those of [Health#clock].
 ///
-/// Some members do not wait for their turn:
+/// These members are probed urgently, ahead of their turn:
 ///
-/// - every neighbour, while a probe fails: a part of the mesh may be cut off
-/// - an unreachable member next to this peer, after a loss: the lost one may have been its prober
-/// - every unreachable member, while indirect probes fail too: a whole site may be gone
-/// - a neighbour that is quiet for two periods, while members rely on this peer: those may have no
-///   other prober, and must not crowd out the rest
+/// - every neighbour, while a probe is failing, since a part of the mesh may be cut off
+/// - an unreachable member that is adjacent on the rings, after another member went down, since the
+///   lost member may have been the only peer that probed it
+/// - every unreachable member, while indirect probes fail too, since a whole site may be gone
+/// - a neighbour that has been silent for two periods, while this peer is a substitute neighbour
+///   for other members. Those members may have no other prober, and probing them must not delay the
+///   probes of the rest
 final class ProbeSchedule {
-    /// Probes at this period are most of what a peer costs at rest.
+    /// The normal interval between probes. These probes make up most of an idle peer's work.
     static final long PERIOD_NANOS = 1_500_000_000L;
 
     private static final long URGENT_NANOS = 100_000_000L;
@@ -48,8 +50,9 @@ final class ProbeSchedule {
         exchangedAt.put(id, clock);
     }
 
-    /// A run of a member has begun or ended. A newcomer queues by when it was heard: if it went
-    /// first, a stream of newcomers would keep all others from their turn.
+    /// Handles a member that came up, went down or restarted. Its place in the probe order depends
+    /// on when it was last heard: if new members went first, a steady stream of them would starve
+    /// all others.
     void reset(PeerId id, MemberState before, long now) {
         lossAt = before.isUp() ? health.clock(now) : lossAt;
         exchangedAt.remove(id);
@@ -67,7 +70,8 @@ final class ProbeSchedule {
         return due.stream().filter(not(probes::isPending)).min(comparingLong(this::exchangedAt));
     }
 
-    /// A peer whose answers are late keeps its period: further probes would make them later still.
+    /// When the next probe is due. Urgent probes shorten the interval only while this peer is
+    /// healthy: if answers are late already, more probes would delay them further.
     long dueAt() {
         boolean hurries = health.multiplier() == 1 && !urgent().isEmpty();
         return probedAt + (hurries ? URGENT_NANOS : PERIOD_NANOS);

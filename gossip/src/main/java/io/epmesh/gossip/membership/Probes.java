@@ -39,7 +39,7 @@ final class Probes {
     /// Invariant: all of these members are up.
     private final Map<PeerId, Probe> pending = new LinkedHashMap<>();
 
-    /// The members whose current run has sent this peer a message.
+    /// The members whose current incarnation has sent this peer a message.
     private final Set<PeerId> contacts = new HashSet<>();
 
     /// What the network has reported about a member's connection, from best to worst.
@@ -52,7 +52,7 @@ final class Probes {
     private static final class Probe {
         final long startedAt;
 
-        /// Whether an answer was to be expected.
+        /// Whether the member counted as reachable when the probe started.
         final boolean wasReachable;
 
         boolean isRefused;
@@ -127,7 +127,7 @@ final class Probes {
             return false;
         }
         if (probe.isRefused) {
-            neighbours.setUnreachable(id, true); // it runs, so a packet filter has refused
+            neighbours.setUnreachable(id, true); // the member is alive, so a firewall refused
         }
         pending.remove(id);
         return true;
@@ -142,8 +142,8 @@ final class Probes {
         return probe != null && probe.timeouts > 0;
     }
 
-    /// The start of the last probe that found a neighbour unreachable; `Long.MIN_VALUE` if none
-    /// did.
+    /// The start time of the latest pending probe that has found a formerly reachable member
+    /// unreachable; `Long.MIN_VALUE` if there is no such probe.
     long failingSince() {
         return pending.values().stream()
                 .filter(probe -> probe.wasReachable && probe.unreachableTimeouts > 0)
@@ -151,8 +151,9 @@ final class Probes {
                 .reduce(Long.MIN_VALUE, Math::max);
     }
 
-    /// Whether the indirect probes of a member fail too. Those of a member that was unreachable
-    /// before may end at the same firewall, so it must also have failed to refute a suspicion.
+    /// Whether some member fails to answer indirect probes too. If the member was unreachable
+    /// before the probe, the same firewall may block the indirect probes, so it counts only after
+    /// it has also failed to refute a suspicion.
     boolean isAnyFailingIndirectly() {
         return pending.values().stream()
                 .anyMatch(it ->
@@ -167,7 +168,9 @@ final class Probes {
         });
     }
 
-    /// A probe outlasts its suspicion, which a beat from before the probe may refute.
+    /// Handles one timeout of a probe. The probe stays pending after its member becomes a suspect,
+    /// because a heartbeat from before the probe may refute the suspicion although the member is
+    /// dead.
     private void timeOut(PeerId id, Probe probe, long now) {
         probe.timeouts++;
         switch (probe.link) {
@@ -184,7 +187,7 @@ final class Probes {
             neighbours.setUnreachable(id, true);
             probeIndirectly(id);
             if (probe.unreachableTimeouts == 1) {
-                health.relax(); // a peer that is cut off gets no answers that would do this
+                health.relax(); // an isolated peer gets no round trips that would lower it
             }
         } else if (probe.timeouts == 2) { // the network has had one timeout to report a failure
             health.timedOut();
@@ -197,13 +200,13 @@ final class Probes {
         helpers().forEach(helper -> ping(target, helper));
     }
 
-    /// A few random neighbours that are not known to be late.
+    /// A few random neighbours without an overdue probe, to carry out indirect probes.
     List<PeerId> helpers() {
         List<PeerId> prompt = neighbours.all().stream().filter(id -> !isOverdue(id)).toList();
         return neighbours.sample(HELPERS, prompt);
     }
 
-    /// Asks `to` for a later beat of `target` than this peer knows.
+    /// Asks `to` for a later heartbeat of `target` than this peer knows.
     void ping(PeerId target, PeerId to) {
         outbox.send(to, new Ping(target, members.state(target).beat()));
     }

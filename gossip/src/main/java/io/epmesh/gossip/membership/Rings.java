@@ -12,14 +12,14 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.pcollections.TreePMap;
 
-/// Peers on a few rings, each of which has them in another order. Peers that know the same members
-/// have the same rings, without any agreement, so those next to each other both know it. Such rings
-/// form an expander: all peers are a few hops apart, even after many are lost.
+/// Arranges the peers on a few hash rings, each in a different order. Peers that know the same
+/// members compute the same rings without coordination, so adjacency is mutual. Such rings form an
+/// expander graph: all peers are a few hops apart, even after many are lost.
 ///
 /// After "Stable and consistent membership at scale with Rapid" (Suresh, Malkhi, Gopalan, Carreiro,
 /// Lokhandwala; 2018). Immutable and thread-safe; a change takes logarithmic time.
 public final class Rings {
-    /// Each adds a successor and a predecessor.
+    /// The number of rings. Each ring gives a peer a successor and a predecessor.
     public static final int COUNT = 3;
 
     /// Up to this number of peers, all are adjacent.
@@ -27,7 +27,7 @@ public final class Rings {
 
     static final Rings EMPTY = new Rings(Collections.nCopies(COUNT, TreePMap.empty()));
 
-    /// By place.
+    /// For each ring, the peers by their position on it.
     private final List<TreePMap<Long, PeerId>> rings;
 
     private Rings(List<TreePMap<Long, PeerId>> rings) {
@@ -50,19 +50,24 @@ public final class Rings {
         return new Rings(IntStream.range(0, COUNT).mapToObj(next).toList());
     }
 
-    /// The peers next to one on any ring, whether it is on the rings or not.
+    /// The successors and predecessors of `peer` on all rings, or all other peers in a small mesh.
+    /// `peer` itself need not be on the rings.
     Set<PeerId> adjacent(PeerId peer) {
         return select(peer, (_, _) -> true);
     }
 
-    /// The peers that a peer exchanges news with. There are three on average, since each further
-    /// one would add a copy for every peer. If any one peer is lost, news still reaches all others.
+    /// The peers with which `peer` exchanges broadcasts: both neighbours on ring 0, and half of the
+    /// links of ring 1. That makes three on average; each further link would cost every peer
+    /// another copy of each update. If any single peer is lost, updates still reach all others.
     /// This choice is part of the protocol, as is [#place].
     Set<PeerId> linked(PeerId peer) {
         return select(peer, (ring, place) -> ring == 0 || (ring == 1 && place % 2 == 0));
     }
 
-    /// @param joins whether the peer at a place of a ring and its successor select each other
+    /// Selects among the peers that are adjacent to `peer`.
+    ///
+    /// @param joins given a ring and a position, whether to include the link from the peer at that
+    ///   position to its successor
     private Set<PeerId> select(PeerId peer, BiPredicate<Integer, Long> joins) {
         if (size() <= FULL_MESH_SIZE) {
             return new TreeSet<>(rings.getFirst().minus(place(peer, 0)).values());

@@ -16,8 +16,9 @@ final class Suspicions {
     /// Rounds for a suspicion to reach its member, and for the refutation to come back.
     static final int ROUNDS = 4;
 
-    /// More suspicions than this are repeated together, a few times in each round. After a large
-    /// loss some round ends at almost every tick, and each would cost messages.
+    /// With more timers than this, suspicions are sent again in batches, [#REPEATS_PER_ROUND] times
+    /// a round. After many members are lost, some timer expires at almost every tick, and each
+    /// expiry would otherwise cost messages.
     private static final int FEW = 8;
 
     private static final int REPEATS_PER_ROUND = 4;
@@ -25,10 +26,12 @@ final class Suspicions {
     private final Members members;
     private final Health health;
 
-    /// A timer is void when the state of its member has changed.
+    /// The timers, earliest first. A timer is ignored if its member's state has changed since it
+    /// was set.
     private final Queue<Timer> timers = new PriorityQueue<>(Comparator.comparingLong(Timer::at));
 
-    /// The suspects that have begun another round, and wait for `repeatAt`.
+    /// The suspects that have let a round pass without a refutation. They are reported again at
+    /// `repeatAt`.
     private final Set<PeerId> unrefuted = new LinkedHashSet<>();
 
     private long repeatAt;

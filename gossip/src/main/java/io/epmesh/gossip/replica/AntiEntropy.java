@@ -39,7 +39,7 @@ import java.util.random.RandomGenerator;
 /// to each neighbour that is probed, and to a few when a pull has brought updates:
 ///   A → B  Summary              digests of both sections, an answer is wanted
 ///   B → A  Summary              the same
-///   A → B  OwnersPull           where they differ: what A holds, in lines
+///   A → B  OwnersPull           where they differ: the versions that A holds
 ///   B → A  OwnerState, …Delta   what is newer at B; and if something is older there,
 ///   B → A  OwnersPull           for that alone, which A answers
 /// ```
@@ -61,11 +61,13 @@ final class AntiEntropy {
     /// How many peers get a digest request at once.
     private static final int SYNC_FANOUT = 3;
 
-    /// A full pull has a line for each known peer. With more peers than this, it is sent only for a
-    /// difference that persists, since in a large mesh some update is always in flight.
+    /// A full pull carries a summary of each known peer. With more peers than this, a full pull is
+    /// sent only for a difference that persists, since in a large mesh some update is always in
+    /// flight.
     private static final int LARGE_MESH = 1_000;
 
-    /// How long a broadcast may take in a large mesh. The death of a peer takes longest.
+    /// How long a change may take to reach all peers of a large mesh. The slowest change is the
+    /// death of a peer.
     private static final long DISSEMINATION_NANOS = 500_000_000L;
 
     private final PeerId self;
@@ -93,12 +95,13 @@ final class AntiEntropy {
     /// The peers of `differing` whose digests were requested again after [#recheckNanos].
     private final Map<PeerId, Long> rechecked = new HashMap<>();
 
-    /// The peers from which missing writes were pulled since `gapAt`. One answer closes all gaps.
+    /// The peers from which missing mapping writes were pulled since `gapAt`. One pull from each
+    /// peer is enough, since its answer has all missing writes.
     private final Set<PeerId> pulledForGap = new HashSet<>();
 
     private long gapAt;
 
-    /// What another peer holds of an owner.
+    /// Which version of an owner's entries another peer holds, and which verification of them.
     private record Held(Stamp stamp, Verdict verdict) {
         static final Held NOTHING = new Held(Stamp.NONE, Verdict.NONE);
 
@@ -183,7 +186,8 @@ final class AntiEntropy {
         if (!differing.isEmpty()) {
             return Math.max(1, pulledAt + recheckNanos() - now);
         }
-        // With other members, the search shares the tick of the next probe, to save a wake-up.
+        // Unless this peer is alone, the search for more peers waits for the tick of the next
+        // probe, which saves a wake-up.
         return owners.members().isAlone()
                 ? Math.max(1, soughtAt + seekNanos(now) - now)
                 : Membership.PERIOD_NANOS;
@@ -227,8 +231,9 @@ final class AntiEntropy {
         syncScheduled = true;
     }
 
-    /// Pulls the sections whose digests differ. If the sender wants an answer, it pulls instead; in
-    /// a [Survey] both peers pull.
+    /// Pulls the sections (owners, mappings) whose digests differ. If the sender has requested this
+    /// peer's digest, the sender does the pulling instead, except in a [Survey], where both peers
+    /// pull.
     void compare(PeerId sender, Summary theirs, long now) {
         if (theirs.answerWanted() && theirs.question().isEmpty()) {
             return;
@@ -371,8 +376,9 @@ final class AntiEntropy {
         }
     }
 
-    /// Whether `one` could change the membership state that `other` reports: alive, in doubt, or
-    /// suspect or dead. If both report the owner as alive, their beats may differ.
+    /// Whether the summary `one` could change the membership state that `other` reports: alive, in
+    /// doubt, or suspect or dead. If both report the owner as alive, a difference in heartbeats
+    /// does not count.
     private static boolean isFresher(OwnerLine one, OwnerLine other) {
         if (one.is(Mark.SUSPECTED) != other.is(Mark.SUSPECTED)) {
             return one.is(Mark.SUSPECTED) || one.beat().isAfter(other.beat());
@@ -380,7 +386,8 @@ final class AntiEntropy {
         return other.is(Mark.UNSURE) && (one.beat().isAfter(other.beat()) || !one.is(Mark.UNSURE));
     }
 
-    /// Whether `one` has newer entries than `other`, or a newer verdict on the same ones.
+    /// Whether the summary `one` has a newer version of the entries than `other`, or a newer
+    /// verification of the same version.
     private static boolean isNewer(OwnerLine one, OwnerLine other) {
         int byStamp = one.stamp().compareTo(other.stamp());
         return byStamp > 0 || (byStamp == 0 && one.verdict().isAfter(other.verdict()));

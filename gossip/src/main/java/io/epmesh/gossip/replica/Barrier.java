@@ -38,8 +38,8 @@ import java.util.stream.Collectors;
 /// At its deadline the request goes ahead anyway, and its result names the unconfirmed members. A
 /// large mesh asks only the neighbours of this peer.
 public final class Barrier {
-    /// How long after its question an answer counts. However many requests there are, members that
-    /// answer are asked no more often than this.
+    /// How long a member's answer stays valid, counted from when the member was asked. However many
+    /// requests there are, members that answer are asked no more often than this.
     public static final long VALID_NANOS = 500_000_000L;
 
     /// A poll costs each member some messages, so a larger mesh asks only the neighbours.
@@ -48,13 +48,15 @@ public final class Barrier {
     private static final long WAIT_NANOS = 1_000_000_000L;
     private static final long RETRY_NANOS = 200_000_000L;
 
-    /// After a request has waited in vain for a member, no other waits for it during this time.
+    /// After a request has timed out on a member, other requests do not wait for that member during
+    /// this time.
     private static final long OVERDUE_NANOS = 2_000_000_000L;
 
     /// The first request waits [#FIRST_WAIT_NANOS] if it comes this soon after the start.
     private static final long STARTING_NANOS = 10_000_000_000L;
 
-    /// Clients wait 5 s for all requests of a session, so later requests share this deadline.
+    /// The timeout of the first request after the start. Requests that follow share its deadline
+    /// instead of getting as long again, since clients allow 5 s for all requests of a session.
     private static final long FIRST_WAIT_NANOS = 3_000_000_000L;
 
     private static final int MAX_FINGERPRINTS = 1_024;
@@ -66,34 +68,37 @@ public final class Barrier {
     private final ObjLongConsumer<PeerId> askDirectly;
     private final long startedAt;
 
-    /// Invariant: oldest first. Each client bounds its own requests.
+    /// The held requests, oldest first. The queue needs no limit, because each client's requests
+    /// are limited.
     private final Deque<Request> waiting = new ArrayDeque<>();
 
     private final Map<PeerId, Progress> progress = new HashMap<>();
 
-    /// Fingerprints of states whose writes this peer all knows, oldest first.
+    /// Fingerprints of the states from which this peer lacks no write, oldest first.
     private final LinkedHashSet<Long> covered = new LinkedHashSet<>();
 
     private long askedAt;
 
-    /// Until then requests wait for peers that are not members yet. It is `startedAt` before the
-    /// first request.
+    /// Until this time, requests also wait for expected peers that have not joined yet. Equals
+    /// `startedAt` before the first request.
     private long firstDeadline;
 
     private record Request(
             long at, BooleanSupplier expectsOthers, CompletableFuture<Set<PeerId>> result) {}
 
-    /// What one member has answered. All times are those of this peer's questions.
+    /// What one member has answered. An answer is dated by when this peer asked for it.
     private static final class Progress {
-        /// This peer has all that the member had at that time.
+        /// This peer has all writes that the member had at this time.
         long confirmedAt;
 
         long overdueUntil;
 
-        /// Answers that are not covered yet, by fingerprint. Cleared when no request waits.
+        /// The member's fingerprints that are not covered yet, each with the time when it was
+        /// requested. Cleared when no request waits.
         final Map<Long, Long> answers = new HashMap<>();
 
-        /// The lines of its pulls that are not covered yet, oldest first. Cleared likewise.
+        /// The version vectors from the member's pulls that are not covered yet, oldest first.
+        /// Cleared when no request waits.
         final Deque<List<WriterLine>> pulls = new ArrayDeque<>();
 
         Progress(long never) {
@@ -134,7 +139,9 @@ public final class Barrier {
         tick(now);
     }
 
-    /// A direct question makes both peers pull while writes are in flight, so a poll comes first.
+    /// Asks the unconfirmed members for their fingerprints. A small mesh tries a broadcast poll
+    /// first, and direct requests on retries, because a direct request makes both peers pull even
+    /// for writes that are already in flight.
     void tick(long now) {
         if (waiting.isEmpty() || now - askedAt < RETRY_NANOS) {
             return;
@@ -158,7 +165,8 @@ public final class Barrier {
         return waiting.isEmpty() ? Long.MAX_VALUE : AntiEntropy.SOON_NANOS;
     }
 
-    /// Peers of version 1 may not return the question, so any digest counts as their answer.
+    /// Records a member's fingerprint. Peers of protocol version 1 may not echo the request's
+    /// nonce, so any digest from them counts as an answer.
     void answered(PeerId member, Summary theirs, long now) {
         Progress it = progress.get(member);
         long question = theirs.question().orElse(askedAt);
@@ -178,7 +186,8 @@ public final class Barrier {
         }
     }
 
-    /// Call after each step, once its state is published.
+    /// Completes the requests that are confirmed or have timed out. Call after each step of the
+    /// replica, once the step's snapshot is published.
     void completeFinished(long now) {
         cover(mappings.now().fingerprint());
         if (waiting.isEmpty()) {
@@ -245,7 +254,9 @@ public final class Barrier {
                                 .collect(Collectors.toUnmodifiableSet()));
     }
 
-    /// Where not all members are asked, a suspicion is the earliest sign.
+    /// Whether to report an owner as unconfirmed because it is down. A large mesh does not ask all
+    /// members, so a suspect counts too: suspicion is the earliest sign there that writes may be
+    /// missing.
     private boolean isDown(Owner owner) {
         return switch (owners.members().state(owner.id())) {
             case MemberState.Dead _ -> owner.isOrphaned();

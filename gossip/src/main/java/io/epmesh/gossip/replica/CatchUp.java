@@ -19,7 +19,7 @@ final class CatchUp {
         this.owners = owners;
     }
 
-    /// Once true, it stays true.
+    /// Whether this peer has caught up. Once true, the result stays true.
     boolean isDone() {
         return isDone;
     }

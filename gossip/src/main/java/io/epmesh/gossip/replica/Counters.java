@@ -13,7 +13,7 @@ final class Counters {
 
     void malformed(MalformedException reason) {
         malformed++;
-        if (Long.bitCount(malformed) == 1) { // the 1st, 2nd, 4th, 8th …: no flood
+        if (Long.bitCount(malformed) == 1) { // logs only the 1st, 2nd, 4th, …
             LOG.log(
                     Level.WARNING,
                     "malformed messages so far: {0}; latest: {1}",

@@ -21,7 +21,8 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.pcollections.PMap;
 
-/// Issues verdicts on orphaned entries, and forgets dead owners. Owned by the gossip thread.
+/// Handles orphaned entries, whose owning peer is down: publishes the results of their
+/// verification, and removes dead owners on request. Owned by the gossip thread.
 ///
 /// @param announce broadcasts a message to all other peers
 record Orphans(
@@ -68,8 +69,9 @@ record Orphans(
                     if (last.at().equals(seen) && last.findings().equals(findings)) {
                         return; // nothing new
                     }
-                    // Digests leave out the findings, so no round may be used twice: not after a
-                    // restart, nor by a clone, nor for an owner that was reaped and has come back.
+                    // Digests cover the round number but not the check results, so no round number
+                    // may be used twice. A random increment avoids reuse after a restart, by a
+                    // clone, and for an owner that was dropped and has come back.
                     long round = last.round() + random.nextInt(1, Integer.MAX_VALUE);
                     Verdict verdict = new Verdict(seen, round, owners.self(), findings);
                     if (owners.judge(owner, verdict)) {

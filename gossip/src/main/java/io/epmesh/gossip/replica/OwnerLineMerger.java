@@ -23,10 +23,12 @@ import io.epmesh.gossip.wire.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Reads and writes headers and lines. On the wire each joins two facts that this peer keeps apart:
-/// the state of a member, and the stamp of its entries. Owned by the gossip thread.
+/// Reads and writes message headers and member summaries. On the wire, both combine two facts that
+/// this peer stores separately: a member's liveness, and the version of its entries. Owned by the
+/// gossip thread.
 ///
-/// The stamp is always applied first. Otherwise a beat would revive entries that are out of date.
+/// The version is always applied first. Otherwise a heartbeat would revive entries that are out of
+/// date.
 final class OwnerLineMerger {
     private final Owners owners;
     private final Members members;
@@ -43,7 +45,8 @@ final class OwnerLineMerger {
         this.outbox = outbox;
     }
 
-    /// Whether this peer was forgotten, or another peer uses its id.
+    /// Whether this peer needs a new id, because it was removed from the mesh with `forget`, or
+    /// because another peer uses its id.
     boolean identityTaken() {
         return identityTaken;
     }
@@ -54,7 +57,7 @@ final class OwnerLineMerger {
         if (sender.equals(owners.self())) {
             checkSelf(header.stamp(), header.beat());
             if (header.beat().incarnation() < membership.beat().incarnation()) {
-                outbox.reply(header, new Message.Alive()); // lets the original of this clone notice
+                outbox.reply(header, new Message.Alive()); // tells the sender that it was cloned
             }
             return false;
         }
@@ -76,8 +79,8 @@ final class OwnerLineMerger {
         return true;
     }
 
-    /// Whether the sender was cloned or forgotten. It needs a reply, because no other message goes
-    /// to it any more.
+    /// Whether the sender's incarnation was replaced by a clone, or removed with `forget`. Such a
+    /// sender must be told in a reply, because no other message goes to it any more.
     private static boolean isSuperseded(Header header, Owner owner) {
         return header.beat().incarnation() < owner.beat().incarnation()
                 || (owner.stamp().isLeft() && owner.stamp().isAfter(header.stamp()));
@@ -120,7 +123,7 @@ final class OwnerLineMerger {
         return versionOne.write(owner.line(membership.marks(member, now), member.age(now)));
     }
 
-    /// The lines of all owners whose entries are known, this peer's own first.
+    /// The summaries of all owners whose entries are known, this peer's own first.
     List<OwnerLine> all(long now) {
         List<OwnerLine> lines = new ArrayList<>(List.of(own()));
         owners.all().stream().filter(Owner::isKnown).forEach(owner -> lines.add(of(owner, now)));

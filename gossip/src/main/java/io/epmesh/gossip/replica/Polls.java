@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/// Carries a survey over existing connections, also to members that its origin cannot reach. The
-/// question is broadcast, and each answer retraces its path. Owned by the gossip thread.
+/// Carries a status query over existing connections, also to members that the asking peer (the
+/// origin) cannot reach. The request, a poll, is broadcast, and each answer returns along the path
+/// that the poll took. Owned by the gossip thread.
 final class Polls {
     private final PeerId self;
     private final Broadcast broadcast;

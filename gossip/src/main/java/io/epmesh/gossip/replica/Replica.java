@@ -64,8 +64,9 @@ import org.pcollections.PMap;
 /// write, durable ─►└ MappingReplica: what any peer may write    ┘          └ a new snapshot
 /// ```
 ///
-/// A stored change spreads as *news*. Peers also compare digests, and pull what they have missed. A
-/// *line* is one peer's version and state. A peer that counts as dead is *orphaned*.
+/// Each change is broadcast as an update. Peers also compare digests, and pull what they have
+/// missed. A *member summary* holds one peer's state version and liveness. The entries of a peer
+/// that counts as dead are *orphaned*.
 public final class Replica {
     private final PeerId self;
     private final OwnEntries own;
@@ -96,7 +97,8 @@ public final class Replica {
         this(new Owners(self, incarnation), restored, random, now, () -> new Vitals(0, 0, 0));
     }
 
-    /// The same with vitals for peers that ask.
+    /// Creates a peer that starts with the given owners, and reports its vitals in answers to
+    /// status queries.
     ///
     /// @param vitals this peer's uptime, memory and clock
     public Replica(
@@ -134,7 +136,8 @@ public final class Replica {
         publisher.ownerChanged(own.view(self));
     }
 
-    /// What to do now; nothing is returned twice.
+    /// Returns the output since the last call: what the caller must now store, send, publish and
+    /// answer.
     public Ready ready() {
         broadcast.flush();
         Optional<Writes.Batch> batch = writes.stage(mappings.now());
@@ -199,20 +202,22 @@ public final class Replica {
         return orphans.forget(peer, now);
     }
 
-    /// The same for a peer that only an earlier run of this one may have known.
+    /// Removes a peer from the mesh, even if this peer has not heard of it since its own restart.
     public WriteOutcome forget(PeerId peer, long incarnation, Bytes description, long now) {
         return orphans.forget(peer, incarnation, description, now);
     }
 
-    /// Publishes findings about an orphaned owner's entries at `seen`.
+    /// Publishes the results of checking an orphaned owner's entries. They are dropped if the owner
+    /// has had another heartbeat since.
     ///
-    /// @param seen its last heartbeat that was known when the checks began
-    /// @param findings for each entry that was checked
+    /// @param seen the owner's last known heartbeat when the checks began
+    /// @param findings the result for each entry that was checked
     public void judge(PeerId peer, Beat seen, PMap<Key, Finding> findings) {
         orphans.judge(peer, seen, findings);
     }
 
-    /// A peer looks for the mesh by other means than gossip, as peers of version 1 do.
+    /// Handles a JGroups discovery request, which is how peers of protocol version 1 look for the
+    /// mesh.
     public void discoveryRequested(PeerId peer, long now) {
         membership.wake(now);
         if (owners.find(peer).filter(Owner::isLiving).isEmpty()) {
@@ -270,7 +275,7 @@ public final class Replica {
         return catchUp.isDone();
     }
 
-    /// Whether every batch of [#ready] has been reported.
+    /// Whether no batch of writes from [#ready] is still waiting for the disk.
     public boolean isSettled() {
         return !writes.hasBatchInFlight();
     }
@@ -289,9 +294,9 @@ public final class Replica {
         return counters.unknownCount();
     }
 
-    /// Time has passed.
+    /// Runs the timers.
     ///
-    /// @param due what [#nextTick] returned; long before `now` if this peer was held up
+    /// @param due what [#nextTick] returned; long before `now` if this process was paused
     public void tick(long due, long now) {
         membership.tick(due, now);
         versionOne.tick(now);
@@ -307,7 +312,8 @@ public final class Replica {
                 Math.min(
                         Math.min(membership.nextTickIn(now), versionOne.nextTickIn(now)),
                         Math.min(antiEntropy.nextTickIn(now), survey.nextTickIn(now)));
-        // A tick that is near stays, or each message would put it off.
+        // A tick that is due soon is not postponed. Otherwise a steady stream of messages would
+        // delay it forever.
         if (tickAt - now > Math.min(in, AntiEntropy.SOON_NANOS)) {
             tickAt = now + Math.max(0, in);
         }
@@ -341,7 +347,7 @@ public final class Replica {
         }
         take(header, envelope.message(), now);
         owners.find(sender)
-                .filter(Owner::isBehind) // still, after what it has just sent
+                .filter(Owner::isBehind) // even after this message was applied
                 .ifPresent(owner -> antiEntropy.pull(owner, now));
     }
 
@@ -390,7 +396,7 @@ public final class Replica {
         }
     }
 
-    /// Applies news, and forwards it if this peer did not know it.
+    /// Applies a broadcast update, and forwards it if it was new to this peer.
     private void news(Header header, News news, long now) {
         if (news.origin().equals(self)) {
             return;
@@ -473,7 +479,7 @@ public final class Replica {
         return versionOne.acceptsBundles(peer);
     }
 
-    /// Sends this peer's news to all others.
+    /// Broadcasts an update that originates at this peer.
     private void announce(Message news) {
         broadcast.spread(new News(self, news), self);
         versionOne.send(news);

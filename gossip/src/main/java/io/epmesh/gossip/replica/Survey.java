@@ -32,34 +32,36 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/// Asks peers for their state, and answers such questions. Owned by the gossip thread.
+/// Queries the status of other peers, and answers their queries. Owned by the gossip thread.
 ///
 /// ```
-/// A → B    Summary     its digests, a question: the time by A's monotonic clock, to be returned
-/// B → A    Summary     its digests, the question, its vitals
-/// B → A    …Pull       where the digests differ: all that B holds, in lines
+/// A → B    Summary     its digests, a nonce: the time by A's monotonic clock, to be returned
+/// B → A    Summary     its digests, the nonce, its vitals
+/// B → A    …Pull       where the digests differ: the versions of all that B holds
 /// ```
 ///
 /// The pulls are those of [AntiEntropy], which are sent anyway. They show what each peer lacks.
 ///
 /// Only neighbours are asked like this, since any other peer would need a new connection. The
-/// others get a [poll][Polls]. Whatever the size and the health of the mesh, one survey sends two
+/// others get a [poll][Polls]. Whatever the size and the health of the mesh, one query sends two
 /// polls at most, and asks at most [#DETAIL_REQUESTS] + [#RETRY_REQUESTS] other peers directly.
-/// Surveys run independently of each other, so the caller must limit their rate.
+/// Queries run independently of each other, so the caller must limit their rate.
 public final class Survey {
-    /// How long an answer may take to count: a round trip of a second, after the wait for a retry.
+    /// How long a query waits for answers. It allows for the wait before the retry, plus a round
+    /// trip of a second.
     public static final long TIMEOUT_NANOS = 1_500_000_000L;
 
-    /// Peers that have not answered by then are asked the other way: neighbours by a poll, others
-    /// directly.
+    /// After this time, peers that have not answered are asked again by the other method:
+    /// neighbours by a poll, other peers directly.
     private static final long RETRY_NANOS = 300_000_000L;
 
-    /// If more peers than this miss a poll, the mesh is probably busy, and handshakes would add to
-    /// its load.
+    /// The maximum number of direct requests in a retry. If more peers than this miss a poll, the
+    /// mesh is probably busy, and handshakes would add to its load.
     private static final int RETRY_REQUESTS = 8;
 
-    /// The answer to a poll comes without pulls. Peers with equal digests lack the same, so one
-    /// peer is asked directly for each digest that no neighbour has, up to this number.
+    /// The maximum number of peers that are asked directly to learn how their state differs, which
+    /// the answer to a poll does not show. Peers with equal digests have the same differences, so
+    /// one peer is asked for each digest that no neighbour has.
     private static final int DETAIL_REQUESTS = 4;
 
     private final PeerId self;
@@ -73,7 +75,8 @@ public final class Survey {
     private final Supplier<Vitals> vitals;
     private final List<Round> rounds = new ArrayList<>();
 
-    /// Peers of earlier versions, which answer with a digest alone. No survey waits for more.
+    /// Peers of earlier releases, which answer with only a digest. Queries do not wait for their
+    /// vitals or pulls.
     private final Set<PeerId> digestOnly = new HashSet<>();
 
     Survey(
@@ -102,15 +105,16 @@ public final class Survey {
                         now);
     }
 
-    /// {@return the barrier, which asks the same questions and gets the same answers}
+    /// {@return the read barrier, which uses the same request and answer messages as status
+    /// queries}
     public Barrier barrier() {
         return barrier;
     }
 
-    /// Starts a survey.
+    /// Starts a status query.
     ///
-    /// @param result gets the standing of this peer and of the living ones within reach, empty for
-    ///   those that did not answer; completed by [#completeFinished] or [#abandon]
+    /// @param result gets the status of this peer and of the living peers that `reach` selects,
+    ///   empty for peers that did not answer; completed by [#completeFinished] or [#abandon]
     public void start(
             Reach reach, CompletableFuture<Map<PeerId, Optional<PeerReport>>> result, long now) {
         digestOnly.removeIf(peer -> owners.find(peer).isEmpty());
@@ -131,7 +135,8 @@ public final class Survey {
         round.mayRetry = reach == Reach.MESH;
     }
 
-    /// Completes the surveys that have all their answers, or have timed out. Call after each step.
+    /// Completes the queries that have all their answers, or have timed out. Call after each step
+    /// of the replica.
     public void completeFinished(long now) {
         barrier.completeFinished(now);
         for (Round round : List.copyOf(rounds)) {
@@ -143,7 +148,7 @@ public final class Survey {
         }
     }
 
-    /// Fails all running surveys with an [UnavailableException].
+    /// Fails all running queries with an [UnavailableException].
     public void abandon(String reason) {
         rounds.forEach(it -> it.result.completeExceptionally(new UnavailableException(reason)));
         rounds.clear();
@@ -238,7 +243,8 @@ public final class Survey {
         return byOwner;
     }
 
-    /// The number of changes from one stamp to a later one, without those of earlier runs.
+    /// The number of changes from one state version to a later version. If the incarnations differ,
+    /// only the changes of the later incarnation count.
     private static long changes(Stamp from, Stamp to) {
         if (!to.isAfter(from)) {
             return 0;
@@ -248,7 +254,8 @@ public final class Survey {
                 : to.version() - (to.incarnation() == from.incarnation() ? from.version() : 0);
     }
 
-    /// For lines of the same stamp.
+    /// Whether both peers agree on an owner's liveness, quarantine and verification. Both summaries
+    /// must have the same state version.
     private boolean isJudgedAlike(Optional<OwnerLine> ours, Optional<OwnerLine> theirs) {
         if (ours.isEmpty() || theirs.isEmpty() || ours.get().stamp().isLeft()) {
             return true;
@@ -261,14 +268,14 @@ public final class Survey {
                 && ours.get().verdict().compareTo(theirs.get().verdict()) == 0;
     }
 
-    /// One running survey.
+    /// One running status query.
     private final class Round {
         final List<PeerId> asked;
         final CompletableFuture<Map<PeerId, Optional<PeerReport>>> result;
         final long startedAt;
         final SurveyAnswers answers;
 
-        /// The peers that were sent a Summary.
+        /// The peers that were asked directly, rather than only by a poll.
         final Set<PeerId> direct = new HashSet<>();
 
         int detailRequests;
@@ -285,7 +292,8 @@ public final class Survey {
             this.answers = new SurveyAnswers(antiEntropy.digest(), vitals.get(), now);
         }
 
-        /// Sends the digest of the start, so the peer pulls exactly if its answer differs from it.
+        /// Sends the digest that this peer had when the query started. Answers are compared with
+        /// the same digest, so a pull follows exactly those answers that differ from it.
         void askDirectly(PeerId peer, long now) {
             direct.add(peer);
             outbox.send(peer, question(answers.ownDigest(), now));

@@ -42,13 +42,14 @@ final class SurveyAnswers {
         this.startedAt = now;
     }
 
-    /// This peer's digest at the start.
+    /// This peer's digest when the query started.
     Digest ownDigest() {
         return ownDigest;
     }
 
-    /// Takes any reply, that to a probe too, until the answer to the survey is here. That one
-    /// replaces the answer to a poll, since it belongs to the pulls that follow it.
+    /// Records a direct reply. Any reply counts, even to a probe, until the peer's direct answer to
+    /// this query has arrived. That answer also replaces an answer to a poll, since its digest
+    /// matches the pulls that the peer sends next.
     void addDirect(PeerId peer, Summary theirs, long now) {
         Answer answer = of(peer);
         if (!answer.isDirect) {
@@ -62,7 +63,7 @@ final class SurveyAnswers {
         }
     }
 
-    /// Returns whether the summary answers this survey, in time.
+    /// Records a summary. Returns whether it answers this query, and arrived in time.
     private boolean add(Answer answer, Summary theirs, long now) {
         long askedAt = theirs.question().orElse(now);
         long took = now - askedAt;
@@ -76,8 +77,9 @@ final class SurveyAnswers {
         return measured.isPresent();
     }
 
-    /// This peer's wall clock is calculated, since reading its vitals for each answer would measure
-    /// the memory as well.
+    /// Computes the round trip and the other peer's clock offset. This peer's wall-clock time is
+    /// extrapolated from the start of the query, since reading its vitals again for each answer
+    /// would also measure its memory use.
     private PeerReport.Measurement measure(Vitals theirs, long tookNanos, long now) {
         Duration ownClock =
                 Duration.ofMillis(ownVitals.wallMillis())
@@ -104,7 +106,8 @@ final class SurveyAnswers {
         return of(peer).measured.isPresent();
     }
 
-    /// Whether the peer has sent a pull for each half of its digest that differs.
+    /// Whether the peer's differences are known: it has sent a pull for each section (owners,
+    /// mappings) in which its digest differs.
     boolean hasDifferences(PeerId peer) {
         Answer answer = of(peer);
         return answer.digest
@@ -127,7 +130,8 @@ final class SurveyAnswers {
                 .toList();
     }
 
-    /// A peer that has sent no pull gets the differences of one with the same digest that has.
+    /// The status of each peer; empty for a peer that did not answer. If a peer has sent no pull,
+    /// its differences are copied from another peer with the same digest.
     Map<PeerId, Optional<PeerReport>> standings(PeerId self, List<PeerId> peers) {
         Map<Digest, List<Difference>> byDigest = new HashMap<>();
         for (PeerId peer : peers) {

@@ -12,9 +12,10 @@ import io.epmesh.gossip.wire.Message.OwnerLine;
 import io.epmesh.gossip.wire.Outbox;
 import java.util.List;
 
-/// All that peers of protocol version 1 need. They expect a new beat from every peer twice a
-/// second, forward nothing, take no bundles and mark no suspects. They send their changes only to
-/// their JGroups view, which this peer is not in, so it asks for them. Owned by the gossip thread.
+/// Compatibility with peers of protocol version 1. They expect a new heartbeat from every peer
+/// twice a second, forward no broadcasts, accept no bundles and mark no suspects. They send their
+/// changes only to their JGroups view, which this peer is not in, so this peer polls them for
+/// changes. Owned by the gossip thread.
 final class VersionOne {
     private static final long BEAT_NANOS = 500_000_000L;
 
@@ -22,7 +23,7 @@ final class VersionOne {
     private final Membership membership;
     private final Outbox outbox;
 
-    /// Its passive members are the peers of version 1.
+    /// Stores which peers use version 1, as its set of passive members.
     private final Neighbours neighbours;
 
     private long beatAt;
@@ -35,12 +36,13 @@ final class VersionOne {
         this.beatAt = now - BEAT_NANOS;
     }
 
-    /// Notes the version of a message's sender.
+    /// Records the protocol version of a message's sender.
     void heard(Header header) {
         neighbours.setPassive(header.sender(), header.protocolVersion() == 1);
     }
 
-    /// Notes the version of a line's owner, and returns the line as this version would send it.
+    /// Records the protocol version of the member that a summary describes. Returns the summary
+    /// with the marks that the current protocol version would have set.
     OwnerLine read(Header reporter, OwnerLine line) {
         MemberState known = members.state(line.owner());
         if (reporter.protocolVersion() > 1) {
@@ -50,7 +52,8 @@ final class VersionOne {
             return line;
         }
         if (known.equals(Members.UNKNOWN)) {
-            // Version 1 does not report versions. A message of the owner will correct this.
+            // A version 1 reporter does not say which version a member uses, so assume version 1.
+            // The first message from the member itself corrects that.
             neighbours.setPassive(line.owner(), true);
         }
         boolean isOverdue = line.ageMillis() * 1_000_000 >= Membership.DETECTION_NANOS;
@@ -65,7 +68,7 @@ final class VersionOne {
         return !neighbours.passive().contains(peer) && members.find(peer).isPresent();
     }
 
-    /// Sends them this peer's own news.
+    /// Sends an update of this peer directly to each version 1 peer that is up.
     void send(Message news) {
         up().forEach(peer -> outbox.send(peer, news));
     }

@@ -39,9 +39,9 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.pcollections.PMap;
 
-/// Runs the replication of one peer. The thread `gossip` owns the core, takes events from one
-/// bounded queue, and does what the core wants done. Any thread may call any method; only [#close]
-/// and [#awaitJournal] wait for network or disk.
+/// Runs the replication of one peer. The thread `gossip` owns the [Replica] (the core), feeds it
+/// events from one bounded queue, and performs the I/O that it asks for. Any thread may call any
+/// method; only [#close] and [#awaitJournal] wait for network or disk.
 public final class Gossip implements AutoCloseable {
     /// Receives events, usually on the gossip thread. Must return quickly and never block.
     public interface Listener {
@@ -61,10 +61,10 @@ public final class Gossip implements AutoCloseable {
 
     /// What this peer publishes about itself. Thread-safe.
     public interface Self {
-        /// Its entries, read again after each [#ownChanged]; immutable.
+        /// This peer's entries, as an immutable map. They are read again after each [#ownChanged].
         PMap<Key, Bytes> entries();
 
-        /// Its current state, without blocking.
+        /// This peer's current uptime, memory use and clock. Must not block.
         Vitals vitals();
     }
 
@@ -207,7 +207,8 @@ public final class Gossip implements AutoCloseable {
         return heardAt.apply(peer).map(at -> Duration.ofNanos(Math.max(0, timing.now() - at)));
     }
 
-    /// This peer's own entries have changed. Never lost: the gossip thread reads them.
+    /// Signals that this peer's own entries have changed, so that the gossip thread reads them
+    /// again. The signal is a flag, so a full queue cannot lose it.
     public void ownChanged() {
         if (!ownDirty.getAndSet(true)) {
             inbox.wake();
@@ -262,11 +263,12 @@ public final class Gossip implements AutoCloseable {
         return answer;
     }
 
-    /// The same for a peer that only an earlier run of this one may have known.
+    /// Removes a peer from the mesh for good, even if this peer has not heard of it since its own
+    /// restart.
     ///
-    /// @param peer the owner
-    /// @param incarnation its last known one
-    /// @param description its last value under [Key#DESCRIPTION]
+    /// @param peer the peer to remove
+    /// @param incarnation that peer's last known incarnation
+    /// @param description that peer's last value under [Key#DESCRIPTION]
     public CompletionStage<WriteOutcome> forget(PeerId peer, long incarnation, Bytes description) {
         CompletableFuture<WriteOutcome> answer = new CompletableFuture<>();
         offer(
@@ -287,20 +289,21 @@ public final class Gossip implements AutoCloseable {
         return answer;
     }
 
-    /// Publishes findings about an orphaned owner's entries.
+    /// Publishes the results of checking the entries of an owner that is down.
     ///
     /// @param owner whose entries were checked
-    /// @param seen its last beat in the snapshot that was used
-    /// @param findings for each entry that was checked
+    /// @param seen the owner's last heartbeat in the snapshot that was used
+    /// @param findings the result for each entry that was checked
     public void judge(PeerId owner, Beat seen, PMap<Key, Finding> findings) {
-        inbox.offer((core, _) -> core.judge(owner, seen, findings)); // if lost, it is checked again
+        inbox.offer((core, _) -> core.judge(owner, seen, findings)); // checks repeat, so may drop
     }
 
-    /// Asks other living peers for their state. Each call sends messages, so limit their rate.
+    /// Asks other living peers for their status. Each call sends messages, so the caller must limit
+    /// its rate.
     ///
-    /// @param reach whom to ask at least
-    /// @return the standing of this peer and of those asked, empty for those that did not answer in
-    ///   1.5 s; fails with [UnavailableException] if this peer cannot ask
+    /// @param reach which peers to ask at least
+    /// @return the status of this peer and of the peers asked, empty for peers that did not answer
+    ///   in 1.5 s; fails with [UnavailableException] if this peer is busy or has stopped
     public CompletionStage<Map<PeerId, Optional<PeerReport>>> standings(Reach reach) {
         CompletableFuture<Map<PeerId, Optional<PeerReport>>> answer = new CompletableFuture<>();
         inbox.request(
@@ -381,14 +384,15 @@ public final class Gossip implements AutoCloseable {
     private void carryOut(Ready ready) {
         journal.ifPresent(disk -> {
             ready.remoteRecords().forEach(record -> disk.remote(record.unsafeArray()));
-            // Before the batch, since batches may follow each other without a pause.
+            // Queue the rewrite ahead of a new batch. Waiting for an idle moment could postpone it
+            // forever, since batches may follow each other without a pause.
             if (disk.needsRewrite() && (ready.batch().isPresent() || replica.isSettled())) {
                 disk.queueRewrite(replica.mappings());
             }
             ready.batch().ifPresent(batch -> toDisk(disk, batch));
         });
         if (ready.remoteRecords().isEmpty()) {
-            send(ready.packets()); // first, since others get it a hop later
+            send(ready.packets()); // before publishing, as remote readers also wait for the network
             ready.publication().ifPresent(this::publish);
         } else {
             ready.publication().ifPresent(this::publish);
@@ -436,7 +440,8 @@ public final class Gossip implements AutoCloseable {
         }
     }
 
-    /// The journal's thread waits until its reports are queued. The gossip thread never waits.
+    /// Passes the journal's results to the gossip thread. If the queue is full, the journal's
+    /// thread blocks, which is safe because the gossip thread never waits for it.
     private final class Disk implements JournalWriter.Listener {
         @Override
         public void durable(long batch) {
@@ -460,7 +465,8 @@ public final class Gossip implements AutoCloseable {
         }
     }
 
-    /// {@return why the last write of the journal failed; empty once it is complete again}
+    /// {@return why the last write of the journal failed; empty once the journal holds all mappings
+    /// again}
     public Optional<IOException> journalFailure() {
         return journal.flatMap(JournalWriter::failure);
     }

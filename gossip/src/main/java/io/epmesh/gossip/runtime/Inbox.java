@@ -22,7 +22,8 @@ final class Inbox {
     private static final Logger LOG = System.getLogger(Inbox.class.getName());
     private static final int SIZE = 16_384;
 
-    /// Limit for messages, since a full queue of large ones would fill a peer's memory.
+    /// Limit on the bytes of all queued messages, since a queue full of large messages would
+    /// exhaust the heap.
     static final long BYTES = 18 << 20;
 
     /// The replica's output is handled after at most this many events.
@@ -127,10 +128,11 @@ final class Inbox {
         return dropped.get();
     }
 
-    /// Runs the events that are queued. Waits up to `nanos` for the first one. Those that arrive
-    /// meanwhile are left for the next call, or a steady stream would hold back all answers.
+    /// Runs the queued events, waiting up to `nanos` for the first. Events that arrive meanwhile
+    /// are left for the next call, since a steady stream would otherwise keep the replica's output
+    /// from being handled.
     ///
-    /// @param progress notified of each event, and while this waits
+    /// @param progress told when the thread waits, and when it starts another event
     void take(Replica replica, long nanos, Progress progress) throws InterruptedException {
         progress.waiting();
         Event event = queue.poll(nanos, TimeUnit.NANOSECONDS);

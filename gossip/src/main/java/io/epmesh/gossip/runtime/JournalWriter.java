@@ -74,7 +74,7 @@ final class JournalWriter {
     /// Whether a rewrite is needed. Set by either thread, cleared by the gossip thread.
     private volatile boolean needsRewrite;
 
-    /// Set by the journal's thread after a failure, to pause before the next attempt.
+    /// The earliest time for the next rewrite. The journal's thread sets it after a failure.
     private volatile long rewriteNotBefore;
 
     /// A remote record was dropped, and the rewrite that replaces it is not queued yet. Owned by
@@ -146,7 +146,8 @@ final class JournalWriter {
         return queue.offer(new Task.Local(batch.id(), batch.record(), before));
     }
 
-    /// Never blocks.
+    /// Queues a record of another peer's changes without blocking. If the queue is full, this and
+    /// later records are dropped until a rewrite is queued.
     void remote(byte[] record) {
         if (dropping || !queue.offer(new Task.Remote(Bytes.wrap(record)))) {
             dropping = true;
@@ -162,7 +163,7 @@ final class JournalWriter {
     /// Replaces all records with the state, which must include every batch that was queued before.
     /// Never blocks.
     void queueRewrite(Mappings mappings) {
-        needsRewrite = false; // first: the write may fail and request it again at once
+        needsRewrite = false; // before queueing, as a failing rewrite sets it again
         if (queue.offer(new Task.Rewrite(mappings))) {
             dropping = false;
         } else {
@@ -274,7 +275,7 @@ final class JournalWriter {
             journal.append(local.record().unsafeArray());
             appended.add(local.batch());
         } catch (IOException e) {
-            if (e.getSuppressed().length > 0) { // a part could not be cut off
+            if (e.getSuppressed().length > 0) { // the partial record is still in the file
                 appended.add(local.batch());
             }
             throw e;

@@ -4,7 +4,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /// Shows whether a thread makes progress. Written by that thread, read by the [Watchdog].
 final class Progress {
-    /// Rises with each task (odd) and each wait (even).
+    /// Rises at the start of each task and of each wait. It is odd during a task, and even during a
+    /// wait.
     private final AtomicLong counter = new AtomicLong();
 
     void working() {

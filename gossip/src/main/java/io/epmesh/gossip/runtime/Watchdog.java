@@ -16,7 +16,8 @@ import java.util.stream.Collectors;
 final class Watchdog {
     private static final Logger LOG = System.getLogger(Watchdog.class.getName());
 
-    /// Well above a sync on a busy disk, which takes tens of milliseconds, or a second or two.
+    /// A task that takes this long is logged as a stall. That is well above a sync on a busy disk,
+    /// which takes a second or two at worst.
     static final int STALL_SECONDS = 5;
 
     private static final int FRAMES = 20;

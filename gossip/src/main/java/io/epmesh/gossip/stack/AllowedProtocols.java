@@ -8,16 +8,17 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jgroups.protocols.Discovery;
 
-/// The protocols that cannot let a stranger past the mesh's key. All others are refused, including
-/// those that a later JGroups adds.
+/// The allowlist of JGroups protocols that give no access to clients without the mesh key. All
+/// other protocols are refused, including those that a later JGroups adds.
 final class AllowedProtocols {
     static final String OR_INSECURE =
             "or set insecure-gossip = true if you trust the whole network";
 
-    /// They get all their sockets from [StackSocketFactory].
+    /// Transports that get all their sockets from [StackSocketFactory], which adds TLS.
     private static final Set<String> TRANSPORTS = Set.of("TCP", "TUNNEL");
 
-    /// They exchange addresses with a server or a directory, and reach peers through the transport.
+    /// Discovery protocols that only exchange addresses with a server or a directory, and reach
+    /// peers through the transport.
     private static final Set<String> SOURCES =
             Set.of(
                     "DNS_PING",
@@ -27,7 +28,8 @@ final class AllowedProtocols {
                     "RACKSPACE_PING",
                     "SWIFT_PING");
 
-    /// They open no socket. `FD_HOST` and `VERIFY_SUSPECT` may ping a host, which carries no data.
+    /// Protocols that open no socket. `FD_HOST` and `VERIFY_SUSPECT` may ping a host, but a ping
+    /// carries no data.
     private static final Set<String> WITHOUT_SOCKETS =
             Set.of(
 """
@@ -46,7 +48,8 @@ VERIFY_SUSPECT VERIFY_SUSPECT2
 
     private AllowedProtocols() {}
 
-    /// A plug-in may only do discovery, and must not build on a protocol that is refused.
+    /// Whether a protocol is allowed. A plug-in must be a discovery protocol, and must not extend a
+    /// protocol that is refused.
     static boolean contains(Class<?> type) {
         if (Plugins.isPlugin(type)) {
             Class<?> parent = Objects.requireNonNull(type.getSuperclass());
@@ -57,7 +60,8 @@ VERIFY_SUSPECT VERIFY_SUSPECT2
                 .anyMatch(it -> it.contains(type.getSimpleName()));
     }
 
-    /// Refuses all that would bypass the key at once, so that one edit is enough.
+    /// Throws if a protocol or attribute would bypass the mesh key. The exception lists all of
+    /// them, so that the operator needs only one edit.
     static void check(List<Layer> layers) throws StackException {
         List<String> refused = new ArrayList<>();
         List<String> steps = new ArrayList<>();

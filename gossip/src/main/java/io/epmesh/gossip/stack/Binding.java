@@ -11,18 +11,21 @@ import org.jgroups.protocols.TP;
 import org.jgroups.protocols.TUNNEL;
 import org.jgroups.stack.IpAddress;
 
-/// Where a running transport listens. The file, an `<include>` or a system property may have chosen
-/// that, so the peer's settings do not tell.
+/// Where a running transport listens. This can differ from the peer's settings, since the stack
+/// file, an `<include>` or a system property may have chosen the address.
 ///
-/// @param advertised what other peers dial
-/// @param joinPort the port of the items of `join` that name none
+/// @param advertised the address that other peers dial
+/// @param joinPort the default port for `join` targets that have no port
 record Binding(InetSocketAddress bound, InetSocketAddress advertised, int joinPort) {
-    /// @param place what the peer's settings say
+    /// Reads the addresses of a transport that has started.
+    ///
+    /// @param place the address and port from the peer's settings
     static Binding of(TP transport, NetworkSettings.Place place) {
         InetAddress address = withoutZone(transport.getBindAddr());
         if (transport instanceof TUNNEL
                 || !(transport.localPhysicalAddress() instanceof IpAddress physical)) {
-            // It listens nowhere, but other hosts look for the nodes and the relay at this address.
+            // A tunnel has no listening port. An address is still needed, because other hosts use
+            // it to reach this host's Erlang nodes and relay.
             var own =
                     new InetSocketAddress(
                             hostOnly(address).isPresent() ? place.address() : address,
@@ -38,14 +41,14 @@ record Binding(InetSocketAddress bound, InetSocketAddress advertised, int joinPo
 
     /// A warning if other hosts cannot reach the transport's address.
     ///
-    /// @param isPlaceMeant whether the place follows from `gossip-address` or `join`, and is no
-    ///   guess
+    /// @param isPlaceMeant whether the address in `place` follows from the settings
+    ///   `gossip-address` or `join`, rather than being guessed
     static Optional<JoinProblem> warning(
             TP transport, NetworkSettings.Place place, boolean isPlaceMeant) {
         InetAddress address = transport.getBindAddr();
         boolean isPlace = address.equals(place.address());
         if (transport.getExternalAddr() != null && !address.isLoopbackAddress()) {
-            return Optional.empty(); // a port is forwarded to it
+            return Optional.empty(); // other hosts connect through a forwarded port
         }
         if (isPlace && (isPlaceMeant || address.isLoopbackAddress())) {
             return Optional.empty();
@@ -69,7 +72,8 @@ record Binding(InetSocketAddress bound, InetSocketAddress advertised, int joinPo
                                 advice));
     }
 
-    /// Says why an address is of no use to other hosts; empty if it may be.
+    /// The kind of address (loopback, link-local or a local bridge) if other hosts cannot reach it;
+    /// otherwise empty.
     private static Optional<String> hostOnly(InetAddress address) {
         if (address.isLoopbackAddress()) {
             return Optional.of("loopback");

@@ -16,7 +16,8 @@ import org.jgroups.stack.Protocol;
 import org.jgroups.util.SocketFactory;
 import org.jgroups.util.Util;
 
-/// Creates the protocols of a plan, once. Not thread-safe.
+/// Creates one JGroups channel from a [StackPlan]. An instance can be used only once. Not
+/// thread-safe.
 final class ChannelMaker implements ProtocolStackConfigurator {
     private final StackPlan plan;
     private final SocketFactory sockets;
@@ -31,11 +32,12 @@ final class ChannelMaker implements ProtocolStackConfigurator {
         this.mesh = mesh;
     }
 
-    /// A channel that has opened no port yet.
+    /// Creates the channel, without opening a port.
     ///
-    /// @throws SourceException if discovery lacks its source
+    /// @throws SourceException if a discovery protocol cannot reach its directory, database or
+    ///   bucket
     JChannel make() throws Exception {
-        Util.resetCachedAddresses(true, true); // the host may have got its address since
+        Util.resetCachedAddresses(true, true); // the host's addresses may have changed
         try {
             return new JChannel(this);
         } catch (Exception e) {
@@ -71,7 +73,8 @@ final class ChannelMaker implements ProtocolStackConfigurator {
         }
     }
 
-    /// Without it, `FILE_PING` would fail only while it joins, with a null pointer.
+    /// Creates the directory of `FILE_PING` in advance. If that is impossible, `FILE_PING` itself
+    /// would fail only while joining, with a `NullPointerException`.
     private static void createDirectory(Path directory) throws StackException {
         try {
             Files.createDirectories(directory);

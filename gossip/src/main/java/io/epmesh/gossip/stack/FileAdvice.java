@@ -10,7 +10,8 @@ import java.util.stream.Collectors;
 
 /// Says what to do with a file that was written for another product, or for an older JGroups.
 final class FileAdvice {
-    /// Has everything but discovery. The reader may not have our stacks at hand.
+    /// Advice with a template for a stack file that is complete except for discovery. It is spelt
+    /// out because the operator may not have the shipped stack files at hand.
     private static final String NEW_FILE =
             "a new file, in place of HERE: <config><TCP/>HERE<MERGE3/><FD_ALL3/><VERIFY_SUSPECT2/>"
                     + "<pbcast.NAKACK2/><UNICAST3/><pbcast.STABLE/><pbcast.GMS/></config>"

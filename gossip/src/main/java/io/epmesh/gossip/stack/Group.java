@@ -16,23 +16,28 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jgroups.Address;
 
-/// Knows each peer's JGroups address, and which ones JGroups suspects. Guarded by itself.
+/// Tracks each peer's JGroups address, and which peers JGroups suspects. Thread-safe: its monitor
+/// guards all fields.
 ///
-/// Views mislead, so a peer keeps its address when it drops out of one, and any message from it
-/// ends the suspicion.
+/// JGroups' views can be wrong, so a peer keeps its address here when it drops out of the view, and
+/// any message from the peer ends the suspicion.
 final class Group {
-    /// The run that gets a peer's messages, oldest peer first.
+    /// For each peer, the incarnation to which messages are sent. The least recently heard peer
+    /// comes first.
     private final SequencedMap<PeerId, MemberAddress> current = new LinkedHashMap<>();
 
-    /// The last run besides the current one that has spoken, such as the original of a clone.
+    /// For each peer, the last incarnation besides the current one that has sent a message, such as
+    /// the original of a cloned host.
     private final Map<PeerId, MemberAddress> other = new HashMap<>();
 
-    /// Invariant: these are keys of `current`, and refer to that run.
+    /// The suspected peers. Invariant: each is a key of `current`, and the suspicion applies to the
+    /// incarnation stored there.
     private final Set<PeerId> suspects = new HashSet<>();
 
     private Set<Address> view = Set.of();
 
-    /// Returns the peers that have dropped out.
+    /// Installs a new JGroups view. Returns the peers that have dropped out of the view, which
+    /// become suspects.
     synchronized List<MemberAddress> install(List<Address> members) {
         Set<Address> before = view;
         view = new LinkedHashSet<>(members);
@@ -43,7 +48,9 @@ final class Group {
         return lost;
     }
 
-    /// The newest run is current, unless it is suspect: a clone may end before its original.
+    /// Records that an incarnation of a peer is running. It becomes current, unless a newer
+    /// incarnation is known and not suspected. An older incarnation can take over because a clone
+    /// may stop before its original.
     synchronized void heard(MemberAddress run) {
         MemberAddress known = current.get(run.peer());
         if (known != null
@@ -61,7 +68,8 @@ final class Group {
         }
     }
 
-    /// Returns the current runs at these addresses. The ghost of an earlier run is not among them.
+    /// Marks the peers whose current address matches as suspects, and returns them. Addresses of
+    /// earlier incarnations are ignored.
     synchronized List<MemberAddress> suspect(Predicate<Address> which) {
         List<MemberAddress> runs =
                 current.values().stream().filter(it -> which.test(it.address())).toList();

@@ -33,16 +33,16 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A network over the JGroups stack that the operator names.
+/// A network over the JGroups stack that the operator has configured.
 ///
 /// The thread `gossip-join` reads the stack, and connects and closes its [StackChannel]. No other
 /// caller waits for JGroups. A stack that cannot run is reported, and read again every few seconds.
-/// If it lacks only its source of addresses, it runs without that meanwhile, and meets the peers
-/// that it remembers.
+/// If only its discovery source (a directory, database or bucket) is unavailable, the stack runs
+/// without that source meanwhile, and contacts the remembered peers.
 final class JGroupsStackNetwork implements MeshNetwork {
     private static final System.Logger LOG = System.getLogger(JGroupsStackNetwork.class.getName());
 
-    /// Between two checks of the key file, the other peers and this peer's address.
+    /// The interval between checks of the key file, the other peers and this peer's address.
     private static final Duration POLL = Duration.ofSeconds(1);
 
     private static final Duration RETRY = Duration.ofSeconds(2);
@@ -51,8 +51,9 @@ final class JGroupsStackNetwork implements MeshNetwork {
     private static final Duration SOURCE = Duration.ofSeconds(8);
     private static final Duration CLOSE = Duration.ofSeconds(2);
 
-    /// A peer that is alone at its router for this many checks is the first. Others need that long
-    /// to return to a router that has restarted.
+    /// With `TUNNEL`, a peer that is alone at its GossipRouter for this many checks counts as the
+    /// first peer of its mesh. Other peers need that long to reconnect to a router that has
+    /// restarted.
     private static final int POLLS_AT_ROUTER = 4;
 
     private final StackSettings stack;
@@ -148,7 +149,8 @@ final class JGroupsStackNetwork implements MeshNetwork {
     public NetworkReport report() {
         NetworkReport found = search.report();
         List<JoinProblem> problems = new ArrayList<>(problem.stream().toList());
-        // A peer that has met others may be meant to run where it does.
+        // A doubtful bind address is a problem only while this peer is alone. Once it has met
+        // others, the address is probably intended.
         boolean isAlone = search.book().living().isEmpty();
         misplaced.filter(_ -> isAlone).ifPresent(problems::add);
         problems.addAll(found.problems());
@@ -220,9 +222,10 @@ final class JGroupsStackNetwork implements MeshNetwork {
         }
     }
 
-    /// Returns whether the stack has run. It has stopped by then.
+    /// Runs the stack, and blocks until it stops. Returns false if it failed.
     ///
-    /// @param absent the source to do without, if any
+    /// @param absent the failure of a discovery source that this attempt leaves out; null to run
+    ///   the whole stack
     private boolean attempt(Listener listener, StackLog log, @Nullable SourceException absent)
             throws InterruptedException {
         try {
@@ -235,7 +238,7 @@ final class JGroupsStackNetwork implements MeshNetwork {
                 | ServiceConfigurationError e) { // plug-ins throw any of them
             failedJoins.increment();
             if (absent != null) {
-                return false; // the source stays the reported problem
+                return false; // keep reporting the source's failure instead
             }
             Optional<JoinProblem> found = Optional.of(StackException.explain(stack.name(), e));
             if (!found.equals(problem) && loop.pause(Duration.ZERO)) {
@@ -337,7 +340,7 @@ final class JGroupsStackNetwork implements MeshNetwork {
     private void bound(StackChannel opened, NetworkSettings.Place place) {
         Binding binding = Binding.of(opened.transport(), place);
         search.seeds().setDefaultPort(binding.joinPort());
-        if (opened.plan().isTunnel()) { // no router of join is this peer, whatever its port
+        if (opened.plan().isTunnel()) { // port 0, so that no router counts as this peer
             InetSocketAddress nowhere = new InetSocketAddress(binding.bound().getAddress(), 0);
             search.listens(nowhere, nowhere);
         } else {
@@ -374,11 +377,12 @@ final class JGroupsStackNetwork implements MeshNetwork {
         return search.seeds().of(_ -> true);
     }
 
-    /// Gives `TCPPING` its hosts. It dials all of them every few seconds, and keeps those that
-    /// answer. So it gets former peers only while this one is alone.
+    /// Sets the hosts of `TCPPING`. That protocol dials all its hosts every few seconds, and stays
+    /// connected to those that answer. So the addresses of former peers are included only while
+    /// this peer is alone.
     ///
-    /// Returns whether gossip knows peers that JGroups has not found. Until it has, they depend on
-    /// the peer that introduced them.
+    /// Returns whether gossip knows living peers that JGroups has not found. Until JGroups finds
+    /// them, their updates arrive only through the peer that introduced them.
     private boolean discover(StackChannel running) {
         if (running.plan().joinRole() != JoinRole.PEERS) {
             return false;
@@ -405,8 +409,9 @@ final class JGroupsStackNetwork implements MeshNetwork {
         return !unfound.isEmpty();
     }
 
-    /// Asks one peer that gossip knows and JGroups' view lacks. So the transport learns its
-    /// address, and the views merge even while the stack's source is away.
+    /// Sends a discovery request to one random peer that gossip knows but JGroups' view lacks. The
+    /// transport then learns that peer's address, and the views merge even while the stack's
+    /// discovery source is unavailable.
     private void askOutsider(StackChannel running) {
         if (!running.plan().dialsByItself()) {
             return;
@@ -423,7 +428,9 @@ final class JGroupsStackNetwork implements MeshNetwork {
         }
     }
 
-    /// A new peer is the first of its mesh only if `join`, a router or the [StackSources] say so.
+    /// Decides whether this peer is the first of its mesh, and updates the reported problem from
+    /// JGroups' log. Being alone is not enough to be first: the `join` setting, a GossipRouter or
+    /// the [StackSources] must show that there is no other peer.
     private void review(StackChannel running, SourceWatch sources, StackLog log) {
         boolean isAlone = running.group().view().size() == 1;
         pollsAtRouter =

@@ -7,10 +7,10 @@ import org.jgroups.Address;
 import org.jgroups.util.ExtendedUUID;
 import org.jspecify.annotations.Nullable;
 
-/// One run of a peer, as a member of a JGroups group.
+/// One incarnation of a peer, as a member of a JGroups group.
 ///
-/// Its address is a random UUID, since JGroups needs a new one for each join. The address carries
-/// the rest under the key `r`, big-endian: `high:8 low:8 incarnation:8`.
+/// The address is a random UUID, since JGroups needs a new address for each join. It carries the
+/// peer id and the incarnation under the key `r`, big-endian: `high:8 low:8 incarnation:8`.
 record MemberAddress(PeerId peer, long incarnation, Address address) {
     private static final String KEY = "r";
     private static final int LENGTH = 3 * Long.BYTES;
@@ -26,7 +26,7 @@ record MemberAddress(PeerId peer, long incarnation, Address address) {
                                 .array());
     }
 
-    /// Empty if the member is not a peer.
+    /// Reads the peer from a JGroups address; empty if [#newAddress] did not create the address.
     static Optional<MemberAddress> at(@Nullable Address address) {
         byte[] value = address instanceof ExtendedUUID extended ? extended.get(KEY) : null;
         if (address == null || value == null || value.length != LENGTH) {

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 import org.jgroups.stack.Protocol;
 import org.jgroups.util.Util;
 
-/// Loads the jars of `gossip-plugins`. A plug-in registers its ids with JGroups once for the whole
-/// process, so a directory keeps its first loader.
+/// Loads the jars in the `gossip-plugins` directory. A plug-in can register its ids with JGroups
+/// only once in a process, so the class loader of a directory is created once and reused.
 final class Plugins {
     private static final System.Logger LOG = System.getLogger(Plugins.class.getName());
     private static final Map<Path, ClassLoader> LOADERS = new ConcurrentHashMap<>();
@@ -52,15 +52,17 @@ final class Plugins {
                                                 Plugins.class.getClassLoader())));
     }
 
-    /// Whether a protocol comes from outside JGroups' jar. Plug-ins use its package names too. Code
-    /// sources do not tell, since they differ for the classes of a class archive.
+    /// Whether a protocol comes from outside JGroups' jar. The package name alone does not show
+    /// that, since plug-ins use JGroups' package names too. Nor does the `CodeSource`, which
+    /// differs for classes that are loaded from a class-data archive.
     static boolean isPlugin(Class<?> protocol) {
         return !Objects.equals(protocol.getClassLoader(), Protocol.class.getClassLoader())
                 || !protocol.getName().startsWith("org.jgroups.");
     }
 
-    /// Closes the clients in the fields of a plug-in whose channel has ended. `aws.S3_PING` never
-    /// does, which leaves a pool of connections to the garbage collector at each retry.
+    /// Closes the client objects in the fields of a plug-in whose channel has closed. `aws.S3_PING`
+    /// never closes its client, so each retry would leave a connection pool open until it is
+    /// garbage-collected.
     static void closeClients(Protocol protocol) {
         for (Class<?> type = protocol.getClass();
                 type != null && isPlugin(type);
@@ -79,7 +81,7 @@ final class Plugins {
         }
     }
 
-    /// A class loader skips a bad jar without a word.
+    /// Checks that a jar can be opened, since a class loader would skip a bad jar silently.
     private static void check(Path jar) throws StackException {
         try {
             new JarFile(jar.toFile()).close();

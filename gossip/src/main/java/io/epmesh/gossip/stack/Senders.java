@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// peer nor a large state holds up a probe. A queue has a virtual thread `gossip-send` while it is
 /// not empty. Messages beyond the limits are dropped and counted.
 final class Senders {
-    /// Small messages for one destination. The [Backlog] limits the bytes of all queues.
+    /// The maximum number of small messages queued for one destination. The [Backlog] limits the
+    /// bytes of all queues.
     static final int MAX_WAITING = 1_024;
 
     private static final System.Logger LOG = System.getLogger(Senders.class.getName());

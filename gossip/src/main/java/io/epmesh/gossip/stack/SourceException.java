@@ -20,7 +20,7 @@ final class SourceException extends Exception {
         return type;
     }
 
-    /// The number that marks the protocol's messages.
+    /// The JGroups protocol id, which identifies the protocol's message headers.
     short id() {
         return id;
     }

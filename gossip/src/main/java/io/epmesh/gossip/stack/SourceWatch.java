@@ -6,12 +6,13 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// Asks a stack's source of addresses every few seconds, until it is closed. It does so on its own
-/// thread `join-source`, since a database or a share may hang.
+/// Runs a check of a stack's discovery source every few seconds, until closed. The check has its
+/// own thread `join-source`, since a database or a network share may hang.
 final class SourceWatch implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(SourceWatch.class.getName());
 
-    /// Also before the first question, since hosts that start together appear one by one.
+    /// The pause before each check. The first check waits too, since hosts that start together
+    /// appear in the source one by one.
     private static final Duration PAUSE = Duration.ofSeconds(3);
 
     private final CountDownLatch closing = new CountDownLatch(1);
@@ -21,7 +22,7 @@ final class SourceWatch implements AutoCloseable {
         Thread.ofPlatform().daemon().name("join-source").start(() -> run(question));
     }
 
-    /// Whether the last answer was yes.
+    /// Whether the last check returned true.
     boolean isConfirmed() {
         return isConfirmed;
     }

@@ -51,7 +51,7 @@ import org.jgroups.util.Util;
 final class StackChannel implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(StackChannel.class.getName());
 
-    /// Vacant addresses that are tried in one turn.
+    /// The maximum number of addresses that one call of [#sendToVacant] sends to.
     private static final int MAX_ATTEMPTS = 3;
 
     private final StackPlan plan;
@@ -86,7 +86,7 @@ final class StackChannel implements AutoCloseable {
         channel = new ChannelMaker(plan, StackSocketFactory.of(sockets, stack), mesh).make();
         transport = channel.getProtocolStack().getTransport();
         if (transport instanceof TCP tcp) {
-            tcp.useLockToSend(true); // a bundler turns it off, but is not the only writer
+            tcp.useLockToSend(true); // a bundler disables the lock, but we also write directly
         }
         channel.name(self.toString()).addAddressGenerator(() -> own).setReceiver(new Events());
     }
@@ -171,7 +171,7 @@ final class StackChannel implements AutoCloseable {
         }
     }
 
-    /// Sets where `TCPPING` asks.
+    /// Sets the hosts to which `TCPPING` sends discovery requests.
     void discoverAt(List<InetSocketAddress> hosts) {
         channel.getProtocolStack().<TCPPING>findProtocol(TCPPING.class).setInitialHosts(hosts);
     }
@@ -184,7 +184,7 @@ final class StackChannel implements AutoCloseable {
                 .done();
     }
 
-    /// Returns whether the peer has an address.
+    /// Queues a message for a peer. Returns false if the peer's address is unknown.
     boolean send(PeerId to, byte[] message) {
         if (group.isUnreachable(to)) {
             listener.unreachable(to);
@@ -192,7 +192,7 @@ final class StackChannel implements AutoCloseable {
         return send(group.find(to), message);
     }
 
-    /// Returns whether that run has an address.
+    /// Queues a message for one incarnation of a peer. Returns false if its address is unknown.
     boolean send(PeerId to, long incarnation, byte[] message) {
         return send(group.find(to, incarnation), message);
     }
@@ -202,8 +202,9 @@ final class StackChannel implements AutoCloseable {
         return to.isPresent();
     }
 
-    /// Sends to a few members that are not among the living. Discovery fills the transport's cache
-    /// long before views merge, and also if they never do.
+    /// Sends to a few JGroups addresses that belong to no peer in `living`. Candidates come from
+    /// the view and from the transport's address cache, since discovery fills the cache long before
+    /// views merge, and even if they never merge.
     void sendToVacant(Set<PeerId> living, byte[] message) {
         Set<Address> vacant = new HashSet<>(group.view());
         vacant.addAll(transport.getLogicalAddressCache().contents(true).keySet());
@@ -214,8 +215,9 @@ final class StackChannel implements AutoCloseable {
         shuffled.stream().limit(MAX_ATTEMPTS).forEach(it -> senders.send(it, message));
     }
 
-    /// A state is of use only if all its parts arrive. Unless TCP itself holds the sender back,
-    /// they need the stack's flow control and retransmission.
+    /// Passes a message down the stack, usually without flow control and retransmission. The parts
+    /// of a large message do use both, since the message is useless if one part is lost. The
+    /// exception is TCP without a bundler, where TCP's own backpressure reaches the sender.
     private void transmit(Address to, byte[] bytes) {
         boolean isHeldBack =
                 transport instanceof TCP && transport.getBundler() instanceof NoBundler;
@@ -235,9 +237,10 @@ final class StackChannel implements AutoCloseable {
         }
     }
 
-    /// A refused connection is no stronger a hint than silence. Its suspicion would leave only a
-    /// moment for the refutation, and a stack can deliver that suspicion after a partition has
-    /// healed.
+    /// Makes membership probe the peer at an address where a dial has failed. A refused connection
+    /// is deliberately reported as a plain disconnect. Reporting the refusal would leave the peer
+    /// only a moment to refute the suspicion, and a stack can deliver that suspicion after a
+    /// partition has healed.
     private void unreachable(InetSocketAddress address) {
         Address physical = new IpAddress(address);
         probe(group.suspect(it -> physical.equals(transport.getPhysicalAddressFromCache(it))));

@@ -9,10 +9,11 @@ import java.util.regex.Pattern;
 final class StackException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    /// The target of all problems with a stack.
+    /// The name of the setting under which all problems with a stack are reported.
     static final String SETTING = "gossip-stack";
 
-    /// A cloud's service numbers its answers, so the same failure would be logged at each attempt.
+    /// Matches the request id in a cloud service's error message. The id is removed, since
+    /// otherwise the same failure would look new, and be logged, at each attempt.
     private static final Pattern REQUEST_ID = Pattern.compile("[,;] [\\w ]*Request ID: [^,;)]*");
 
     private final String text;
@@ -46,7 +47,8 @@ final class StackException extends IOException {
                         + "; the peer tries again every few seconds");
     }
 
-    /// JGroups names the attribute in the outer exception, and the reason in the innermost.
+    /// Joins the messages of the outermost and the innermost exception. JGroups names the attribute
+    /// in the former, and the reason in the latter.
     static String messages(Throwable failure) {
         Throwable root = failure;
         while (root.getCause() != null) {

@@ -26,7 +26,7 @@ import org.jgroups.util.Util;
 final class StackFile {
     private static final int MAX_BYTES = 1 << 20;
 
-    /// JGroups' parser takes these for elements.
+    /// Matches XML declarations, which are removed because JGroups' parser reads them as elements.
     private static final String DECLARATIONS = "(?s)<\\?.*?\\?>";
 
     private static final String COMMENTS = "(?s)<!--.*?-->";
@@ -47,7 +47,8 @@ final class StackFile {
             return type.getSimpleName();
         }
 
-        /// Changes take effect in the next channel.
+        /// The protocol's attributes, as a mutable map. Changes apply to channels that are created
+        /// afterwards.
         Map<String, String> attributes() {
             return configuration.getProperties();
         }
@@ -102,7 +103,8 @@ final class StackFile {
                 "give it one <config> element with an element for each protocol, and put values in double quotes";
         String elements = text.replaceAll(DECLARATIONS, "");
         FileAdvice.refuseOtherProducts(name, elements.replaceAll(COMMENTS, ""));
-        // JGroups would drop such a value, or give it to another attribute.
+        // Rejects attribute values without double quotes, which JGroups would drop or assign to
+        // another attribute, and files that lack the closing tag.
         if (elements.replaceAll("(?s)<!--.*?-->|=\\s*\"(?:[^\"\\\\]++|\\\\.)*+\"", "").contains("=")
                 || !elements.contains("</config")) {
             throw new StackException(name + " is not in JGroups' XML", advice);
@@ -119,7 +121,8 @@ final class StackFile {
         }
     }
 
-    /// JGroups would look only in the working directory and in its jars.
+    /// Resolves each `<include>` relative to the including file. JGroups would look only in the
+    /// working directory and in its jars.
     private static String locateIncludes(String name, String elements) throws StackException {
         StringBuilder located = new StringBuilder();
         Matcher include = INCLUDE.matcher(elements);
@@ -137,7 +140,7 @@ final class StackFile {
     private static String locate(String name, String included) throws StackException {
         Path sibling = Path.of(name).resolveSibling(included);
         if (Files.isReadable(sibling)) {
-            return sibling.toUri().toASCIIString(); // JGroups' parser garbles other characters
+            return sibling.toUri().toASCIIString(); // JGroups' parser garbles non-ASCII text
         }
         boolean isElsewhere =
                 included.contains(":") // a URL

@@ -10,25 +10,29 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.regex.Pattern;
 
-/// Takes over the log of a running stack. JGroups logs an error for each message that a fault
-/// costs, so its lines appear only at the level `debug`. The last complaint of discovery or
-/// encryption is kept, since it may be why a peer stays alone. Thread-safe.
+/// Intercepts JGroups' log while a stack runs. JGroups logs an error for every message that a
+/// network fault loses, so its output is passed on only at the level `debug`. The last warning of a
+/// discovery or encryption protocol is kept, since it may explain why this peer finds no others.
+/// Thread-safe.
 final class StackLog extends Handler implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(StackLog.class.getName());
     private static final Logger JGROUPS = Logger.getLogger("org.jgroups");
 
-    /// The classes of JGroups whose complaints matter.
+    /// Matches the JGroups classes whose warnings are kept: discovery, encryption and
+    /// authentication.
     private static final Pattern TELLING =
             Pattern.compile(".*(PING|Discovery|GOSSIP|ENCRYPT|Encrypt|AUTH).*");
 
     private static final Pattern PLUGIN =
             Pattern.compile("org\\.jgroups\\.protocols\\.(?!pbcast)[a-z].*");
 
-    /// A plug-in does not say that its server is back: it stops complaining. JGroups' usual stacks
-    /// ask it at least every 45 s.
+    /// How long a plug-in's warning is reported. A plug-in logs nothing when its server recovers,
+    /// so recovery shows only as a lack of warnings. JGroups' usual stacks run discovery at least
+    /// every 45 s.
     private static final Duration QUIET = Duration.ofMinutes(1);
 
-    /// A final period, and the options of `KUBE_PING`, which would leave no room for the reason.
+    /// Matches text that is removed from messages: a final period, and the request options that
+    /// `KUBE_PING` logs, which would push the reason beyond the length limit of a reported problem.
     private static final Pattern NOISE = Pattern.compile("\\.$|, headers=\\{[^\\]]*");
 
     private record Heard(JoinProblem problem, long nanos) {}
@@ -53,8 +57,8 @@ final class StackLog extends Handler implements AutoCloseable {
                 .or(() -> complaint);
     }
 
-    /// The peer has found others or its source, so earlier complaints no longer matter. Those of a
-    /// plug-in do: without its server, no further peer can join.
+    /// Discards the kept warning, after this peer has found other peers or its discovery source. A
+    /// plug-in's warning stays, because no further peer can join while the plug-in's server fails.
     void clear() {
         complaint = Optional.empty();
     }

@@ -19,12 +19,13 @@ import org.jgroups.protocols.TCPPING;
 import org.jgroups.protocols.TUNNEL;
 import org.jgroups.protocols.pbcast.GMS;
 
-/// Fits a stack to a peer. The peer's settings fill in what the file leaves open, and whatever
-/// would let a stranger past the mesh's key is removed or refused. It serves one channel, and does
-/// not change once that is made.
+/// Adapts a JGroups stack file to this peer. The peer's settings supply the attributes that the
+/// file leaves out, and anything that would admit clients without the mesh key is removed or
+/// refused. A plan serves one channel, and does not change after that channel is created.
 final class StackPlan {
 
-    /// What the hosts of `join` are to a stack.
+    /// How a stack uses the hosts of the `join` setting: as peers for `TCPPING`, as GossipRouters
+    /// for `TUNNEL`, or not at all.
     enum JoinRole {
         PEERS,
         ROUTERS,
@@ -88,7 +89,8 @@ final class StackPlan {
         return transport.is(TUNNEL.class);
     }
 
-    /// Whether the transport dials peers, and discovery takes no addresses from this peer.
+    /// Whether the stack connects directly to peers that its own discovery finds, using neither a
+    /// tunnel nor the `join` setting.
     boolean dialsByItself() {
         return joinRole == JoinRole.NONE && !isTunnel();
     }
@@ -115,15 +117,16 @@ final class StackPlan {
                     "the mesh's key cannot protect gossip over " + transport.name(),
                     FileAdvice.USE_TCP + ", " + AllowedProtocols.OR_INSECURE);
         }
-        // SYM_ENCRYPT is no substitute, since it checks no integrity. Nor is AUTH, since
-        // gossip also flows outside JGroups' view.
+        // The mesh key is required. SYM_ENCRYPT cannot replace it, since it does not check
+        // integrity. Nor can AUTH, since gossip is also accepted from outside JGroups' view.
         if (!hasKey) {
             throw new StackException(
                     "gossip is neither encrypted nor authenticated without a key",
                     "set key-file, " + AllowedProtocols.OR_INSECURE);
         }
         for (Layer layer : List.copyOf(layers)) {
-            // Most stacks have one, and the transport's own connections give the same hint.
+            // FD_SOCK and FD_SOCK2 are removed rather than refused: most stacks include one of
+            // them, and the transport's own connections reveal the same failures.
             if (watchesSockets(layer)) {
                 layers.remove(layer);
                 ignore(
@@ -146,9 +149,9 @@ final class StackPlan {
                 .forEach(it ->
                         it.attributes()
                                 .putIfAbsent("bind_addr", transport.attributes().get("bind_addr")));
-        transport.attributes().putIfAbsent("port_range", "0"); // others would not find a later port
+        transport.attributes().putIfAbsent("port_range", "0"); // peers dial only the exact port
         if (isTunnel()) {
-            return; // it listens nowhere
+            return; // a tunnel has no listening port
         }
         fill("bind_port", "gossip-port", Integer.toString(place.port()));
         place.advertised()
@@ -170,7 +173,8 @@ final class StackPlan {
         }
     }
 
-    /// Names the attribute or the setting, whichever has chosen the port and the address.
+    /// The error for a port that cannot be bound. Its advice names where the port and the address
+    /// came from: a stack attribute, or a setting of the peer.
     StackException cannotBind(Exception cause) {
         return new StackException(
                 "%s cannot open a port (%s)".formatted(stack.name(), cause.getMessage()),
@@ -234,7 +238,8 @@ final class StackPlan {
         return role;
     }
 
-    /// JGroups' own files name `localhost`, unless a system property says otherwise.
+    /// Warns if a host list names only `localhost`, as the stack files in JGroups' jar do unless a
+    /// system property is set.
     private void checkHosts(Layer layer) {
         for (String attribute : List.of("initial_hosts", "gossip_router_hosts")) {
             String hosts = layer.attributes().getOrDefault(attribute, "");
@@ -257,8 +262,9 @@ final class StackPlan {
         ignored.add(new JoinProblem(StackException.SETTING, subject + " " + text, advice));
     }
 
-    /// Replaces a source with a protocol that needs none. It gets the same number, so it still
-    /// exchanges discovery messages with the other peers.
+    /// Replaces the discovery protocol whose source is unavailable with `TCPPING`, which needs no
+    /// source. The replacement gets the same protocol id, so it still exchanges discovery messages
+    /// with the other peers.
     void standInFor(SourceException absent) {
         var standIn =
                 new ProtocolConfiguration("TCPPING", new HashMap<>(Map.of("id", "" + absent.id())));

@@ -13,11 +13,13 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.locks.LockSupport;
 import org.jgroups.util.Util;
 
-/// The listening socket of a stack. JGroups accepts on one thread, so a slow handshake there would
-/// hold up all others. Here the thread `gossip-accept` starts one virtual thread for each, and
-/// JGroups gets only the callers that have proved the key.
+/// The listening socket of a JGroups stack. JGroups accepts on one thread, where a slow TLS
+/// handshake would delay all other clients. So the thread `gossip-accept` starts a virtual thread
+/// for each handshake, and JGroups gets only the connections that have authenticated with the mesh
+/// key.
 final class StackPort extends ServerSocket {
-    /// Handshakes at a time. A new one replaces the oldest.
+    /// The maximum number of concurrent handshakes. At the limit, a new connection closes the
+    /// oldest.
     private static final int MAX_PENDING = 128;
 
     /// The pause after an error such as too many open files.
@@ -28,7 +30,8 @@ final class StackPort extends ServerSocket {
     private final StackSockets sockets;
     private final BlockingQueue<StackSocket> pending = new ArrayBlockingQueue<>(MAX_PENDING);
 
-    /// An empty element stands for the end.
+    /// Authenticated connections that wait for [#accept]. An empty element signals that the port is
+    /// closed.
     private final BlockingQueue<Optional<StackSocket>> proved =
             new ArrayBlockingQueue<>(MAX_PENDING);
 
@@ -56,7 +59,7 @@ final class StackPort extends ServerSocket {
                 LockSupport.parkNanos(PAUSE.toNanos());
             }
         }
-        var _ = proved.offer(Optional.empty()); // if it is full, nobody waits
+        var _ = proved.offer(Optional.empty()); // if the queue is full, accept() is not blocked
     }
 
     private void admit(StackSocket caller) {

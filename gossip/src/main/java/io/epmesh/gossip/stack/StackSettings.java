@@ -10,8 +10,8 @@ import java.util.Set;
 /// @param name one of [#SHIPPED], or the absolute path of a file
 /// @param plugins a directory of jars with more protocols
 /// @param insecure whether the stack may run without TLS
-/// @param given the configuration keys that have no default value; a stack reports those that it
-///   ignores
+/// @param given the configuration keys that the operator has set; a stack warns if it ignores
+///   any of them
 public record StackSettings(
         String name, Optional<Path> plugins, boolean insecure, Set<String> given) {
     /// The stacks that need no file.
@@ -26,8 +26,9 @@ public record StackSettings(
         return !SHIPPED.contains(name);
     }
 
-    /// Whether peers are known to accept connections at their gossip addresses, and `join` to name
-    /// peers.
+    /// Whether peers are known to accept connections at their gossip addresses, and the `join`
+    /// setting is known to list peers rather than routers. Only the shipped `tcp` stack guarantees
+    /// both.
     public boolean dialsPeers() {
         return name.equals("tcp");
     }

@@ -20,18 +20,21 @@ import org.jspecify.annotations.Nullable;
 /// JGroups gets this instead of an `SSLSocket` for three reasons. It would wait forever for a
 /// handshake, it does not say why a dial has failed, and closing an `SSLSocket` can block.
 final class StackSocket extends Socket {
-    /// As long as the default stack waits: with less, busy hosts give up most handshakes.
+    /// The TLS handshake timeout, the same as in the default stack. With a shorter timeout, most
+    /// handshakes fail on busy hosts.
     private static final int HANDSHAKE_MILLIS = 30_000;
 
     private final StackSockets sockets;
     private volatile @Nullable SSLSocket tls;
     private volatile boolean isSecured;
 
-    /// The address that this peer has dialled, until the first byte from there.
+    /// The dialled address, until the first byte arrives from it. Null afterwards, and for incoming
+    /// connections.
     private volatile @Nullable InetSocketAddress unanswered;
 
-    /// TLS closes this socket on the reading thread when a read fails. Any other thread that closes
-    /// it gives the connection up, which says nothing about the other side.
+    /// The thread that reads this socket. A close on that thread means that a read has failed,
+    /// which may count as a failed dial. A close on any other thread is a local decision, and is
+    /// not reported.
     private volatile @Nullable Thread reader;
 
     StackSocket(StackSockets sockets) {
@@ -61,13 +64,15 @@ final class StackSocket extends Socket {
         CALLED
     }
 
-    /// Proves the key, if there is one. JGroups gets no stream before this has returned.
+    /// Runs the mutual TLS handshake, if the mesh has a key. JGroups gets no stream before this
+    /// method has returned.
     void secure(Side side) throws IOException {
         Optional<SSLSocketFactory> factory = sockets.opened(this);
         if (factory.isPresent()) {
             setTcpNoDelay(true);
             setSoTimeout(HANDSHAKE_MILLIS);
-            // It takes the plain streams of this socket here, while tls is still null.
+            // The SSLSocket fetches this socket's streams here. It gets the raw streams, because
+            // the field tls is still null.
             SSLSocket layered = (SSLSocket) factory.get().createSocket(this, null, getPort(), true);
             layered.setUseClientMode(side == Side.CALLER);
             MeshKey.restrict(layered);

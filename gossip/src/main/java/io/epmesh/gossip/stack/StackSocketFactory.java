@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// use, which speak the mesh's TLS. Without `insecure-gossip` it refuses all other kinds. It is a
 /// proxy so that this also holds for the kinds that a later JGroups adds.
 final class StackSocketFactory implements InvocationHandler {
-    /// `TUNNEL` wants a UDP port as a unique number, and never reads it.
+    /// The service name of a UDP socket that `TUNNEL` opens only to get a unique port number.
+    /// `TUNNEL` never reads from it.
     private static final String TUNNEL_NUMBER = "jgroups.tunnel.ucast_sock";
 
     private final SocketFactory plain = new DefaultSocketFactory();

@@ -60,13 +60,13 @@ final class StackSockets implements AutoCloseable {
         open.forEach(Util::close);
     }
 
-    /// Ends connections that are silent for this long. One that outlives a partition carries
-    /// nothing until TCP tries again, which may take minutes.
+    /// Sets the read timeout of new connections. A connection that survives a partition would
+    /// otherwise carry nothing until TCP's next retransmission, which may take minutes.
     void limitSilence(long millis) {
         silenceMillis = Math.clamp(millis, 0, Integer.MAX_VALUE);
     }
 
-    /// 0: no limit.
+    /// The read timeout of connections; 0 for no timeout.
     int silenceMillis() {
         return silenceMillis;
     }
@@ -76,7 +76,7 @@ final class StackSockets implements AutoCloseable {
         return !answered.isEmpty();
     }
 
-    /// Callers that did not prove the key.
+    /// The number of incoming connections that failed to authenticate with the mesh key.
     long rejectedCount() {
         return rejected.sum();
     }
@@ -96,8 +96,8 @@ final class StackSockets implements AutoCloseable {
         counters.countDial();
     }
 
-    /// Returns the TLS that a new connection must speak. It is listed first, so that [#use] and
-    /// [#close] cannot miss it.
+    /// Registers a new connection, and returns its TLS socket factory; empty without a key. The
+    /// connection is registered first, so that a concurrent [#use] or [#close] cannot miss it.
     Optional<SSLSocketFactory> opened(StackSocket socket) throws SocketException {
         open.add(socket);
         if (isClosed) {
@@ -116,7 +116,7 @@ final class StackSockets implements AutoCloseable {
         problems.failed(dialled, failure);
         noteKey(dialled.getAddress(), cause);
         if (failure.step()
-                != DialFailure.Step.ANSWER) { // JGroups closes a pair's second connection
+                != DialFailure.Step.ANSWER) { // ANSWER may be a duplicate being closed
             resting.put(dialled, cause);
         }
         if (step == DialFailure.Step.CONNECT || failure.step() == DialFailure.Step.KEY) {
@@ -141,7 +141,8 @@ final class StackSockets implements AutoCloseable {
         answered.remove(socket);
     }
 
-    /// JGroups leaves its port open if a later protocol fails to start.
+    /// Closes all sockets. That includes listening ports, which JGroups leaves open if a later
+    /// protocol fails to start.
     @Override
     public void close() {
         isClosed = true;

@@ -20,11 +20,11 @@ import org.jgroups.protocols.dns.DNS_PING;
 import org.jgroups.stack.IpAddress;
 import org.jgroups.util.Responses;
 
-/// The sources of a file's own discovery: shared lists, DNS and fixed hosts. Confined to the thread
-/// of a [SourceWatch].
+/// Reads the discovery sources of a stack file (shared member lists, DNS and fixed hosts) to find
+/// out whether this peer is the only one. Confined to the thread of a [SourceWatch].
 ///
-/// JGroups does not tell a failed search from an empty one. But a source that names this peer has
-/// evidently answered.
+/// JGroups does not distinguish a failed search from an empty result. So a source counts as working
+/// only if it names this peer.
 final class StackSources {
     private final StackChannel running;
     private final Predicate<InetSocketAddress> isSelf;
@@ -40,7 +40,8 @@ final class StackSources {
         this.log = log;
     }
 
-    /// Keeps a coordinator in its shared lists. Returns whether all sources name only this peer.
+    /// If this peer is the JGroups coordinator, makes sure that the shared member lists name it.
+    /// Returns whether all sources name only this peer.
     boolean review() throws Exception {
         if (!running.isCoordinator()) {
             return false;
@@ -69,15 +70,17 @@ final class StackSources {
                         case TCPPING fixed
                                 when running.plan().joinRole() == StackPlan.JoinRole.NONE ->
                                 hosts(fixed);
-                        default -> List.of(); // its silence proves nothing
+                        default -> List.of(); // cannot prove that this peer is alone
                     };
             isOnly &= !named.isEmpty() && named.stream().allMatch(isSelf);
         }
         return isOnly;
     }
 
-    /// JGroups creates a table only at its start, and writes to a list only if that is empty or the
-    /// view changes. So a source that was away at that moment would never lead to this peer.
+    /// Returns the addresses in a shared list. If this peer is missing there, adds it and returns
+    /// nothing. JGroups creates its table only at startup, and writes only if the list is empty or
+    /// the view changes. So a list that was unavailable at that moment would otherwise never name
+    /// this peer.
     private List<InetSocketAddress> keepListed(FILE_PING list) throws Exception {
         Responses entries = read(list);
         if (entries.findResponseFrom(list.getAddress()) == null) {
@@ -96,7 +99,8 @@ final class StackSources {
         return named;
     }
 
-    /// The public `findMembers` would also dial each entry, and hold up a bundler at the dead ones.
+    /// Reads a list through the protected method `readAll`. The public `findMembers` would also
+    /// dial each entry, and dead hosts would block the bundler's thread.
     private static Responses read(FILE_PING list) throws ReflectiveOperationException {
         Method readAll =
                 FILE_PING.class.getDeclaredMethod(

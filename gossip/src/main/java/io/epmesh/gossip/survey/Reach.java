@@ -1,10 +1,10 @@
 package io.epmesh.gossip.survey;
 
-/// Which peers a survey asks.
+/// Which peers a status query asks.
 public enum Reach {
-    /// The neighbours, which are connected anyway. A large mesh gives a peer about six. If all
-    /// peers agree with their neighbours, the whole mesh agrees.
+    /// Only this peer's neighbours, to which it is connected anyway. In a large mesh a peer has
+    /// about six. If all peers agree with their neighbours, the whole mesh agrees.
     NEIGHBOURS,
-    /// All living peers. Most of them need a new connection.
+    /// All living peers. Those that are not neighbours are asked by a broadcast first.
     MESH
 }

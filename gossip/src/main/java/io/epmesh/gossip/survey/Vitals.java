@@ -2,11 +2,11 @@ package io.epmesh.gossip.survey;
 
 import java.time.Duration;
 
-/// A peer's report about itself. It answers a survey with this and its digest.
+/// Process statistics that a peer sends, with its digest, in answer to a status query.
 ///
-/// @param uptimeMillis since its process was started
-/// @param residentBytes of memory; 0 if the system does not report it
-/// @param wallMillis its wall clock, since 1970
+/// @param uptimeMillis since the peer's process was started
+/// @param residentBytes resident memory; 0 if the system does not report it
+/// @param wallMillis the peer's wall clock, since 1970
 public record Vitals(long uptimeMillis, long residentBytes, long wallMillis) {
     public Duration uptime() {
         return Duration.ofMillis(uptimeMillis);

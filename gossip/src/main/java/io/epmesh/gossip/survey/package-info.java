@@ -1,4 +1,4 @@
-/// The results of a survey, which compares the state of other peers with this one's.
+/// The results of a status query, which compares the state of other peers with this peer's.
 @NullMarked
 package io.epmesh.gossip.survey;
 

@@ -2,8 +2,9 @@ package io.epmesh.gossip.transport;
 
 import java.util.concurrent.TimeUnit;
 
-/// How long an explored address has to answer before it is dialled again. The time follows this
-/// peer's last handshake, since busy hosts need much longer. Owned by the event loop.
+/// How long to wait for an answer from an address that is tried in the search for peers, before it
+/// is dialled again. The timeout scales with the duration of this peer's last TLS handshake, since
+/// busy hosts need much longer. Owned by the event loop.
 final class AnswerTimeout {
     static final long LONGEST_NANOS = TimeUnit.MILLISECONDS.toNanos(PendingHellos.DEADLINE_MILLIS);
 
@@ -12,7 +13,7 @@ final class AnswerTimeout {
 
     private long lastHandshake;
 
-    /// A handshake has succeeded after this time.
+    /// Records the duration of a successful handshake.
     void measured(long nanos) {
         lastHandshake = nanos;
     }

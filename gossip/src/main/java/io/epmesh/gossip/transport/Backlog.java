@@ -5,10 +5,12 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /// Limits the bytes that wait to be sent, for all connections together. Thread-safe.
 public final class Backlog {
-    /// Frames of this size or more are bulk: full parts of a message.
+    /// Frames of at least this size count as bulk data. They are the full-sized parts of a split
+    /// message.
     public static final int BULK_BYTES = Limits.PART_BYTES;
 
-    /// Bulk leaves this much room, so that one slow reader cannot stop the probes of other peers.
+    /// The share of the limit that bulk frames cannot use, so that one slow reader cannot block the
+    /// probes to other peers.
     private static final long RESERVED_BYTES = 4 << 20;
 
     private final AtomicLong bytes = new AtomicLong();
@@ -18,7 +20,8 @@ public final class Backlog {
         this.counters = counters;
     }
 
-    /// Takes room for a frame, until [#sent] or [#drop]. Otherwise counts it as dropped.
+    /// Reserves room for a frame, until [#sent] or [#drop]. If it does not fit, counts the frame as
+    /// dropped and returns false.
     public boolean admit(byte[] frame) {
         long limit = Limits.UNSENT_BYTES - (frame.length < BULK_BYTES ? 0 : RESERVED_BYTES);
         if (bytes.addAndGet(frame.length) > limit || frame.length > Connection.MAX_FRAME_BYTES) {

@@ -24,8 +24,9 @@ public final class Backoff {
 
     /// Starts the next pause.
     ///
-    /// @param random shortens the pause by up to half. Peers behind one NAT may have displaced each
-    ///   other's handshakes, and would do so again if they retried in step
+    /// @param random shortens the pause by up to half. The remote peer limits the handshakes from
+    ///   one IP address, so peers behind one NAT may have evicted each other's handshakes, and
+    ///   would do so again if they retried at the same time
     public void failed(RandomGenerator random, long now) {
         failedAt = now;
         limit = Math.clamp(2 * limit, FIRST_NANOS, LONGEST_NANOS);
@@ -37,7 +38,8 @@ public final class Backoff {
         pause = 0;
     }
 
-    /// The peer at the address is running, so the next attempt may succeed.
+    /// Cuts the pause to its initial length. Call this when the peer at the address is known to be
+    /// running, so that the next attempt may succeed.
     public void shorten() {
         limit = Math.min(limit, FIRST_NANOS);
         pause = Math.min(pause, FIRST_NANOS);

@@ -41,14 +41,17 @@ import org.jspecify.annotations.Nullable;
 final class Connection extends ChannelInboundHandlerAdapter {
     static final int MAX_FRAME_BYTES = 1 << 20;
 
-    /// Neighbours are probed far more often, so a connection that rests this long is not needed.
+    /// A connection that is idle for this long is closed. Connections to neighbours stay, since
+    /// they carry probes far more often.
     static final int IDLE_SECONDS = 30;
 
-    /// Unsent bytes that the kernel keeps for a connection: a probe waits behind all of them.
+    /// Limits the unsent bytes in the kernel's socket buffer (`TCP_NOTSENT_LOWAT`), since a probe
+    /// has to wait behind all of them.
     private static final long UNSENT_BYTES = 128 << 10;
 
-    /// Without the kernel's figures, this long without a reply counts as unacknowledged. It is less
-    /// than a probe's timeout, so the probe's first ping finds it out.
+    /// The minimum wait for a reply before sent data counts as unacknowledged. Without `TCP_INFO`,
+    /// this wait alone decides. It is shorter than a probe's timeout, so the ping after the first
+    /// timeout detects the failure.
     private static final long REPLY_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
     private static final int MAX_UNFLUSHED = 256;
@@ -66,10 +69,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
         void received(Connection connection, byte[] frame);
 
-        /// One side has said goodbye: it takes no more frames.
+        /// One side has said goodbye, so no more frames may be sent on the connection.
         void retired(Connection connection);
 
-        /// It has ended without a goodbye, or could not be opened.
+        /// The connection has ended without a goodbye, or could not be opened.
         void lost(Connection connection, Throwable cause);
     }
 
@@ -84,7 +87,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /// The address that this peer dialled; null if the other side called.
     final @Nullable InetSocketAddress dialled;
 
-    /// The peer that this one last sent to on this connection.
+    /// The peer to which the last frame on this connection was addressed.
     @Nullable Destination addressee;
 
     private final Hello own;
@@ -119,7 +122,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
         this.waitingSince = OptionalLong.of(nanoTime.getAsLong());
     }
 
-    /// Fills the pipeline. Until TCP has connected, an attempt costs only a socket.
+    /// Builds the pipeline once TCP has connected. It is not built earlier, so that a failed
+    /// attempt costs only a socket.
     void connected(
             Channel connected,
             Optional<Tls> tls,
@@ -178,12 +182,14 @@ final class Connection extends ChannelInboundHandlerAdapter {
         return isOpen() && nanoTime.getAsLong() - openedAt > nanos;
     }
 
-    /// Whether the other side has been due to answer in TLS for this long.
+    /// Whether the TLS handshake is still running, more than `nanos` after this connection was
+    /// created.
     boolean hasBeenSecuringFor(long nanos) {
         return state == State.SECURING && nanoTime.getAsLong() - waitingSince.orElseThrow() > nanos;
     }
 
-    /// Whether this peer presented the certificate that it would present with that key.
+    /// Whether this peer authenticated on this connection with the current certificate of `key`.
+    /// False after a key rotation.
     boolean presents(MeshKey key) {
         return presentedKey != null && presentedKey.hasIdentityOf(key);
     }
@@ -196,7 +202,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         };
     }
 
-    /// Whether this peer has sent a frame on it.
+    /// Whether this peer has sent a frame on this connection.
     boolean hasSent() {
         return sent;
     }

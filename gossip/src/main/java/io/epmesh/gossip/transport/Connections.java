@@ -35,10 +35,11 @@ import org.jspecify.annotations.Nullable;
 final class Connections implements Connection.Owner {
     private static final System.Logger LOG = System.getLogger(Connections.class.getName());
 
-    /// Addresses that this peer is connected to, or recently tried.
+    /// The maximum number of addresses that are tracked: those that this peer is connected to, or
+    /// has recently tried.
     private static final int MAX_LINKS = 4_096;
 
-    /// From the first to the second attempt to reopen a connection.
+    /// The delay between the first and the second attempt to reopen a connection.
     private static final long REOPEN_MILLIS = 50;
 
     /// A seed is reported as a problem after this time, although its handshake goes on.
@@ -60,14 +61,16 @@ final class Connections implements Connection.Owner {
     private final Set<Connection> dialling = new HashSet<>();
     private final ChannelGroup channels;
 
-    /// A connection whose link is evicted idles out.
+    /// The dial state of each address. If an entry is evicted, the idle timeout closes its
+    /// connection.
     private final Cache<InetSocketAddress, Link> links =
             Caffeine.newBuilder().maximumSize(MAX_LINKS).executor(Runnable::run).build();
 
     private Optional<Tls> tls;
     private boolean closed;
 
-    /// Any thread may read it.
+    /// For IPv4 and for IPv6, the first local address at which another peer has connected. Any
+    /// thread may read the list.
     private final List<InetAddress> firstCalledAt = new CopyOnWriteArrayList<>();
 
     Connections(
@@ -106,8 +109,9 @@ final class Connections implements Connection.Owner {
         route.ifPresentOrElse(it -> it.send(frame), () -> backlog.drop(frame));
     }
 
-    /// Reports why a frame will not arrive now. After a handshake has timed out, the next one is
-    /// not reported, or a frozen peer would count as connecting forever.
+    /// Tells the listener if a frame cannot arrive now, because the peer is unreachable or the
+    /// connection is still opening. After a handshake has timed out, further handshakes are not
+    /// reported, since a frozen peer would otherwise count as connecting forever.
     private void reportObstacle(Destination to, Optional<Connection> route) {
         boolean leadsToAnother =
                 route.flatMap(Connection::other)
@@ -155,7 +159,8 @@ final class Connections implements Connection.Owner {
         link.connection().ifPresentOrElse(it -> it.send(frame), () -> backlog.drop(frame));
     }
 
-    /// A seed that is slow to answer would only get slower by more handshakes.
+    /// Whether to dial an address again although a connection to it is open. A seed that may only
+    /// be slow gets time to answer, since more handshakes would slow it further.
     private boolean isWorthRedialling(Link link, Connection open) {
         if (!open.hasBeenOpenFor(answerTimeout.nanos())) {
             return false;
@@ -179,7 +184,8 @@ final class Connections implements Connection.Owner {
         }
     }
 
-    /// Takes a connection that another host opened. A silent one never costs a handshake's state.
+    /// Accepts an incoming connection. TLS is set up only when the first bytes arrive, so a silent
+    /// client costs no handshake state.
     void accept(Channel channel) {
         channels.add(channel);
         channel.pipeline()
@@ -202,7 +208,7 @@ final class Connections implements Connection.Owner {
                             @Override
                             public void exceptionCaught(
                                     ChannelHandlerContext context, Throwable reset) {
-                                var _ = context.close(); // health checks end like this
+                                var _ = context.close(); // health checks end with a reset
                             }
                         });
         pendingHellos.add(channel, ((InetSocketAddress) channel.remoteAddress()).getAddress());
@@ -306,7 +312,8 @@ final class Connections implements Connection.Owner {
         }
     }
 
-    /// Whether an explored address, such as a load balancer's, led to a peer that has another one.
+    /// Whether a new connection, such as to a load balancer, has reached a peer that is already
+    /// connected under a different address.
     private static boolean isRedundant(Connection explored, Connection known) {
         return explored.dialled != null
                 && known.addressee != null
@@ -354,7 +361,7 @@ final class Connections implements Connection.Owner {
         if (peer == null) {
             connection.other().ifPresent(other -> listener.disconnected(other.peer()));
         } else if (routes.to(peer).isPresent()) {
-            routes.to(peer).get().addressee = peer; // report only if this one closes too
+            routes.to(peer).get().addressee = peer; // report when the remaining connection closes
         } else if (cause instanceof ConnectException
                 && !(cause instanceof ConnectTimeoutException)) {
             listener.connectionRefused(peer);
@@ -366,7 +373,8 @@ final class Connections implements Connection.Owner {
         }
     }
 
-    /// Reports a connection that ended because of what it sent. Returns whether it did.
+    /// Reports a connection that ended with a protocol or TLS violation. Returns whether that was
+    /// the cause.
     private boolean reject(Connection connection, Throwable cause) {
         boolean violation =
                 cause instanceof DecoderException
@@ -388,8 +396,9 @@ final class Connections implements Connection.Owner {
         return violation;
     }
 
-    /// Dials a peer whose connection had worked: if its process is gone, that is refused. A process
-    /// that ends may close its port a moment after its connections, hence the second attempt.
+    /// Redials a peer after a working connection has ended, since a refusal shows quickly that its
+    /// process is gone. There is a second attempt, because an exiting process may close its port a
+    /// moment after its connections.
     private void reopen(Destination peer) {
         Runnable attempt =
                 () -> {

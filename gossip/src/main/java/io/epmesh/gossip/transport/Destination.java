@@ -3,7 +3,8 @@ package io.epmesh.gossip.transport;
 import io.epmesh.gossip.PeerId;
 import java.net.InetSocketAddress;
 
-/// One run of a peer, and its address.
+/// One incarnation of a peer, and its address.
 ///
-/// @param listens where it is dialled, resolved. Peers behind NAT may all name the same address
+/// @param listens the resolved address at which to dial the peer. Several peers behind NAT may have
+///   the same address
 public record Destination(PeerId peer, long incarnation, InetSocketAddress listens) {}

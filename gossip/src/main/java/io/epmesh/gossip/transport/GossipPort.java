@@ -31,13 +31,13 @@ import java.util.concurrent.TimeUnit;
 /// One event loop, `gossip-io`, owns all connections; any thread may send. Handshakes are computed
 /// on a separate thread, `gossip-tls`.
 public final class GossipPort implements AutoCloseable {
-    /// A connection ends if the other host acknowledges nothing for this time and four round trips.
-    /// One that outlives a partition carries nothing until TCP tries again, which may take a
-    /// minute.
+    /// A connection is closed if the other host acknowledges nothing for this time plus four round
+    /// trips. A connection that survived a partition would carry nothing until TCP's next
+    /// retransmission, which may take a minute.
     public static final Duration UNACKNOWLEDGED = Duration.ofSeconds(3);
 
-    /// Enough for a round trip of 1 s after a lost packet. Nothing is measured before the first
-    /// one.
+    /// The TCP connect timeout, enough for one lost packet and a round trip of 1 s. It is fixed,
+    /// since no round trip has been measured before a connection exists.
     private static final int CONNECT_MILLIS = 2_500;
 
     private static final long SHUTDOWN_MILLIS = 1_000;
@@ -52,7 +52,8 @@ public final class GossipPort implements AutoCloseable {
         /// A frame waits for a connection, or was dropped because no dial is allowed yet.
         void connecting(PeerId peer);
 
-        /// A frame does not reach a peer's host: that acknowledges nothing, or cannot be dialled.
+        /// A frame cannot reach a peer's host: the host sends no TCP acknowledgements, or cannot be
+        /// dialled.
         void unreachable(PeerId peer);
 
         /// A connection with a peer ended without a goodbye, or could not be opened.
@@ -87,16 +88,16 @@ public final class GossipPort implements AutoCloseable {
         /// @param host at the other end
         void largePacketsArrived(InetAddress host);
 
-        /// A connection was closed because of what it sent.
+        /// A connection was closed because the other side violated the protocol or failed TLS.
         void rejected();
 
-        /// A connection to or from a host failed, because that has another key.
+        /// A connection to or from `host` failed, because the host has a different mesh key.
         void otherKey(InetAddress host);
     }
 
     private final IoThread loop;
 
-    /// Its thread only exists while there are handshakes.
+    /// Computes TLS handshakes. Its single thread ends when it has been idle for a while.
     private final ExecutorService handshakeExecutor =
             new ThreadPoolExecutor(
                     0,
@@ -113,13 +114,14 @@ public final class GossipPort implements AutoCloseable {
     /// The outcome of each bind of [#alsoListenOn], whose caller owns this map.
     private final Map<InetAddress, ChannelFuture> extraServers = new HashMap<>();
 
-    /// Binds the port; callers wait until [#accept].
+    /// Binds the port. Incoming connections wait in the kernel's backlog until [#accept] is called.
     ///
     /// @param hello identifies this peer
     /// @param address to listen on and to dial from
-    /// @param key without one nothing is encrypted or authenticated
+    /// @param key the mesh key; if empty, nothing is encrypted or authenticated
     /// @param listener receives all frames and events
-    /// @param loop has the clock for all waiting that the kernel does not time; the port stops it
+    /// @param loop the event loop, whose clock drives all timeouts except the kernel's; [#close]
+    ///   stops it
     /// @param unacknowledged the kernel's timeout, usually [#UNACKNOWLEDGED]
     /// @throws IOException if binding failed
     public GossipPort(
@@ -223,15 +225,17 @@ public final class GossipPort implements AutoCloseable {
         }
     }
 
-    /// For each family, the address to which another peer of the mesh connected first.
+    /// For IPv4 and for IPv6, the first local address at which another peer of the mesh has
+    /// connected.
     public List<InetAddress> firstCalledAt() {
         return connections.firstCalledAt();
     }
 
-    /// Switches to another key. Connections are closed if their key is no longer trusted, and
-    /// replaced without a gap if this peer now proves itself with another one.
+    /// Switches to another key. Connections whose remote certificate is no longer trusted are
+    /// closed. If this peer's own certificate changes, connections are replaced without an
+    /// interruption.
     ///
-    /// @throws IOException if it cannot be used
+    /// @throws IOException if the key cannot be used
     public void use(MeshKey key) throws IOException {
         Tls fresh = Tls.of(key, handshakeExecutor);
         loop.execute(() -> connections.use(fresh));
@@ -249,7 +253,8 @@ public final class GossipPort implements AutoCloseable {
         handOver(frame, () -> connections.sendIfConnected(to, frame));
     }
 
-    /// Sends a frame to any peer that an address leads to, like [#send]. It must be resolved.
+    /// Sends a frame like [#send], but to whichever peer answers at `address`, which must be
+    /// resolved.
     public void explore(InetSocketAddress address, byte[] frame) {
         handOver(frame, () -> connections.explore(address, frame));
     }

@@ -32,9 +32,9 @@ public record Hello(Versions versions, long mesh, PeerId peer, long incarnation)
     private static final int MAGIC = 0x45504d47;
     private static final int RESERVED_LENGTH = 2;
 
-    /// From the least to the highest.
+    /// A range of protocol versions, including both ends.
     public record Versions(int least, int highest) {
-        /// What this program speaks.
+        /// The protocol versions that this release supports.
         static final Versions OURS = new Versions(1, 2);
 
         /// Since version 2 the called peer answers, and sends frames too.
@@ -52,7 +52,7 @@ public record Hello(Versions versions, long mesh, PeerId peer, long incarnation)
         }
     }
 
-    /// The hello of this version.
+    /// Creates a hello with the protocol versions of this release.
     public Hello(long mesh, PeerId peer, long incarnation) {
         this(Versions.OURS, mesh, peer, incarnation);
     }

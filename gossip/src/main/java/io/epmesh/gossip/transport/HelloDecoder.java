@@ -45,7 +45,7 @@ final class HelloDecoder extends ByteToMessageDecoder {
             out.add(hello);
             context.pipeline().remove(this);
         } catch (CorruptedFrameException e) {
-            in.skipBytes(in.readableBytes()); // or it is read again at the end
+            in.skipBytes(in.readableBytes()); // or Netty decodes them again on close
             throw e;
         }
     }

@@ -37,7 +37,7 @@ public final class KeyFile {
         this.stamp = stamp;
     }
 
-    /// Reads the key. One from a variable or a pipe never changes.
+    /// Reads the key. A key from an environment variable or a pipe is never read again.
     public static KeyFile open(KeySource source) throws IOException {
         return new KeyFile(source.file(), source.read(), UNSEEN);
     }

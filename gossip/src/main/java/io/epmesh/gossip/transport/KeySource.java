@@ -21,7 +21,7 @@ public sealed interface KeySource {
         return this instanceof File(Path path) ? Optional.of(path) : Optional.empty();
     }
 
-    /// Tells a file from a pipe, and reads neither.
+    /// Returns a [File] or a [Pipe], depending on the type of `path`. Reads nothing yet.
     static KeySource of(Path path) {
         boolean isPipe =
                 Files.exists(path) && !Files.isRegularFile(path) && !Files.isDirectory(path);
@@ -36,7 +36,8 @@ public sealed interface KeySource {
         }
     }
 
-    /// A pipe gives its text only once. The first read must end before other threads read.
+    /// A pipe, which can be read only once, so the key is cached. The first read must finish before
+    /// other threads call [#read].
     final class Pipe implements KeySource {
         private final Path path;
         private @Nullable MeshKey key;
@@ -58,7 +59,7 @@ public sealed interface KeySource {
     record Variable(String name, String value) implements KeySource {
         @Override
         public MeshKey read() throws IOException {
-            // Files of variables have no line ends in a value, so tools write them as escapes.
+            // Values in environment files cannot span lines, so tools write line breaks as escapes.
             String text = value.replaceAll("\\\\[rn]", "\n");
             if (!text.contains("-----BEGIN")) {
                 try {
@@ -76,7 +77,7 @@ public sealed interface KeySource {
             return MeshKey.of(Pem.parse(text, name), name);
         }
 
-        /// Leaves out the value.
+        /// Leaves out the value, which is secret.
         @Override
         public String toString() {
             return name;

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 final class Link {
     enum Failure {
         NONE,
-        /// No connection came about, or the other side refused this peer.
+        /// The connection could not be opened, or the other side rejected this peer.
         UNREACHABLE,
         /// The host accepted the connection, but its peer did not finish the handshake in time.
         SLOW
@@ -26,7 +26,8 @@ final class Link {
     /// not, the address may be a load balancer's.
     boolean hasOwner;
 
-    /// The connection that takes frames.
+    /// The connection for new frames: the open connection, or otherwise the one that is being
+    /// opened.
     Optional<Connection> connection() {
         return Optional.ofNullable(open != null ? open : opening);
     }

@@ -61,11 +61,12 @@ public final class MeshKey {
     private static final String MAC = "HmacSHA256";
     private static final String PROTOCOL = "TLSv1.3";
 
-    /// Starts all tagged data, so that a tag means one thing only.
+    /// A prefix of all HMAC input, for domain separation from other uses of the key.
     private static final byte[] TAG_PURPOSE = "epmesh beacon\n".getBytes(UTF_8);
 
-    /// The native library makes its own choice. Java's own TLS, where that is missing, runs on the
-    /// C1 compiler, which does not use AES instructions: ChaCha20 is several times as fast there.
+    /// The cipher suites in order of preference. The native TLS library ignores this order. Without
+    /// that library, the JDK's TLS is compiled by C1, which does not use the CPU's AES
+    /// instructions, so ChaCha20 is several times as fast.
     private static final List<String> SUITES =
             List.of(
                     "TLS_CHACHA20_POLY1305_SHA256",
@@ -182,7 +183,8 @@ public final class MeshKey {
         return ((JdkSslContext) forClient(SslProvider.JDK)).context().getSocketFactory();
     }
 
-    /// Makes a socket of [#forSockets] as strict as the other connections, at either end.
+    /// Applies the rules of the Netty contexts to a client or server socket from [#forSockets]: TLS
+    /// 1.3, the same cipher suites, and mutual authentication.
     public static void restrict(SSLSocket socket) {
         socket.setEnabledProtocols(new String[] {PROTOCOL});
         socket.setEnabledCipherSuites(SUITES.toArray(String[]::new));
@@ -201,7 +203,7 @@ public final class MeshKey {
         return OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK;
     }
 
-    /// {@return whether both show the same certificate to others}
+    /// {@return whether this key and `other` present the same certificate in TLS}
     boolean hasIdentityOf(MeshKey other) {
         return certificate.equals(other.certificate);
     }
@@ -241,7 +243,8 @@ public final class MeshKey {
         List<byte[]> secrets = new ArrayList<>();
         List<BigInteger> seen = new ArrayList<>();
         for (PrivateKey key : keys) {
-            // The number, because tools encode one key in different ways.
+            // Uses the private scalar rather than the encoded key, because tools encode the same
+            // key in different ways.
             BigInteger scalar = ((ECPrivateKey) key).getS();
             if (!seen.contains(scalar)
                     && (seen.isEmpty() || trusted.stream().anyMatch(it -> Pem.isPair(key, it)))) {
@@ -259,8 +262,8 @@ public final class MeshKey {
 
     private SslContext build(SslContextBuilder builder, SslProvider provider) throws IOException {
         return builder.sslProvider(provider)
-                // Netty passes the key through a store in memory. PKCS #12 would derive a key from
-                // its empty password 10,000 times over, for each context.
+                // Netty passes the key through an in-memory key store. The default type, PKCS #12,
+                // would run 10,000 iterations of key derivation for each context.
                 .keyStoreType("JKS")
                 .protocols(PROTOCOL)
                 .ciphers(SUITES)

@@ -30,7 +30,8 @@ public final class PeerWarnings {
 
     public PeerWarnings() {}
 
-    /// Warns if such a peer is why a connection failed.
+    /// Logs a warning if a connection failed because the remote peer has another key or no common
+    /// protocol version.
     public void failed(InetAddress source, Throwable cause) {
         incompatibility(cause)
                 .ifPresent(what -> {
@@ -52,7 +53,8 @@ public final class PeerWarnings {
                 .isPresent();
     }
 
-    /// What the other peer does, if a failure shows that it is incompatible.
+    /// A phrase that says how the remote peer is incompatible; empty if the failure has another
+    /// cause.
     static Optional<String> incompatibility(Throwable cause) {
         for (Throwable each = cause; each != null; each = each.getCause()) {
             String message = String.valueOf(each.getMessage());

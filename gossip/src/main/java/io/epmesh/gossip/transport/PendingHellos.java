@@ -18,36 +18,40 @@ import java.util.function.LongSupplier;
 /// twice as long each time it continues right afterwards, since every attempt costs a handshake.
 /// Owned by the event loop.
 final class PendingHellos {
-    /// The time for a caller's first byte.
+    /// The timeout for a client's first byte.
     static final long SILENT_MILLIS = 5_000;
 
-    /// The time for TLS and the hello, however slowly they arrive. It is long because a busy host
-    /// that gives up handshakes half done gets them all again.
+    /// The total timeout for the TLS handshake and the hello. It is long because clients retry
+    /// aborted handshakes, which adds to the load of a busy host.
     static final long DEADLINE_MILLIS = 30_000;
 
     static final int MAX = 128;
     static final int MAX_PER_SOURCE = 16;
 
-    /// Bad connections of one source within [#WINDOW_NANOS] until it is barred. A peer with the
-    /// wrong key makes about one, so others at its address, as behind NAT, still have a chance.
+    /// A source address is barred after this many bad connections within [#WINDOW_NANOS]. A peer
+    /// with the wrong key makes only about one in that time, so it does not lock out other peers
+    /// behind the same NAT.
     static final int MAX_BAD = 4;
 
     static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /// The longest that a source is barred. A host that has just got the right key waits no longer.
+    /// The longest time for which a source is barred. This bounds the wait of a host whose key has
+    /// just been corrected.
     static final long MAX_BAR_NANOS = TimeUnit.SECONDS.toNanos(16);
 
-    /// Sources whose bad connections are counted.
+    /// The maximum number of source addresses whose bad connections are counted.
     static final int MAX_SOURCES = 1_024;
 
-    /// @param since when the first of them was seen
-    /// @param bar how long the source is barred from then on, once there are too many
+    /// The recent bad connections of one source address.
+    ///
+    /// @param since when the first of these connections was seen
+    /// @param bar how long after `since` the source stays barred, once there are too many
     private record Bad(long since, int count, long bar) {
         boolean isTooMany() {
             return count >= MAX_BAD;
         }
 
-        /// Adds one, seen at `now`.
+        /// Counts another bad connection, seen at `now`.
         Bad and(long now) {
             long age = now - since;
             if (!isTooMany() && age < WINDOW_NANOS) {
@@ -68,7 +72,8 @@ final class PendingHellos {
         this.nanoTime = nanoTime;
     }
 
-    /// Adds a connection, unless its source is barred. Another one may be closed for it.
+    /// Adds a connection, or closes it if its source is barred. An older connection may be closed
+    /// to make room.
     void add(Channel channel, InetAddress source) {
         if (isBarred(source)) {
             var _ = channel.close();
@@ -85,7 +90,7 @@ final class PendingHellos {
         var _ = channel.closeFuture().addListener(_ -> remove(channel));
     }
 
-    /// Closes a connection that is among the `waiting` ones after that time.
+    /// Closes the channel if it is in `waiting` after `millis`.
     private static void expire(Channel channel, Map<Channel, InetAddress> waiting, long millis) {
         Runnable check =
                 () -> {

@@ -7,15 +7,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The two-way connections by the peer at their other end. Owned by the event loop.
+/// The two-way connections, indexed by the remote peer. Owned by the event loop.
 ///
-/// Two peers that dial each other at once have two connections. Each sends where the other spoke
-/// last, so they settle on one without negotiating, and the other one idles out. For the same
-/// reason a new connection replaces one that died unnoticed.
+/// Two peers that dial each other at the same time have two connections. Each peer sends on the
+/// connection on which it last received, so both settle on one connection without negotiating, and
+/// the idle timeout closes the other. For the same reason a new connection replaces a connection
+/// that died unnoticed.
 final class Routes {
     private record Run(PeerId peer, long incarnation) {}
 
-    /// Invariant: no list is empty, and the connection that spoke last comes last.
+    /// Invariant: no list is empty, and each ends with the connection on which data arrived most
+    /// recently.
     private final Map<Run, List<Connection>> routes = new HashMap<>();
 
     /// The connection on which to send to a peer.
@@ -31,7 +33,7 @@ final class Routes {
                 .toList();
     }
 
-    /// The other side has sent something.
+    /// Makes a connection the preferred route to its peer, because data has arrived on it.
     void receivedOn(Connection connection) {
         if (connection.isTwoWay() && connection.isOpen()) {
             List<Connection> all =

@@ -6,11 +6,12 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/// The frames on their way out of one connection. Owned by the event loop.
+/// The outgoing frames of one connection. Owned by the event loop.
 ///
-/// A few small frames wait while it connects; later they are dropped if its buffer is full. Bulk
-/// always waits, since a state in many parts is of use only if all of them arrive. It is written a
-/// little at a time, so that probes can overtake it.
+/// A few small frames are queued while the connection opens; afterwards they are dropped if the
+/// channel's buffer is full. Bulk frames, the parts of a large message, are always queued, since
+/// the message is useless unless all parts arrive. They are written a few at a time, so that probes
+/// can overtake them.
 final class SendQueue {
     private static final int MAX_WAITING = 64;
     private static final int BULK_UNDER_WAY = 4;

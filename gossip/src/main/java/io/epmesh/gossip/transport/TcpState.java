@@ -10,8 +10,9 @@ package io.epmesh.gossip.transport;
 /// @param probes the probes since the last acknowledgement
 /// @param backoff the retransmissions and probes since data last got through
 public record TcpState(int retransmits, int probes, int backoff) {
-    /// Whether the other host answers, but its peer does not read. A host limits the rate of these
-    /// answers, so one probe may go without.
+    /// Whether the receive window is closed: the remote kernel answers window probes, but the
+    /// remote process does not read. Linux rate-limits these answers, so one unanswered probe is
+    /// tolerated.
     public boolean isWindowClosed() {
         return retransmits == 0 && probes <= 1 && backoff > probes;
     }

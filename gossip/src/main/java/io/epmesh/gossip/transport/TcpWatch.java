@@ -21,10 +21,12 @@ final class TcpWatch extends ChannelDuplexHandler {
     private static final int NO_TIMEOUT = 0;
     private static final long POLL_MILLIS = 1_000;
 
-    /// Fewer bytes close no window, and fit into one packet on any usual path.
+    /// The size from which a write counts as large. Smaller writes cannot fill the receive window,
+    /// and fit into one packet on any usual path.
     private static final int LARGE_BYTES = 1_000;
 
-    /// One retransmission is common on a working path.
+    /// Large packets count as lost after this many retransmissions. A single retransmission is
+    /// common on a working path.
     private static final int LOST_RETRANSMITS = 2;
 
     private final EpollSocketChannel socket;
@@ -106,8 +108,9 @@ final class TcpWatch extends ChannelDuplexHandler {
         largestFlush = 0;
     }
 
-    /// A window that has just closed shows in no counter until the first probe, which follows the
-    /// last acknowledgement by one retransmission timeout.
+    /// Whether data may still be waiting in the kernel. A recent acknowledgement counts too: a
+    /// window that has just closed shows in no counter until the first window probe, one
+    /// retransmission timeout after the last acknowledgement.
     private static boolean isSending(EpollTcpInfo tcp) {
         return tcp.unacked() > 0 || tcp.backoff() > 0 || tcp.lastAckRecv() <= 2 * tcp.rto() / 1_000;
     }

@@ -14,22 +14,24 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 /// @param key of the mesh
 /// @param server for connections that others open
 /// @param client for connections that this peer opens
-/// @param handshakeExecutor does the expensive part of handshakes, so that those of many strangers
-///   do not delay peers' beats on the event loop
+/// @param handshakeExecutor does the expensive part of handshakes, so that a flood of
+///   unauthenticated clients does not delay heartbeats on the event loop
 record Tls(MeshKey key, SslContext server, SslContext client, Executor handshakeExecutor) {
     static Tls of(MeshKey key, Executor handshakeExecutor) throws IOException {
         return new Tls(key, key.forServer(), key.forClient(), handshakeExecutor);
     }
 
-    /// Its time is limited by [PendingHellos].
+    /// The handler for an incoming connection. It has no handshake timeout, because [PendingHellos]
+    /// enforces the deadline.
     SslHandler accepting(Channel channel) {
         SslHandler handler = server.newHandler(channel.alloc(), handshakeExecutor);
         handler.setHandshakeTimeoutMillis(0);
         return handler;
     }
 
-    /// Waits as long as the other side does. A busy host would otherwise spend its time on
-    /// handshakes that are given up half done.
+    /// The handler for an outgoing connection. Its handshake timeout equals that of the accepting
+    /// side. With a shorter timeout, a busy host would waste its time on handshakes that are
+    /// aborted half done.
     SslHandler opening(Channel channel, AnswerTimeout timeout) {
         SslHandler handler = client.newHandler(channel.alloc(), handshakeExecutor);
         handler.setHandshakeTimeoutMillis(PendingHellos.DEADLINE_MILLIS);

@@ -18,7 +18,8 @@ import java.util.Set;
 /// A message between peers. [MessageCodec] has the append-only list of types;
 /// `docs/internals/gossip-protocol.md` shows the bytes.
 public sealed interface Message {
-    /// Identifies the sender. It starts every message, so every message is a beat.
+    /// Identifies the sender. Every message starts with a header, so every message is also a
+    /// heartbeat.
     ///
     /// @param version of the sender's newest entries
     /// @param protocolVersion the sender's protocol version
@@ -33,11 +34,11 @@ public sealed interface Message {
         }
     }
 
-    /// Only the header.
+    /// A message without a body, sent for the heartbeat in its header.
     record Alive() implements Message {}
 
-    /// Requests a later beat of `target` than `known`. If the receiver is another peer, this is an
-    /// indirect probe.
+    /// Requests a later heartbeat of `target` than `known`. If the receiver is not the target, this
+    /// is an indirect probe.
     record Ping(PeerId target, Beat known) implements Message {}
 
     /// What the sender knows about other peers.
@@ -45,11 +46,12 @@ public sealed interface Message {
 
     /// The digests of the sender's state.
     ///
-    /// @param answerWanted whether the receiver must answer with its own
+    /// @param answerWanted whether the receiver must answer with its own summary
     /// @param digest by section; the receiver ignores sections that it does not know
-    /// @param question a survey's token, opaque to the receiver and returned with the answer
+    /// @param question the nonce of a status query, opaque to the receiver and returned with the
+    ///   answer
     /// @param vitals the sender's vitals; only in answers
-    /// @param probe absent in surveys, and from earlier versions
+    /// @param probe absent in status queries, and in messages of earlier releases
     record Summary(
             boolean answerWanted,
             Digest digest,
@@ -57,7 +59,7 @@ public sealed interface Message {
             Optional<Vitals> vitals,
             Optional<Probe> probe)
             implements Message {
-        /// A summary that neither asks nor answers.
+        /// A summary with only the digest, which is neither a request nor an answer.
         public Summary(Digest digest) {
             this(false, digest, Optional.empty());
         }
@@ -67,7 +69,7 @@ public sealed interface Message {
             this(answerWanted, digest, Optional.empty(), Optional.empty(), probe);
         }
 
-        /// A survey's question, or its answer.
+        /// The request of a status query, or its answer.
         public Summary(
                 boolean answerWanted,
                 Digest digest,
@@ -77,31 +79,35 @@ public sealed interface Message {
         }
     }
 
-    /// What membership adds to a [Summary].
+    /// The fields that make a [Summary] a failure-detection probe.
     ///
     /// @param number opaque to the receiver, and returned with the answer
-    /// @param relies the sender wants the receiver as a neighbour, whatever the rings say
-    /// @param seeks the probe went to an address, not to a member; returned with the answer
+    /// @param relies whether the sender wants the receiver as a neighbour, even if they are not
+    ///   adjacent on the membership rings
+    /// @param seeks whether the probe was sent to an address in search of peers, not to a known
+    ///   member; returned with the answer
     record Probe(long number, boolean relies, boolean seeks) {}
 
-    /// A survey's question, broadcast for the members that its origin does not reach.
+    /// The request of a status query, broadcast for the members that `origin` does not ask
+    /// directly.
     record Poll(PeerId origin, long question, List<PeerId> asked) implements Message {}
 
     /// An answer on its way back along the path of its [Poll].
     record PollAnswer(PeerId origin, PeerId member, Summary summary) implements Message {}
 
-    /// Requests the entries and verdicts that are newer than `lines`.
+    /// Requests the entries and verifications that are newer than those in the given member
+    /// summaries.
     ///
-    /// @param all `lines` lists every owner that the sender knows, so unlisted owners are requested
-    ///   too
-    /// @param mayPullBack the receiver may in turn pull what is newer in `lines`
+    /// @param all whether the summaries cover every owner that the sender knows, so that unlisted
+    ///   owners are requested too
+    /// @param mayPullBack whether the receiver may in turn pull what is newer at the sender
     record OwnersPull(boolean all, boolean mayPullBack, List<OwnerLine> lines) implements Message {}
 
     /// Changes of the sender's own entries, from the version `base` to `version`.
     record OwnerDelta(
             long incarnation, long base, long version, Map<Key, Bytes> puts, List<Key> removed)
             implements Message {
-        /// The stamp of the entries after these changes.
+        /// The version of the entries after these changes.
         public Stamp stamp() {
             return new Stamp(incarnation, version);
         }
@@ -116,7 +122,8 @@ public sealed interface Message {
 
     /// The sender's full state of one owner.
     ///
-    /// @param description sent only for an owner that left; empty from peers that keep none
+    /// @param description the entry in which the owner described itself. It is sent only for an
+    ///   owner that has left, and is empty if the sender has not kept it
     record OwnerState(OwnerLine line, Map<Key, Bytes> entries, Verdict verdict, Bytes description)
             implements Message {
         public OwnerState(OwnerLine line, Map<Key, Bytes> entries, Verdict verdict) {
@@ -124,7 +131,7 @@ public sealed interface Message {
         }
     }
 
-    /// A verdict on the entries that an orphaned owner had at `stamp`.
+    /// Announces the result of verifying one version of the entries of an owner that is down.
     record Judgement(PeerId owner, Stamp stamp, Verdict verdict) implements Message {}
 
     /// Writes of mappings. Those of one writer are in the order of their counters.
@@ -158,14 +165,15 @@ public sealed interface Message {
     /// A message of a type that only newer versions know.
     record Unknown(int type) implements Message {}
 
-    /// One owner as the sender knows it, without its entries.
+    /// A summary of one member, the owner, as the sender knows it: its versions and liveness,
+    /// without its entries.
     ///
-    /// @param stamp of the entries that the sender holds
-    /// @param marks what else the sender knows
-    /// @param beat the newest one that the sender has heard of
-    /// @param version of the entries that the owner announced with that beat
+    /// @param stamp the version of the entries that the sender holds
+    /// @param marks the owner's status flags
+    /// @param beat the owner's newest heartbeat that the sender knows
+    /// @param version of the entries that the owner announced with that heartbeat
     /// @param ageMillis since the owner was last known to be running, capped at 32 bits
-    /// @param verdict that the sender holds, without its findings
+    /// @param verdict the verification that the sender holds, without its check results
     record OwnerLine(
             PeerId owner,
             Stamp stamp,
@@ -174,7 +182,7 @@ public sealed interface Message {
             long version,
             long ageMillis,
             Verdict verdict) {
-        /// A line without marks, age or verdict, as an owner writes it about itself.
+        /// A summary without marks, age or verification, as an owner sends about itself.
         public OwnerLine(PeerId owner, Stamp stamp, Beat beat) {
             this(owner, stamp, Set.of(), beat, stamp.version(), 0, Verdict.NONE);
         }
@@ -194,7 +202,7 @@ public sealed interface Message {
             return new OwnerLine(owner, stamp, more, beat, version, ageMillis, verdict);
         }
 
-        /// The newest stamp that the owner announced.
+        /// The newest state version that the owner announced.
         public Stamp announced() {
             return new Stamp(beat.incarnation(), version);
         }
@@ -202,9 +210,11 @@ public sealed interface Message {
 
     /// A flag about an owner.
     enum Mark {
-        /// The sender holds no entries of that stamp, since there are too many.
+        /// The sender has discarded this version of the owner's entries, because they exceed the
+        /// limits.
         QUARANTINED(1),
-        /// The owner is suspect or dead as of that beat. Only a later beat refutes that.
+        /// The owner is suspect or dead as of the summary's heartbeat. Only a later heartbeat
+        /// refutes that.
         SUSPECTED(2),
         /// The sender is not sure whether the owner is running.
         UNSURE(4),
@@ -221,7 +231,8 @@ public sealed interface Message {
         }
     }
 
-    /// One writer as the sender knows it, without its mappings.
+    /// An entry of the sender's version vector: how many writes of one writer it knows, and a hash
+    /// of that writer's state.
     record WriterLine(WriterId writer, long counter, long hash) {}
 
     /// One writer's live mappings.

@@ -56,7 +56,8 @@ import org.pcollections.PMap;
 public final class MessageCodec {
     static final int MAGIC = 0x654d; // "eM"
 
-    /// Since version 2, peers need no beats, forward news, and accept bundles.
+    /// The protocol version. Since version 2, peers need no periodic heartbeats, forward broadcast
+    /// updates, and accept bundles.
     public static final int VERSION = 2;
 
     /// Types: append only, never reused.
@@ -108,7 +109,7 @@ public final class MessageCodec {
     private static final int FINDING_BYTES = KEY_BYTES + 1;
     private static final int BUNDLED_BYTES = 1 + 4;
 
-    /// All other peers, and the sender.
+    /// The maximum number of member summaries in a message: all other peers, plus the sender.
     private static final int OWNER_LINES = Limits.OWNERS + 1;
 
     private MessageCodec() {}
@@ -337,7 +338,7 @@ public final class MessageCodec {
         out.i64(verdict.round()).put(verdict.verifier());
     }
 
-    /// Reads a verdict without its findings, which follow later.
+    /// Reads a verification without its check results, which some messages carry in a later field.
     private static Verdict verdict(FieldReader in) {
         return new Verdict(
                 beat(in), in.i64("verdict round", 0), PeerId.read(in), Verdict.NONE.findings());
@@ -428,7 +429,8 @@ public final class MessageCodec {
         };
     }
 
-    /// A newer version's unknown finding reads as [Finding#ACCEPTS], which withdraws nothing.
+    /// Decodes a check result. An unknown code from a newer release reads as [Finding#ACCEPTS], so
+    /// that the entry is not withdrawn.
     private static Finding finding(int code) {
         return code == 1 ? Finding.PROVEN : code == 3 ? Finding.GONE : Finding.ACCEPTS;
     }

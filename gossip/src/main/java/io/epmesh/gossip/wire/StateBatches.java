@@ -5,10 +5,10 @@ import io.epmesh.gossip.wire.Message.WriterState;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Splits the state of the mappings if it is too large for one message or record. That happens only
-/// after partitions that were filled separately have merged. It splits between writers, whose
-/// states are independent. A single writer always fits, since no local write is accepted beyond
-/// `Limits.MAPPINGS_BYTES`.
+/// Splits the state of the mappings if it is too large for one message or journal record. That
+/// happens only when partitions merge that each accepted writes up to the size limit. The state is
+/// split between writers, whose states are independent. A single writer always fits, since no local
+/// write is accepted beyond `Limits.MAPPINGS_BYTES`.
 public final class StateBatches {
     /// Below the limits of a message and of a journal record.
     static final long BATCH_BYTES = 32 << 20;

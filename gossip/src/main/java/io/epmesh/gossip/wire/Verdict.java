@@ -7,13 +7,14 @@ import io.epmesh.gossip.PeerId;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
-/// One verifier's findings about all entries of an orphaned owner. A higher verdict replaces a
-/// lower one as a whole. It is void as soon as the owner is living again.
+/// The result of one peer's verification of the entries of an owner that is down. A later
+/// verification replaces an earlier one as a whole. It is discarded as soon as the owner is living
+/// again.
 ///
-/// @param at the owner's last beat that the verifier knew
-/// @param round rises by a random step with each verdict; 0 is no verdict
+/// @param at the owner's last heartbeat that the verifier knew
+/// @param round rises by a random step with each verification; 0 means that there was none
 /// @param verifier the peer that checked
-/// @param findings by key; entries without one were not checked
+/// @param findings the check results by key; entries without a result were not checked
 public record Verdict(Beat at, long round, PeerId verifier, PMap<Key, Finding> findings)
         implements Comparable<Verdict> {
     public static final Verdict NONE =

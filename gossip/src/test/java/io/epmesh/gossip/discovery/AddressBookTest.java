@@ -36,7 +36,8 @@ class AddressBookTest {
         return IntStream.range(from, from + count).mapToObj(AddressBookTest::place).toList();
     }
 
-    /// The addresses that a peer at rest tries in so many seconds.
+    /// Advances the clock by `seconds`, and returns the addresses that an idle peer tries
+    /// meanwhile.
     private List<InetSocketAddress> tried(int seconds) {
         List<InetSocketAddress> all = new ArrayList<>();
         for (int turn = 0; turn < Duration.ofSeconds(seconds).dividedBy(TURN); turn++) {
@@ -73,7 +74,7 @@ class AddressBookTest {
         assertThat(book.find(ONE, 1)).contains(new Destination(ONE, 1, A));
     }
 
-    /// A clone ended, and was reaped. All answers to its original still went to the clone's host.
+    /// After a clone has stopped, answers to its original must not keep going to the clone's host.
     @Test
     void learn_ofAnEarlierRunWhileTheLaterIsSilent_takesTheOneThatSpeaks() {
         book.learn(ONE, 2, B);
@@ -107,7 +108,7 @@ class AddressBookTest {
         assertThat(tried(60)).isEmpty();
     }
 
-    /// The address of a peer that had left was never tried again.
+    /// A seed's address must still be tried after the peer there has left.
     @Test
     void strangers_seedWhosePeerIsLongGone_isTriedEveryTenSeconds() {
         book.offer("join", places(1, 8));
@@ -158,7 +159,8 @@ class AddressBookTest {
         assertThat(tried(3_600)).hasSizeBetween(6, 15);
     }
 
-    /// All peers used to dial it at once, so a seed that restarted became a neighbour of them all.
+    /// If all peers dialled a lost seed at once, it would become a neighbour of them all when it
+    /// restarts.
     @Test
     void strangers_seedOfALargeMeshJustLost_isLeftToFewPeersAtFirst() {
         int callers = 0;

@@ -8,7 +8,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Every peer used to answer the whole group, up to once a second.
+/// Checks that beacon traffic stays constant as the mesh grows, instead of every peer answering
+/// each query.
 class BeaconTimerTest {
     private static final long MILLI = 1_000_000;
 

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A host of the mesh was deployed with a wrong key. Its peer counted the refusals as "nobody
-/// answers" and as joined, so its applications founded a second cluster.
+/// A peer with a wrong key must not treat the mesh's refusals as "nobody answers". It would count
+/// as joined, and its applications would form a second cluster.
 class RefusedKeyTest {
     private static final InetSocketAddress OWN = new InetSocketAddress("192.0.2.1", 4370);
     private static final InetSocketAddress OTHER = new InetSocketAddress("192.0.2.2", 4470);

@@ -94,8 +94,9 @@ class OwnersTest {
         assertThat(owner.isLiving()).isTrue();
     }
 
-    /// A clone started with the entries of its original, one of which had been found gone. The
-    /// verdict was void, but no change was reported, so look-ups still missed the name.
+    /// A clone starts with the entries of its original, one of which was verified as gone. The new
+    /// incarnation discards that verification. This change must be published, or lookups would
+    /// still miss the name.
     @Test
     void take_stateOfALaterIncarnation_changesAllThatTheVerdictHid() {
         Owners all = new Owners(SELF, 7);

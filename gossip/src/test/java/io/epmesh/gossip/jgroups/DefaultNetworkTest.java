@@ -214,7 +214,8 @@ class DefaultNetworkTest {
         }
     }
 
-    /// No time passes at the seed, so the peer cannot have waited for a stranger's deadline.
+    /// The seed's clock is stopped, so the join cannot depend on unauthenticated clients timing
+    /// out.
     @Test
     void join_strangersAtTheSeed_isNotDelayed() throws Exception {
         var _ =

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The three steps of `docs/security.md`, on three peers that keep talking.
+/// Runs the three steps of key rotation from `docs/security.md` on three peers that keep exchanging
+/// messages.
 class KeyRotationTest {
     private static final int PEERS = 3;
 
@@ -63,7 +64,8 @@ class KeyRotationTest {
         return directory.resolve("key" + number);
     }
 
-    /// The last step may close connections, if their successors are not open yet.
+    /// Disconnects are checked only before the last step, which may close old connections before
+    /// their replacements are open.
     @Tag("integration")
     @Test
     void rotation_underTraffic_losesNobody() throws Exception {
@@ -127,8 +129,8 @@ class KeyRotationTest {
         }
     }
 
-    /// A new key used to close all connections at once. On a busy host their successors missed the
-    /// deadlines to connect and to shake hands, and members were lost meanwhile.
+    /// A new key must not close the open connections at once. On a busy host their replacements can
+    /// time out, and members would be lost meanwhile.
     @Tag("integration")
     @Test
     void rotation_whileHandshakesStall_keepsTheOldConnections() throws Exception {

@@ -119,7 +119,7 @@ class MeshKeyTest {
                 TestPeer other = peer(2, second, one.address());
                 TestPeer open = TestPeer.start(settings(3, Optional.empty(), one.address()));
                 TestPeer friend = peer(4, first, one.address())) {
-            one.awaitMembers(2); // the friend; the others before it have had their chance
+            one.awaitMembers(2); // friend joined, and the two others started earlier
             friend.awaitReceived("hello", () -> one.send(friend.id, "hello"));
             assertThat(one.members()).doesNotContain(other.id, open.id);
             assertThat(other.members()).doesNotContain(one.id);
@@ -188,7 +188,7 @@ class MeshKeyTest {
             assertThat(fresh.members()).doesNotContain(one.id);
             Files.writeString(file, Files.readString(second));
             fresh.awaitReceived("hello", () -> one.send(fresh.id, "hello"));
-            // It dials again only after losing its connection.
+            // The peer with the old key dials again only after it has lost its connection.
             old.await("refusal of the new key", _ -> old.network.refused() > 0);
         }
     }

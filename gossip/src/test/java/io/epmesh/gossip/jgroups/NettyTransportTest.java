@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NettyTransportTest {
     private static final PeerId PEER = new PeerId(-1, 7);
 
-    /// A message, without the version before it and its one byte of payload.
+    /// A JGroups message in hexadecimal, without the leading version and the trailing payload byte.
     private static final String PACKET =
             "00000003001010047f000001000100000c000000000000000200000000000000"
                     + "02000101701e0000000000000002000000000000000200000000000000010000"
@@ -72,8 +72,8 @@ class NettyTransportTest {
         assertThat(NettyTransport.isExpected(new byte[4])).isFalse();
     }
 
-    /// The packet is one of release 5.5, so this also fails if a release of JGroups changes its
-    /// form.
+    /// The packet comes from JGroups 5.5, so this test also fails if a later release changes the
+    /// wire format.
     @Test
     void packet_ofANeighbouringMinorRelease_isAccepted() throws Exception {
         try (TestPeer peer =

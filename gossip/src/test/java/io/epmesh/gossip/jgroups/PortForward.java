@@ -74,7 +74,7 @@ final class PortForward implements AutoCloseable {
                 InputStream in = from.getInputStream()) {
             in.transferTo(to.getOutputStream());
         } catch (IOException ended) {
-            // as any connection may
+            // The connection has ended, which is normal.
         }
     }
 

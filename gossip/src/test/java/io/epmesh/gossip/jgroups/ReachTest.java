@@ -69,7 +69,8 @@ class ReachTest {
         }
     }
 
-    /// The first connection, which led each peer to itself, used to be kept forever.
+    /// The load balancer first routes a peer to itself. The peer must not keep that connection
+    /// forever, but dial again.
     @Test
     void islands_behindALoadBalancer_merge() throws Exception {
         try (PortForward balancer = new PortForward();

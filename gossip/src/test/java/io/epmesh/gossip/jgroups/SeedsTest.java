@@ -182,7 +182,7 @@ class SeedsTest {
                 Waits.await()
                         .pollInterval(Duration.ofMillis(1))
                         .until(() -> {
-                            loop.advance(Duration.ofMillis(100)); // pays for a dial
+                            loop.advance(Duration.ofMillis(100)); // refills the dial budget
                             two.talk(); // tries the next seed
                             return two.members().size() == 2;
                         });
@@ -235,7 +235,7 @@ class SeedsTest {
                         TestPeer.start(settings("test", 1, LOOPBACK, bound, mapped.address()));
                 TestPeer two = TestPeer.start(2, mapped.address()).awaitMembers(2)) {
             one.awaitMembers(2);
-            // Members no longer try places, but a third peer joins all the same.
+            // A third peer can also join through the mapped address after the mesh has formed.
             try (TestPeer three = TestPeer.start(3, mapped.address()).awaitMembers(3)) {
                 two.awaitReceived("direct", () -> three.send(two.id, "direct"));
             }

@@ -41,7 +41,7 @@ class SharedListTest {
         return PeerAddress.of(new Destination(new PeerId(0, number), 1, place(number)));
     }
 
-    /// The first of some peers that see each other.
+    /// Returns the list of the peer `members[0]`, and sets its view to `members`.
     private SharedList peer(int... members) {
         views.put(
                 members[0],

@@ -29,13 +29,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/// A peer that records what its network reports, and waits for it. It makes itself known as gossip
-/// does, but more simply: a peer is a member from its first message until its host refuses a
-/// connection. Silence ends no membership, since the machine may be busy. Guarded by itself.
+/// A peer that records its network's events, and lets a test wait for them. It runs a simplified
+/// membership protocol: another peer is a member from its first message until its host refuses a
+/// connection. There are no timeouts, since the machine may be busy. Thread-safe.
 final class TestPeer implements Network.Listener, AutoCloseable {
     private static final long HELLO_MILLIS = 20;
 
-    /// The pause before a network repeats something. No verdict depends on it.
+    /// The network's polling and retry interval. No assertion depends on its value.
     private static final Duration PAUSE = Duration.ofMillis(50);
 
     private static final String HELLO = "hello ";
@@ -97,7 +97,8 @@ final class TestPeer implements Network.Listener, AutoCloseable {
         }
     }
 
-    /// The sender comes first. The others are contacted, and become members once they answer.
+    /// Handles a member list. Its first entry is the sender, which becomes a member. The other
+    /// peers are contacted, and become members once they answer.
     private void hear(String hello) {
         List<String> lines = List.of(hello.substring(HELLO.length()).split(",", -1));
         for (String line : lines) {
@@ -131,13 +132,14 @@ final class TestPeer implements Network.Listener, AutoCloseable {
         return new TestPeer(settings, timing);
     }
 
-    /// Starts a peer whose port has no deadline, and no second dial, until the test advances
+    /// Starts a peer whose port neither times out nor redials until the test advances the clock of
     /// `loop`.
     static TestPeer start(NetworkSettings settings, ManualIoThread loop) {
         return start(settings, timing(() -> loop, Waits.HANG, Waits.HANG));
     }
 
-    /// Short pauses, and no deadline that could pass unless it is named here.
+    /// Short polling intervals. Except for `alone` and `source`, timeouts are so long that only a
+    /// hung test reaches them.
     static Timing timing(Supplier<IoThread> loops, Duration alone, Duration source) {
         return new Timing(loops, Waits.HANG, PAUSE, PAUSE, alone, source, Waits.HANG);
     }
@@ -207,7 +209,7 @@ final class TestPeer implements Network.Listener, AutoCloseable {
                 _ -> network.report().problems().stream().anyMatch(it -> it.text().contains(text)));
     }
 
-    /// Waits until it has used this many keys, the first one included.
+    /// Waits until this peer has used `count` keys, including its initial key.
     void awaitKeys(int count) throws InterruptedException, TimeoutException {
         await(count + " keys", _ -> keys.get() >= count);
     }
@@ -267,13 +269,13 @@ final class TestPeer implements Network.Listener, AutoCloseable {
         notifyAll();
     }
 
-    /// Waits until it has this many members, itself included.
+    /// Waits until this peer has `count` members, including itself.
     TestPeer awaitMembers(int count) throws InterruptedException, TimeoutException {
         await("view of " + count, peer -> peer.members.size() == count);
         return this;
     }
 
-    /// Waits until a text has arrived, and has it sent again and again until then.
+    /// Runs `send` repeatedly until this peer has received `text`.
     void awaitReceived(String text, Runnable send) throws InterruptedException, TimeoutException {
         await(
                 "message " + text,
@@ -294,7 +296,7 @@ final class TestPeer implements Network.Listener, AutoCloseable {
         await("failed join", peer -> peer.network.failedJoins() >= count);
     }
 
-    /// Waits until it listens at an address.
+    /// Waits until this peer listens at `address`.
     void awaitAddress(InetAddress address) throws InterruptedException, TimeoutException {
         await(
                 "address " + address,
@@ -309,7 +311,7 @@ final class TestPeer implements Network.Listener, AutoCloseable {
         await(count + " dropped", peer -> peer.network.dropped() == count);
     }
 
-    /// Waits until it listens, and returns where.
+    /// Waits until this peer listens, and returns its address.
     InetSocketAddress address() throws InterruptedException, TimeoutException {
         await("address", peer -> peer.network.localAddress().isPresent());
         return network.localAddress().orElseThrow();

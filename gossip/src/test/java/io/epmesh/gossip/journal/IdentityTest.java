@@ -117,7 +117,8 @@ class IdentityTest {
     @Test
     void load_noRoomForANewFile_keepsTheIdAndStoresTheIncarnation() throws IOException {
         Identity first = Identity.load(directory, random, MICROS);
-        Files.createDirectories(directory.resolve("identity.new/undeletable")); // stops root too
+        // unlike permissions, this obstacle also stops root
+        Files.createDirectories(directory.resolve("identity.new/undeletable"));
         Identity second = Identity.load(directory, random, MICROS + 1);
         assertThat(second.peer()).isEqualTo(first.peer());
         assertThat(second.incarnation()).isGreaterThan(first.incarnation());

@@ -167,7 +167,8 @@ class JournalTest {
         assertThat(read()).containsExactly("first");
     }
 
-    /// The damaged file used to be moved away, so the next start found none and began an empty one.
+    /// The damaged file must stay in place until its replacement is written. Otherwise the next
+    /// start would find no journal, and create an empty one.
     @Test
     void open_damagedOnADiskThatFails_losesNothing() throws IOException {
         write();

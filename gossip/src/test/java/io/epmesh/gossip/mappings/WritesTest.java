@@ -369,7 +369,8 @@ class WritesTest {
                 .orElseThrow();
     }
 
-    /// The second removal used to be acknowledged at once, though the mapping stayed.
+    /// The second removal must not be acknowledged as a no-op: the first removal may fail, and the
+    /// mapping then stays.
     @Test
     void remove_twiceInABatchThatIsRefused_isNotAcknowledged() {
         put(1, A, "v");

@@ -49,7 +49,7 @@ class BroadcastTest extends MembershipScene {
         assertThat(receivers(News.class)).isNotEmpty().doesNotContain(far);
     }
 
-    /// Otherwise the seed of a large mesh would be the neighbour of all.
+    /// If peers kept their entry point, the seed of a large mesh would be a neighbour of all peers.
     @Test
     void entryPoint_afterACycle_isReleasedAtItsNextProbe() {
         PeerId seed = grow();

@@ -11,7 +11,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class MemberStateTest {
-    /// A state is its initial, incarnation and beat. `R` is a suspect whose host refused.
+    /// Rows are known states, columns are reports, and cells are the merged states. A state is
+    /// written as its initial, incarnation and heartbeat number. `R` is a suspect whose host
+    /// refused a connection.
     private static final String TABLE =
             """
             known A5.1 S5.1 A5.2 S5.2 R5.2 D5.2 A5.3 S5.3 L5.0 L4.9 A6.1 S6.1 L6.0

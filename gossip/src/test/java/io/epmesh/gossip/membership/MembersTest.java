@@ -55,7 +55,8 @@ class MembersTest {
         assertThat(members.admit(new PeerId(1, 0), new Alive(BEAT), DAY, DAY)).isTrue();
     }
 
-    /// Otherwise two peers that lack different members would exchange them forever.
+    /// All peers must drop the same member. Otherwise two peers that lack different members would
+    /// exchange them forever.
     @Test
     void admit_fullTable_dropsTheMemberThatWasDownLongest() {
         fill(new Left(BEAT));

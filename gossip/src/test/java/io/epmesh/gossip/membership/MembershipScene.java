@@ -28,8 +28,9 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 
-/// One peer with three members, which answer its probes unless they are `silent`, so that the
-/// network reports them unreachable, or `slow`. Prompt answers have lowered its multiplier to 1.
+/// A fixture of one peer with three members. Members answer probes unless they are in `silent` (the
+/// network reports them unreachable) or `slow` (it reports nothing). The peer's timeout multiplier
+/// is 1 when a test starts.
 abstract class MembershipScene {
     static final long MILLI = 1_000_000L;
     static final PeerId SELF = new PeerId(0, 1);
@@ -93,7 +94,7 @@ abstract class MembershipScene {
         membership.probed(id, new Summary(false, DIGEST, Optional.of(echo)), now);
     }
 
-    /// Lets time pass, with only the ticks that membership asks for. Starts `sent` again.
+    /// Clears `sent` and advances the clock, running only the ticks that membership asks for.
     void run(long millis) {
         sent.clear();
         long end = now + millis * MILLI;
@@ -128,7 +129,8 @@ abstract class MembershipScene {
         }
     }
 
-    /// The network cannot know it yet when a probe's first message is sent.
+    /// Reports the receiver as unreachable, but only for pings. A real network does not know of the
+    /// failure yet when a probe's first message is sent.
     private void reportUnreachable(Letter letter) {
         if (letter.message() instanceof Message.Ping) {
             membership.unreachable(letter.to());

@@ -37,7 +37,8 @@ class ProbesTest extends MembershipScene {
         assertThat(receivers(Summary.class)).containsExactly(B, C, A);
     }
 
-    /// Each newcomer used to go first, so a stream of them kept an old neighbour from its turn.
+    /// If new members were probed first, a steady stream of them would keep an old neighbour from
+    /// being probed.
     @Test
     void newcomers_oneInEachPeriod_doNotDelayTheDeathOfANeighbour() {
         run(4_000);
@@ -345,7 +346,8 @@ class ProbesTest extends MembershipScene {
         assertThat(receivers(Report.class)).isEmpty();
     }
 
-    /// The original of a clone closes its port to take a new id.
+    /// A refused connection to an older incarnation must not speed up suspicion. It happens when
+    /// the original of a cloned host closes its port to take a new id.
     @Test
     void refused_byAnEarlierRun_shortensNothing() {
         silent.add(A);

@@ -51,7 +51,7 @@ class RingsTest {
         assertThat(reached(mesh, first, 8)).isEqualTo(mesh.keySet());
     }
 
-    /// The other peers do not know yet which ones are lost.
+    /// The surviving peers have not noticed the loss yet, so they still have their old neighbours.
     @Test
     void beside_whenAFifthIsLostAtOnce_stillReachesTheOthers() {
         Map<PeerId, Set<PeerId>> mesh = mesh(peers(1_000));
@@ -62,7 +62,7 @@ class RingsTest {
         assertThat(reached(mesh, first, 20).size()).isGreaterThan(mesh.size() * 99 / 100);
     }
 
-    /// If peers computed this differently, some would have neighbours that do not know it.
+    /// If releases computed the rings differently, the neighbour relation would not be mutual.
     @Test
     void beside_fixedPeers_isPartOfTheProtocol() {
         Set<PeerId> peers =

@@ -107,7 +107,8 @@ class SuspicionsTest extends MembershipScene {
         assertThat(members.state(A)).isInstanceOf(Alive.class);
     }
 
-    /// Otherwise each new peer would turn the doubts of its seed into suspicions.
+    /// If a later heartbeat were needed, each new peer would turn its seed's `UNSURE` marks into
+    /// suspicions.
     @Test
     void unknownMember_reportedByAnUnsurePeer_needsNoLaterBeat() {
         PeerId id = new PeerId(9, 9);
@@ -118,7 +119,7 @@ class SuspicionsTest extends MembershipScene {
         assertThat(members.state(id)).isInstanceOf(Alive.class);
     }
 
-    /// The silence of a living member used to be reported as 3.3 s at most.
+    /// The reported time since a living member was last heard must be the real time, without a cap.
     @Test
     void member_thatIsNoNeighbour_keepsTheTimeWhenItWasHeard() {
         PeerId far = grow();
@@ -127,7 +128,8 @@ class SuspicionsTest extends MembershipScene {
         assertThat(members.find(far).orElseThrow().age(now)).isEqualTo(60_000 * MILLI);
     }
 
-    /// Each timer used to send its own message, so a large loss cost as many as it had members.
+    /// If each timer sent its own message, losing many members would cost a message for each of
+    /// them.
     @Test
     void suspicions_thatAreRepeated_shareMessages() {
         grow();
@@ -173,7 +175,8 @@ class SuspicionsTest extends MembershipScene {
                 .containsAll(suspects);
     }
 
-    /// It was reaped at once, and then learned again from the others.
+    /// If such a member were dropped at once, this peer would only learn of it again from the
+    /// others.
     @Test
     void unknownMember_thatAnUnsurePeerHasNotHeardForDays_isKept() {
         PeerId id = new PeerId(9, 9);

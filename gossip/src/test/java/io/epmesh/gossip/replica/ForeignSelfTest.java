@@ -47,7 +47,8 @@ class ForeignSelfTest {
         assertThat(replica.ready().identityTaken()).isTrue();
     }
 
-    /// Both were started with the same incarnation, and hold the same version of their entries.
+    /// Two copies of a peer have the same incarnation and state version, so only the heartbeat
+    /// tells them apart.
     @Test
     void message_ofABeatThatItNeverGave_isAnothers() {
         receive(new Header(SELF, new Beat(5, 2), 1), new Alive());

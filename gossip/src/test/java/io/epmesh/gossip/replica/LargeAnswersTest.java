@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
-/// A peer used to send a large state each time it was asked, five times a second, until the first
-/// copy had arrived. Over a slow link none ever did.
+/// A peer repeats its pull five times a second until the answer arrives. If each pull got another
+/// copy of a large state, no copy would ever get through a slow link.
 class LargeAnswersTest {
     private static final PeerId A = new PeerId(1, 1);
     private static final PeerId B = new PeerId(2, 2);
@@ -94,7 +94,8 @@ class LargeAnswersTest {
         assertThat(asked(new OwnersPull(true, true, List.of()), RESTARTED)).isEqualTo(parts);
     }
 
-    /// Many names at once, as after a take-over: each peer asks until the change arrives.
+    /// A large delta arises when many names are registered at once. Each peer repeats its pull
+    /// until the delta arrives.
     @Test
     void change_askedForAgainAndAgain_isSentOnce() {
         a.own(HashTreePMap.singleton(new Key(1, Bytes.utf8("first")), Bytes.EMPTY));
@@ -129,7 +130,7 @@ class LargeAnswersTest {
         assertThat(asked(new MappingsPull(false, List.of()), RESTARTED)).isEqualTo(parts);
     }
 
-    /// How many parts the answer to a question has.
+    /// Sends a request, and returns the number of parts in the answer.
     private int asked(Message question, Header asker) {
         a.received(MessageCodec.encode(asker, question), NOW);
         return (int)

@@ -17,9 +17,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/// A peer asked for mappings, crashed, lost the end of its journal, and got the answer in its next
-/// run. The answer had only the writers that differed before the crash. A put that one of them had
-/// removed came later and was shown, although its removal was known. Found by the simulator.
+/// A peer pulls mappings, crashes, loses the end of its journal, and gets the answer after its
+/// restart. It must ignore that answer, which has only the writers that differed before the crash.
+/// Otherwise a put that one of these writers removed could arrive later and be shown, although its
+/// removal counts as known.
 class LateAnswerTest {
     private static final PeerId SELF = new PeerId(1, 1);
     private static final Header OTHER = new Header(new PeerId(2, 2), new Beat(1, 5), 1);

@@ -30,9 +30,9 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.pcollections.HashTreePMap;
 
-/// A peer learned an orphaned owner's last beat late, from a witness that had heard one more, and
-/// did not publish it. So the verifier kept naming the previous beat, and all its verdicts were
-/// dropped: a dead node of that owner was answered for a day.
+/// A peer learns a later heartbeat of a dead owner from a third peer, and must publish it.
+/// Otherwise verifications of the owner's entries would refer to the previous heartbeat and be
+/// dropped, so lookups would return that owner's dead nodes for a day.
 class LateWitnessTest {
     private static final PeerId SELF = new PeerId(1, 1);
     private static final PeerId OWNER = new PeerId(2, 2);

@@ -21,7 +21,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.pcollections.HashTreePMap;
 
-/// A peer with a new address used to announce it before its port was open, so the news was lost.
+/// A peer may announce its new address before its port is open, so that the update is lost. It must
+/// compare digests as soon as it listens again.
 class MovedPeerTest {
     private static final PeerId SELF = new PeerId(1, 1);
     private static final PeerId OTHER = new PeerId(2, 2);
@@ -40,7 +41,7 @@ class MovedPeerTest {
         replica.received(state, 0);
         replica.tick(1, 1);
         replica.own(HashTreePMap.singleton(KEY, Bytes.utf8("elsewhere")));
-        var _ = replica.ready(); // lost
+        var _ = replica.ready(); // the packets are lost
 
         replica.listening();
         replica.tick(2, 2);

@@ -19,8 +19,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A monotonic clock may start anywhere. If it started below zero, the first summary was due only
-/// when it reached zero: never. Found by the simulator.
+/// A monotonic clock may start at any value. Timers must also fire if it is negative, or wraps
+/// around.
 class NegativeClockTest {
     private static final PeerId OTHER = new PeerId(2, 2);
     private static final long SECOND = 1_000_000_000L;

@@ -115,7 +115,7 @@ class NewcomerTest {
         assertThat(pulls().stream().mapToInt(pull -> pull.lines().size()).sum()).isEqualTo(MEMBERS);
     }
 
-    /// It would take a new connection to ask each of them.
+    /// Pulling from each owner directly would need a new connection to each.
     @Test
     void newcomer_thatGetsNoAnswer_asksOneMemberForAllOwners() throws Exception {
         hear(1, new OwnersPull(true, true, LINES));
@@ -128,7 +128,8 @@ class NewcomerTest {
                 .satisfies(pull -> assertThat(pull.lines()).hasSize(MEMBERS));
     }
 
-    /// In a large mesh some news is always under way, and the question has a line for every peer.
+    /// In a large mesh some update is always in flight, and a full pull is costly because it has a
+    /// summary of every peer.
     @Test
     void memberOfALargeMesh_asksForEverythingOnlyIfADifferenceLasts() throws Exception {
         List<OwnerLine> mesh =

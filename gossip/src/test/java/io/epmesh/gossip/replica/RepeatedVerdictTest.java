@@ -22,9 +22,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.pcollections.HashTreePMap;
 
-/// A peer judged an orphan, reaped it, learned of it again, and judged it differently. Both
-/// verdicts had the same round, so peers with different findings had equal digests and never
-/// agreed.
+/// A peer verifies a dead owner's entries, drops the owner, learns of it again, and gets a
+/// different result. The two verifications need different round numbers. Otherwise peers with
+/// different results would have equal digests, and never converge.
 class RepeatedVerdictTest {
     private static final PeerId ORPHAN = new PeerId(3, 3);
     private static final Beat BEAT = new Beat(5, 1);

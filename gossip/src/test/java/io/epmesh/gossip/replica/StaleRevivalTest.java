@@ -34,9 +34,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.pcollections.HashTreePMap;
 
-/// An owner that was cut off may have unregistered names in the meantime. A beat that came through
-/// others did not show that, so its old names counted as up until the owner or a summary corrected
-/// them. Behind a bridge that took seconds.
+/// An owner that was partitioned may have unregistered names in the meantime. A heartbeat alone
+/// must not revive its old entries, or the removed names would be shown until the new entries
+/// arrive. That can take seconds if they must pass through a third peer.
 class StaleRevivalTest {
     private static final PeerId SELF = new PeerId(1, 1);
     private static final PeerId OWNER = new PeerId(2, 2);
@@ -61,7 +61,8 @@ class StaleRevivalTest {
             replica.tick(clock, clock);
             step();
         }
-        receive(REPORT, 1, 1, new Alive()); // asks it for its own entries, so the tests do not
+        // triggers the pull of the reporter's entries before the tests
+        receive(REPORT, 1, 1, new Alive());
         sent.clear();
         phases.clear();
     }

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.pcollections.HashTreePMap;
 
-/// Counts the messages and the new connections of a survey, in a mesh that is large enough for the
-/// rings. A survey used to open a connection to every peer.
+/// Counts the messages and the new connections of a status query, in a mesh that is too large for
+/// all peers to be neighbours. A query must not open a connection to every peer.
 class SurveyCostTest {
     private static final int PEERS = 40;
     private static final long STEP = 10_000_000L;
@@ -46,7 +46,7 @@ class SurveyCostTest {
     /// The pairs that have exchanged any message since the mesh came to rest.
     private final Set<Set<PeerId>> connections = new HashSet<>();
 
-    /// Decides by receiver and message.
+    /// Whether the network drops a message, given its receiver.
     private BiPredicate<PeerId, Message> isDropped = (_, _) -> false;
 
     private int messages;

@@ -49,7 +49,7 @@ class SurveyTest {
     private final Replica b = peer(B, new Vitals(60_000, 70, 1_005_000));
     private long now;
 
-    /// The result of the newest survey.
+    /// The result of the latest status query.
     private CompletableFuture<Map<PeerId, Optional<PeerReport>>> result = new CompletableFuture<>();
 
     @BeforeEach
@@ -75,7 +75,8 @@ class SurveyTest {
                                 Duration.ofMillis(4_980)));
     }
 
-    /// A peer used to read its own memory use for each answer, on the gossip thread.
+    /// Reading the vitals measures memory use, which is too slow to do for each answer on the
+    /// gossip thread.
     @Test
     void survey_ofManyPeers_readsOwnVitalsOnce() {
         AtomicInteger looks = new AtomicInteger();
@@ -105,14 +106,14 @@ class SurveyTest {
     void standing_ofAPeerThatLacksEntries_saysHowMany() {
         a.own(HashTreePMap.empty());
         a.own(HashTreePMap.singleton(X, Bytes.utf8("w")));
-        a.ready(); // lost
+        a.ready(); // the packets are lost
         assertThat(asked(0).differences()).containsExactly(new Difference(Optional.of(A), 2, 0));
     }
 
     @Test
     void standing_ofAPeerThatIsAhead_saysHowMuch() {
         b.own(HashTreePMap.empty());
-        b.ready(); // lost
+        b.ready(); // the packets are lost
         assertThat(asked(0).differences()).containsExactly(new Difference(Optional.of(B), 0, 1));
     }
 
@@ -120,7 +121,7 @@ class SurveyTest {
     void standing_ofAPeerThatLacksMappings_saysHowMany() {
         write(a, MAPPED, V);
         write(a, MAPPED, Bytes.utf8("w"));
-        a.ready(); // lost
+        a.ready(); // the packets are lost
         assertThat(asked(0).differences()).containsExactly(new Difference(Optional.empty(), 2, 0));
     }
 
@@ -137,7 +138,7 @@ class SurveyTest {
         }
         assertThat(a.digest()).isEqualTo(b.digest());
         b.connectionRefused(c, 1, now);
-        now += 1_200 * MILLI; // b no longer reaches it, a does
+        now += 1_200 * MILLI; // b no longer reaches c, but a does
         b.tick(now, now);
         now += 1_200 * MILLI;
         b.tick(now, now);
@@ -148,7 +149,7 @@ class SurveyTest {
         assertThat(standing().differences()).containsExactly(new Difference(Optional.of(c), 0, 0));
     }
 
-    /// Every host is scraped every few seconds.
+    /// Queries must be cheap, since monitoring scrapes every host every few seconds.
     @Test
     void survey_inALargeMesh_sendsOnlyToNeighbours() {
         for (int i = 10; i < 60; i++) {
@@ -175,8 +176,9 @@ class SurveyTest {
         assertThat(standings(a)).containsEntry(B, Optional.empty());
     }
 
-    /// A question used to discard the answers to one that was still open. A dashboard, a scrape and
-    /// a command at the same time then saw living peers as silent.
+    /// A new query must not discard the answers to a query that is still running. A dashboard, a
+    /// metrics scrape and a command that run at the same time would otherwise see living peers as
+    /// silent.
     @Test
     void question_whileOneIsOpen_takesNoAnswerFromIt() {
         PeerId silent = new PeerId(3, 3);
@@ -266,7 +268,7 @@ class SurveyTest {
                 .isEqualTo(new Summary(b.digest()));
     }
 
-    /// B's standing, answered this long after A's question.
+    /// Queries B's status from A. The answer arrives after `nanos`.
     private PeerReport asked(long nanos) {
         start(a, Reach.MESH);
         pass(a, b);
@@ -286,7 +288,7 @@ class SurveyTest {
         return result.isDone();
     }
 
-    /// The result of the newest survey, if nothing more arrives.
+    /// Lets the latest query time out, and returns its result.
     private Map<PeerId, Optional<PeerReport>> standings(Replica asker) {
         asker.survey().completeFinished(now + Survey.TIMEOUT_NANOS);
         assertThat(result).isDone();

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The journal used to be replaced only when no local write was under way. Several clients that
-/// wrote without pause left no such moment, and it grew until no start could read it.
+/// The journal must be compacted even if some local write is always in flight. Otherwise clients
+/// that write without a pause would grow it until it is too large to read at startup.
 @Tag("integration")
 class BusyJournalTest {
     private static final int CLIENTS = 3;

@@ -99,7 +99,7 @@ class GossipTest {
             Polling.await("the second peer is busy").until(() -> held.get() == 1);
             await(one.gossip.remove(A));
             var standings = one.gossip.standings(Reach.MESH).toCompletableFuture();
-            await(one.gossip.remove(A)); // changes nothing, but returns after the question is sent
+            await(one.gossip.remove(A)); // a no-op that returns after the query is sent
             mayShow.release();
             Polling.await("it is about to show the removal").until(() -> held.get() == 2);
             networks.time.advanceUntil("the survey has ended", standings::isDone);

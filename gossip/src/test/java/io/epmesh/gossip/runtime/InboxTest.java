@@ -17,8 +17,8 @@ class InboxTest {
     private final Replica replica =
             new Replica(new PeerId(1, 1), 1, Mappings.EMPTY, new SplittableRandom(1), 0);
 
-    /// The queue used to be bounded only by the number of messages, and that many parts of 32 KiB
-    /// take twice the memory of a peer.
+    /// A limit on the number of messages is not enough: that many parts of 32 KiB would take twice
+    /// a peer's heap.
     @Test
     void messages_beyondTheBytesThatMayWait_areDropped() throws InterruptedException {
         for (int i = 0; i < FIT; i++) {
@@ -37,7 +37,8 @@ class InboxTest {
         assertThat(inbox.droppedCount()).isEqualTo(1);
     }
 
-    /// Answers leave after a step. A peer that was short of processor time sent none for 15 s.
+    /// Answers are sent only at the end of a step. If new events extended the step, an overloaded
+    /// peer would send nothing for many seconds.
     @Test
     void events_thatArriveDuringAStep_waitForTheNext() throws InterruptedException {
         inbox.offer((_, _) -> inbox.wake());

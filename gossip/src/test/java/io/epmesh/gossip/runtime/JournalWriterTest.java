@@ -172,8 +172,8 @@ class JournalWriterTest {
         writer.start();
     }
 
-    /// A removal used to be dropped while its writer's later state was kept, so a restart showed
-    /// what had been removed.
+    /// If a removal is dropped but its writer's later state is written, a restart would show the
+    /// removed mapping again.
     @Test
     void remote_afterADroppedOne_waitsForTheRewrite() throws Exception {
         for (int i = 0; i < 1_024; i++) {
@@ -214,8 +214,8 @@ class JournalWriterTest {
         assertThat(replayed()).isEqualTo(mappings(put(REMOTE, 1, "b"), put(LOCAL, 1, "c")).byKey());
     }
 
-    /// After a failed sync the same file was still used. A power failure then left it damaged in
-    /// the middle, and everything acknowledged after that place was lost.
+    /// The file must not be used after a failed sync. A power failure could leave it damaged in the
+    /// middle, which would lose all acknowledged writes after that point.
     @Test
     void local_afterAFailedSync_isInAnotherFile() throws Exception {
         journal.close();
@@ -244,7 +244,7 @@ class JournalWriterTest {
         assertThat(report()).isEqualTo("refused 1");
     }
 
-    /// Islands that were filled separately can together hold more than fits into one record.
+    /// Partitions that each accepted writes can, once merged, hold more than fits into one record.
     @Test
     void rewrite_beyondOneRecord_isSplitBetweenWriters() throws Exception {
         writer.start();
@@ -268,7 +268,7 @@ class JournalWriterTest {
         assertThat(replayed()).isEqualTo(all.byKey());
     }
 
-    /// The thread used to end silently, and clients waited forever for their batch.
+    /// If the thread ended silently, clients would wait forever for their batch.
     @Test
     void thread_thatABugEnds_saysSo() throws Exception {
         writer.start();

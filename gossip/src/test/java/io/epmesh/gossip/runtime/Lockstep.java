@@ -26,7 +26,7 @@ final class Lockstep {
         peers.add(running);
     }
 
-    /// Lets time pass without a peer, whose thread the test holds up.
+    /// Stops waiting for a peer whose thread the test blocks, so that time can advance without it.
     void remove(Gossip held) {
         peers.remove(held);
     }
@@ -35,7 +35,9 @@ final class Lockstep {
         Polling.await(what).until(() -> condition.call() || step());
     }
 
-    /// A request wakes a peer, and is refused after its earlier events, or once it has stopped.
+    /// Advances the clock and waits until each peer has handled its events. Forgetting an unknown
+    /// peer serves as a barrier: the request wakes the peer, and is refused after all earlier
+    /// events, or if the peer has stopped.
     private boolean step() throws Exception {
         nanos.addAndGet(STEP.toNanos());
         for (var answer : peers.stream().map(peer -> peer.forget(UNKNOWN)).toList()) {

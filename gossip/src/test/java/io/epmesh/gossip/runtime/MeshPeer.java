@@ -134,7 +134,8 @@ final class MeshPeer implements Gossip.Listener, AutoCloseable {
         advanceUntil(() -> identityTaken);
     }
 
-    /// Asks all peers, and lets time pass until they have answered or the survey has timed out.
+    /// Queries the status of all peers, and advances the clock until they have answered or the
+    /// query has timed out.
     Map<PeerId, Optional<PeerReport>> standings() throws Exception {
         var standings = gossip.standings(Reach.MESH).toCompletableFuture();
         advanceUntil(standings::isDone);

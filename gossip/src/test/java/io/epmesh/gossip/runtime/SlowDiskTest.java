@@ -108,7 +108,7 @@ class SlowDiskTest {
         await(free);
     }
 
-    /// It used to be answered as a write that may have happened.
+    /// The write certainly did not happen, so the outcome must be `Refused`, not `Unknown`.
     @Test
     void disk_thatIsFull_refusesTheWrite() throws Exception {
         disk.fill();

@@ -53,7 +53,8 @@ class JGroupsStackNetworkTest {
         }
     }
 
-    /// The stack has no heartbeats, so no clock can end the connection.
+    /// This stack has no heartbeat protocol, so no timeout can close the connection on a slow
+    /// machine.
     @Test
     void largestState_arrivesWhole_andAPeerThatEndsIsReported() throws Exception {
         String stack = file("<TCP bundler_type=\"no-bundler\"/><TCPPING port_range=\"0\"/>");
@@ -246,7 +247,8 @@ class JGroupsStackNetworkTest {
         return new StackSettings(name, Optional.empty(), false, Set.of("gossip-port"));
     }
 
-    /// As an editor on Windows saves it.
+    /// Writes a stack file as a Windows editor would, with a byte order mark and CRLF. Returns its
+    /// path.
     private String file(String lower) throws IOException {
         return Files.writeString(
                         directory.resolve("stack.xml"),

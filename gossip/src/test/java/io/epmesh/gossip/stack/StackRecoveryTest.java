@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A file's own discovery, whose source is away, late, or lists nobody else.
+/// Tests stack files whose discovery source is unavailable, starts late, or lists no other peer.
 @Tag("integration")
 class StackRecoveryTest {
     @TempDir Path directory;
@@ -160,7 +160,8 @@ class StackRecoveryTest {
                 });
     }
 
-    /// Makes the next peer remember this one.
+    /// Writes the address of `peer` into the file of remembered peers, which the next started peer
+    /// reads.
     private void remember(StackPeer peer) throws IOException {
         peer.awaitView(1);
         Files.writeString(directory.resolve("peers"), "127.0.0.1:" + peer.id.low());

@@ -26,7 +26,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What peers and strangers do to a port, over real sockets on loopback and in manual time.
+/// Tests a port against peers and unauthenticated clients, over real sockets on loopback and with a
+/// manual clock.
 class GossipPortTest {
     private static final long MESH = Hello.mesh("test");
     private static final Hello CALLER = new Hello(MESH, new PeerId(2, 2), 7);
@@ -57,7 +58,8 @@ class GossipPortTest {
         assertThat(events.counters.droppedFrames()).isZero();
     }
 
-    /// A state of 16 MiB never arrived: parts beyond what the kernel takes at once were dropped.
+    /// Parts that do not fit into the kernel's buffer must be queued, not dropped, or a state of 16
+    /// MiB would never arrive.
     @Test
     void message_ofManyParts_arrivesWhole_andLetsBeatsPass() throws Exception {
         byte[] part = new byte[Backlog.BULK_BYTES];
@@ -115,7 +117,7 @@ class GossipPortTest {
         }
     }
 
-    /// Each connection used to hold 66 MiB, so four slow readers filled the heap.
+    /// With a separate limit for each connection, a few slow readers would fill the heap.
     @Test
     void bulk_forManySlowReaders_hasOneLimit_andLetsProbesPass() throws Exception {
         byte[] part = new byte[Connection.MAX_FRAME_BYTES];
@@ -149,7 +151,8 @@ class GossipPortTest {
         assertThat(events.next()).isEqualTo("missed " + next.peer()); // and nothing about the first
     }
 
-    /// Many times: a loop that is shut down at the wrong moment leaves its channels open.
+    /// Repeats often to provoke a race: an event loop that is shut down at the wrong moment leaves
+    /// its channels open.
     @Test
     void close_endsWhatOthersHaveOpened() throws Exception {
         for (int i = 0; i < 300; i++) {
@@ -184,7 +187,8 @@ class GossipPortTest {
 
     @Test
     void connect_refused_isPortEventsAndDropped() throws Exception {
-        // A free port could become the dial's own, and the dial would reach itself.
+        // Dials a port that is bound but not listening. The kernel could pick a free port as the
+        // dial's source port, and the socket would connect to itself.
         try (ServerSocket other = server();
                 Socket holder = new Socket()) {
             holder.connect(other.getLocalSocketAddress());
@@ -193,7 +197,8 @@ class GossipPortTest {
         }
     }
 
-    /// Peers that drop each other close their connections and live on.
+    /// A running peer may close a connection too, so a close alone must not be reported as a
+    /// refusal.
     @Test
     void connection_closedByOneThatListens_isNoSignOfItsEnd() throws Exception {
         try (ServerSocket other = server()) {
@@ -233,7 +238,7 @@ class GossipPortTest {
         assertThat(events.next()).isEqualTo("gone " + CALLED);
     }
 
-    /// On a busy host handshakes take too long. To begin another one at once makes it busier.
+    /// Handshakes time out on a busy host, and an immediate retry would add to its load.
     @Test
     void connection_endedBeforeItsHandshake_isNotReopenedAtOnce(@TempDir Path directory)
             throws Exception {
@@ -254,7 +259,8 @@ class GossipPortTest {
         }
     }
 
-    /// Reads the hello and a frame of one byte, and closes once the connection counts as useful.
+    /// Reads the hello and a frame of one byte. Closes the socket once the connection is old enough
+    /// for the port to reopen it.
     private void closeOnceOld(Socket socket) throws IOException {
         try (socket) {
             socket.getInputStream().skipNBytes(Hello.LENGTH + Integer.BYTES + 1);
@@ -313,7 +319,7 @@ class GossipPortTest {
         assertThat(events.next()).isEqualTo("refused");
     }
 
-    /// No time passes, so the peer cannot have waited for a stranger's deadline.
+    /// The clock is stopped, so the peer's success cannot depend on the silent clients timing out.
     @Test
     void silentStrangers_anyNumber_doNotDelayAPeer() throws Exception {
         List<Socket> silent = new ArrayList<>();
@@ -322,14 +328,14 @@ class GossipPortTest {
                 Socket socket = connect();
                 silent.add(socket);
                 socket.getOutputStream().write('E'); // as if a hello came byte by byte
-                loop.advance(Duration.ZERO); // accepts
-                loop.advance(Duration.ZERO); // reads
+                loop.advance(Duration.ZERO); // lets the port accept
+                loop.advance(Duration.ZERO); // lets the port read
             }
 
             other.send(at(port.address()), new byte[] {'d'});
 
             assertThat(events.next()).isEqualTo("received d");
-            assertEnds(silent.getFirst()); // gave way to a later one
+            assertEnds(silent.getFirst()); // evicted by a later connection
         } finally {
             for (Socket socket : silent) {
                 socket.close();

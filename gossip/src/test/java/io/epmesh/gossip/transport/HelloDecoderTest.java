@@ -51,7 +51,7 @@ class HelloDecoderTest {
         assertThat(channel.finish()).isFalse();
     }
 
-    /// As peers of version 0.1 send it.
+    /// Peers of release 0.1 send 0 as their highest version.
     @Test
     void decode_withoutHighestVersion_hasTheLeast() {
         assertThat(decoded(1, 0).versions()).isEqualTo(new Hello.Versions(1, 1));

@@ -107,7 +107,8 @@ class PendingHellosTest {
         assertThat(pendingHellos.size()).isEqualTo(PendingHellos.MAX_PER_SOURCE + 1);
     }
 
-    /// A thousand silent connections used to push out one that was in the middle of a handshake.
+    /// A flood of silent connections must not evict a connection that is in the middle of its
+    /// handshake.
     @Test
     void add_beyondTheLimit_closesASilentOneFirst() {
         Channel speaking = come(OTHER);

@@ -117,7 +117,8 @@ class SlowPeerTest {
         assertThat(events.counters.dials()).isOne();
     }
 
-    /// Hosts that started together used to give up most handshakes after 5 s, and begin them again.
+    /// When many hosts start together, most handshakes take more than 5 s. Aborting and repeating
+    /// them would add to the load.
     @Test
     void seed_inAVerySlowHandshake_isReportedButNotGivenUp(@TempDir Path directory)
             throws Exception {
@@ -166,7 +167,8 @@ class SlowPeerTest {
         assertThat(events.nextObstacle()).isEqualTo("unreachable");
     }
 
-    /// Peers that started together used to dial their busy seeds again every two seconds.
+    /// When many peers start together, their seeds are busy, and redialling every two seconds would
+    /// add to the load.
     @Test
     void seed_thatHasNotAnsweredYet_isNotDialledAgain() throws Exception {
         assumeTrue(Epoll.isAvailable(), "needs the TCP figures of Linux");

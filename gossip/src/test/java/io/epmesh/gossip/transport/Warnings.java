@@ -28,7 +28,7 @@ public final class Warnings extends Handler implements AutoCloseable {
         return lines;
     }
 
-    /// Waits until there are this many.
+    /// Waits until at least `count` lines have been logged.
     public void await(int count) {
         Waits.await().until(this::lines, all -> all.size() >= count);
     }

@@ -94,7 +94,8 @@ class PartsTest {
         assertThat(parts.collect(SENDER, split.getLast(), NOW)).as("too late").isEmpty();
     }
 
-    /// Over a slow link a large message takes longer than that.
+    /// The timeout applies between parts, since a whole large message takes longer over a slow
+    /// link.
     @Test
     void expire_messageThatGoesOnComing_isKept() {
         List<Part> split = parts.split(message);
@@ -141,7 +142,7 @@ class PartsTest {
         assertThat(parts.collect(SENDER, new Part(limit, 0, 2, MEBIBYTE), NOW)).isEmpty();
     }
 
-    /// Each claims to have very many parts, and sends an empty one.
+    /// Each message claims to have very many parts, and only one empty part arrives.
     @Test
     void collect_manyMessagesOfManyPartsThatNeverCome_isMalformedBeforeMemoryIsFull() {
         int count = Limits.MESSAGE_BYTES / 1_024;
