@@ -67,7 +67,7 @@ class AddressBookTest {
     }
 
     @Test
-    void learn_ofAnEarlierRun_keepsTheLater() {
+    void learn_olderIncarnation_keepsTheNewer() {
         book.learn(ONE, 2, B);
         book.learn(ONE, 1, A);
         assertThat(book.find(ONE)).contains(new Destination(ONE, 2, B));
@@ -76,7 +76,7 @@ class AddressBookTest {
 
     /// After a clone has stopped, answers to its original must not keep going to the clone's host.
     @Test
-    void learn_ofAnEarlierRunWhileTheLaterIsSilent_takesTheOneThatSpeaks() {
+    void learn_olderIncarnationWhileNewerIsSilent_switchesToTheOlder() {
         book.learn(ONE, 2, B);
         now += Duration.ofSeconds(7).toNanos();
 
@@ -100,7 +100,7 @@ class AddressBookTest {
     }
 
     @Test
-    void strangers_livingMemberOrThisPeer_areLeftOut() {
+    void dueAddresses_livingMemberOrThisPeer_areLeftOut() {
         book.offer("join", List.of(A, B));
         book.listens(B);
         book.learn(ONE, 1, A);
@@ -110,7 +110,7 @@ class AddressBookTest {
 
     /// A seed's address must still be tried after the peer there has left.
     @Test
-    void strangers_seedWhosePeerIsLongGone_isTriedEveryTenSeconds() {
+    void dueAddresses_seedWhosePeerIsLongGone_isTriedEveryTenSeconds() {
         book.offer("join", places(1, 8));
         book.offer("dead", places(1_000, 10_000));
         book.remember(places(100, 200));
@@ -123,7 +123,7 @@ class AddressBookTest {
     }
 
     @Test
-    void strangers_formerMembersAfterDays_onlyTheLastAreTried() {
+    void dueAddresses_formerMembersAfterDays_onlyTheLastAreTried() {
         book.learn(ONE, 1, A);
         book.view(Set.of(ONE));
         book.remember(places(100, 200));
@@ -137,7 +137,7 @@ class AddressBookTest {
     }
 
     @Test
-    void strangers_thousandsOfDeadEntries_takeTurnsAtABoundedRate() {
+    void dueAddresses_thousandsOfDeadEntries_takeTurnsAtABoundedRate() {
         book.offer("dead", places(1, 10_000));
         assertThat(tried(600))
                 .hasSizeLessThanOrEqualTo(2 * 600)
@@ -153,7 +153,7 @@ class AddressBookTest {
     }
 
     @Test
-    void strangers_inALargeMesh_eachPeerTriesALostMemberRarely() {
+    void dueAddresses_inALargeMesh_eachPeerTriesALostMemberRarely() {
         book.view(members(800));
         book.learn(ONE, 1, A);
         assertThat(tried(3_600)).hasSizeBetween(6, 15);
@@ -162,7 +162,7 @@ class AddressBookTest {
     /// If all peers dialled a lost seed at once, it would become a neighbour of them all when it
     /// restarts.
     @Test
-    void strangers_seedOfALargeMeshJustLost_isLeftToFewPeersAtFirst() {
+    void dueAddresses_seedOfALargeMeshJustLost_isLeftToFewPeersAtFirst() {
         int callers = 0;
         for (int peer = 0; peer < 150; peer++) {
             AddressBook other = new AddressBook(ONE, () -> now, new SplittableRandom(peer));
@@ -178,7 +178,7 @@ class AddressBookTest {
 
     /// This peer may be the only one that a firewall lets through to the seed.
     @Test
-    void strangers_seedOfALargeMesh_isStillTriedEveryTenSeconds() {
+    void dueAddresses_seedOfALargeMesh_isStillTriedEveryTenSeconds() {
         book.view(members(800));
         book.offer("join", List.of(A));
         book.learn(ONE, 1, A);
@@ -198,7 +198,7 @@ class AddressBookTest {
     }
 
     @Test
-    void dueAddresses_lostMemberThatWasNoNeighbourLately_isTriedLateAndRarely() {
+    void dueAddresses_lostMemberThatWasNotANeighbourLately_isTriedLateAndRarely() {
         meetAmong(24);
         assertThat(book.route(ONE)).isPresent();
         tried(60);
@@ -219,14 +219,14 @@ class AddressBookTest {
 
     /// The peers that were neighbours of a lost member may all have restarted.
     @Test
-    void dueAddresses_addressFromAnEarlierRun_isNotLeftToOthers() {
+    void dueAddresses_addressFromAnEarlierIncarnation_isNotLeftToOthers() {
         book.remember(List.of(A));
         book.view(members(24));
         assertThat(tried(10)).contains(A);
     }
 
     @Test
-    void dueAddresses_lostSeedThatWasNoNeighbour_isNotLeftToOthers() {
+    void dueAddresses_lostSeedThatWasNotANeighbour_isNotLeftToOthers() {
         book.offer("join", List.of(A));
         meetAmong(800);
         book.view(members(800));

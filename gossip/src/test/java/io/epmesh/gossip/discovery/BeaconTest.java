@@ -30,7 +30,7 @@ class BeaconTest {
     }
 
     @Test
-    void encode_withoutKey_hasTheDrawnLayout() {
+    void encode_withoutKey_hasTheDocumentedLayout() {
         assertThat(HexFormat.of().formatHex(BEACON.encode(SOURCE, Optional.empty())))
                 .isEqualTo(
                         "45504d42"
@@ -50,7 +50,7 @@ class BeaconTest {
     }
 
     @Test
-    void decode_otherKeyNoKeyOrOtherSource_isNothing() throws Exception {
+    void decode_otherKeyNoKeyOrOtherSource_isEmpty() throws Exception {
         byte[] ours = BEACON.encode(SOURCE, key("a"));
         assertThat(Beacon.decode(ours, SOURCE, key("b"))).isEmpty();
         assertThat(Beacon.decode(ours, SOURCE, Optional.empty())).isEmpty();
@@ -75,7 +75,7 @@ class BeaconTest {
     }
 
     @Test
-    void decode_anyByteChangedOrLost_isNothing() throws Exception {
+    void decode_anyByteChangedOrLost_isEmpty() throws Exception {
         Optional<MeshKey> key = key("a");
         byte[] good = BEACON.encode(SOURCE, key);
         for (int i = 0; i < good.length; i++) {
@@ -97,7 +97,7 @@ class BeaconTest {
     }
 
     @Test
-    void decode_portZero_isNothing() {
+    void decode_portZero_isEmpty() {
         Beacon zero = new Beacon(true, 0, 7, new PeerId(1, 2));
         byte[] bytes = zero.encode(SOURCE, Optional.empty());
         assertThat(Beacon.decode(bytes, SOURCE, Optional.empty())).isEmpty();

@@ -61,7 +61,7 @@ class RefusedKeyTest {
     }
 
     @Test
-    void stranger_atTheAddressOfAFormerPeer_holdsUpNobody() throws Exception {
+    void otherKey_atAFormerPeersAddress_doesNotDelayStartup() throws Exception {
         PeerSearch search = start(right, OWN);
         search.problems().failed(OTHER, REFUSED);
 
@@ -70,7 +70,7 @@ class RefusedKeyTest {
     }
 
     @Test
-    void stranger_thatCalls_isNamedAndHoldsUpNobody() throws Exception {
+    void otherKey_onIncomingConnection_isReportedAndDoesNotDelayStartup() throws Exception {
         PeerSearch search = start(right, OTHER);
         search.problems().otherKey(OTHER.getAddress());
 

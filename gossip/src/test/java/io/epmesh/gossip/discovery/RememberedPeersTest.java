@@ -40,7 +40,7 @@ class RememberedPeersTest {
     }
 
     @Test
-    void load_spoiltLines_areLeftOut() throws Exception {
+    void load_invalidLines_areSkipped() throws Exception {
         Files.writeString(
                 file(),
                 """
@@ -56,7 +56,7 @@ class RememberedPeersTest {
     }
 
     @Test
-    void load_noFileNoTextOrTooLong_isNobody() throws Exception {
+    void load_missingBinaryOrOversizedFile_isEmpty() throws Exception {
         assertThat(new RememberedPeers(file()).load()).isEmpty();
         Files.write(file(), new byte[] {(byte) 0xff, (byte) 0xfe, 0});
         assertThat(new RememberedPeers(file()).load()).isEmpty();

@@ -21,7 +21,7 @@ class OwnEntriesTest {
     private final OwnEntries own = new OwnEntries(7);
 
     @Test
-    void stamp_atFirst_isVersionOne() {
+    void stateVersion_atFirst_isVersionOne() {
         assertThat(own.stamp()).isEqualTo(new Stamp(7, 1));
         assertThat(own.entries()).isEmpty();
     }
@@ -70,7 +70,7 @@ class OwnEntriesTest {
     }
 
     @Test
-    void since_beyondTheDeltasKept_isNothing() {
+    void since_beyondTheDeltasKept_isEmpty() {
         for (int i = 1; i <= Limits.DELTAS; i++) {
             own.update(entries(1, "v" + i));
         }
@@ -81,7 +81,7 @@ class OwnEntriesTest {
     }
 
     @Test
-    void since_theNewestAnotherIncarnationOrNothing_isNothing() {
+    void since_theNewestAnotherIncarnationOrNothing_isEmpty() {
         assertThat(own.since(new Stamp(7, 1))).as("no change yet").isEmpty();
         own.update(entries(1, "a"));
         assertThat(own.since(new Stamp(7, 2))).as("the newest").isEmpty();

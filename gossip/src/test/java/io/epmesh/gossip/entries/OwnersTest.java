@@ -38,7 +38,7 @@ class OwnersTest {
     private final Owners owners = owners(SELF);
 
     @Test
-    void take_deltaOnTheStateHeld_changesIt() {
+    void take_deltaOnTheCurrentVersion_isApplied() {
         Owner owner = living(owners, new Stamp(5, 2), Map.of(X, V));
         assertThat(owners.take(owner, delta(5, 2, 3, Map.of(Y, V), List.of(X))))
                 .isEqualTo(Arrival.APPLIED);
@@ -47,7 +47,7 @@ class OwnersTest {
     }
 
     @Test
-    void take_deltaFromBelowTheStateHeld_changesIt() {
+    void take_deltaWithAnOlderBase_isApplied() {
         Owner owner = living(owners, new Stamp(5, 4), Map.of(X, V));
         assertThat(owners.take(owner, delta(5, 2, 6, Map.of(Y, V), List.of())))
                 .isEqualTo(Arrival.APPLIED);
@@ -77,7 +77,7 @@ class OwnersTest {
     }
 
     @Test
-    void take_stateOfALowerStamp_isIgnoredForever() {
+    void take_stateOfALowerVersion_isIgnoredForever() {
         Owner owner = living(owners, new Stamp(5, 9), Map.of(X, V));
         for (Stamp lower : List.of(new Stamp(5, 9), new Stamp(5, 8), new Stamp(4, 99))) {
             owners.take(owner, state(lower, Map.of(Y, V), Verdict.NONE), NOW);
@@ -98,7 +98,7 @@ class OwnersTest {
     /// incarnation discards that verification. This change must be published, or lookups would
     /// still miss the name.
     @Test
-    void take_stateOfALaterIncarnation_changesAllThatTheVerdictHid() {
+    void take_laterIncarnation_discardsVerificationAndPublishesTheChange() {
         Owners all = new Owners(SELF, 7);
         Publisher publisher = all.publisher();
         Owner owner = orphan(all, new Stamp(5, 2), Map.of(X, V));
@@ -131,33 +131,33 @@ class OwnersTest {
     }
 
     @Test
-    void judge_living_isRefused() {
+    void applyVerification_living_isRefused() {
         Owner owner = living(owners, new Stamp(5, 2), Map.of(X, V));
         assertThat(owners.judge(owner, verdict(5, 1, 1, SELF))).isFalse();
     }
 
     @Test
-    void judge_orphan_takesTheHighestVerdictOnly() {
+    void applyVerification_orphan_takesTheHighestVerificationOnly() {
         Owner owner = orphan(owners, new Stamp(5, 2), Map.of(X, V));
         PeerId higher = new PeerId(0, 9);
         assertThat(owners.judge(owner, verdict(5, 1, 2, SELF))).isTrue();
         assertThat(owners.judge(owner, verdict(5, 1, 2, SELF))).as("the same").isFalse();
         assertThat(owners.judge(owner, verdict(5, 1, 1, higher))).as("lower round").isFalse();
         assertThat(owners.judge(owner, verdict(5, 1, 2, higher))).as("higher verifier").isTrue();
-        assertThat(owners.judge(owner, verdict(5, 2, 1, SELF))).as("later beat").isTrue();
-        assertThat(owners.judge(owner, verdict(5, 1, 9, higher))).as("earlier beat").isFalse();
+        assertThat(owners.judge(owner, verdict(5, 2, 1, SELF))).as("later heartbeat").isTrue();
+        assertThat(owners.judge(owner, verdict(5, 1, 9, higher))).as("earlier heartbeat").isFalse();
         assertThat(owner.verdict()).isEqualTo(verdict(5, 2, 1, SELF));
     }
 
     @Test
-    void judge_ofAnotherIncarnation_isRefused() {
+    void applyVerification_ofAnotherIncarnation_isRefused() {
         Owner owner = orphan(owners, new Stamp(5, 2), Map.of(X, V));
         assertThat(owners.judge(owner, verdict(4, 1, 2, SELF))).isFalse();
         assertThat(owners.judge(owner, verdict(6, 1, 2, SELF))).isFalse();
     }
 
     @Test
-    void verdict_ofOwnerHeardAgain_isVoid() {
+    void verification_ofOwnerHeardAgain_isVoid() {
         Owner owner = orphan(owners, new Stamp(5, 2), Map.of(X, V));
         owners.judge(owner, verdict(5, 1, 1, SELF));
         hear(owners, owner, new Beat(5, 1_000));
@@ -167,7 +167,7 @@ class OwnersTest {
     }
 
     @Test
-    void verdict_inAStateOfEqualStamp_isTaken() {
+    void verification_inAStateOfEqualVersion_isApplied() {
         Owner owner = orphan(owners, new Stamp(5, 2), Map.of(X, V));
         owners.take(owner, state(owner.stamp(), Map.of(X, V), verdict(5, 1, 3, SELF)), NOW);
         assertThat(owner.view().findings()).isEqualTo(HashTreePMap.singleton(X, Finding.GONE));
@@ -185,7 +185,7 @@ class OwnersTest {
     }
 
     @Test
-    void replace_byALowerStamp_isABug() {
+    void replace_byALowerVersion_throws() {
         Owner owner = orphan(owners, new Stamp(5, 2), Map.of(X, V));
         assertThatThrownBy(() -> owner.replace(state(new Stamp(5, 2), Map.of(), Verdict.NONE)))
                 .hasMessageContaining("stamp: ");
@@ -231,7 +231,7 @@ class OwnersTest {
     }
 
     @Test
-    void take_stateOfWhomAnotherHasQuarantined_isQuarantinedHereToo() {
+    void take_ownerQuarantinedByTheSender_isQuarantinedHereToo() {
         Owner owner = living(owners, new Stamp(5, 2), Map.of(X, V));
         Owners others = owners(SELF);
         Owner seen = orphan(others, new Stamp(5, 3), tooMany());
@@ -251,7 +251,7 @@ class OwnersTest {
     }
 
     @Test
-    void fingerprint_ofPhaseStampAndVerdict_tellsThemApart() {
+    void fingerprint_ofPhaseVersionAndVerification_tellsThemApart() {
         Owner owner = living(owners, new Stamp(5, 2), Map.of(X, V));
         Map<Long, String> seen = new HashMap<>();
         seen.put(owners.fingerprint(), "living");

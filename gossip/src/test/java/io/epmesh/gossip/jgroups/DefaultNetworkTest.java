@@ -165,7 +165,7 @@ class DefaultNetworkTest {
     /// A host may start before its network has an address, or get another one later.
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
-    void place_thatChanges_isWhereThePeerJoinsAgain() throws Exception {
+    void bindAddress_changes_peerRejoinsAtTheNewAddress() throws Exception {
         AtomicReference<InetAddress> address =
                 new AtomicReference<>(InetAddress.ofLiteral("127.0.0.2"));
         try (TestPeer one = TestPeer.start(1);
@@ -189,7 +189,7 @@ class DefaultNetworkTest {
     }
 
     @Test
-    void port_inUse_isSaidOnceWithItsKey() throws Exception {
+    void port_inUse_isLoggedOnceWithTheSettingName() throws Exception {
         try (Warnings warnings = Warnings.of(JoinWarnings.class);
                 ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 TestPeer peer =
@@ -205,7 +205,7 @@ class DefaultNetworkTest {
     }
 
     @Test
-    void join_seedIsDeaf_isNotDelayedForTheOthers() throws Exception {
+    void join_oneSeedUnresponsive_joinsThroughAnother() throws Exception {
         try (BlackHole nobody = new BlackHole();
                 TestPeer one = TestPeer.start(1);
                 TestPeer two = TestPeer.start(2, nobody.address(), one.address())) {
@@ -217,7 +217,7 @@ class DefaultNetworkTest {
     /// The seed's clock is stopped, so the join cannot depend on unauthenticated clients timing
     /// out.
     @Test
-    void join_strangersAtTheSeed_isNotDelayed() throws Exception {
+    void join_silentClientsAtTheSeed_isNotDelayed() throws Exception {
         var _ =
                 joinBesideStrangers(
                         TestPeer.start(
@@ -227,7 +227,7 @@ class DefaultNetworkTest {
 
     @Tag("timing")
     @Test
-    void join_strangersAtTheSeed_takesLessThanASecond() throws Exception {
+    void join_silentClientsAtTheSeed_takesLessThanASecond() throws Exception {
         var _ = closeOneOfTwo(); // loads the classes
         assertThat(joinBesideStrangers(TestPeer.start(1))).isLessThan(Duration.ofSeconds(1));
     }

@@ -87,7 +87,7 @@ class KeyRotationTest {
 
     @Tag("timing")
     @Test
-    void rotation_underTraffic_losesNoSecond() throws Exception {
+    void rotation_underTraffic_pausesLessThanASecond() throws Exception {
         put(old);
         try (TestPeer one = TestPeer.start(settings(1), Timing.DEFAULTS);
                 TestPeer two = TestPeer.start(settings(2, one.address()), Timing.DEFAULTS);

@@ -58,7 +58,7 @@ class MeshKeyTest {
     }
 
     @Test
-    void forClient_afterManyConnections_keepsHardlyASession() throws IOException {
+    void forClient_afterManyConnections_cachesAtMostOneSession() throws IOException {
         MeshKey key = MeshKey.read(first);
         SslContext client = key.forClient();
         SslContext server = key.forServer();
@@ -148,7 +148,7 @@ class MeshKeyTest {
     }
 
     @Test
-    void join_manySilentStrangersAtTheTlsPort_isNotHeldUp() throws Exception {
+    void join_manySilentClientsAtTheTlsPort_isNotHeldUp() throws Exception {
         try (TestPeer one = peer(1, first)) {
             List<Socket> strangers = new ArrayList<>();
             try {

@@ -34,7 +34,7 @@ class NettyTransportTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"192.0.2.1", "2001:db8::1"})
-    void address_generated_saysWhoAndWhere(String literal) throws Exception {
+    void address_generated_containsPeerAndSocketAddress(String literal) throws Exception {
         Destination peer =
                 new Destination(
                         PEER, 9, new InetSocketAddress(InetAddress.getByName(literal), 65_535));

@@ -72,7 +72,7 @@ class ReachTest {
     /// The load balancer first routes a peer to itself. The peer must not keep that connection
     /// forever, but dial again.
     @Test
-    void islands_behindALoadBalancer_merge() throws Exception {
+    void partitions_behindALoadBalancer_merge() throws Exception {
         try (PortForward balancer = new PortForward();
                 TestPeer one = TestPeer.start(1, balancer.address());
                 TestPeer two = TestPeer.start(2)) {

@@ -105,7 +105,7 @@ class SeedsTest {
     }
 
     @Test
-    void beacons_ofStrangers_harmNobody() throws Exception {
+    void beacons_forged_areBoundedAndDoNotPreventJoining() throws Exception {
         OptionalInt port = OptionalInt.of(freePort());
         SplittableRandom random = new SplittableRandom(1);
         try (TestPeer one = TestPeer.start(found(1, LOOPBACK, 0, port, Optional.empty()));
@@ -228,7 +228,7 @@ class SeedsTest {
     }
 
     @Test
-    void seed_byAnAddressItDoesNotKnow_isJoined() throws Exception {
+    void seed_behindAnUnadvertisedPortMapping_isJoined() throws Exception {
         int bound = freePort();
         try (PortForward mapped = PortForward.to(loopback(bound));
                 TestPeer one =

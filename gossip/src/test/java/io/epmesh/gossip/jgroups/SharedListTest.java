@@ -69,7 +69,7 @@ class SharedListTest {
     }
 
     @Test
-    void islands_findEachOther_thenOneCoordinatorListsAll() throws IOException {
+    void partitions_findEachOther_thenOneCoordinatorListsAll() throws IOException {
         assertThat(peer(2).find().addresses()).isEmpty();
         assertThat(peer(1).find().addresses()).containsExactly(place(2));
         peer(1, 2).find();

@@ -43,7 +43,7 @@ class IdentityTest {
     }
 
     @Test
-    void load_clockThatStandsOrGoesBack_stillRises() throws IOException {
+    void load_clockStoppedOrSetBack_incarnationStillRises() throws IOException {
         Identity first = Identity.load(directory, random, MICROS);
         Identity second = Identity.load(directory, random, MICROS);
         assertThat(second.peer()).isEqualTo(first.peer());
@@ -61,7 +61,7 @@ class IdentityTest {
     }
 
     @Test
-    void load_restoredBackup_doesNotCountBehindItsOriginal() throws IOException {
+    void load_restoredBackup_getsAHigherIncarnationThanTheOriginal() throws IOException {
         Identity.load(directory, random, MICROS);
         byte[] backup = Files.readAllBytes(file);
         Identity last = Identity.load(directory, random, MICROS + 10_000_000);

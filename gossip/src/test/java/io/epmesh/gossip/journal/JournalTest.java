@@ -98,7 +98,7 @@ class JournalTest {
     }
 
     @Test
-    void open_besideADraftOfAnyLength_forgetsTheDraft() throws IOException {
+    void open_leftoverTemporaryFile_isIgnored() throws IOException {
         write();
         byte[] whole = Files.readAllBytes(file);
         Path draft = directory.resolve("journal.new");
@@ -114,7 +114,7 @@ class JournalTest {
     }
 
     @Test
-    void rewrite_syncFails_goesOnWithWhatIsThere() throws IOException {
+    void rewrite_syncFails_keepsTheOldRecords() throws IOException {
         write();
         FaultyDisk disk = new FaultyDisk();
         try (Journal journal = disk.open(file).journal()) {

@@ -52,7 +52,7 @@ class JournalCodecTest {
     }
 
     @Test
-    void replay_writesBehindAGap_areLeftOut() {
+    void replay_writesBeyondAGap_areLeftOut() {
         byte[] record = JournalCodec.writes(List.of(put(1, "a"), put(3, "c")));
         Mappings replayed = JournalCodec.replay(Mappings.EMPTY, record);
         assertThat(replayed.byKey()).containsOnlyKeys(new Key(3, Bytes.utf8("a")));

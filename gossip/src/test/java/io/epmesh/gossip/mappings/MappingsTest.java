@@ -129,14 +129,14 @@ class MappingsTest {
     }
 
     @Test
-    void apply_behindAGap_isABug() {
+    void apply_beyondAGap_throws() {
         assertThatThrownBy(() -> apply(Mappings.EMPTY, put(W1, 2, 10, A, "v")))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("expected: the next");
     }
 
     @Test
-    void newsFor_linesOfAnother_areTheWritersThatDiffer() {
+    void updatesFor_remoteVersionVector_returnsTheWritersThatDiffer() {
         Mappings ours = apply(Mappings.EMPTY, put(W1, 1, 10, A, "v"), put(W2, 1, 10, B, "w"));
         Mappings theirs = apply(Mappings.EMPTY, put(W1, 1, 10, A, "v"));
         assertThat(ours.newsFor(theirs.lines()))
@@ -187,7 +187,7 @@ class MappingsTest {
     }
 
     @Test
-    void changed_ofEachStep_addsUpToTheMap() {
+    void merge_reportedChangedKeys_sufficeToRebuildTheMap() {
         for (int seed = 0; seed < 30; seed++) {
             Map<Key, Mapping> index = new TreeMap<>();
             Mappings sum = Mappings.EMPTY;

@@ -34,7 +34,7 @@ class WritesTest {
     private Mappings mappings = Mappings.EMPTY;
 
     @Test
-    void stage_nothingWaiting_isNothing() {
+    void stage_nothingWaiting_isEmpty() {
         assertThat(writes.stage(mappings)).isEmpty();
         assertThat(writes.hasBatchInFlight()).isFalse();
     }
@@ -196,7 +196,7 @@ class WritesTest {
     }
 
     @Test
-    void put_meshFull_isRefusedUnlessTheKeyStands() {
+    void put_meshFull_isRefusedUnlessTheKeyExists() {
         List<LiveWrite> live = new ArrayList<>();
         for (int i = 1; i <= Limits.MAPPINGS; i++) {
             live.add(new LiveWrite(i, 1, key("n" + i), Bytes.EMPTY));
@@ -290,7 +290,7 @@ class WritesTest {
     }
 
     @Test
-    void end_leavesWhatCameInBetween() {
+    void end_concurrentPut_isKept() {
         put(1, A, "v");
         Batch first = stage();
         land(first);
@@ -317,7 +317,7 @@ class WritesTest {
     }
 
     @Test
-    void report_ofAnotherBatch_isABug() {
+    void report_ofAnotherBatch_throws() {
         put(1, A, "v");
         Batch batch = stage();
         assertThatThrownBy(() -> writes.durable(batch.id() + 1))

@@ -14,7 +14,7 @@ class BroadcastTest extends MembershipScene {
     private final News news = new News(A, new Message.Alive());
 
     @Test
-    void news_inALargeMesh_goesToAFewNeighboursOnce() {
+    void update_inALargeMesh_goesToAFewNeighboursOnce() {
         grow();
         membership.broadcast().spread(news, SELF);
         run(5_000);
@@ -23,14 +23,14 @@ class BroadcastTest extends MembershipScene {
     }
 
     @Test
-    void news_fromASenderThatReachesAll_isNotForwarded() {
+    void update_fromASenderThatReachesAll_isNotForwarded() {
         forward();
 
         assertThat(receivers(News.class)).isEmpty();
     }
 
     @Test
-    void news_toAMemberThatReliesOnThisPeer_isForwarded() {
+    void update_toAMemberThatReliesOnThisPeer_isForwarded() {
         membership.probed(
                 B, new Summary(true, DIGEST, Optional.of(new Probe(0, true, false))), now);
         forward();

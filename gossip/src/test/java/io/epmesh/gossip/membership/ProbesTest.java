@@ -68,7 +68,7 @@ class ProbesTest extends MembershipScene {
     }
 
     @Test
-    void silentMember_isPingedThenWitnessedThenSuspectedThenDead() {
+    void silentMember_isPingedThenProbedIndirectlyThenSuspectedThenDead() {
         probeInVain(A);
         run(499);
         assertThat(receivers(Ping.class)).isEmpty();
@@ -101,7 +101,7 @@ class ProbesTest extends MembershipScene {
     }
 
     @Test
-    void probe_whileItsConnectionOpens_doesNotRunOut() {
+    void probe_whileItsConnectionOpens_doesNotTimeOut() {
         connecting.add(A);
         membership.probe(A, now);
 
@@ -154,7 +154,7 @@ class ProbesTest extends MembershipScene {
     }
 
     @Test
-    void missed_againAndAgain_doesNotDelayTheDeath() {
+    void disconnected_repeatedly_doesNotDelayFailureDetection() {
         silent.add(A);
         for (int i = 0; i < 40; i++) {
             membership.disconnected(A, now);
@@ -165,7 +165,7 @@ class ProbesTest extends MembershipScene {
     }
 
     @Test
-    void member_thatOnlyAWitnessHears_livesButIsNoNeighbour() {
+    void member_reachableOnlyIndirectly_staysAliveButIsNotANeighbour() {
         probeInVain(A);
         run(1_100);
         tell(B, A, 2, 0);
@@ -190,7 +190,7 @@ class ProbesTest extends MembershipScene {
     }
 
     @Test
-    void unreachableMember_whileItsWitnessSeemsLost_isProbedAtOnce() {
+    void unreachableMember_whenItsIndirectProberFails_isProbedAtOnce() {
         probeInVain(A);
         run(1_100);
         tell(B, A, 2, 0);
@@ -202,7 +202,7 @@ class ProbesTest extends MembershipScene {
     }
 
     @Test
-    void beat_fromBeforeTheProbe_refutesOnlyForAMoment() {
+    void heartbeat_fromBeforeTheProbe_refutesOnlyForAMoment() {
         probeInVain(A);
         run(2_100);
         tell(B, A, 4, 9_000);
@@ -225,7 +225,7 @@ class ProbesTest extends MembershipScene {
     }
 
     @Test
-    void refused_butAWitnessHearsIt_isAPacketFilter() {
+    void refused_butIndirectProbeSucceeds_memberStaysAlive() {
         silent.add(A);
         membership.refused(A, 5, now);
         run(200);
@@ -237,7 +237,7 @@ class ProbesTest extends MembershipScene {
     }
 
     @Test
-    void refused_byAMemberThatIsNoNeighbour_isLeftToItsNeighbours() {
+    void refused_byAMemberThatIsNotANeighbour_isLeftToItsNeighbours() {
         PeerId far = grow();
         membership.refused(far, 5, now);
         run(1_000);
@@ -302,7 +302,7 @@ class ProbesTest extends MembershipScene {
     }
 
     @Test
-    void stall_untilAMemberIsHeard_marksItsLineAsUnsure() {
+    void stall_untilAMemberIsHeard_marksItAsUnsure() {
         run(5_000);
         assertThat(marks(A)).isEmpty();
         now += 60_000 * MILLI;
@@ -313,7 +313,7 @@ class ProbesTest extends MembershipScene {
     }
 
     @Test
-    void pinged_twiceForOneBeat_raisesItOnce() {
+    void pinged_twiceForOneHeartbeat_raisesItOnce() {
         membership.pinged(A, new Ping(SELF, beat(1)), now);
         membership.pinged(B, new Ping(SELF, beat(1)), now);
         run(0);
@@ -323,7 +323,7 @@ class ProbesTest extends MembershipScene {
     }
 
     @Test
-    void pinged_forAnother_asksItAndReportsItsBeatOnce() {
+    void pinged_forAnother_asksItAndReportsItsHeartbeatOnce() {
         membership.pinged(A, new Ping(B, beat(1)), now);
         run(50);
         assertThat(receivers(Ping.class)).containsExactly(B);
@@ -349,7 +349,7 @@ class ProbesTest extends MembershipScene {
     /// A refused connection to an older incarnation must not speed up suspicion. It happens when
     /// the original of a cloned host closes its port to take a new id.
     @Test
-    void refused_byAnEarlierRun_shortensNothing() {
+    void refused_byAnOlderIncarnation_doesNotSpeedUpSuspicion() {
         silent.add(A);
         membership.refused(A, 4, now);
         run(1_000);

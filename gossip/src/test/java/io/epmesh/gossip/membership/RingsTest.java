@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RingsTest {
     @Test
-    void beside_few_isEverybodyElse() {
+    void adjacent_few_isEverybodyElse() {
         Set<PeerId> peers = peers(Rings.FULL_MESH_SIZE);
         for (PeerId peer : peers) {
             assertThat(rings(peers).adjacent(peer))
@@ -33,7 +33,7 @@ class RingsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {13, 100, 1_000})
-    void beside_many_isMutualAndBounded(int count) {
+    void adjacent_many_isMutualAndBounded(int count) {
         Map<PeerId, Set<PeerId>> mesh = mesh(peers(count));
         mesh.forEach((peer, neighbours) -> {
             assertThat(neighbours).hasSizeBetween(2, 2 * Rings.COUNT).doesNotContain(peer);
@@ -45,7 +45,7 @@ class RingsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {13, 100, 1_000})
-    void beside_many_reachesAllInFewSteps(int count) {
+    void adjacent_many_reachesAllInFewSteps(int count) {
         Map<PeerId, Set<PeerId>> mesh = mesh(peers(count));
         PeerId first = mesh.keySet().iterator().next();
         assertThat(reached(mesh, first, 8)).isEqualTo(mesh.keySet());
@@ -53,7 +53,7 @@ class RingsTest {
 
     /// The surviving peers have not noticed the loss yet, so they still have their old neighbours.
     @Test
-    void beside_whenAFifthIsLostAtOnce_stillReachesTheOthers() {
+    void adjacent_whenAFifthIsLostAtOnce_stillReachesTheOthers() {
         Map<PeerId, Set<PeerId>> mesh = mesh(peers(1_000));
         SplittableRandom random = new SplittableRandom(3);
         mesh.keySet().removeIf(_ -> random.nextInt(5) == 0);
@@ -64,7 +64,7 @@ class RingsTest {
 
     /// If releases computed the rings differently, the neighbour relation would not be mutual.
     @Test
-    void beside_fixedPeers_isPartOfTheProtocol() {
+    void adjacent_fixedPeers_isPartOfTheProtocol() {
         Set<PeerId> peers =
                 Stream.iterate(new PeerId(0, 1), it -> new PeerId(0, it.low() + 1))
                         .limit(20)

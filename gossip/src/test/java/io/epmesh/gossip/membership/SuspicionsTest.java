@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class SuspicionsTest extends MembershipScene {
     @Test
-    void suspicion_isForwardedOnce_andOnlyALaterBeatRefutesIt() {
+    void suspicion_isForwardedOnce_andOnlyALaterHeartbeatRefutesIt() {
         tell(B, A, 1, 0, Mark.SUSPECTED);
         run(100);
         assertThat(receivers(Report.class)).containsExactly(A, C);
@@ -54,7 +54,7 @@ class SuspicionsTest extends MembershipScene {
     }
 
     @Test
-    void suspicion_ofAnEarlierBeat_isAnsweredToItsSender() {
+    void suspicion_ofAnEarlierHeartbeat_isAnsweredToItsSender() {
         membership.heard(A, beat(9), now);
         tell(B, A, 8, 0, Mark.SUSPECTED);
         run(2_000);
@@ -64,7 +64,7 @@ class SuspicionsTest extends MembershipScene {
     }
 
     @Test
-    void suspicion_ofAnEarlierBeatAfterAStall_isVerified() {
+    void suspicion_ofAnEarlierHeartbeatAfterAStall_isVerified() {
         PeerId far = grow();
         membership.heard(far, beat(9), now);
         silent.add(far);
@@ -89,7 +89,7 @@ class SuspicionsTest extends MembershipScene {
     }
 
     @Test
-    void deadMember_thatSpeaks_isAskedForALaterBeat() {
+    void deadMember_thatSpeaks_isAskedForALaterHeartbeat() {
         members.merge(A, new Dead(beat(1)), now);
         membership.heard(A, beat(1), now);
         run(0);
@@ -110,7 +110,7 @@ class SuspicionsTest extends MembershipScene {
     /// If a later heartbeat were needed, each new peer would turn its seed's `UNSURE` marks into
     /// suspicions.
     @Test
-    void unknownMember_reportedByAnUnsurePeer_needsNoLaterBeat() {
+    void unknownMember_reportedByAnUnsurePeer_needsNoLaterHeartbeat() {
         PeerId id = new PeerId(9, 9);
         members.admit(id, new Alive(beat(1)), now, now);
         tell(B, id, 1, 0, Mark.UNSURE);
@@ -121,7 +121,7 @@ class SuspicionsTest extends MembershipScene {
 
     /// The reported time since a living member was last heard must be the real time, without a cap.
     @Test
-    void member_thatIsNoNeighbour_keepsTheTimeWhenItWasHeard() {
+    void member_thatIsNotANeighbour_keepsTheTimeWhenItWasHeard() {
         PeerId far = grow();
         run(60_000);
 

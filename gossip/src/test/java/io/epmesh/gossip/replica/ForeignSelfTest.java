@@ -28,7 +28,7 @@ class ForeignSelfTest {
             new Replica(SELF, 5, Mappings.EMPTY, new SplittableRandom(1), 0);
 
     @Test
-    void echo_ofItsOwn_isNobodyElse() {
+    void ownState_echoedBack_isNotAnIdConflict() {
         receive(new Header(SELF, OWN, 1), new Alive());
         told(new Stamp(5, 1), OWN, 1);
         told(new Stamp(4, 900), new Beat(4, 900), 900);
@@ -36,13 +36,13 @@ class ForeignSelfTest {
     }
 
     @Test
-    void message_ofALaterVersion_isAnothers() {
+    void message_ofALaterVersion_isAnIdConflict() {
         receive(new Header(SELF, OWN, 2), new Alive());
         assertThat(replica.ready().identityTaken()).isTrue();
     }
 
     @Test
-    void message_ofALaterIncarnation_isAnothers() {
+    void message_ofALaterIncarnation_isAnIdConflict() {
         receive(new Header(SELF, new Beat(6, 1), 1), new Alive());
         assertThat(replica.ready().identityTaken()).isTrue();
     }
@@ -50,25 +50,25 @@ class ForeignSelfTest {
     /// Two copies of a peer have the same incarnation and state version, so only the heartbeat
     /// tells them apart.
     @Test
-    void message_ofABeatThatItNeverGave_isAnothers() {
+    void message_withALaterHeartbeat_isAnIdConflict() {
         receive(new Header(SELF, new Beat(5, 2), 1), new Alive());
         assertThat(replica.ready().identityTaken()).isTrue();
     }
 
     @Test
-    void line_ofALaterStamp_isAnothers() {
+    void summary_ofALaterVersion_isAnIdConflict() {
         told(new Stamp(5, 2), OWN, 1);
         assertThat(replica.ready().identityTaken()).isTrue();
     }
 
     @Test
-    void line_ofALaterAnnouncement_isAnothers() {
+    void summary_ofALaterAnnouncement_isAnIdConflict() {
         told(new Stamp(5, 1), OWN, 2);
         assertThat(replica.ready().identityTaken()).isTrue();
     }
 
     @Test
-    void line_thatItHasLeft_isAnothers() {
+    void summary_sayingThisPeerLeft_isAnIdConflict() {
         told(new Stamp(5, Stamp.LEFT), OWN, 1);
         assertThat(replica.ready().identityTaken()).isTrue();
     }

@@ -50,26 +50,26 @@ class LargeAnswersTest {
     }
 
     @Test
-    void answer_ofManyParts_isSentOnceForAsLongAsItMayTake() {
+    void answer_ofManyParts_isNotRepeatedWithinItsTransferTime() {
         assertThat(maySend(ASKER, "none", MIB, NOW)).isTrue();
         assertThat(maySend(ASKER, "none", MIB, NOW + 1_000_000_000)).isFalse();
         assertThat(maySend(ASKER, "none", MIB, NOW + 1_100_000_000)).as("lost").isTrue();
     }
 
     @Test
-    void answer_toWhoHoldsAnotherState_isSentAtOnce() {
+    void answer_requesterStateChanged_isSentAtOnce() {
         assertThat(maySend(ASKER, "none", MIB, NOW)).isTrue();
         assertThat(maySend(ASKER, "some", MIB, NOW)).isTrue();
     }
 
     @Test
-    void answer_toWhoWasRestarted_isSentAtOnce() {
+    void answer_requesterRestarted_isSentAtOnce() {
         assertThat(maySend(ASKER, "none", MIB, NOW)).isTrue();
         assertThat(maySend(RESTARTED, "none", MIB, NOW)).isTrue();
     }
 
     @Test
-    void answers_beyondWhatMayBeOnItsWay_wait() {
+    void answers_beyondTheInFlightLimit_areWithheld() {
         assertThat(maySend(ASKER, "none", 16 * MIB, NOW)).isTrue();
         Header other = new Header(new PeerId(3, 3), new Beat(1, 1), 1);
         assertThat(maySend(other, "none", 30 * MIB, NOW)).isFalse();
@@ -78,12 +78,12 @@ class LargeAnswersTest {
     }
 
     @Test
-    void answer_largerThanAllThatMayBe_isSentAlone() {
+    void answer_largerThanTheInFlightLimit_isSentAlone() {
         assertThat(maySend(ASKER, "none", LargeAnswers.BYTES + 1, NOW)).isTrue();
     }
 
     @Test
-    void entries_askedForAgainAndAgain_areSentOnce() {
+    void entries_askedForRepeatedly_areSentOnce() {
         a.own(many());
         a.ready();
         OwnerLine none = new OwnerLine(A, Stamp.NONE, Set.of(), Beat.NONE, 0, 0, Verdict.NONE);
@@ -97,7 +97,7 @@ class LargeAnswersTest {
     /// A large delta arises when many names are registered at once. Each peer repeats its pull
     /// until the delta arrives.
     @Test
-    void change_askedForAgainAndAgain_isSentOnce() {
+    void change_askedForRepeatedly_isSentOnce() {
         a.own(HashTreePMap.singleton(new Key(1, Bytes.utf8("first")), Bytes.EMPTY));
         a.own(many());
         a.ready();
@@ -116,7 +116,7 @@ class LargeAnswersTest {
     }
 
     @Test
-    void mappings_askedForAgainAndAgain_areSentOnce() {
+    void mappings_askedForRepeatedly_areSentOnce() {
         for (int i = 0; i < 20; i++) {
             Key key = new Key(3, Bytes.utf8("m" + i));
             Bytes value = Bytes.wrap(new byte[Limits.VALUE_BYTES]);

@@ -39,13 +39,13 @@ class LateAnswerTest {
             new Replica(SELF, 9, Mappings.EMPTY, new SplittableRandom(1), 0);
 
     @Test
-    void mappingsState_askedForByThisRun_isTaken() {
+    void mappingsState_pulledByThisIncarnation_isApplied() {
         replica.received(MessageCodec.encode(OTHER, new MappingsState(9, STATES)), 0);
         assertThat(replica.mappings().counters()).containsEntry(WRITER, 1L);
     }
 
     @Test
-    void mappingsState_askedForByTheRunBefore_isDropped() {
+    void mappingsState_pulledByAnEarlierIncarnation_isDropped() {
         replica.received(MessageCodec.encode(OTHER, new MappingsState(8, STATES)), 0);
         assertThat(replica.mappings().counters()).isEmpty();
     }

@@ -45,7 +45,7 @@ class LateWitnessTest {
     private Snapshot shown = new Snapshot(SELF, HashTreePMap.empty(), HashTreePMap.empty());
 
     @Test
-    void judge_beatOfAnOrphanLearntLate_isTaken() {
+    void publishVerification_afterALateHeartbeatReport_isAccepted() {
         Stamp stamp = new Stamp(1, 2);
         receive(
                 OWNER,

@@ -32,7 +32,7 @@ class MovedPeerTest {
             new Replica(SELF, 1, Mappings.EMPTY, new SplittableRandom(1), 0);
 
     @Test
-    void peer_thatIsReachedAgain_comparesNotesAtOnce() throws Exception {
+    void peer_listeningAgain_comparesDigestsAtOnce() throws Exception {
         Beat beat = new Beat(1, 1);
         OwnerLine line = new OwnerLine(OTHER, new Stamp(1, 1), Set.of(), beat, 1, 0, Verdict.NONE);
         byte[] state =

@@ -87,7 +87,7 @@ class NewcomerTest {
     }
 
     @Test
-    void newcomer_hasCaughtUpWhenItsDigestIsAnothers_notWithTheFirstEntries() {
+    void newcomer_afterFirstEntries_hasCaughtUpOnlyWhenDigestsMatch() {
         hear(1, new OwnerState(line(1), Map.of(), Verdict.NONE));
         hear(1, new Summary(new Digest(1, 1)));
         assertThat(newcomer.hasCaughtUp()).isFalse();

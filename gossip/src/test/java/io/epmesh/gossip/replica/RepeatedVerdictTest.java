@@ -35,7 +35,7 @@ class RepeatedVerdictTest {
             new Replica(new PeerId(1, 1), 9, Mappings.EMPTY, new SplittableRandom(1), 0);
 
     @Test
-    void verdict_onAnOrphanThatWasReaped_hasAnotherDigest() {
+    void verification_onAnOrphanThatWasReaped_hasAnotherDigest() {
         Digest first = learnAndJudge(Finding.PROVEN, 0);
         replica.tick(DAY, DAY);
         assertThat(replica.heardAt().apply(ORPHAN)).as("reaped").isEmpty();

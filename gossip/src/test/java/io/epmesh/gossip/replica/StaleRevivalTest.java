@@ -68,29 +68,29 @@ class StaleRevivalTest {
     }
 
     @Test
-    void beat_reportedByAPeerWithNewerEntries_revivesOnlyWhenTheyAreHere() {
+    void heartbeat_reportedByAPeerWithNewerEntries_revivesOnlyWhenTheyAreHere() {
         receive(REPORT, 2, 1, new Report(List.of(line(3, 20, 3))));
         assertThat(phases).doesNotContain(Phase.LIVING);
-        assertThat(pullsFrom(REPORT)).as("who holds them is asked").hasSize(1);
+        assertThat(pullsFrom(REPORT)).as("pulls from the reporter").hasSize(1);
         receive(REPORT, 3, 1, new OwnerState(line(3, 20, 3), entries(KEPT), Verdict.NONE));
         assertThat(view().phase()).isEqualTo(Phase.LIVING);
         assertThat(view().entries()).containsOnlyKeys(KEPT);
     }
 
     @Test
-    void beat_reportedByAPeerThatIsBehind_doesNotRevive() {
+    void heartbeat_reportedByAPeerThatIsBehind_doesNotRevive() {
         receive(REPORT, 2, 1, new Report(List.of(line(2, 20, 3))));
         assertThat(phases).doesNotContain(Phase.LIVING);
     }
 
     @Test
-    void beat_reportedWithTheEntriesHeld_revives() {
+    void heartbeat_reportedWithTheEntriesHeld_revives() {
         receive(REPORT, 2, 1, new Report(List.of(line(2, 20, 2))));
         assertThat(view().phase()).isEqualTo(Phase.LIVING);
     }
 
     @Test
-    void beat_ofTheOwnerItself_isNoLifeUntilItsNewestEntriesAreHere() {
+    void heartbeat_fromTheOwner_revivesOnlyAfterItsNewestEntriesArrive() {
         receive(OWNER, 20, 3, new Alive());
         assertThat(phases).doesNotContain(Phase.LIVING);
         assertThat(pullsFrom(OWNER)).hasSize(1);

@@ -73,7 +73,7 @@ class SurveyCostTest {
     }
 
     @Test
-    void survey_ofAHealthyMesh_opensNoConnection() throws Exception {
+    void statusQuery_ofAHealthyMesh_opensNoConnection() throws Exception {
         var standings = survey(Reach.MESH);
 
         assertThat(standings).hasSize(PEERS);
@@ -84,7 +84,7 @@ class SurveyCostTest {
     }
 
     @Test
-    void survey_ofNeighbours_isOneRequestAndOneReplyEach() throws Exception {
+    void statusQuery_ofNeighbours_isOneRequestAndOneReplyEach() throws Exception {
         int neighbours = survey(Reach.NEIGHBOURS).size() - 1;
 
         assertThat(neighbours).isBetween(2, 6);
@@ -93,7 +93,7 @@ class SurveyCostTest {
     }
 
     @Test
-    void survey_thatNobodyAnswers_opensFewConnections_andSendsNothingAfterItsEnd()
+    void statusQuery_unanswered_opensFewConnectionsAndStopsSending()
             throws Exception {
         isDropped = (_, message) -> isOfSurvey(message);
 
@@ -145,7 +145,7 @@ class SurveyCostTest {
     }
 
     @Test
-    void survey_ofPeersThatAllDiffer_opensFewConnections() throws Exception {
+    void statusQuery_ofPeersThatAllDiffer_opensFewConnections() throws Exception {
         notConnected().forEach(this::changeUnnoticed);
 
         assertThat(survey(Reach.MESH).values()).hasSize(PEERS).allMatch(Optional::isPresent);

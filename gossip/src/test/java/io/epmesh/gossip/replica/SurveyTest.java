@@ -63,7 +63,7 @@ class SurveyTest {
     }
 
     @Test
-    void standing_ofAPeerThatAgrees_hasItsVitals() {
+    void status_ofAPeerThatAgrees_hasItsVitals() {
         PeerReport told = asked(40 * MILLI);
         assertThat(told.digest()).isEqualTo(a.digest());
         assertThat(told.differences()).isEmpty();
@@ -78,7 +78,7 @@ class SurveyTest {
     /// Reading the vitals measures memory use, which is too slow to do for each answer on the
     /// gossip thread.
     @Test
-    void survey_ofManyPeers_readsOwnVitalsOnce() {
+    void statusQuery_ofManyPeers_readsOwnVitalsOnce() {
         AtomicInteger looks = new AtomicInteger();
         Replica asker =
                 new Replica(
@@ -103,7 +103,7 @@ class SurveyTest {
     }
 
     @Test
-    void standing_ofAPeerThatLacksEntries_saysHowMany() {
+    void status_ofAPeerThatLacksEntries_saysHowMany() {
         a.own(HashTreePMap.empty());
         a.own(HashTreePMap.singleton(X, Bytes.utf8("w")));
         a.ready(); // the packets are lost
@@ -111,14 +111,14 @@ class SurveyTest {
     }
 
     @Test
-    void standing_ofAPeerThatIsAhead_saysHowMuch() {
+    void status_ofAPeerThatIsAhead_saysHowMuch() {
         b.own(HashTreePMap.empty());
         b.ready(); // the packets are lost
         assertThat(asked(0).differences()).containsExactly(new Difference(Optional.of(B), 0, 1));
     }
 
     @Test
-    void standing_ofAPeerThatLacksMappings_saysHowMany() {
+    void status_ofAPeerThatLacksMappings_saysHowMany() {
         write(a, MAPPED, V);
         write(a, MAPPED, Bytes.utf8("w"));
         a.ready(); // the packets are lost
@@ -126,7 +126,7 @@ class SurveyTest {
     }
 
     @Test
-    void standing_ofAPeerThatThinksAnotherDead_namesThatOne() {
+    void status_ofAPeerThatThinksAnotherDead_namesThatOne() {
         PeerId c = new PeerId(3, 3);
         Replica other = peer(c, new Vitals(0, 0, 0));
         other.own(HashTreePMap.singleton(X, V));
@@ -151,7 +151,7 @@ class SurveyTest {
 
     /// Queries must be cheap, since monitoring scrapes every host every few seconds.
     @Test
-    void survey_inALargeMesh_sendsOnlyToNeighbours() {
+    void statusQuery_inALargeMesh_sendsOnlyToNeighbours() {
         for (int i = 10; i < 60; i++) {
             PeerId id = new PeerId(i, i);
             Beat beat = new Beat(1, 1);
@@ -169,7 +169,7 @@ class SurveyTest {
     }
 
     @Test
-    void survey_withoutAnAnswer_isNotComplete() {
+    void statusQuery_withoutAnAnswer_isNotComplete() {
         start(a, Reach.MESH);
         a.ready();
         assertThat(isComplete()).isFalse();
@@ -180,7 +180,7 @@ class SurveyTest {
     /// metrics scrape and a command that run at the same time would otherwise see living peers as
     /// silent.
     @Test
-    void question_whileOneIsOpen_takesNoAnswerFromIt() {
+    void statusQuery_whileAnotherRuns_bothKeepTheirAnswers() {
         PeerId silent = new PeerId(3, 3);
         Replica other = peer(silent, new Vitals(0, 0, 0));
         other.own(HashTreePMap.singleton(X, V));
@@ -215,7 +215,7 @@ class SurveyTest {
 
     /// The earlier answer has a digest from before the change, which has arrived since.
     @Test
-    void answer_toAnEarlierSurvey_isNotTakenForADifference() {
+    void answer_toAnEarlierQuery_isNotTakenForADifference() {
         start(a, Reach.NEIGHBOURS);
         pass(a, b);
         List<Packet> earlier = b.ready().packets();
@@ -231,7 +231,7 @@ class SurveyTest {
     }
 
     @Test
-    void survey_ofAPeerThatDoesNotReturnTheQuestion_isWaitedForOnce() {
+    void statusQuery_peerThatDoesNotEchoTheNonce_isWaitedForOnce() {
         start(a, Reach.MESH);
         a.ready();
         a.received(fromB(new Summary(a.digest())), now);
@@ -245,7 +245,7 @@ class SurveyTest {
     }
 
     @Test
-    void answer_toAQuestionThatHasTimedOut_isNotMeasured() {
+    void answer_toARequestThatHasTimedOut_isNotMeasured() {
         start(a, Reach.MESH);
         a.ready();
         Summary late =
@@ -259,7 +259,7 @@ class SurveyTest {
     }
 
     @Test
-    void answer_toASummaryWithoutAQuestion_isTheDigestAlone() throws Exception {
+    void answer_toASummaryWithoutANonce_hasOnlyTheDigest() throws Exception {
         Summary old = new Summary(true, a.digest(), Optional.empty(), Optional.empty());
         b.received(MessageCodec.encode(new Header(A, new Beat(1, 9), 2), old), now);
         List<Packet> sent = b.ready().packets();

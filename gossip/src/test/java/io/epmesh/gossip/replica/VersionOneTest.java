@@ -30,7 +30,7 @@ class VersionOneTest {
             new Replica(new PeerId(1, 1), 1, Mappings.EMPTY, new SplittableRandom(1), 0);
 
     @Test
-    void oldPeer_getsANewBeatTwiceASecondAndNewsUnwrapped() {
+    void oldPeer_getsHeartbeatsTwiceASecondAndUnwrappedUpdates() {
         Set<Beat> beats = new HashSet<>();
         List<Message> messages = new ArrayList<>();
         for (int i = 0; i < 40; i++) {

@@ -38,7 +38,7 @@ class BusyJournalTest {
     }
 
     @Test
-    void journal_underWritesWithoutPause_isReplacedAllTheSame() throws Exception {
+    void journal_underContinuousWrites_isStillCompacted() throws Exception {
         try (MeshPeer peer = MeshPeer.of(1, 1, file, new MemoryNetworks())) {
             peer.start();
             List<CompletableFuture<Void>> clients = new ArrayList<>();

@@ -44,7 +44,7 @@ class CopiedDirectoryTest {
     }
 
     @Test
-    void clone_startedBesideItsOriginal_costsNeitherAMapping() throws Exception {
+    void clone_runningWithItsOriginal_noMappingIsLost() throws Exception {
         Path first = Files.createDirectory(temp.resolve("first"));
         MeshPeer witness = start(Files.createDirectory(temp.resolve("witness")), 1_000);
         MeshPeer original = start(first, 1_000);

@@ -80,7 +80,7 @@ class GossipTest {
     }
 
     @Test
-    void standings_writeAndQuestionInOneStep_noAnswerBeforeTheWriteIsShown() throws Exception {
+    void statuses_writeAndRequestInOneStep_noAnswerBeforeTheWriteIsShown() throws Exception {
         MeshPeer one = peer(1, 1).start();
         MeshPeer two = peer(2, 1).start();
         met(one, two);
@@ -172,7 +172,7 @@ class GossipTest {
     }
 
     @Test
-    void forget_peerOfAnEarlierRun_tellsTheOthers_unlessItIsRunning() throws Exception {
+    void forget_peerOfAnEarlierIncarnation_tellsTheOthers_unlessItIsRunning() throws Exception {
         MeshPeer one = peer(1, 1).start();
         MeshPeer two = peer(2, 1).start();
         met(one, two);
@@ -203,7 +203,7 @@ class GossipTest {
     }
 
     @Test
-    void judge_orphan_showsTheFindingsEverywhere() throws Exception {
+    void publishVerification_orphanedOwner_reachesAllPeers() throws Exception {
         MeshPeer one = peer(1, 1).start();
         MeshPeer two = peer(2, 1).start();
         MeshPeer gone = peer(3, 1).start();
@@ -234,7 +234,7 @@ class GossipTest {
     }
 
     @Test
-    void standings_ofPeersThatAgree_areOfOneDigest() throws Exception {
+    void statuses_ofPeersThatAgree_haveEqualDigests() throws Exception {
         MeshPeer one = peer(1, 1).start();
         MeshPeer two = peer(2, 1).start();
         met(one, two);
@@ -251,12 +251,12 @@ class GossipTest {
         assertThat(told.vitals().residentBytes()).isEqualTo(two.id.low());
         assertThat(told.roundTrip()).isPositive();
         assertThat(told.clockAhead().abs())
-                .as("of one clock, told in milliseconds")
+                .as("same clock, rounded to milliseconds")
                 .isLessThanOrEqualTo(told.roundTrip().plusMillis(2));
     }
 
     @Test
-    void standings_ofPeerThatIsSilent_areGivenWithoutIt() throws Exception {
+    void statuses_silentPeer_hasNoReport() throws Exception {
         MeshPeer one = peer(1, 1).start();
         MeshPeer two = peer(2, 1).start();
         met(one, two);
@@ -289,7 +289,7 @@ class GossipTest {
     }
 
     @Test
-    void put_whileThePeerIsClosing_isAnsweredAllTheSame() throws Exception {
+    void put_whileThePeerIsClosing_isStillAnswered() throws Exception {
         MeshPeer peer = peer(1, 1).start();
         List<CompletableFuture<WriteOutcome>> puts = new ArrayList<>();
         for (int i = 0; i < 3_000; i++) {

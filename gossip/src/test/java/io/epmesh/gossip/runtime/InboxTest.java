@@ -50,7 +50,7 @@ class InboxTest {
     }
 
     @Test
-    void events_withoutAPause_areNoStall() throws InterruptedException {
+    void events_withoutAPause_areNotAStall() throws InterruptedException {
         Watchdog watchdog = new Watchdog();
         watchdog.watch(Thread.currentThread(), progress);
         for (int i = 0; i < 3 * Watchdog.STALL_SECONDS; i++) {

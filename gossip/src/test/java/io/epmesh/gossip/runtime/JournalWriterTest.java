@@ -168,14 +168,14 @@ class JournalWriterTest {
         assertThat(writer.needsRewrite()).isTrue();
         assertThat(local(1, "a")).as("a full queue").isFalse();
         writer.queueRewrite(Mappings.EMPTY);
-        assertThat(writer.needsRewrite()).as("no room for the whole either").isTrue();
+        assertThat(writer.needsRewrite()).as("no room for the rewrite either").isTrue();
         writer.start();
     }
 
     /// If a removal is dropped but its writer's later state is written, a restart would show the
     /// removed mapping again.
     @Test
-    void remote_afterADroppedOne_waitsForTheRewrite() throws Exception {
+    void remote_afterADroppedRecord_isDroppedUntilTheRewrite() throws Exception {
         for (int i = 0; i < 1_024; i++) {
             writer.remote(JournalCodec.writes(List.of(put(LOCAL, 1, "kept"))));
         }
@@ -270,7 +270,7 @@ class JournalWriterTest {
 
     /// If the thread ended silently, clients would wait forever for their batch.
     @Test
-    void thread_thatABugEnds_saysSo() throws Exception {
+    void thread_endedByAnException_notifiesTheListener() throws Exception {
         writer.start();
         local(BUG, "a");
         assertThat(report()).isEqualTo("broken");

@@ -32,7 +32,7 @@ class LargeStateTest {
 
     @Tag("integration")
     @Test
-    void newcomer_getsThemAll() throws Exception {
+    void newcomer_largeOwner_receivesAllEntries() throws Exception {
         assertThat(transfer()).isGreaterThan(1_000L * ENTRIES);
     }
 

@@ -87,7 +87,7 @@ class SlowDiskTest {
     }
 
     @Test
-    void close_diskHangs_journalIsNotFreeBeforeItIsBack() throws Exception {
+    void awaitJournal_diskHangs_blocksUntilTheDiskRecovers() throws Exception {
         disk.hang();
         CompletableFuture<WriteOutcome> put = slow.gossip.put(A, V).toCompletableFuture();
         Polling.await("the write is on its way to the disk").until(disk::hasHung);

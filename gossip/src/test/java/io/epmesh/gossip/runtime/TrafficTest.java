@@ -41,7 +41,7 @@ class TrafficTest {
     }
 
     @Test
-    void times_areCountedInTheLeastBucketThatHoldsThem() {
+    void times_areCountedInTheSmallestBucketThatHoldsThem() {
         Histogram watch = new Histogram();
         watch.record(1_000_000);
         watch.record(1_000_001);

@@ -75,7 +75,7 @@ class WatchdogTest {
     }
 
     @Test
-    void work_afterWork_isNoStall() {
+    void work_afterWork_isNotAStall() {
         for (int i = 0; i < 3 * Watchdog.STALL_SECONDS; i++) {
             progress.working();
             check(1);
@@ -85,7 +85,7 @@ class WatchdogTest {
     }
 
     @Test
-    void waiting_isNoStall() {
+    void waiting_isNotAStall() {
         progress.working();
         progress.waiting();
         check(60);

@@ -27,7 +27,7 @@ class GroupTest {
     }
 
     @Test
-    void ghost_ofARestartedPeer_getsNoMessageAndCausesNoSuspicion() {
+    void oldAddress_ofARestartedPeer_getsNoMessageAndCausesNoSuspicion() {
         group.install(List.of(second, first));
 
         assertThat(group.find(PEER)).contains(second);

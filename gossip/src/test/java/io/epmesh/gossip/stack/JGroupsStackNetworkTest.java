@@ -78,7 +78,7 @@ class JGroupsStackNetworkTest {
     }
 
     @Test
-    void strangers_silentOrWithAnotherKeyOrNone_getNothingAndHoldUpNobody() throws Exception {
+    void unauthenticatedClients_silentOrWrongKey_neitherJoinNorDelayPeers() throws Exception {
         StackPeer first = start("tcp", key, seed);
         first.awaitView(1);
         for (int i = 0; i < 150; i++) {

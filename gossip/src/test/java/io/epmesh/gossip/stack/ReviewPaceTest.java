@@ -22,7 +22,7 @@ class ReviewPaceTest {
     }
 
     @Test
-    void isDue_newViewOrComplaint_atOnce() {
+    void isDue_newViewOrWarning_atOnce() {
         pace.settled(VIEW);
         assertThat(pace.isDue(Set.of(new UUID(0, 2)), false)).isTrue();
         pace.settled(VIEW);

@@ -39,7 +39,7 @@ class StackFileTest {
     }
 
     @Test
-    void include_existsNextToTheFileAndInTheJar_isTheFormer() throws IOException {
+    void include_existsNextToTheFileAndInTheJar_prefersTheLocalFile() throws IOException {
         String stack =
                 """
                 <config><!-- <infinispan> <include file="absent.xml"/> -->

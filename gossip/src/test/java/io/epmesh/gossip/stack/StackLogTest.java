@@ -13,7 +13,7 @@ class StackLogTest {
     private final AtomicLong nanos = new AtomicLong();
 
     @Test
-    void complaintOfPlugin_outlastsJoining_andEndsWhenNotRepeated() {
+    void warningOfPlugin_outlastsJoining_andEndsWhenNotRepeated() {
         try (StackLog log = new StackLog(nanos::get)) {
             log.publish(failure("Connection refused"));
             log.clear();

@@ -61,7 +61,7 @@ class GossipPortTest {
     /// Parts that do not fit into the kernel's buffer must be queued, not dropped, or a state of 16
     /// MiB would never arrive.
     @Test
-    void message_ofManyParts_arrivesWhole_andLetsBeatsPass() throws Exception {
+    void message_ofManyParts_arrivesWhole_andLetsHeartbeatsPass() throws Exception {
         byte[] part = new byte[Backlog.BULK_BYTES];
         int parts = 512;
         try (ServerSocket slow = server()) {
@@ -84,7 +84,7 @@ class GossipPortTest {
                     before = length == 1 ? i : before;
                 }
                 assertThat(arrived).isEqualTo(parts);
-                assertThat(before).as("parts in front of a beat").isLessThan(parts / 2);
+                assertThat(before).as("parts ahead of a heartbeat").isLessThan(parts / 2);
             }
         }
         assertThat(events.counters.droppedFrames()).isZero();
@@ -154,7 +154,7 @@ class GossipPortTest {
     /// Repeats often to provoke a race: an event loop that is shut down at the wrong moment leaves
     /// its channels open.
     @Test
-    void close_endsWhatOthersHaveOpened() throws Exception {
+    void close_incomingConnections_areClosed() throws Exception {
         for (int i = 0; i < 300; i++) {
             PortEvents heard = new PortEvents();
             GossipPort other =
@@ -176,7 +176,7 @@ class GossipPortTest {
     }
 
     @Test
-    void end_withoutGoodbye_isPortEventsAtOnce() throws Exception {
+    void connection_closedWithoutGoodbye_isReportedAtOnce() throws Exception {
         try (Socket socket = connect()) {
             socket.getOutputStream().write(hello(OLDER));
             socket.getOutputStream().write(new byte[] {0, 0, 0, 1, 'b'});
@@ -186,7 +186,7 @@ class GossipPortTest {
     }
 
     @Test
-    void connect_refused_isPortEventsAndDropped() throws Exception {
+    void connect_refused_isReported() throws Exception {
         // Dials a port that is bound but not listening. The kernel could pick a free port as the
         // dial's source port, and the socket would connect to itself.
         try (ServerSocket other = server();
@@ -200,7 +200,7 @@ class GossipPortTest {
     /// A running peer may close a connection too, so a close alone must not be reported as a
     /// refusal.
     @Test
-    void connection_closedByOneThatListens_isNoSignOfItsEnd() throws Exception {
+    void connection_closedByAListeningPeer_isOnlyADisconnect() throws Exception {
         try (ServerSocket other = server()) {
             InetSocketAddress address = (InetSocketAddress) other.getLocalSocketAddress();
             port.send(at(address), new byte[] {'c'});
@@ -212,7 +212,7 @@ class GossipPortTest {
     }
 
     @Test
-    void connection_closedByOneThatEnds_isPortEventsToBeGoneAtOnce() throws Exception {
+    void connection_closedByAnExitingPeer_reportsRefusalAtOnce() throws Exception {
         ServerSocket other = server();
         InetSocketAddress address = (InetSocketAddress) other.getLocalSocketAddress();
         port.send(at(address), new byte[] {'c'});
@@ -224,7 +224,7 @@ class GossipPortTest {
     }
 
     @Test
-    void connection_closedJustBeforeThePort_isPortEventsToBeGone() throws Exception {
+    void connection_closedJustBeforeThePort_reportsRefusalOnSecondRedial() throws Exception {
         ServerSocket other = server();
         InetSocketAddress address = (InetSocketAddress) other.getLocalSocketAddress();
         port.send(at(address), new byte[] {'c'});
@@ -321,7 +321,7 @@ class GossipPortTest {
 
     /// The clock is stopped, so the peer's success cannot depend on the silent clients timing out.
     @Test
-    void silentStrangers_anyNumber_doNotDelayAPeer() throws Exception {
+    void silentClients_anyNumber_doNotDelayAPeer() throws Exception {
         List<Socket> silent = new ArrayList<>();
         try (GossipPort other = open(CALLER)) {
             for (int i = 0; i < 4 * PendingHellos.MAX_PER_SOURCE; i++) {

@@ -53,12 +53,12 @@ class HelloDecoderTest {
 
     /// Peers of release 0.1 send 0 as their highest version.
     @Test
-    void decode_withoutHighestVersion_hasTheLeast() {
+    void decode_withoutHighestVersion_usesTheLowest() {
         assertThat(decoded(1, 0).versions()).isEqualTo(new Hello.Versions(1, 1));
     }
 
     @Test
-    void decode_laterVersionThatSpeaksThisOneToo_isLetIn() {
+    void decode_overlappingVersionRange_isAccepted() {
         assertThat(decoded(1, 9).versions()).isEqualTo(new Hello.Versions(1, 9));
     }
 

@@ -36,7 +36,7 @@ class PendingHellosTest {
     }
 
     @Test
-    void deadline_withoutAHello_closesHoweverItDrips() {
+    void deadline_incompleteHello_closesEvenIfBytesArrive() {
         EmbeddedChannel slow = new EmbeddedChannel();
         slow.freezeTime();
         pendingHellos.add(slow, ONE);
@@ -81,7 +81,7 @@ class PendingHellosTest {
             pendingHellos.misbehaved(ONE);
         }
         now.addAndGet(PendingHellos.WINDOW_NANOS);
-        assertThat(come(ONE).isOpen()).as("who has kept away").isTrue();
+        assertThat(come(ONE).isOpen()).as("a source that has paused").isTrue();
     }
 
     @Test
@@ -124,7 +124,7 @@ class PendingHellosTest {
     }
 
     @Test
-    void add_beyondTheLimitOfThoseThatSpeak_closesTheOldest() {
+    void add_beyondTheLimitWithNoneSilent_closesTheOldest() {
         List<Channel> speaking = new ArrayList<>();
         for (int i = 0; i <= PendingHellos.MAX; i++) {
             speaking.add(come(InetAddress.ofLiteral("198.51.100." + i)));

@@ -83,7 +83,7 @@ class MessageCodecTest {
 
     @ParameterizedTest
     @MethodSource("names")
-    void decode_bytesBehindTheBody_areSkipped(String name) {
+    void decode_bytesAfterTheBody_areSkipped(String name) {
         byte[] whole = Golden.bytes(name);
         byte[] grown = Arrays.copyOf(whole, whole.length + 7);
         Arrays.fill(grown, whole.length, grown.length, (byte) 0xee);
@@ -164,7 +164,7 @@ class MessageCodecTest {
         "mappings-state, 36",
         "judgement, 72"
     })
-    void decode_countBeyondTheBytes_isRefusedByItself(String name, int offset) {
+    void decode_listCountBeyondTheRemainingBytes_isMalformed(String name, int offset) {
         for (byte[] count : List.of(ones(4), new byte[] {0, 0, (byte) 0xff, 0})) {
             byte[] bytes = Golden.bytes(name);
             System.arraycopy(count, 0, bytes, HEADER_BYTES + offset, 4);
@@ -202,7 +202,7 @@ class MessageCodecTest {
 
     @ParameterizedTest
     @CsvSource({"1, PROVEN", "2, ACCEPTS", "3, GONE", "4, ACCEPTS", "255, ACCEPTS"})
-    void decode_finding_thatIsUnknownMeansAccepts(int code, Finding finding) {
+    void decode_unknownCheckResult_readsAsAccepts(int code, Finding finding) {
         byte[] bytes = Golden.bytes("judgement");
         bytes[bytes.length - 1] = (byte) code;
         Judgement judgement = (Judgement) MessageCodec.decode(bytes).message();
@@ -226,7 +226,7 @@ class MessageCodecTest {
 
     /// Remote writers are accepted beyond the limit for local ones, so states must hold them too.
     @Test
-    void decode_moreWritersThanALocalWriteMayMake_isWhole() {
+    void decode_writersBeyondTheLocalLimit_areAllDecoded() {
         List<Message.WriterState> states = new ArrayList<>();
         for (int i = 0; i <= Limits.WRITERS; i++) {
             states.add(new Message.WriterState(new WriterId(1, i), 1, List.of(), List.of()));

@@ -30,7 +30,7 @@ class PartsTest {
     }
 
     @Test
-    void cut_message_givesPartsWithinTheLimit() {
+    void split_largeMessage_givesPartsWithinTheLimit() {
         List<Part> split = parts.split(message);
         assertThat(split).hasSize(4).allMatch(part -> part.count() == 4);
         assertThat(split).allMatch(part -> part.slice().length() <= Limits.PART_BYTES);
@@ -97,7 +97,7 @@ class PartsTest {
     /// The timeout applies between parts, since a whole large message takes longer over a slow
     /// link.
     @Test
-    void expire_messageThatGoesOnComing_isKept() {
+    void expire_partsStillArriving_keepsTheMessage() {
         List<Part> split = parts.split(message);
         long now = NOW;
         for (Part part : split.subList(0, 3)) {
