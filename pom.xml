@@ -26,11 +26,10 @@
     <module>relay</module>
     <module>names</module>
     <module>registry-node</module>
+    <module>cli</module>
     <module>simulator</module>
     <module>benchmarks</module>
     <module>testkit</module>
-    <!-- After the others, because its IntegrationTagTest reads their compiled tests. -->
-    <module>cli</module>
     <module>chaos-tests</module>
   </modules>
 
@@ -416,6 +415,35 @@
     </pluginManagement>
 
     <plugins>
+      <!-- Programs take every jar in these directories, so none of an earlier version may stay. -->
+      <plugin>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>stale-jars</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes>
+                    <include>app/epmesh-*.jar</include>
+                    <include>libraries/epmesh-*.jar</include>
+                  </includes>
+                  <excludes>
+                    <exclude>*/*-${project.version}.jar</exclude>
+                    <exclude>*/*-${project.version}-tests.jar</exclude>
+                  </excludes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- Installed POMs need a literal version, because other builds do not know "revision". -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
@@ -485,8 +513,15 @@
          would skip classes that it has compiled without them. -->
     <profile>
       <id>checks</id>
+      <modules>
+        <module>checks</module>
+      </modules>
+      <properties>
+        <!-- Only the module "checks" runs its tests. -->
+        <skipTests>true</skipTests>
+      </properties>
       <build>
-        <defaultGoal>test-compile</defaultGoal>
+        <defaultGoal>test</defaultGoal>
         <directory>${project.basedir}/target/checks</directory>
         <plugins>
           <plugin>

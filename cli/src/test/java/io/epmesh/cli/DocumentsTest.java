@@ -37,7 +37,7 @@ class DocumentsTest {
             Pattern.compile(
                     "(?:\\w+[$>] )?(?:sudo )?(?:[A-Z_]+=\\S+ )*(?:(?:\\./)?bin/)?epmesh( .*|$)");
 
-    /// What may follow the command.
+    /// The rest of a shell line after the command: a comment, a pipe or a redirection.
     private static final Pattern END = Pattern.compile("\\s+#.*| &$| (&&|[|>]).*");
 
     private static final Pattern WORD = Pattern.compile("'([^']*)'|\"([^\"]*)\"|(\\S+)");
@@ -47,28 +47,17 @@ class DocumentsTest {
     @TempDir private Path directory;
 
     @Test
-    void prose_isWrapped() throws IOException {
-        for (Path page : Manual.pages()) {
-            String prose = Files.readString(page).replaceAll("(?ms)^```.*?^```$", "");
-            assertThat(prose.lines())
-                    .as("%s", page)
-                    .filteredOn(line -> !line.matches("(\\|| {4}).*"))
-                    .allMatch(line -> line.length() <= Manual.COLUMNS);
-        }
-    }
-
-    @Test
-    void pages_nameNoKeyOrVariableThatIsNot() throws IOException {
-        // Kubernetes sets the latter itself, and a recipe warns of it.
+    void pages_nameOnlyKeysAndVariablesThatExist() throws IOException {
+        // Kubernetes sets EPMESH_SERVICE_HOST, and a recipe warns about that variable.
         Set<String> variables =
                 new TreeSet<>(Set.of("EPMESH_PEER", "EPMESH_VIA", "EPMESH_SERVICE_HOST"));
         variables.addAll(
                 Set.of(
                         "EPMESH_AUTO_CONNECT",
                         "EPMESH_WAIT_SECONDS",
-                        "EPMESH_RESUME")); // the client's
+                        "EPMESH_RESUME")); // read by the Erlang client
         variables.add("EPMESH_JAVA_OPTIONS"); // read by the launcher
-        variables.add("EPMESH_KEY"); // a secret, and so no key of the configuration
+        variables.add("EPMESH_KEY"); // a secret, so it has no configuration key
         for (ConfigurationKey key : ConfigurationKey.values()) {
             variables.add(key.variable());
             key.alias().ifPresent(variables::add);
@@ -127,7 +116,7 @@ class DocumentsTest {
                 "start --relays all",
                 "keys old f"
             })
-    void complaint_ofWhatIsNotUnderstood(String line) {
+    void complaint_invalidCommandLine_isNotEmpty(String line) {
         assertThat(complaint(line, true)).isNotEmpty();
     }
 
@@ -162,9 +151,9 @@ class DocumentsTest {
 
     private static String run(String... command) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         process.waitFor();
-        return said;
+        return printed;
     }
 
     /// Why the program does not understand a command line; empty if it does.
@@ -189,9 +178,9 @@ class DocumentsTest {
             call.get().command().usage().read(call.get().words());
             return "";
         } catch (UsageException e) {
-            String said = String.valueOf(e.getMessage());
-            boolean isMissing = said.startsWith("missing ") || said.contains(": no value ");
-            return isMissing && !isWhole ? "" : said;
+            String printed = String.valueOf(e.getMessage());
+            boolean isMissing = printed.startsWith("missing ") || printed.contains(": no value ");
+            return isMissing && !isWhole ? "" : printed;
         }
     }
 

@@ -1,4 +1,4 @@
-package io.epmesh.cli;
+package io.epmesh.checks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -28,7 +28,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Checks that a test has the tag `integration` if it or its helpers start a process or a browser,
 /// list the host's network interfaces, or need root.
-@Tag("integration")
 final class IntegrationTagTest {
     private static final List<String> NEEDS =
             List.of(
@@ -37,19 +36,19 @@ final class IntegrationTagTest {
                     "java.net.NetworkInterface.",
                     "org.openqa.selenium.");
 
-    /// All tests of `chaos-tests` are integration tests.
+    /// All tests of `chaos-tests` are integration tests, and those of `checks` run separately.
     static Stream<String> modules() {
         return Stream.of(Objects.requireNonNull(new File("..").list()))
                 .filter(it ->
                         Files.exists(Path.of("..", it, "src/test/java"))
-                                && !it.equals("chaos-tests"));
+                                && !Set.of("chaos-tests", "checks").contains(it));
     }
 
     @ParameterizedTest
     @MethodSource("modules")
     void testThatNeedsMoreThanAJdk_isRunByFailsafe(String module) {
-        Path compiled = Path.of("..", module, "target", "test-classes");
-        assumeTrue(Files.isDirectory(compiled), "the tests of " + module + " are not compiled");
+        Path compiled = Path.of("..", module, "target", "checks", "test-classes");
+        assertThat(compiled).isDirectory();
         JavaClasses classes =
                 ArchConfiguration.withThreadLocalScope(configuration -> {
                     configuration.setResolveMissingDependenciesFromClassPath(false);

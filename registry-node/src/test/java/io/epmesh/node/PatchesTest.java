@@ -1,0 +1,57 @@
+package io.epmesh.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.abort;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Checks that the patches of the mutants and of the next version still apply. `bin/mutants` checks
+/// that the tests catch each mutant, which takes minutes.
+final class PatchesTest {
+    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+
+    @Tag("integration")
+    @Test
+    void patches_apply() throws Exception {
+        List<Path> patches;
+        try (Stream<Path> files = Files.walk(ROOT.resolve("simulator/mutants"))) {
+            patches =
+                    new ArrayList<>(files.filter(it -> it.toString().endsWith(".patch")).toList());
+        }
+        assertThat(patches).isNotEmpty();
+        patches.add(ROOT.resolve("chaos-tests/src/test/next/wire.patch"));
+        for (Path patch : patches) {
+            Process git = git("apply", "--check", patch.toString());
+            String said = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertThat(git.waitFor()).as(said).isZero();
+        }
+    }
+
+    private static Process git(String... words) {
+        try {
+            return new ProcessBuilder(Stream.concat(Stream.of("git"), Stream.of(words)).toList())
+                    .directory(ROOT.toFile())
+                    .redirectErrorStream(true)
+                    .start();
+        } catch (IOException e) {
+            return abort("needs git: " + e.getMessage());
+        }
+    }
+
+}
