@@ -11,12 +11,13 @@
 %% Only epmdless_sharing uses the table. Rows: {OwnPeerId, #{OtherPeerId => other()}}.
 -module(epmdless_history).
 
--export([create/0, look/1, mark/1, keep_only/1, absence/3]).
+-export([create/0, snapshot/1, mark/1, keep_only/1, classify_missing/3]).
 
--export_type([look/0, mark/0]).
+-export_type([snapshot/0, mark/0]).
 
 %% A snapshot of the mesh's list of peers. `at` is a counter that orders the snapshots.
--type look() :: #{at := integer(), self := epmesh_codec:peer(), others := [epmesh_codec:peer()]}.
+-type snapshot() ::
+    #{at := integer(), self := epmesh_codec:peer(), others := [epmesh_codec:peer()]}.
 %% Where and when a mapping was shared: the id of the local peer that stored the mapping, and the
 %% `at` of the first snapshot in which that peer had it.
 -type mark() :: {PeerId :: binary(), At :: integer()}.
@@ -31,8 +32,8 @@ create() ->
 
 %% Records a snapshot of the local peer's list of peers. Fails if the local peer does not list
 %% itself, which happens early in its start.
--spec look([epmesh_codec:peer()]) -> {ok, look()} | {error, no_peer}.
-look(Peers) ->
+-spec snapshot([epmesh_codec:peer()]) -> {ok, snapshot()} | {error, no_peer}.
+snapshot(Peers) ->
     case lists:partition(fun(#{self := IsSelf}) -> IsSelf end, Peers) of
         {[#{id := Id} = Self | _], Others} ->
             At = erlang:unique_integer([monotonic]),
@@ -57,7 +58,7 @@ others(PeerId) ->
         [] -> #{}
     end.
 
--spec mark(look()) -> mark().
+-spec mark(snapshot()) -> mark().
 mark(#{self := #{id := Id}, at := At}) ->
     {Id, At}.
 
@@ -70,38 +71,38 @@ keep_only(Marks) ->
 
 %% Classifies a shared mapping that is missing from the peer's list of mappings. The snapshot must
 %% have been taken before that list was fetched, and the lag must have come with that list.
--spec absence(mark(), look(), epmesh_codec:lag()) -> removed | lost | unknown.
-absence({Id, _}, #{self := #{id := Id}}, _Lag) ->
+-spec classify_missing(mark(), snapshot(), epmesh_codec:lag()) -> removed | lost | unknown.
+classify_missing({Id, _}, #{self := #{id := Id}}, _Lag) ->
     removed;
-absence(_Mark, _Look, #{caught_up := false}) ->
+classify_missing(_Mark, _Snapshot, #{caught_up := false}) ->
     unknown;
-absence({Id, Since}, #{others := Others}, #{unreached := Unreached}) ->
+classify_missing({Id, Since}, #{others := Others}, #{unreached := Unreached}) ->
     Known = others(Id),
     Witnesses = maps:filter(fun(_, #{up_at := At}) -> At =/= never andalso At >= Since end, Known),
     Up = [Peer || #{state := up} = Peer <- Others],
-    Strangers = [Peer || #{id := It} = Peer <- Up, It =/= Id, not is_map_key(It, Known)],
+    NewPeers = [Peer || #{id := It} = Peer <- Up, It =/= Id, not is_map_key(It, Known)],
     %% An unknown peer may have joined the old mesh after the last snapshot, and then counts as a
     %% witness too. The sign of this is that the mesh lists this node's former local peer.
-    HaveMet = lists:member(Id, ids(Others)) andalso not has_absentee(Up, Witnesses, Known),
-    Knowing =
+    HaveMet = lists:member(Id, ids(Others)) andalso not has_non_witness(Up, Witnesses, Known),
+    Informed =
         [Peer || #{id := It} = Peer <- Up, It =:= Id orelse is_map_key(It, Witnesses)] ++
-            [Peer || HaveMet, Peer <- Strangers],
+            [Peer || HaveMet, Peer <- NewPeers],
     Ended = ids([Peer || #{state := left} = Peer <- Others]),
-    Replaced = lists:map(fun host/1, Strangers),
+    Replaced = lists:map(fun host/1, NewPeers),
     Awaited = [
         It
      || {It, #{host := Host}} <- maps:to_list(maps:without(Ended, Witnesses)),
         not lists:member(Host, Replaced)
     ],
-    case lists:any(fun(Peer) -> is_reached(Peer, Unreached) end, Knowing) of
+    case lists:any(fun(Peer) -> is_reached(Peer, Unreached) end, Informed) of
         true -> removed;
-        false when Knowing =:= [], Awaited =:= [] -> lost;
+        false when Informed =:= [], Awaited =:= [] -> lost;
         false -> unknown
     end.
 
 %% Whether a known peer is up that is not a witness. Such a peer was down while the mapping was
 %% shared, so it lists this node's former local peer without ever having had the mapping.
-has_absentee(Up, Witnesses, Known) ->
+has_non_witness(Up, Witnesses, Known) ->
     maps:with(ids(Up), maps:without(maps:keys(Witnesses), Known)) =/= #{}.
 
 is_reached(#{id := Id} = Peer, Unreached) ->

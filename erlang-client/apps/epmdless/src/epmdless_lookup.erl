@@ -34,8 +34,10 @@ plain_address(Name, Host, Family, Fallback) ->
 %% lookups skip the test connections. The process that connects asks again.
 find(Name, Host, Family, Fallback, InMesh) ->
     case self() =:= whereis(net_kernel) of
-        true -> checked(InMesh(Name, Host, Family), change(Name, Host), Family);
-        false -> not_own(with_port(Name, place(Name, Host, Family, Fallback, InMesh), Fallback))
+        true ->
+            checked(InMesh(Name, Host, Family), change(Name, Host), Family);
+        false ->
+            reject_self(with_port(Name, endpoint(Name, Host, Family, Fallback, InMesh), Fallback))
     end.
 
 checked({error, _}, {_, #{to := #{address := At, port := Port}}}, Family) when is_tuple(At) ->
@@ -43,7 +45,7 @@ checked({error, _}, {_, #{to := #{address := At, port := Port}}}, Family) when i
 checked(Found, _Change, _Family) ->
     Found.
 
-place(Name, Host, Family, Fallback, InMesh) ->
+endpoint(Name, Host, Family, Fallback, InMesh) ->
     case own(Name, Host, Family) of
         unmapped -> unmapped(Name, Host, Family, Fallback, InMesh);
         mesh -> InMesh(Name, Host, Family);
@@ -111,7 +113,7 @@ against_name(_Entry, Host, Family, _Fallback, {ok, _, Port, Version} = InMesh) -
         InMesh ->
             InMesh;
         Named ->
-            case gives_way(Named, InMesh) of
+            case should_fall_back(Named, InMesh) of
                 true -> fall_back(Host, Named, InMesh);
                 false -> Named
             end
@@ -119,11 +121,11 @@ against_name(_Entry, Host, Family, _Fallback, {ok, _, Port, Version} = InMesh) -
 
 %% Returns the second endpoint. Warns if its address differs from that of the first, preferred
 %% endpoint, because it may be in another network.
-fall_back(Host, {ok, First, _, _}, {ok, Second, _, _} = Place) when First =/= Second ->
+fall_back(Host, {ok, First, _, _}, {ok, Second, _, _} = Endpoint) when First =/= Second ->
     warn(Host, ["nothing answers at ", inet:ntoa(First)], Second),
-    Place;
-fall_back(_Host, _First, Place) ->
-    Place.
+    Endpoint;
+fall_back(_Host, _First, Endpoint) ->
+    Endpoint.
 
 %% Resolves Host. If the name server is slow and the Known endpoint accepts connections, returns
 %% {error, timeout} so that the caller uses Known. Otherwise waits for the name server.
@@ -161,7 +163,7 @@ check_late_answer(Host, Family, {ok, Dialled, _, _}) ->
 warn(Host, Why, Address) ->
     IsRemote = not epmesh_container:is_own_address(Address),
     _ =
-        IsRemote andalso epmesh_kept:is_first_warning({fall_back, Host, Address}) andalso
+        IsRemote andalso epmesh_shared_state:is_first_warning({fall_back, Host, Address}) andalso
             logger:warning(
                 "epmesh: using ~s for a node on ~0tp, because ~s. That may be another network. "
                 "If a node must be reached in one network only, let it listen only there.",
@@ -169,20 +171,20 @@ warn(Host, Why, Address) ->
             ),
     ok.
 
-if_open(Place, Otherwise) ->
-    case probe(Place) of
-        open -> Place;
+if_open(Endpoint, Otherwise) ->
+    case probe(Endpoint) of
+        open -> Endpoint;
         _ -> Otherwise
     end.
 
 named(Host, Port, Family) ->
     at_port(epmesh_lookup:resolve(Host, Family), Port, 6).
 
-at_port({ok, Address}, Port, Version) -> not_own({ok, Address, Port, Version});
+at_port({ok, Address}, Port, Version) -> reject_self({ok, Address, Port, Version});
 at_port({error, _} = Error, _Port, _Version) -> Error.
 
 %% Rejects this node's own endpoint: a node that connects to itself hangs for net_setuptime.
-not_own({ok, Address, Port, _} = Found) ->
+reject_self({ok, Address, Port, _} = Found) ->
     case epmesh_self:listener() of
         #{port := Port} ->
             case listens_at(Address) of
@@ -192,7 +194,7 @@ not_own({ok, Address, Port, _} = Found) ->
         _ ->
             Found
     end;
-not_own(Found) ->
+reject_self(Found) ->
     Found.
 
 listens_at(Address) ->
@@ -221,7 +223,7 @@ port_please(Name, Address, Timeout, Fallback) when is_tuple(Address) ->
             Unlisted -> Unlisted
         end,
     case Found of
-        {port, Port, Version} -> as_port(not_own({ok, Address, Port, Version}));
+        {port, Port, Version} -> as_port(reject_self({ok, Address, Port, Version}));
         _ -> Found
     end;
 port_please(Name, Host, Timeout, Fallback) ->
@@ -241,7 +243,8 @@ as_port({error, noport}) -> noport.
 unlisted(Name, Address, Timeout, Fallback) ->
     Own = [
         Port
-     || {ok, Short} <- [epmesh_text:to_binary(Name)], {_, Port} <- epmdless_own:at(Short, Address)
+     || {ok, Short} <- [epmesh_text:to_binary(Name)],
+        {_, Port} <- epmdless_changes:at(Short, Address)
     ],
     case {Own, Fallback} of
         {[Port | _], _} -> {port, Port, 6};
@@ -273,7 +276,7 @@ change(Name, Host) ->
     end.
 
 change(Node) ->
-    case epmdless_own:get(Node) of
+    case epmdless_changes:get(Node) of
         undefined -> undefined;
         Change -> {Node, Change}
     end.
@@ -314,11 +317,11 @@ means_the_same(#{before := Before}, Entry) -> Entry =/= Before.
 %% If the peer has a relay, the mesh's address is preferred, so that cuts and delays apply. The
 %% relay may also reach an address that this node cannot.
 either(Host, Own, InMesh) ->
-    HasRelay = epmesh_kept:asks_for_routes(),
+    HasRelay = epmesh_shared_state:asks_for_routes(),
     TakesMesh =
         case HasRelay of
             true -> probe(InMesh) =:= open orelse probe(Own) =/= open;
-            false -> gives_way(Own, InMesh)
+            false -> should_fall_back(Own, InMesh)
         end,
     case TakesMesh of
         true ->
@@ -328,7 +331,7 @@ either(Host, Own, InMesh) ->
             Own
     end.
 
-gives_way(Preferred, Other) ->
+should_fall_back(Preferred, Other) ->
     case probe(Preferred) of
         open -> false;
         closed -> true;

@@ -63,10 +63,13 @@ remove_own(Node) ->
 
 %% The node may have been added under another name of its host.
 aliases(Node, Short, Host) ->
-    IsUnknown = epmdless_own:get(Node) =:= undefined andalso epmesh_names:info(Node) =:= undefined,
-    case IsUnknown andalso epmdless_own:all() =/= [] andalso resolve(Host) of
-        Address when is_tuple(Address) -> [Alias || {Alias, _} <- epmdless_own:at(Short, Address)];
-        _ -> []
+    IsUnknown =
+        epmdless_changes:get(Node) =:= undefined andalso epmesh_names:info(Node) =:= undefined,
+    case IsUnknown andalso epmdless_changes:all() =/= [] andalso resolve(Host) of
+        Address when is_tuple(Address) ->
+            [Alias || {Alias, _} <- epmdless_changes:at(Short, Address)];
+        _ ->
+            []
     end.
 
 %% The mappings of the mesh, with the changes of this node that the mesh lacks.
@@ -91,7 +94,7 @@ list() ->
     end.
 
 listable() ->
-    [Own || {_, #{to := To}} = Own <- epmdless_own:all(), is_listable(To)].
+    [Own || {_, #{to := To}} = Own <- epmdless_changes:all(), is_listable(To)].
 
 is_listable(#{address := undefined}) -> false;
 is_listable(_) -> true.
@@ -112,7 +115,7 @@ listed(Node, #{address := Address, port := Port}) ->
 -spec set([{epmesh:name(), inet:port_number()}]) -> ok | {error, term()}.
 set(Nodes) ->
     case has_own() of
-        true -> replace([Node || {Node, #{to := #{}}} <- epmdless_own:all()], Nodes);
+        true -> replace([Node || {Node, #{to := #{}}} <- epmdless_changes:all()], Nodes);
         false -> with_mappings(fun(All) -> replace([Node || #{node := Node} <- All], Nodes) end)
     end.
 

@@ -1,6 +1,6 @@
 %% Applies this node's changes to mappings, and shares them with the mesh through the local peer
-%% (the epmesh daemon). This server is the only writer of the table epmdless_own. It sends one write
-%% at a time, so a node's changes arrive in order.
+%% (the epmesh daemon). This server is the only writer of the table epmdless_changes. It sends one
+%% write at a time, so a node's changes arrive in order.
 %%
 %% A change that the peer does not accept stays pending, and is sent later with its original
 %% timestamp, so that it does not overwrite a newer mapping. Once a change is shared, the mesh has
@@ -17,14 +17,14 @@
 
 -record(state, {
     %% Whether this node's mappings must be compared with the mesh's at the next timeout.
-    in_doubt = true :: boolean(),
-    look_ms = ms(share_again) :: pos_integer(),
+    needs_sync = true :: boolean(),
+    poll_ms = ms(share_again) :: pos_integer(),
     timer :: reference() | undefined
 }).
 
 %% Returns once the change applies on this node, and also in the mesh if the peer accepts it. A
 %% mapping whose host this node could not resolve fails unless the peer accepts it.
--spec change(Node :: binary(), epmdless_own:target() | removed) -> ok | {error, nxdomain}.
+-spec change(Node :: binary(), epmdless_changes:target() | removed) -> ok | {error, nxdomain}.
 change(Node, To) ->
     _ = whereis(?MODULE) =/= undefined orelse start(),
     gen_server:call(?MODULE, {change, Node, To}, infinity).
@@ -39,7 +39,7 @@ start() ->
 %% Runs in the process of epmesh_sup, so that the tables survive a crash of this server.
 -spec start_child() -> {ok, pid()} | {error, term()}.
 start_child() ->
-    ok = epmdless_own:create(),
+    ok = epmdless_changes:create(),
     ok = epmdless_history:create(),
     epmesh_restarter:start_link(?MODULE, []).
 
@@ -61,30 +61,30 @@ with_peer(Ask) ->
 
 init([]) ->
     {ok, _} = epmesh:subscribe(),
-    {ok, plan(#state{})}.
+    {ok, schedule(#state{})}.
 
 handle_call({change, Node, To}, _From, State) ->
-    Reply = make(Node, To, epmdless_own:get(Node)),
-    {reply, Reply, plan(State)}.
+    Reply = make(Node, To, epmdless_changes:get(Node)),
+    {reply, Reply, schedule(State)}.
 
 handle_cast(_, State) ->
     {noreply, State}.
 
 handle_info({epmesh, _, {Event, #{node := Node} = Entry}}, State) ->
-    case confirms(Event, Entry, epmdless_own:get(Node)) of
+    case confirms(Event, Entry, epmdless_changes:get(Node)) of
         true -> {noreply, State};
-        false -> {noreply, start_timer(0, State#state{in_doubt = true})}
+        false -> {noreply, start_timer(0, State#state{needs_sync = true})}
     end;
-handle_info({timeout, Timer, retry}, #state{timer = Timer, in_doubt = InDoubt} = State) ->
-    Look = look(),
-    {Shared, Failures} = share(waiting(), Look, 0, []),
-    IsNews = lists:any(fun({Node, Reason}) -> is_news(Node, Reason) end, Failures),
-    MustCompare = InDoubt orelse Shared > 0 orelse IsNews orelse is_new_peer(Look),
-    Doubts = MustCompare andalso not compare(Look),
+handle_info({timeout, Timer, retry}, #state{timer = Timer, needs_sync = NeedsSync} = State) ->
+    Snapshot = snapshot(),
+    {Shared, Failures} = share(waiting(), Snapshot, 0, []),
+    IsNewFailure = lists:any(fun({Node, Reason}) -> is_new_failure(Node, Reason) end, Failures),
+    MustCompare = NeedsSync orelse Shared > 0 orelse IsNewFailure orelse is_new_peer(Snapshot),
+    SyncFailed = MustCompare andalso not compare(Snapshot),
     lists:foreach(fun({Node, Reason}) -> log(Node, Reason) end, Failures),
     ok = epmdless_history:keep_only(marks()),
-    Next = State#state{in_doubt = Doubts orelse is_unwatched(), look_ms = look_ms(Look)},
-    {noreply, plan(Next#state{timer = undefined})};
+    Next = State#state{needs_sync = SyncFailed orelse is_unwatched(), poll_ms = poll_ms(Snapshot)},
+    {noreply, schedule(Next#state{timer = undefined})};
 handle_info(_, State) ->
     %% Ignore the message of a cancelled timer.
     {noreply, State}.
@@ -106,41 +106,42 @@ confirms(_Event, _Entry, _Change) ->
 
 %% Whether this node's mappings need polling: a very large mesh sends no events for most names.
 is_unwatched() ->
-    maps:get(watch, epmesh_session:info(), none) =:= on_demand andalso epmdless_own:all() =/= [].
+    maps:get(watch, epmesh_session:info(), none) =:= on_demand andalso
+        epmdless_changes:all() =/= [].
 
 %% Schedules the next retry or poll. No event reports that a peer has joined, so a node with shared
 %% mappings keeps polling the list of peers.
-plan(#state{timer = Timer, in_doubt = InDoubt, look_ms = LookMs} = State) ->
+schedule(#state{timer = Timer, needs_sync = NeedsSync, poll_ms = PollMs} = State) ->
     Left = is_reference(Timer) andalso erlang:read_timer(Timer),
     Soon = ms(share_again),
-    case InDoubt orelse waiting() =/= [] of
+    case NeedsSync orelse waiting() =/= [] of
         true when Timer =:= undefined; is_integer(Left), Left > Soon ->
             start_timer(Soon, State);
         false when Timer =:= undefined ->
             case marks() of
                 [] -> State;
-                _ -> start_timer(LookMs, State)
+                _ -> start_timer(PollMs, State)
             end;
         _ ->
             State
     end.
 
-look_ms({ok, #{others := Others}}) -> max(ms(share_again), ms(look_per_peer) * length(Others));
-look_ms({error, _}) -> ms(share_again).
+poll_ms({ok, #{others := Others}}) -> max(ms(share_again), ms(look_per_peer) * length(Others));
+poll_ms({error, _}) -> ms(share_again).
 
 start_timer(Ms, #state{timer = Timer} = State) ->
     _ = is_reference(Timer) andalso erlang:cancel_timer(Timer),
     State#state{timer = erlang:start_timer(Ms, self(), retry)}.
 
 waiting() ->
-    [Own || {_, #{shared := false}} = Own <- epmdless_own:all()].
+    [Own || {_, #{shared := false}} = Own <- epmdless_changes:all()].
 
 marks() ->
-    [Mark || {_, #{shared := {_, _} = Mark}} <- epmdless_own:all()].
+    [Mark || {_, #{shared := {_, _} = Mark}} <- epmdless_changes:all()].
 
-look() ->
+snapshot() ->
     case with_peer(fun() -> epmesh_session:request(peers, ms(request)) end) of
-        {ok, Peers} -> epmdless_history:look(Peers);
+        {ok, Peers} -> epmdless_history:snapshot(Peers);
         {error, _} = Error -> Error
     end.
 
@@ -157,8 +158,8 @@ make(Node, To, Old) ->
         logged => logged(To, Old),
         before => before(Node, To, Old)
     },
-    case {write(Node, To, now, look()), To} of
-        {{ok, Written, Look}, _} -> keep_shared(Node, Change#{to := Written}, Look);
+    case {write(Node, To, now, snapshot()), To} of
+        {{ok, Written, Snapshot}, _} -> keep_shared(Node, Change#{to := Written}, Snapshot);
         {{error, _}, #{address := undefined}} -> {error, nxdomain};
         {{error, Reason}, _} -> keep_unshared(Node, Change, Old, Reason)
     end.
@@ -171,10 +172,10 @@ before(Node, _To, _Old) -> epmesh_names:info(Node).
 logged(To, #{to := To, logged := Logged}) -> Logged;
 logged(_To, _Old) -> [].
 
-keep_shared(Node, #{to := removed}, _Look) -> epmdless_own:delete(Node);
+keep_shared(Node, #{to := removed}, _Snapshot) -> epmdless_changes:delete(Node);
 keep_shared(_Node, #{shared := {Id, _}}, #{self := #{id := Id}}) -> ok;
-keep_shared(Node, Change, Look) ->
-    epmdless_own:put(Node, Change#{shared := epmdless_history:mark(Look)}).
+keep_shared(Node, Change, Snapshot) ->
+    epmdless_changes:put(Node, Change#{shared := epmdless_history:mark(Snapshot)}).
 
 %% Records a change that the peer did not accept. A repeat of an already shared mapping is dropped,
 %% because sending it later could undo a removal in the mesh.
@@ -183,11 +184,13 @@ keep_unshared(_Node, #{to := To}, #{to := To, shared := {_, _}}, _Reason) ->
 keep_unshared(Node, #{to := To} = Change, Old, Reason) ->
     case To =:= removed andalso remedy(Reason) =:= peer andalso not was_in_mesh(Node, Old) of
         true ->
-            epmdless_own:delete(Node);
+            epmdless_changes:delete(Node);
         false ->
-            ok = epmdless_own:put(Node, Change),
+            ok = epmdless_changes:put(Node, Change),
             %% Compare before warning, because the mesh may already match the change.
-            _ = remedy(Reason) =/= peer andalso is_news(Node, Reason) andalso compare(look()),
+            _ =
+                remedy(Reason) =/= peer andalso is_new_failure(Node, Reason) andalso
+                    compare(snapshot()),
             log(Node, Reason)
     end.
 
@@ -206,23 +209,25 @@ was_in_mesh(Node, _Old) ->
 %% Writing to the mesh.
 
 %% Returns how many changes were shared, and why the others were not.
-share([], _Look, Shared, Failures) ->
+share([], _Snapshot, Shared, Failures) ->
     {Shared, Failures};
-share([{Node, #{to := To, made := Made} = Change} | Others] = Changes, Look, Shared, Failures) ->
-    case write(Node, To, Made, Look) of
+share(
+    [{Node, #{to := To, made := Made} = Change} | Others] = Changes, Snapshot, Shared, Failures
+) ->
+    case write(Node, To, Made, Snapshot) of
         {ok, Written, Seen} ->
             ok = keep_shared(Node, Change#{to := Written}, Seen),
-            share(Others, Look, Shared + 1, Failures);
+            share(Others, Snapshot, Shared + 1, Failures);
         {error, Reason} ->
             case remedy(Reason) of
-                mapping -> share(Others, Look, Shared, [{Node, Reason} | Failures]);
+                mapping -> share(Others, Snapshot, Shared, [{Node, Reason} | Failures]);
                 _OfAll -> {Shared, [{Other, Reason} || {Other, _} <- Changes] ++ Failures}
             end
     end.
 
-write(_Node, _To, _Made, {error, _} = NoLook) ->
-    NoLook;
-write(Node, To, Made, {ok, Seen} = Look) ->
+write(_Node, _To, _Made, {error, _} = NoSnapshot) ->
+    NoSnapshot;
+write(Node, To, Made, {ok, Seen} = Snapshot) ->
     Write = fun() -> epmesh_operator:write(request(Node, To, Made), ms(request)) end,
     case {with_peer(Write), To} of
         {{ok, ok}, _} ->
@@ -230,7 +235,7 @@ write(Node, To, Made, {ok, Seen} = Look) ->
         {{error, {refused, <<"nxdomain", _/bits>>}} = Error, #{host := Host, address := Address}} ->
             %% The peer cannot resolve the host, so retry with the address that this node resolved.
             case for_other_hosts(Address) of
-                {ok, Text} when Text =/= Host -> write(Node, To#{host := Text}, Made, Look);
+                {ok, Text} when Text =/= Host -> write(Node, To#{host := Text}, Made, Snapshot);
                 _ -> Error
             end;
         {{error, _} = Error, _} ->
@@ -250,14 +255,14 @@ request(Node, #{host := Host, port := Port}, Made) -> {add_late, Node, Host, Por
 %% Reconciles this node's changes with the mesh's mappings. Returns false if the peer does not
 %% answer.
 
-compare(Look) ->
-    case {epmdless_own:all(), Look} of
+compare(Snapshot) ->
+    case {epmdless_changes:all(), Snapshot} of
         {[], _} -> true;
         {Own, {ok, Seen}} -> compare(Own, Seen);
         {_, {error, _}} -> false
     end.
 
-compare(Own, #{self := #{id := Id, hosts := Here}} = Look) ->
+compare(Own, #{self := #{id := Id, hosts := Here}} = Snapshot) ->
     IsSamePeer = fun
         (#{peer := Peer}) when Peer =:= Id -> ok;
         (_) -> {error, no_peer}
@@ -270,10 +275,11 @@ compare(Own, #{self := #{id := Id, hosts := Here}} = Look) ->
              || #{node := Node, writer := Writer} = Mapping <- Mappings,
                 epmesh_lookup:loopback_host(Node) =:= error orelse lists:member(Writer, Here)
             ]),
-            Follow = fun({Node, Change}) ->
-                follow(Node, Change, standing(Change, maps:get(Node, ByNode, none)), Look, Lag)
+            Reconcile = fun({Node, Change}) ->
+                Relation = relation(Change, maps:get(Node, ByNode, none)),
+                reconcile(Node, Change, Relation, Snapshot, Lag)
             end,
-            lists:foreach(Follow, Own),
+            lists:foreach(Reconcile, Own),
             true;
         {error, _} ->
             false
@@ -281,7 +287,7 @@ compare(Own, #{self := #{id := Id, hosts := Here}} = Look) ->
 
 %% Compares the mesh's mapping with this node's change: the mesh has the `same`, has a `newer`
 %% mapping, or is `lacking` the change.
-standing(#{to := To, shared := Shared, made := Made}, Mapping) ->
+relation(#{to := To, shared := Shared, made := Made}, Mapping) ->
     case {To, Mapping} of
         {#{port := P, address := At}, #{port := P, address := At}} ->
             same;
@@ -297,24 +303,24 @@ standing(#{to := To, shared := Shared, made := Made}, Mapping) ->
             lacking
     end.
 
-follow(Node, Change, same, Look, _Lag) ->
-    keep_shared(Node, Change, Look);
-follow(Node, _Change, newer, _Look, _Lag) ->
-    epmdless_own:delete(Node);
-follow(_Node, #{shared := false}, lacking, _Look, _Lag) ->
+reconcile(Node, Change, same, Snapshot, _Lag) ->
+    keep_shared(Node, Change, Snapshot);
+reconcile(Node, _Change, newer, _Snapshot, _Lag) ->
+    epmdless_changes:delete(Node);
+reconcile(_Node, #{shared := false}, lacking, _Snapshot, _Lag) ->
     ok;
-follow(Node, #{shared := Mark} = Change, lacking, Look, Lag) ->
-    case epmdless_history:absence(Mark, Look, Lag) of
-        removed -> epmdless_own:delete(Node);
-        lost -> epmdless_own:put(Node, Change#{shared := false, logged := []});
+reconcile(Node, #{shared := Mark} = Change, lacking, Snapshot, Lag) ->
+    case epmdless_history:classify_missing(Mark, Snapshot, Lag) of
+        removed -> epmdless_changes:delete(Node);
+        lost -> epmdless_changes:put(Node, Change#{shared := false, logged := []});
         unknown -> log(Node, new_peer)
     end.
 
 %% Logging.
 
 %% Whether a change still applies only on this node, and this kind of failure is not logged yet.
-is_news(Node, Reason) ->
-    case epmdless_own:get(Node) of
+is_new_failure(Node, Reason) ->
+    case epmdless_changes:get(Node) of
         #{shared := Shared, logged := Logged} when Shared =:= false; Reason =:= new_peer ->
             not lists:member(remedy(Reason), Logged);
         _ ->
@@ -322,13 +328,13 @@ is_news(Node, Reason) ->
     end.
 
 log(Node, Reason) ->
-    case is_news(Node, Reason) of
+    case is_new_failure(Node, Reason) of
         true ->
-            #{to := To, logged := Logged} = Change = epmdless_own:get(Node),
+            #{to := To, logged := Logged} = Change = epmdless_changes:get(Node),
             logger:warning("epmesh: the ~s of ~ts holds only on this node: ~ts", [
                 noun(To), Node, advice(remedy(Reason), Reason, command(Node, To))
             ]),
-            epmdless_own:put(Node, Change#{logged := [remedy(Reason) | Logged]});
+            epmdless_changes:put(Node, Change#{logged := [remedy(Reason) | Logged]});
         false ->
             ok
     end.

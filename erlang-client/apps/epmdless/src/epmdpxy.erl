@@ -56,7 +56,7 @@ start_node(Name) ->
 -spec cut_cables([epmesh:name()], [epmesh:name()]) -> ok | {error, epmesh:reason()}.
 cut_cables(Left, Right) ->
     case epmesh:cut_cables(full(Left), full(Right), #{for => ever}) of
-        {ok, _Remarks} -> ok;
+        {ok, _Warnings} -> ok;
         {error, _} = Error -> Error
     end.
 
@@ -72,7 +72,9 @@ status() ->
         Rows ->
             [
                 {Source, Target, {To, From}}
-             || {cable, #{source := Source, target := Target, to_target := To, to_source := From}} <-
+             || {cable, #{
+                    source := Source, target := Target, to_target := To, to_source := From
+                }} <-
                     Rows
             ]
     end.

@@ -259,13 +259,13 @@ fallbackPort_hasLowestPriority(Config) ->
     ?assertEqual(8008, port(A, "unknown")),
     true = epmesh_world:call(A, {os, putenv, ["EPMDLESS_REMSH_PORT", "8009"]}),
     ?assertEqual(8009, port(A, "unknown")),
-    leads(A, "b", BPort),
+    await_port(A, "b", BPort),
     %% A mapped port overrides the registered port only if it accepts connections.
     Forwarded = epmesh_proxy:start(BPort),
     ok = dist(A, add_node, ['b@localhost', maps:get(port, Forwarded)]),
-    leads(A, "b", maps:get(port, Forwarded)),
+    await_port(A, "b", maps:get(port, Forwarded)),
     ok = dist(A, add_node, ['b@localhost', Closed]),
-    leads(A, "b", BPort).
+    await_port(A, "b", BPort).
 
 duplicateName_nodeStillStarts(Config) ->
     Port = epmesh_world:free_port(),
@@ -314,7 +314,7 @@ withoutToken_mappingsApplyOnlyLocally(Config) ->
     Operator = start(Config, Port, op, epmesh_epmd, [{"EPMESH_OPERATOR_FILE", Token}]),
     A = start(Config, Port, a, epmdless_client, []),
     [ok = mesh(Operator, add_node, [Node, 8001]) || Node <- [old@localhost, gone@localhost]],
-    leads(A, "gone", 8001),
+    await_port(A, "gone", 8001),
     [ok = dist(A, add_node, [N, 8002]) || N <- [old@localhost, x@localhost, y@localhost]],
     ok = dist(A, remove_node, [gone@localhost]),
     ?assertEqual([8002, 8002, unknown], [port(A, Name) || Name <- ["old", "x", "gone"]]),
@@ -325,9 +325,9 @@ withoutToken_mappingsApplyOnlyLocally(Config) ->
 
     %% The operator's later changes override the node's unshared mapping.
     ok = mesh(Operator, add_node, [x@localhost, 8003]),
-    leads(A, "x", 8003),
+    await_port(A, "x", 8003),
     ok = mesh(Operator, remove_node, [x@localhost]),
-    leads(A, "x", unknown),
+    await_port(A, "x", unknown),
 
     true = epmesh_world:call(A, {os, putenv, ["EPMESH_OPERATOR_FILE", Copy]}),
     logged_once(A, "mapping of y@localhost holds only on this node: the operator token cannot"),
@@ -337,24 +337,24 @@ withoutToken_mappingsApplyOnlyLocally(Config) ->
 
 peerAppears_mappingsAreShared_andRemovalsAreNotUndone(Config) ->
     Port = epmesh_world:free_port(),
-    Way = epmdless_way:new(Port, current),
-    A = start(Config, maps:get(port, Way), a, epmdless_client, []),
+    Proxy = epmdless_proxy:new(Port, current),
+    A = start(Config, maps:get(port, Proxy), a, epmdless_client, []),
     [ok = dist(A, add_node, [Node, 8002]) || Node <- [x@localhost, y@localhost]],
     _ = epmesh_world:peer(?config(dir, Config), Port),
     Operator = start(Config, Port, op, epmesh_epmd, []),
-    back(Way),
+    reconnect(Proxy),
     lists_ports(Operator, [{"x", 8002}, {"y", 8002}]),
     ok = mesh(Operator, remove_node, [x@localhost]),
-    leads(A, "x", unknown),
+    await_port(A, "x", unknown),
 
     %% The operator removes y while the node is cut off from its peer, and the node adds y again.
     %% The removal must win.
-    away(Way, A),
+    disconnect(Proxy, A),
     ok = mesh(Operator, remove_node, [y@localhost]),
     [ok = dist(A, add_node, [Node, 8002]) || Node <- [y@localhost, z@localhost]],
     ?assertEqual(8002, port(A, "y")),
-    back(Way),
-    leads(A, "y", unknown),
+    reconnect(Proxy),
+    await_port(A, "y", unknown),
     lists_ports(Operator, [{"z", 8002}]),
     ?assertEqual([], epmesh_world:crashes(A)).
 
@@ -362,38 +362,38 @@ lateChanges_replaceOnlyOlderMappings(Config) ->
     Port = epmesh_world:free_port(),
     _ = epmesh_world:peer(?config(dir, Config), Port),
     Operator = start(Config, Port, op, epmesh_epmd, []),
-    [AWay, BWay] = [epmdless_way:new(Port, current) || _ <- [a, b]],
-    lists:foreach(fun back/1, [AWay, BWay]),
-    A = start(Config, maps:get(port, AWay), a, epmdless_client, []),
-    B = start(Config, maps:get(port, BWay), b, epmdless_client, []),
+    [AProxy, BProxy] = [epmdless_proxy:new(Port, current) || _ <- [a, b]],
+    lists:foreach(fun reconnect/1, [AProxy, BProxy]),
+    A = start(Config, maps:get(port, AProxy), a, epmdless_client, []),
+    B = start(Config, maps:get(port, BProxy), b, epmdless_client, []),
     Before = [old@localhost, gone@localhost, kept@localhost],
     [ok = mesh(Operator, add_node, [N, 8000]) || N <- Before],
-    leads(A, "kept", 8000),
-    away(AWay, A),
-    away(BWay, B),
+    await_port(A, "kept", 8000),
+    disconnect(AProxy, A),
+    disconnect(BProxy, B),
     [ok = dist(A, add_node, [N, 8001]) || N <- [old@localhost, new@localhost, both@localhost]],
     [ok = dist(A, remove_node, [N]) || N <- [gone@localhost, kept@localhost]],
     next_millisecond(),
     ok = dist(B, add_node, [both@localhost, 8002]),
     [ok = mesh(Operator, add_node, [N, 8003]) || N <- [new@localhost, kept@localhost]],
-    back(AWay),
+    reconnect(AProxy),
     AfterA = [{"both", 8001}, {"kept", 8003}, {"new", 8003}, {"old", 8001}],
     lists_ports(A, AfterA),
     lists_ports(Operator, AfterA),
-    leads(A, "new", 8003),
+    await_port(A, "new", 8003),
     %% b added its mapping before a shared, but after a added. The time of add_node decides.
-    back(BWay),
+    reconnect(BProxy),
     lists_ports(Operator, [{"both", 8002} | tl(AfterA)]),
-    leads(A, "both", 8002).
+    await_port(A, "both", 8002).
 
 olderPeer_getsNoLateChange(Config) ->
     Port = epmesh_world:free_port(),
-    Way = epmdless_way:new(Port, older),
-    A = start(Config, maps:get(port, Way), a, epmdless_client, []),
+    Proxy = epmdless_proxy:new(Port, older),
+    A = start(Config, maps:get(port, Proxy), a, epmdless_client, []),
     ok = dist(A, add_node, [x@localhost, 8001]),
     _ = epmesh_world:peer(?config(dir, Config), Port),
     Operator = start(Config, Port, op, epmesh_epmd, []),
-    back(Way),
+    reconnect(Proxy),
     logged_once(A, "the peer is too old"),
     ?assertEqual([], ports(Operator)),
     ?assertEqual(8001, port(A, "x")),
@@ -411,23 +411,23 @@ twoAddresses_localMappingWinsWhileItsPortIsOpen(Config) ->
     ok = dist(A, add_node, [b@localhost, BPort]),
     InMesh = in_table(A, <<"b@localhost">>),
     ?assertNotEqual(Own, InMesh),
-    ?assertEqual({Own, BPort}, place(A, "b")),
+    ?assertEqual({Own, BPort}, endpoint(A, "b")),
     ?assertEqual([{{"b", InMesh}, {"localhost", BPort}}], dist(A, list_nodes, [])),
 
     %% Simulate a host that has moved to the mesh's address. Adding the mapping again must not bring
     %% back the old address.
     ok = gen_tcp:close(Listen),
-    ?assertEqual({InMesh, BPort}, place(A, "b")),
+    ?assertEqual({InMesh, BPort}, endpoint(A, "b")),
     ?assertEqual([{{"b", InMesh}, {"localhost", BPort}}], dist(A, list_nodes, [])),
     next_millisecond(),
     ok = dist(A, add_node, [b@localhost, BPort]),
-    epmesh_world:until(fun() -> place(A, "b") =:= {InMesh, BPort} end),
+    epmesh_world:until(fun() -> endpoint(A, "b") =:= {InMesh, BPort} end),
 
     %% An address that is slow to answer is still better than one that refuses.
     {ok, Slow} = gen_tcp:listen(BPort, [{ip, Own}, {backlog, 0}, {reuseaddr, true}]),
     {ok, _FillsTheBacklog} = gen_tcp:connect(Own, BPort, []),
-    ok = epmesh_world:give_deadlines(A, #{probe => ?SHORT}),
-    ?assertEqual({Own, BPort}, place(A, "b")),
+    ok = epmesh_world:set_timeouts(A, #{probe => ?SHORT}),
+    ?assertEqual({Own, BPort}, endpoint(A, "b")),
     ok = gen_tcp:close(Slow).
 
 twoAddresses_registeredNode_localMappingWins(Config) ->
@@ -451,17 +451,17 @@ twoAddresses_noLocalMapping_resolvedAddressWins(Config) ->
     Named = resolves_localhost(A, {127, 0, 0, 2}),
     B = start(Config, Port, b, epmdless_client, [{"ERL_DIST_PORT", str(BPort)}]),
     ?assertNotEqual(Named, in_table(A, <<"b@localhost">>)),
-    ?assertEqual({Named, BPort}, place(A, "b")),
+    ?assertEqual({Named, BPort}, endpoint(A, "b")),
 
     %% For another node's mapping at the fallback port, only an explicit address overrides the
     %% address that the host name resolves to.
     ok = dist(B, add_node, [c@localhost, "127.0.0.3", BPort]),
     Explicit = in_table(A, <<"c@localhost">>),
-    ?assertEqual({{127, 0, 0, 3}, BPort}, place(A, "c")),
+    ?assertEqual({{127, 0, 0, 3}, BPort}, endpoint(A, "c")),
     ?assertEqual([{{"c", Explicit}, {"localhost", BPort}}], dist(A, list_nodes, [])),
     ok = dist(B, add_node, [e@localhost, BPort]),
     ?assertNotEqual(Named, in_table(A, <<"e@localhost">>)),
-    ?assertEqual({Named, BPort}, place(A, "e")),
+    ?assertEqual({Named, BPort}, endpoint(A, "e")),
 
     %% If nothing listens at the resolved address, the mesh's address is used.
     Bound = ["-kernel", "inet_dist_use_interface", address("127.0.0.1")],
@@ -482,13 +482,13 @@ resolverHangs_isAwaitedOnlyIfTheKnownAddressIsDead(Config) ->
     {ok, Now} = epmesh_world:call(A, {inet, getaddr, ["localhost", inet]}),
     ok = epmesh_world:call(A, {sys, suspend, [inet_gethost_native, infinity]}),
     ?assertEqual([{"b", BPort}], ports(A)),
-    ok = epmesh_world:give_deadlines(A, #{resolve => 1}),
-    ?assertEqual({Before, BPort}, place(A, "b")),
+    ok = epmesh_world:set_timeouts(A, #{resolve => 1}),
+    ?assertEqual({Before, BPort}, endpoint(A, "b")),
 
     ok = gen_tcp:close(Listen),
     Resume = [?SHORT, sys, resume, [inet_gethost_native]],
     {ok, _} = epmesh_world:call(A, {timer, apply_after, Resume}),
-    ?assertEqual({Now, BPort}, place(A, "b")).
+    ?assertEqual({Now, BPort}, endpoint(A, "b")).
 
 %% The advertised address is reserved for documentation (RFC 5737). The test never connects to it.
 resolvedAddressIsDead_usesMeshAddressAndWarnsOnce(Config) ->
@@ -509,7 +509,7 @@ outdatedMapping_fallbackPortIsUsed(Config) ->
     _ = epmesh_world:peer(?config(dir, Config), Port),
     A = start(Config, Port, a, epmdless_client, [{"EPMDLESS_REMSH_PORT", str(Common)}]),
     ok = mesh(A, add_node, [b@localhost, Old]),
-    leads(A, "b", Old),
+    await_port(A, "b", Old),
     _ = start(Config, Nobody, b, epmdless_client, [{"ERL_DIST_PORT", str(Common)}]),
     ?assertEqual(pong, ping(A, b@localhost)).
 
@@ -528,7 +528,7 @@ lonePeerLosesItsData_mappingsAreSharedAgain(Config) ->
     end),
     ?assertEqual(8001, port(A, "x")),
     ok = mesh(Operator, remove_node, [x@localhost]),
-    leads(A, "x", unknown),
+    await_port(A, "x", unknown),
     ?assertEqual([], ports(A) ++ epmesh_world:crashes(A)).
 
 %% The node's peer is the seed, so at first it is alone and cannot know that it is behind.
@@ -582,7 +582,7 @@ in_table(Node, Name) ->
     epmesh_world:until(fun() -> is_map(Entry()) end),
     maps:get(address, Entry()).
 
-place(Node, Name) ->
+endpoint(Node, Name) ->
     Ask = {epmdless_client, address_please, [Name, "localhost", inet]},
     {ok, Address, Port, _} = epmesh_world:call(Node, Ask),
     {Address, Port}.
@@ -608,11 +608,11 @@ otherEpmdModule_getsTheErrorsOfTheMesh(Config) ->
 registered(Node) ->
     maps:get(registered, maps:get(registration, mesh(Node, info, []))).
 
-back(Way) ->
-    ok = epmdless_way:open(Way).
+reconnect(Proxy) ->
+    ok = epmdless_proxy:open(Proxy).
 
-away(Way, Node) ->
-    ok = epmdless_way:close(Way),
+disconnect(Proxy, Node) ->
+    ok = epmdless_proxy:close(Proxy),
     epmesh_world:until(fun() -> maps:get(outage, mesh(Node, info, [])) =/= undefined end).
 
 %% Waits for the clock to advance, because changes within the same millisecond have no order.
@@ -639,7 +639,7 @@ port(Node, Name) ->
         {ok, _} -> unknown
     end.
 
-leads(Node, Name, Port) ->
+await_port(Node, Name, Port) ->
     epmesh_world:until(fun() -> port(Node, Name) =:= Port orelse port(Node, Name) end).
 
 logged_once(Node, Text) ->

@@ -12,7 +12,7 @@
 
 %% How long startup waits by default for the local peer (the epmesh daemon) to be ready.
 -define(WAIT_SECONDS, 5).
--define(MOST_WAIT_SECONDS, 86400).
+-define(MAX_WAIT_SECONDS, 86400).
 
 -record(target, {
     entry :: epmesh:entry(),
@@ -25,7 +25,7 @@
 -record(state, {
     patterns :: epmesh_pattern:patterns(),
     dialler :: epmesh_dial:dialler(),
-    search :: epmesh_mistakes:search(),
+    search :: epmesh_problems:search(),
     targets = #{} :: #{Listed :: binary() => #target{}},
     %% Startup waits first for the peer, and then for the first connection attempts. No callback
     %% blocks for this, because a purge of old code would kill a process that waits in one.
@@ -75,7 +75,7 @@ start_supervised(Given, Dialler) ->
 
 -spec start_link(epmesh_pattern:patterns(), epmesh_dial:dialler()) -> {ok, pid()} | {error, term()}.
 start_link(Patterns, Dialler) ->
-    State = #state{patterns = Patterns, dialler = Dialler, search = epmesh_mistakes:new(Patterns)},
+    State = #state{patterns = Patterns, dialler = Dialler, search = epmesh_problems:new(Patterns)},
     gen_server:start_link(?MODULE, State, []).
 
 init(State) ->
@@ -96,7 +96,7 @@ handle_cast(_, State) ->
     {noreply, State}.
 
 handle_info({epmesh, _, {down, #{node := Node}}}, #state{targets = Targets} = State) ->
-    Search = epmesh_mistakes:gone(Node, State#state.search),
+    Search = epmesh_problems:gone(Node, State#state.search),
     {noreply, State#state{targets = maps:remove(Node, Targets), search = Search}};
 handle_info({epmesh, _, {_, #{node := Node} = Entry}}, #state{targets = Targets} = State) ->
     Due =
@@ -107,10 +107,10 @@ handle_info({epmesh, _, {_, #{node := Node} = Entry}}, #state{targets = Targets}
     Changed = dial_due(targets([Entry], Due, State), State#state.dialler),
     {noreply, State#state{
         targets = maps:merge(maps:remove(Node, Targets), Changed),
-        search = epmesh_mistakes:changed(Entry, State#state.search)
+        search = epmesh_problems:changed(Entry, State#state.search)
     }};
 handle_info({'DOWN', Monitor, process, _, Result}, State) ->
-    Search = epmesh_mistakes:diagnosed(Monitor, Result, State#state.search),
+    Search = epmesh_problems:diagnosed(Monitor, Result, State#state.search),
     {noreply, await_attempts([Monitor], attempted(Monitor, Result, State#state{search = Search}))};
 handle_info({polled, _IsReady = true, _Deadline}, State) ->
     {noreply, begin_attempts(State)};
@@ -172,14 +172,14 @@ wait_seconds() ->
             end
     end.
 
-seconds(_Setting, N) when is_integer(N), N >= 0, N =< ?MOST_WAIT_SECONDS -> {valid, N};
+seconds(_Setting, N) when is_integer(N), N >= 0, N =< ?MAX_WAIT_SECONDS -> {valid, N};
 seconds(Setting, Given) -> {{invalid, Setting, Given}, ?WAIT_SECONDS}.
 
 report_setting(valid) ->
     ok;
 report_setting({invalid, Setting, Given}) ->
     logger:error("epmesh: ~s: ~0tp (expected: 0..~b). This start waits up to ~b s.", [
-        Setting, Given, ?MOST_WAIT_SECONDS, ?WAIT_SECONDS
+        Setting, Given, ?MAX_WAIT_SECONDS, ?WAIT_SECONDS
     ]).
 
 %% Warns if the peer answers but has not joined the mesh. report_link/2 and epmesh_name_status log
@@ -202,7 +202,7 @@ refresh(#state{subscribed = Subscribed} = State) ->
         {error, _} ->
             Now;
         Entries ->
-            Search = epmesh_mistakes:listed(Entries, State#state.search),
+            Search = epmesh_problems:listed(Entries, State#state.search),
             Now#state{targets = targets(Entries, now_ms(), Now), search = Search}
     end.
 
@@ -288,7 +288,7 @@ run(#state{awaiting = Awaiting} = State) ->
 
 review(#state{targets = Targets, dialler = Dialler, search = Search} = State) ->
     Tried = [{N, E, R} || #target{names = N, entry = E, refusals = R} <- maps:values(Targets)],
-    State#state{search = epmesh_mistakes:review(Tried, epmesh_dial:connected(Dialler), Search)}.
+    State#state{search = epmesh_problems:review(Tried, epmesh_dial:connected(Dialler), Search)}.
 
 report_link(#{outage := Reason}, #state{warned = false} = State) when Reason =/= undefined ->
     logger:warning(

@@ -13,7 +13,7 @@
 %% Called by net_kernel while it starts.
 -spec connect() -> ok.
 connect() ->
-    _ = (is_wanted() orelse displaced() =/= []) andalso start_holding(self()),
+    _ = (is_wanted() orelse ignored_modules() =/= []) andalso start_holding(self()),
     ok.
 
 %% Starts epmesh_autoconnect if it is wanted and not running yet. The epmesh application calls this
@@ -47,16 +47,16 @@ hold(Kernel) ->
     end.
 
 before_applications() ->
-    lists:foreach(fun report_displaced/1, displaced()),
+    lists:foreach(fun report_ignored/1, ignored_modules()),
     epmesh_autoconnect:await(ensure_connecting()).
 
 %% Lists the -epmd_module flags that have no effect. Erlang uses only the first, from ERL_AFLAGS.
-displaced() ->
+ignored_modules() ->
     Given = lists:usort([Module || {epmd_module, [Module | _]} <- init:get_arguments()]),
     Running = ["epmesh_epmd", atom_to_list(net_kernel:epmd_module())],
     [Module || not epmesh_self:is_tool(), Module <- Given -- Running].
 
-report_displaced(Module) ->
+report_ignored(Module) ->
     logger:warning(
         "epmesh: this node ignores its -epmd_module ~ts, because ~ts comes first and Erlang uses "
         "only one. Remove that flag, or to keep it, remove the client from ERL_AFLAGS.",
@@ -87,7 +87,7 @@ await_kernel(Kernel) ->
 start_child() ->
     case epmesh_auto_variable:skips(epmesh_self:name()) of
         true ->
-            ok = epmesh_mistakes:report_loopback_name(),
+            ok = epmesh_problems:report_loopback_name(),
             ignore;
         false ->
             start_autoconnect()

@@ -10,8 +10,8 @@
 
 -type request() ::
     cables
-    | {cut, sides(), OneWay :: boolean(), epmesh_codec:effect(), lasts()}
-    | {partition, Groups :: [[binary()]], OneWay :: boolean(), stall | reset, lasts()}
+    | {cut, sides(), OneWay :: boolean(), epmesh_codec:effect(), duration()}
+    | {partition, Groups :: [[binary()]], OneWay :: boolean(), stall | reset, duration()}
     %% Ends the rules between two sides, or all rules if the sides are undefined.
     | {fix, sides() | undefined}
     | {fix_rule, Id :: binary()}.
@@ -20,7 +20,7 @@
 -type sides() :: {Left :: [binary()], Right :: [binary()]}.
 
 %% A rule's duration in milliseconds. 0 means until the session closes, and undefined means forever.
--type lasts() :: non_neg_integer() | undefined.
+-type duration() :: non_neg_integer() | undefined.
 
 %% An item of the answer to a rule change: a warning, the id of the new rule, or a broader rule that
 %% is still in force after a fix.
@@ -28,12 +28,12 @@
     epmesh_codec:remark() | {rule, Id :: binary()} | {remains, Id :: binary(), Text :: binary()}.
 
 -spec body(request()) -> {Type :: byte(), binary()}.
-body({cut, Sides, OneWay, {slow, Latency, Jitter}, Lasts}) ->
-    {50, rule(sides(Sides), OneWay, <<Latency:32, Jitter:32>>, Lasts)};
-body({cut, Sides, OneWay, Treatment, Lasts}) ->
-    {48, rule(sides(Sides), OneWay, flag(Treatment =:= reset), Lasts)};
-body({partition, Groups, OneWay, Treatment, Lasts}) ->
-    {54, rule(counted(Groups, fun strings/1), OneWay, flag(Treatment =:= reset), Lasts)};
+body({cut, Sides, OneWay, {slow, Latency, Jitter}, Duration}) ->
+    {50, rule(sides(Sides), OneWay, <<Latency:32, Jitter:32>>, Duration)};
+body({cut, Sides, OneWay, Treatment, Duration}) ->
+    {48, rule(sides(Sides), OneWay, flag(Treatment =:= reset), Duration)};
+body({partition, Groups, OneWay, Treatment, Duration}) ->
+    {54, rule(counted(Groups, fun strings/1), OneWay, flag(Treatment =:= reset), Duration)};
 body({fix, Sides}) ->
     {49, optional(Sides, fun sides/1)};
 body({fix_rule, Id}) ->
@@ -41,8 +41,8 @@ body({fix_rule, Id}) ->
 body(cables) ->
     {51, <<>>}.
 
-rule(Nodes, OneWay, Effect, Lasts) ->
-    iolist_to_binary([Nodes, flag(OneWay), Effect, optional(Lasts, fun(Ms) -> <<Ms:64>> end)]).
+rule(Nodes, OneWay, Effect, Duration) ->
+    iolist_to_binary([Nodes, flag(OneWay), Effect, optional(Duration, fun(Ms) -> <<Ms:64>> end)]).
 
 sides({Left, Right}) -> <<(strings(Left))/binary, (strings(Right))/binary>>.
 
@@ -58,8 +58,8 @@ flag(true) -> <<1>>.
 -spec outcome(binary()) -> {part, More :: boolean(), [outcome()]}.
 outcome(Body) ->
     {More, B1} = bool(Body),
-    {Remarks, B2} = list(B1, fun remark/1),
-    {part, More, Remarks ++ [Item || Item <- rules(B2), not More]}.
+    {Warnings, B2} = list(B1, fun warning/1),
+    {part, More, Warnings ++ [Item || Item <- rules(B2), not More]}.
 
 %% An older peer's answer has no fields after the warnings.
 rules(<<>>) ->
@@ -76,7 +76,7 @@ remains(Bytes) ->
     {Text, _} = string_field(R1),
     {{remains, Id, Text}, Rest}.
 
-remark(Bytes) ->
+warning(Bytes) ->
     {Record, Rest} = record(Bytes),
     {Kind, R1} = choice(Record, [no_cable, unattributed, silent]),
     {One, R2} = string_field(R1),

@@ -12,7 +12,7 @@
 -import(epmesh_times, [ms/1]).
 
 %% The maximum length of an atom. Longer names can be registered, but cannot belong to a real node.
--define(MOST_CHARACTERS, 255).
+-define(MAX_CHARACTERS, 255).
 
 %% The connecting node, the id of its peer, and the host names of all peers. The host names are
 %% fetched only if they are needed to guess a host part.
@@ -65,7 +65,7 @@ names(#{node := Node} = Entry, #{node := Own, longnames := Long} = Caller) ->
     Names = [<<Short/binary, $@, Host/binary>> || Host <- Hosts, is_legal(Host, Long)],
     case lists:member(Own, Names) of
         true -> [];
-        false -> [N || N <- Names, length(unicode:characters_to_list(N)) =< ?MOST_CHARACTERS]
+        false -> [N || N <- Names, length(unicode:characters_to_list(N)) =< ?MAX_CHARACTERS]
     end.
 
 guesses(_Listed, #{peer := Peer}, #{peer := Peer, node := Own}) ->

@@ -31,7 +31,7 @@
 }.
 %% forwarded: the other node reaches its peer through a forwarded port (EPMESH_VIA).
 -type identity() :: #{
-    ends := epmesh_inquiry:ends(), key := epmesh_opening:key(), forwarded := boolean()
+    ends := epmesh_liveness:ends(), key := epmesh_stream_auth:key(), forwarded := boolean()
 }.
 
 -record(state, {
@@ -47,11 +47,11 @@
     stream = epmesh_stream:new() :: epmesh_stream:stream(),
     chunks = epmesh_chunks:new() :: epmesh_chunks:reader(),
     resume :: epmesh_resume:resume(),
-    ends :: epmesh_inquiry:ends() | undefined,
-    key :: epmesh_opening:key() | undefined,
+    ends :: epmesh_liveness:ends() | undefined,
+    key :: epmesh_stream_auth:key() | undefined,
     %% The epmesh_streams process with which this stream is registered.
     registry :: pid() | undefined,
-    window = epmesh_budget:least() :: pos_integer(),
+    window = epmesh_budget:min_window() :: pos_integer(),
     %% The demand for memory since the last tick. asked: a larger window was requested, but not
     %% granted yet. grown: a larger window was granted.
     demand = none :: none | asked | grown,
@@ -80,15 +80,15 @@ copy(Near, Far, Early) ->
 -spec stream(gen_tcp:socket(), gen_tcp:socket(), epmesh_chunks:input(), identity()) -> no_return().
 stream(Near, Far, Input, #{ends := Ends, key := Key, forwarded := IsForwarded}) ->
     State = (new(Near, Far, streaming, IsForwarded))#state{
-        ends = epmesh_inquiry:locate(Ends), key = Key, registry = whereis(epmesh_streams)
+        ends = epmesh_liveness:locate(Ends), key = Key, registry = whereis(epmesh_streams)
     },
     gen_server:enter_loop(?MODULE, [], flow(input(Input, State))).
 
 new(Near, Far, Mode, IsForwarded) ->
     _ = erlang:send_after(ms(tick), self(), tick),
     #state{
-        near = epmesh_socket:new(Near, epmesh_budget:least()),
-        far = epmesh_socket:new(Far, epmesh_budget:least()),
+        near = epmesh_socket:new(Near, epmesh_budget:min_window()),
+        far = epmesh_socket:new(Far, epmesh_budget:min_window()),
         mode = Mode,
         resume = epmesh_resume:new(Far, IsForwarded)
     }.
@@ -102,7 +102,8 @@ offer(Carrier, Far, Number, Input) ->
         {error, _Ended} -> ok
     end.
 
-%% Tells a carrier whose cable has failed to reconnect or to give up, as epmesh_ways has decided.
+%% Tells a carrier whose cable has failed to reconnect or to give up, as epmesh_reconnect has
+%% decided.
 -spec tell(pid(), dial | give_up) -> ok.
 tell(Carrier, Decision) -> gen_server:cast(Carrier, Decision).
 
@@ -164,7 +165,7 @@ handle_info({tcp_closed, Port}, #state{far = {Port, _}} = State) ->
     next(finish(State));
 handle_info(tick, #state{ticks = Ticks} = State) ->
     _ = erlang:send_after(ms(tick), self(), tick),
-    next(tick(give_back(State#state{ticks = Ticks + 1})));
+    next(tick(shrink(State#state{ticks = Ticks + 1})));
 handle_info({window, Window}, State) ->
     next(resize(Window, State));
 handle_info({poll, Ms}, State) ->
@@ -286,7 +287,7 @@ grow(Read, #state{demand = Demand, window = Window, stream = Stream} = State) ->
 
 %% Shrinks an idle window, and forces a periodic garbage collection. A process that allocates little
 %% is rarely collected, and would keep the binaries of a burst.
-give_back(#state{demand = Demand, has_loan = HasLoan} = State) ->
+shrink(#state{demand = Demand, has_loan = HasLoan} = State) ->
     IsStalled = HasLoan andalso is_waiting(State),
     _ = is_heartbeat_due(State) andalso not IsStalled andalso garbage_collect(),
     case Demand of
@@ -298,9 +299,9 @@ give_back(#state{demand = Demand, has_loan = HasLoan} = State) ->
 borrow(Change, #state{near = Near, far = Far, stream = Stream, window = Window} = State) ->
     Sending = max(epmesh_stream:unacknowledged(Stream), epmesh_socket:queued(Far)),
     Held = max(Sending, epmesh_socket:queued(Near)),
-    Wish = epmesh_budget:wish(Change, Window, Held),
-    ok = epmesh_streams_api:borrow(Wish, Held),
-    State#state{has_loan = max(Wish, Held) > epmesh_budget:least()}.
+    Wanted = epmesh_budget:wanted_window(Change, Window, Held),
+    ok = epmesh_streams_api:borrow(Wanted, Held),
+    State#state{has_loan = max(Wanted, Held) > epmesh_budget:min_window()}.
 
 resize(Window, #state{window = Window} = State) ->
     State;
@@ -344,7 +345,7 @@ tick(#state{mode = streaming, far = Far, is_heard = IsHeard} = State) ->
     Event = {tick, IsHeard orelse epmesh_socket:is_paused(Far)},
     Ticked = step(Event, State#state{is_heard = false}),
     case is_heartbeat_due(Ticked) of
-        true -> enrol(whereis(epmesh_streams), locate(heartbeat(Ticked)));
+        true -> reregister(whereis(epmesh_streams), locate(heartbeat(Ticked)));
         false -> Ticked
     end;
 tick(State) ->
@@ -356,21 +357,21 @@ is_heartbeat_due(#state{ticks = Ticks}) ->
 locate(#state{ends = Ends} = State) ->
     case is_waiting(State) of
         true -> State;
-        false -> State#state{ends = epmesh_inquiry:locate(Ends)}
+        false -> State#state{ends = epmesh_liveness:locate(Ends)}
     end.
 
 %% Registers the stream again if epmesh_streams has restarted. If the whole client has stopped,
 %% nothing will trigger a reconnect, so a waiting stream gives up.
-enrol(undefined, State) ->
+reregister(undefined, State) ->
     case whereis(epmesh_sup) of
         undefined -> step(give_up, State);
         _ -> State
     end;
-enrol(Registry, #state{registry = Registry} = State) ->
+reregister(Registry, #state{registry = Registry} = State) ->
     State;
-enrol(Registry, #state{ends = Ends, key = Key, resume = Resume} = State) ->
+reregister(Registry, #state{ends = Ends, key = Key, resume = Resume} = State) ->
     ok = epmesh_streams_api:rejoin(Ends, Key),
-    carry_out({report, epmesh_resume:status(Resume)}, State#state{registry = Registry}).
+    execute({report, epmesh_resume:status(Resume)}, State#state{registry = Registry}).
 
 cable_ended(Notice, #state{stream = Stream} = State) ->
     step({cable_ended, Notice, epmesh_stream:received(Stream) > 0}, State).
@@ -391,26 +392,28 @@ resumed(State) ->
 
 step(Event, #state{resume = Before} = State) ->
     {Effects, Resume} = epmesh_resume:step(Event, erlang:monotonic_time(millisecond), Before),
-    lists:foldl(fun carry_out/2, State#state{resume = Resume}, Effects).
+    lists:foldl(fun execute/2, State#state{resume = Resume}, Effects).
 
-carry_out({use, Port, Number, {Nonces, Input}}, #state{key = Key, stream = Stream} = State) ->
+execute({use, Port, Number, {Nonces, Input}}, #state{key = Key, stream = Stream} = State) ->
     Far = epmesh_socket:new(Port, State#state.window),
-    ok = epmesh_socket:write(Far, [epmesh_opening:prove(Key, Nonces, Number) || Nonces =/= none]),
+    ok = epmesh_socket:write(Far, [
+        epmesh_stream_auth:prove(Key, Nonces, Number) || Nonces =/= none
+    ]),
     input(Input, output(epmesh_stream:resume(Stream), State#state{far = Far}));
-carry_out(detach, #state{stream = Stream} = State) ->
+execute(detach, #state{stream = Stream} = State) ->
     State#state{far = none, stream = epmesh_stream:break(Stream)};
-carry_out(finish, State) ->
+execute(finish, State) ->
     finish(State);
-carry_out({reset, Port}, State) ->
+execute({reset, Port}, State) ->
     ok = epmesh_socket:abort({Port, 0}),
     State;
-carry_out({close, Port}, State) ->
+execute({close, Port}, State) ->
     ok = gen_tcp:close(Port),
     State;
-carry_out({report, Status}, #state{ends = Ends} = State) ->
+execute({report, Status}, #state{ends = Ends} = State) ->
     ok = epmesh_streams_api:report(Status, Ends),
     State;
-carry_out({wake_after, Ms}, State) ->
+execute({wake_after, Ms}, State) ->
     _ = erlang:send_after(Ms, self(), wake),
     State.
 

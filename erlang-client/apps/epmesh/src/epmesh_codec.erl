@@ -23,7 +23,7 @@
 
 %% Feature bits in the client's first frame, the hello.
 -define(WARNINGS, 1).
--define(STOP_QUESTION, 2).
+-define(STOP_QUERY, 2).
 
 %% Feature bits in the peer's first frame, the welcome.
 -define(ASK_FOR_ROUTES, 1).
@@ -55,7 +55,7 @@
     | {connect, Node :: binary(), mode(), Ticket :: binary() | undefined}
     | {register, registration()}
     | {stopping, boolean()}
-    | {mistakes, Node :: binary(), [epmesh_mistakes:mistake()]}
+    | {problems, Node :: binary(), [epmesh_problems:problem()]}
     | epmesh_cable_codec:request().
 
 %% The mode of a `connect` request for a resumable connection (a stream), and its outcome. The mode
@@ -169,7 +169,7 @@
     | {error, Request :: non_neg_integer(), Code :: atom() | integer(), Text :: binary()}
     %% Precedes the answer of a peer whose data may be stale.
     | {warning, Text :: binary(), lag()}
-    | stop_question
+    | stop_query
     | {unknown, Type :: byte()}.
 
 -type answer() ::
@@ -195,7 +195,7 @@ hello(Node, Token) ->
         ?VERSION:16,
         (string(Node))/binary,
         (string(Token))/binary,
-        (?WARNINGS bor ?STOP_QUESTION):32
+        (?WARNINGS bor ?STOP_QUERY):32
     >>,
     <<(byte_size(Body)):16, Body/binary>>.
 
@@ -255,12 +255,12 @@ body({stopping, false}) ->
     {41, <<0>>};
 body({stopping, true}) ->
     {41, <<1>>};
-body({mistakes, Node, Mistakes}) ->
-    {42, iolist_to_binary([<<(length(Mistakes)):32>> | [mistake(Node, O) || O <- Mistakes]])};
+body({problems, Node, Problems}) ->
+    {42, iolist_to_binary([<<(length(Problems)):32>> | [problem(Node, O) || O <- Problems]])};
 body(Request) ->
     epmesh_cable_codec:body(Request).
 
-mistake(Node, {Cause, Text, Advice}) ->
+problem(Node, {Cause, Text, Advice}) ->
     Fields = [string(Field) || Field <- [Node, atom_to_binary(Cause, utf8), Text, Advice]],
     [<<(iolist_size(Fields)):32>> | Fields].
 
@@ -313,7 +313,7 @@ message(?ANSWER, 0, Body) ->
         replaces_plain => Features band ?REPLACES_PLAIN =/= 0
     }};
 message(253, 0, _Body) ->
-    stop_question;
+    stop_query;
 message(254, _Number, Body) ->
     {CaughtUp, B1} = bool(Body),
     {Unreached, B2} = list(B1, fun epmesh_fields:string_field/1),

@@ -13,7 +13,7 @@
 
 -spec is_inside() -> boolean().
 is_inside() ->
-    case epmesh_kept:in_container() of
+    case epmesh_shared_state:in_container() of
         unknown -> detect();
         Is -> Is
     end.
@@ -80,7 +80,7 @@ find(Node) ->
     end.
 
 address(Node, [Node, Address]) -> inet:parse_strict_address(binary_to_list(Address));
-address(_Node, [_Namesake, _]) -> false;
+address(_Node, [_OtherNode, _]) -> false;
 address(Node, _WithoutTheClient) -> has_own_host(Node) andalso {ok, {127, 0, 0, 1}}.
 
 has_own_host(Node) ->

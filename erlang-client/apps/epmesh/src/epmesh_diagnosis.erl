@@ -34,8 +34,8 @@ examine(Node) ->
             false -> check_connecting(Node)
         end
     catch
-        throw:{Verdict, #{cause := _} = Facts} ->
-            {Verdict, epmesh_causes:with_text(with_container(Facts#{node => Node}))}
+        throw:{Outcome, #{cause := _} = Facts} ->
+            {Outcome, epmesh_causes:with_text(with_container(Facts#{node => Node}))}
     end.
 
 %% Adds a hint if an unreachable node seems to have a container address, which may be valid only on
@@ -229,7 +229,7 @@ ask_epmd(Epmd, Node, Name, Address) ->
 %% type, and the mesh does not know the nodes of hosts without a peer.
 check_type(Name, Address) ->
     Endpoint = {Address, epmesh_connector:epmd_port()},
-    case not epmesh_self:is_forwarded() andalso epmesh_plain:node_type(Endpoint, Name) of
+    case not epmesh_self:is_forwarded() andalso epmesh_epmd_query:node_type(Endpoint, Name) of
         hidden -> unknown(not_beam, #{});
         _ -> ok
     end.

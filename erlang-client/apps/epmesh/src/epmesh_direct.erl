@@ -40,7 +40,7 @@ prefer_loopback(#{node := Node} = Entry, Listed, Port, Family) ->
 route(#{explicit_host := true}, _Address, _Family) ->
     remote;
 route(#{source := Source, peer := Peer}, Address, Family) ->
-    MayBeHere = Source =:= mapping orelse Peer =:= epmesh_kept:peer_id(),
+    MayBeHere = Source =:= mapping orelse Peer =:= epmesh_shared_state:peer_id(),
     case MayBeHere andalso not epmesh_container:is_inside() of
         true -> system_route(Address, Family);
         false -> remote
@@ -90,7 +90,7 @@ probe(Address, Port) ->
 -spec port(epmesh_codec:raw(), inet:ip_address() | string(), Cached :: inet:port_number()) ->
     inet:port_number().
 port(Record, Address, Cached) ->
-    Outage = epmesh_kept:outage(),
+    Outage = epmesh_shared_state:outage(),
     case Outage =/= undefined andalso epmesh_entry_codec:node_info(Record) of
         #{node := Node, peer := Peer} when is_binary(Peer) ->
             case has_epmd(Peer, Outage) andalso ask_epmd(Node, Address) of
@@ -104,7 +104,7 @@ port(Record, Address, Cached) ->
 %% Whether the EPMD port on Peer's host is worth asking. On this host that port belongs to the peer
 %% that is down, unless Erlang's epmd has replaced it.
 has_epmd(Peer, Outage) ->
-    Peer =/= epmesh_kept:peer_id() orelse Outage =:= plain_epmd.
+    Peer =/= epmesh_shared_state:peer_id() orelse Outage =:= plain_epmd.
 
 %% Asks for the full name first: a peer then answers with the node's real port, even if it has a
 %% relay. Erlang's epmd knows only the short name, which is tried next.
@@ -112,8 +112,8 @@ ask_epmd(Node, Address) ->
     [Name, _Host] = binary:split(Node, <<"@">>),
     Epmd = {Address, epmesh_connector:epmd_port()},
     epmesh_resolver:within(ms(current_port), fun() ->
-        case epmesh_plain:port(Epmd, Node) of
-            unknown -> epmesh_plain:port(Epmd, Name);
+        case epmesh_epmd_query:port(Epmd, Node) of
+            unknown -> epmesh_epmd_query:port(Epmd, Name);
             Found -> Found
         end
     end).

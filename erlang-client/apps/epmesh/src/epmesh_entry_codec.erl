@@ -49,7 +49,7 @@ node_fields(Record) ->
     {Highest, R11} = u16(R10),
     {_Lowest, R12} = u16(R11),
     {_Protocol, R13} = u8(R12),
-    {Standing, R14} = choice(R13, [sole, winner, loser]),
+    {Rank, R14} = choice(R13, [sole, winner, loser]),
     Info = #{
         node => Node,
         address => address(Address),
@@ -62,7 +62,7 @@ node_fields(Record) ->
         peer => Peer,
         creation => Creation,
         since => Since,
-        conflicting => Standing =/= sole,
+        conflicting => Rank =/= sole,
         may_ask => may_ask(R14, Type)
     },
     case local_address(R14) of
@@ -105,16 +105,16 @@ mapping(Bytes) ->
     {Record, Rest} = record(Bytes),
     {Node, R1} = string_field(Record),
     {Host, R2} = optional_field(R1, fun epmesh_fields:string_field/1),
-    {Rival, R3} = rival_fields(R2),
-    {Rivals, _} = list(R3, fun rival/1),
-    {Rival#{node => Node, host => Host, conflicts => Rivals}, Rest}.
+    {Variant, R3} = variant_fields(R2),
+    {Conflicts, _} = list(R3, fun variant/1),
+    {Variant#{node => Node, host => Host, conflicts => Conflicts}, Rest}.
 
-rival(Bytes) ->
+variant(Bytes) ->
     {Record, Rest} = record(Bytes),
-    {Rival, _} = rival_fields(Record),
-    {Rival, Rest}.
+    {Variant, _} = variant_fields(Record),
+    {Variant, Rest}.
 
-rival_fields(Bytes) ->
+variant_fields(Bytes) ->
     {Address, R1} = string_field(Bytes),
     {Port, R2} = u16(R1),
     {Writer, R3} = optional_field(R2, fun epmesh_fields:string_field/1),

@@ -24,7 +24,7 @@ start_link() ->
 
 %% A running VM must survive the removal of the client's directory.
 not_loaded(non_existing) -> {error, {epmesh_client_removed, "restart this VM with its new path"}};
-not_loaded(_File) -> halt_unfit().
+not_loaded(_File) -> halt_unsupported().
 
 load() ->
     restore_path(),
@@ -42,8 +42,8 @@ add_directory([_ | _] = File) -> code:add_pathsz([filename:dirname(File)]);
 add_directory(_NoFile) -> ok.
 
 %% Writes directly to standard error, because neither io nor logger works this early in the boot.
--spec halt_unfit() -> no_return().
-halt_unfit() ->
+-spec halt_unsupported() -> no_return().
+halt_unsupported() ->
     port_command(open_port({fd, 2, 2}, [out]), [
         "epmesh: the client does not load on this OTP (expected: 25 to 29), so use another OTP, ",
         "or build the release with the client as a dependency.\n"

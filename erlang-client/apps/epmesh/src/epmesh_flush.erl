@@ -31,16 +31,16 @@
 watch(Carrier) ->
     case whereis(kernel_safe_sup) of
         undefined ->
-            _ = spawn(fun() -> await_kernel() andalso enrol(Carrier) end),
+            _ = spawn(fun() -> await_kernel() andalso add_carrier(Carrier) end),
             ok;
         _ ->
-            enrol(Carrier)
+            add_carrier(Carrier)
     end.
 
 await_kernel() ->
     unless_stopping(fun() -> supervisor:count_children(kernel_sup) end).
 
-enrol(Carrier) ->
+add_carrier(Carrier) ->
     Child = #{
         id => ?MODULE,
         start => {?MODULE, start_link, []},
@@ -168,7 +168,7 @@ awaits_restart(#{is_broken := IsBroken}) ->
 %% SIGTERM and a lost session with the peer.
 is_host_shutting_down() ->
     case epmesh_container:is_inside() of
-        true -> epmesh_signal:is_told_to_stop() andalso epmesh_kept:outage() =/= undefined;
+        true -> epmesh_signal:is_told_to_stop() andalso epmesh_shared_state:outage() =/= undefined;
         false -> element(1, file:read_file_info("/run/nologin", [raw])) =:= ok
     end.
 

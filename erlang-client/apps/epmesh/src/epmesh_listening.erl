@@ -90,12 +90,12 @@ listen_port_please(Name, Host) ->
 
 remember_host(Name, Host) ->
     case {epmesh_text:to_binary(Name), whereis(epmesh_sup)} of
-        {{ok, Short}, Pid} when is_pid(Pid) -> epmesh_kept:set_host(Short, Host);
+        {{ok, Short}, Pid} when is_pid(Pid) -> epmesh_shared_state:set_host(Short, Host);
         _ -> ok
     end.
 
 own_name(Short) ->
-    case epmesh_text:full_name(Short, epmesh_kept:host(Short)) of
+    case epmesh_text:full_name(Short, epmesh_shared_state:host(Short)) of
         {ok, Full} -> Full;
         error -> Short
     end.

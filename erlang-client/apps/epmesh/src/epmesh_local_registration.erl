@@ -54,7 +54,7 @@ begin_registration(#state{socket = undefined, retry = undefined} = State) ->
         Listener ->
             case resolves_to_this_host() orelse is_peer_on_loopback() of
                 true ->
-                    ok = epmesh_kept:set_on_host(),
+                    ok = epmesh_shared_state:set_on_host(),
                     State;
                 false ->
                     attempt(Listener)

@@ -33,7 +33,7 @@ address_please(Name, Host, Family) ->
 best({listed, Listed, Found}, Family) ->
     corrected(best(Found, Family), Listed, Family);
 best({outage, Node, Outage, Direct}, Family) ->
-    Take = fun(Way, _HasTime) -> best(follow(Way, Node, Family, Direct), Family) end,
+    Take = fun(Route, _HasTime) -> best(follow(Route, Node, Family, Direct), Family) end,
     epmesh_route:await(Node, Family, Outage, Take);
 best({stream, Node, Listener}, Family) ->
     %% A node without a name cannot identify itself to the peer, which needs that to apply cuts. So
@@ -55,8 +55,8 @@ without_stream({listed, Listed, Found}, Family) ->
     corrected(without_stream(Found, Family), Listed, Family);
 without_stream({stream, _Node, Listener}, _Family) ->
     Listener;
-without_stream({outage, Node, {outage, _Whose, Way}, Direct}, Family) ->
-    follow(Way, Node, Family, Direct);
+without_stream({outage, Node, {outage, _Whose, Route}, Direct}, Family) ->
+    follow(Route, Node, Family, Direct);
 without_stream(Found, _Family) ->
     Found.
 
@@ -172,7 +172,7 @@ host_part(<<$@, Host/bits>>) -> Host;
 host_part(<<_, Rest/bits>>) -> host_part(Rest).
 
 listed(Node, Endpoint, Family) ->
-    case epmesh_kept:asks_for_routes() of
+    case epmesh_shared_state:asks_for_routes() of
         true ->
             case epmesh_self:is_relayed() andalso is_carried(Node) of
                 true -> via(Node, Family);
@@ -216,10 +216,10 @@ follow({plain, {Address, Port}}, _Node, Family, {ok, _, _, Version}) ->
     reach({Address, Port, Version}, Family);
 follow({Kind, Listener}, Node, Family, Direct) when Kind =:= stream; Kind =:= last ->
     {stream, Node, follow({plain, Listener}, Node, Family, Direct)};
-follow({outage, _Whose, Way} = Outage, Node, Family, Direct) ->
-    case epmesh_kept:asks_for_routes() andalso not epmesh_container:is_inside() of
+follow({outage, _Whose, Route} = Outage, Node, Family, Direct) ->
+    case epmesh_shared_state:asks_for_routes() andalso not epmesh_container:is_inside() of
         true -> {outage, Node, Outage, Direct};
-        false -> follow(Way, Node, Family, Direct)
+        false -> follow(Route, Node, Family, Direct)
     end;
 follow(direct, _Node, _Family, Direct) ->
     Direct;

@@ -7,10 +7,10 @@
 
 -behaviour(gen_server).
 
--export([start_link/0, belongs/0, set_mistakes/2]).
+-export([start_link/0, belongs/0, set_problems/2]).
 -export([init/1, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
--export_type([standing/0]).
+-export_type([status/0]).
 
 -import(epmesh_times, [ms/1]).
 
@@ -19,7 +19,7 @@
 %% - lost: a node at another peer holds the name, as last seen at that monotonic time.
 %% - doubtful: this node held the name, but since that time has had to regain it.
 %% - mapped: this node is not registered, and its mapping points to another address or port.
--type standing() ::
+-type status() ::
     unknown
     | member
     | taken
@@ -41,30 +41,30 @@ belongs() ->
     end.
 
 %% Replaces the configuration problems that Owner has reported. They are dropped when Owner exits.
--spec set_mistakes(Owner :: pid() | undefined, [epmesh_mistakes:mistake()]) -> ok.
-set_mistakes(Owner, Mistakes) ->
-    gen_server:cast(?MODULE, {mistakes, Owner, Mistakes}).
+-spec set_problems(Owner :: pid() | undefined, [epmesh_problems:problem()]) -> ok.
+set_problems(Owner, Problems) ->
+    gen_server:cast(?MODULE, {problems, Owner, Problems}).
 
 init([]) ->
-    _ = erlang:send_after(ms(standing), self(), check),
+    _ = erlang:send_after(ms(name_check), self(), check),
     {ok, booting}.
 
 handle_call(belongs, _From, State) ->
     {reply, check(epmesh_self:listener()), State}.
 
-handle_cast({mistakes, Owner, Mistakes}, State) when is_pid(Owner) ->
-    Others = lists:keydelete(Owner, 1, epmesh_kept:mistakes()),
-    ok = epmesh_kept:set_mistakes([{Owner, Mistakes} | Others]),
+handle_cast({problems, Owner, Problems}, State) when is_pid(Owner) ->
+    Others = lists:keydelete(Owner, 1, epmesh_shared_state:problems()),
+    ok = epmesh_shared_state:set_problems([{Owner, Problems} | Others]),
     {noreply, State};
 handle_cast(_, State) ->
     {noreply, State}.
 
 handle_info(check, State) ->
-    _ = erlang:send_after(ms(standing), self(), check),
+    _ = erlang:send_after(ms(name_check), self(), check),
     case State =:= running orelse epmesh_self:is_kernel_started() of
         true ->
             _ = check(epmesh_self:listener()),
-            ok = tell_mistakes(epmesh_kept:mistakes()),
+            ok = send_problems(epmesh_shared_state:problems()),
             {noreply, running};
         false ->
             {noreply, booting}
@@ -77,47 +77,47 @@ terminate(Reason, _State) ->
 
 %% Sends the problems to the peer at every check, because the peer forgets them when the session
 %% ends. The answer is ignored, since the next check sends them again.
-tell_mistakes([]) ->
+send_problems([]) ->
     ok;
-tell_mistakes(ByOwner) ->
+send_problems(ByOwner) ->
     Left = [Each || {Owner, [_ | _]} = Each <- ByOwner, is_alive(), is_process_alive(Owner)],
-    Mistakes = lists:ukeysort(1, [Mistake || {_, Its} <- Left, Mistake <- Its]),
-    Request = {mistakes, atom_to_binary(node(), utf8), Mistakes},
-    _ = epmesh_session:request_async(Request, ms(standing)),
-    epmesh_kept:set_mistakes(Left).
+    Problems = lists:ukeysort(1, [Problem || {_, Its} <- Left, Problem <- Its]),
+    Request = {problems, atom_to_binary(node(), utf8), Problems},
+    _ = epmesh_session:request_async(Request, ms(name_check)),
+    epmesh_shared_state:set_problems(Left).
 
 check(undefined) ->
     true;
 check(#{node := Node} = Listener) ->
     Before =
-        case epmesh_kept:standing() of
+        case epmesh_shared_state:name_status() of
             {Listener, Known} -> Known;
             _ -> unknown
         end,
     #{registered := Registered} = epmesh_registration:info(),
-    Now = judge(Registered, epmesh_session:info(), Node, Before),
-    ok = epmesh_kept:set_standing({Listener, Now}),
+    Now = next_status(Registered, epmesh_session:info(), Node, Before),
+    ok = epmesh_shared_state:set_name_status({Listener, Now}),
     _ = Now =:= Before orelse epmesh_self:is_tool() orelse report(Before, Now, Node),
     Now =:= member.
 
--spec judge(term(), map(), binary(), standing()) -> standing().
-judge(mesh, #{peer := Peer}, Node, {doubtful, Since} = Before) ->
+-spec next_status(term(), map(), binary(), status()) -> status().
+next_status(mesh, #{peer := Peer}, Node, {doubtful, Since} = Before) ->
     %% Ask the peer directly, because the cached names may date from before the outage.
     IsInformed = epmesh_session:has_joined() orelse now_ms() - Since >= ms(doubt),
-    case IsInformed andalso epmesh_session:request({lookup, Node}, ms(standing)) of
+    case IsInformed andalso epmesh_session:request({lookup, Node}, ms(name_check)) of
         {ok, {_, _, Record}} -> by_winner({ok, epmesh_entry_codec:node_info(Record)}, Peer, Before);
         {ok, undefined} -> member;
         _ -> Before
     end;
-judge(mesh, #{peer := Peer}, Node, Before) -> by_winner(epmesh:lookup(Node), Peer, Before);
-judge(epmd, _, _, _) -> member;
-judge(_, #{outage := {not_allowed, Text}}, _, _) -> {refused, not_allowed, Text};
-judge({no, duplicate_name}, _, _, Before) -> taken(Before, now_ms());
-judge({no, {not_allowed, Text}}, #{link := up}, Node, Before) ->
+next_status(mesh, #{peer := Peer}, Node, Before) -> by_winner(epmesh:lookup(Node), Peer, Before);
+next_status(epmd, _, _, _) -> member;
+next_status(_, #{outage := {not_allowed, Text}}, _, _) -> {refused, not_allowed, Text};
+next_status({no, duplicate_name}, _, _, Before) -> taken(Before, now_ms());
+next_status({no, {not_allowed, Text}}, #{link := up}, Node, Before) ->
     by_mapping(epmesh:lookup(Node), Text, Before);
-judge({no, {Code, Text}}, #{link := up}, _, _) when is_binary(Text) -> {refused, Code, Text};
-judge(_, #{link := up}, _, Before) -> Before;
-judge(_, _, _, Before) -> without_peer(epmesh_self:is_relayed(), Before).
+next_status({no, {Code, Text}}, #{link := up}, _, _) when is_binary(Text) -> {refused, Code, Text};
+next_status(_, #{link := up}, _, Before) -> Before;
+next_status(_, _, _, Before) -> without_peer(epmesh_self:is_relayed(), Before).
 
 %% A node that may not register still holds its name if a mapping points to it. A mapping that
 %% points elsewhere may belong to another node with the same name.
@@ -150,7 +150,7 @@ taken(_Before, _Now) ->
     taken.
 
 by_winner({ok, #{peer := Peer, conflicting := true}}, Peer, {lost, At} = Before) ->
-    case now_ms() - At < ms(namesake_restart) of
+    case now_ms() - At < ms(name_conflict) of
         true -> Before;
         false -> member
     end;

@@ -11,7 +11,7 @@
 
 -import(epmesh_times, [ms/1]).
 
--define(MOST_BYTES, 4096).
+-define(MAX_BYTES, 4096).
 
 %% The file cannot be read, or holds no token.
 -type failure() :: {operator_file, file:name_all(), file:posix() | no_token}.
@@ -64,7 +64,7 @@ ensure_loaded() ->
 token(File) ->
     case file:open(File, [read, raw, binary]) of
         {ok, Device} ->
-            Read = file:read(Device, ?MOST_BYTES),
+            Read = file:read(Device, ?MAX_BYTES),
             ok = file:close(Device),
             checked(Read);
         {error, badarg} ->

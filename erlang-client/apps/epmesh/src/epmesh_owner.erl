@@ -64,7 +64,7 @@ terminate(_Reason, State) -> stop_tree(State).
 
 ensure_tree(#state{tree = undefined} = State) ->
     ok = epmesh_names:create(),
-    ok = epmesh_kept:create(),
+    ok = epmesh_shared_state:create(),
     start_tree(State);
 ensure_tree(State) ->
     %% Retry now, so that a starting node finds a peer that came up since the last attempt.
@@ -94,7 +94,7 @@ forget_node(#state{attached = Attached} = State) ->
 
 forget_all(#state{tree = undefined}) ->
     ok = epmesh_names:delete(),
-    ok = epmesh_kept:delete(),
+    ok = epmesh_shared_state:delete(),
     #state{}.
 
 start_tree(State) ->

@@ -17,15 +17,15 @@
 -type result() ::
     {cable, gen_tcp:socket(), Nonces :: binary(), epmesh_chunks:input()} | cut | failed | ended.
 
--spec run(epmesh_inquiry:ends(), epmesh_opening:key(), Carrier :: pid()) -> no_return().
+-spec run(epmesh_liveness:ends(), epmesh_stream_auth:key(), Carrier :: pid()) -> no_return().
 run(Ends, Key, Carrier) ->
     exit({redialled, dial(Ends, Key, Carrier)}).
 
--spec dial(epmesh_inquiry:ends(), epmesh_opening:key(), pid()) -> result().
+-spec dial(epmesh_liveness:ends(), epmesh_stream_auth:key(), pid()) -> result().
 dial(#{own := Own, other := Other}, Key, Carrier) ->
     case epmesh_exchange:stream(Own, Other, resume, ms(join)) of
         {stream, Socket, Early} ->
-            challenged(epmesh_opening:challenge(Socket, Early, Key), Socket, Other, Carrier);
+            challenged(epmesh_stream_auth:challenge(Socket, Early, Key), Socket, Other, Carrier);
         {later, _Socket, _} -> cut;
         {ended, _Socket, _} -> ended;
         {error, {unknown_type, _}} -> ended;

@@ -17,7 +17,7 @@
 -record(state, {
     own :: epmesh_codec:registration() | undefined,
     family = inet :: inet | inet6,
-    way = none :: way(),
+    phase = none :: phase(),
     link = connecting :: epmesh_session:link(),
     %% Monitor of the session's process, which cannot announce its own crash.
     session :: reference() | undefined,
@@ -26,7 +26,7 @@
     mode = fail :: mode(),
     refusal :: term(),
     %% Whether a peer has said that another node has the name.
-    is_second = false :: boolean(),
+    is_duplicate = false :: boolean(),
     retry :: reference() | undefined,
     %% The secret with which a session can take over the last plain EPMD registration.
     secret :: binary() | undefined
@@ -37,7 +37,7 @@
 -type mode() :: fail | start | background.
 
 %% How the name is or is being registered.
--type way() ::
+-type phase() ::
     none
     | {asking, Tag :: reference()}
     | session
@@ -71,13 +71,13 @@ own(Node, Port) ->
 register_later(undefined, _Own, _Family) ->
     {error, no_peer};
 register_later(_Supervisor, Own, Family) ->
-    ok = epmesh_kept:set_registration({Own, Family}),
+    ok = epmesh_shared_state:set_registration({Own, Family}),
     {ok, -1}.
 
 %% Clears the saved registration, so that a restarted server does not register the node again.
 -spec forget() -> ok.
 forget() ->
-    epmesh_kept:set_registration({undefined, inet}).
+    epmesh_shared_state:set_registration({undefined, inet}).
 
 -spec info() -> map().
 info() ->
@@ -90,7 +90,7 @@ info() ->
 init([]) ->
     ok = epmesh_session:announce(),
     %% Restore the registration if this server has been restarted.
-    {Own, Family} = epmesh_kept:registration(),
+    {Own, Family} = epmesh_shared_state:registration(),
     {ok, monitor_session(#state{own = Own, family = Family})}.
 
 monitor_session(#state{session = undefined} = State) ->
@@ -98,10 +98,12 @@ monitor_session(#state{session = undefined} = State) ->
 monitor_session(State) ->
     State.
 
-handle_call({register, Own, Family, Mode}, From, #state{way = none, from = undefined} = State) ->
-    ok = epmesh_kept:set_registration({Own, Family}),
+handle_call({register, Own, Family, Mode}, From, #state{phase = none, from = undefined} = State) ->
+    ok = epmesh_shared_state:set_registration({Own, Family}),
     _ = erlang:start_timer(boot_ms(Mode), self(), {boot, From}),
-    Wanted = State#state{own = Own, family = Family, from = From, mode = Mode, is_second = false},
+    Wanted = State#state{
+        own = Own, family = Family, from = From, mode = Mode, is_duplicate = false
+    },
     {noreply, try_now(Wanted)};
 handle_call({register, _, _, _}, _From, State) ->
     {reply, {error, already_registered}, State};
@@ -114,56 +116,56 @@ handle_call(info, _From, #state{own = #{node := Node, port := Port}} = State) ->
 boot_ms(background) -> 0;
 boot_ms(_) -> ms(boot).
 
-registered(#state{way = session}) -> mesh;
-registered(#state{way = {epmd, _}}) -> epmd;
-registered(#state{way = {replacing, _, _}}) -> epmd;
+registered(#state{phase = session}) -> mesh;
+registered(#state{phase = {epmd, _}}) -> epmd;
+registered(#state{phase = {replacing, _, _}}) -> epmd;
 registered(#state{refusal = undefined}) -> no;
 registered(#state{refusal = Refusal}) -> {no, Refusal}.
 
-handle_cast({link, Link}, #state{way = Way} = State) ->
+handle_cast({link, Link}, #state{phase = Phase} = State) ->
     Now = monitor_session(State#state{link = Link}),
     case Link of
-        {down, _} when Way =:= session -> {noreply, try_now(Now#state{way = none})};
-        up when Way =:= none, Now#state.is_second ->
+        {down, _} when Phase =:= session -> {noreply, try_now(Now#state{phase = none})};
+        up when Phase =:= none, Now#state.is_duplicate ->
             {noreply, retry_after(ms(holder), duplicate_name, Now)};
-        _ when Way =:= none -> {noreply, try_now(Now)};
+        _ when Phase =:= none -> {noreply, try_now(Now)};
         _ -> {noreply, replace(Now)}
     end.
 
-handle_info({Tag, Answer}, #state{way = {asking, Tag}} = State) ->
-    {noreply, asked(Answer, State#state{way = none})};
-handle_info({Tag, {ok, _} = Answer}, #state{way = {replacing, Tag, Socket}} = State) ->
+handle_info({Tag, Answer}, #state{phase = {asking, Tag}} = State) ->
+    {noreply, asked(Answer, State#state{phase = none})};
+handle_info({Tag, {ok, _} = Answer}, #state{phase = {replacing, Tag, Socket}} = State) ->
     ok = gen_tcp:close(Socket),
     {noreply, asked(Answer, State)};
-handle_info({Tag, {error, Reason}}, #state{way = {replacing, Tag, Socket}} = State) ->
-    {noreply, retry_later(Reason, State#state{way = {epmd, Socket}})};
-handle_info({tcp_closed, Socket}, #state{way = {replacing, Tag, Socket}} = State) ->
-    {noreply, State#state{way = {asking, Tag}}};
-handle_info({'DOWN', Mon, process, _, Result}, #state{way = {connecting, Mon}} = State) ->
-    {noreply, connected(Result, State#state{way = none})};
-handle_info({'DOWN', Mon, process, _, _}, #state{session = Mon, way = Way} = State) ->
+handle_info({Tag, {error, Reason}}, #state{phase = {replacing, Tag, Socket}} = State) ->
+    {noreply, retry_later(Reason, State#state{phase = {epmd, Socket}})};
+handle_info({tcp_closed, Socket}, #state{phase = {replacing, Tag, Socket}} = State) ->
+    {noreply, State#state{phase = {asking, Tag}}};
+handle_info({'DOWN', Mon, process, _, Result}, #state{phase = {connecting, Mon}} = State) ->
+    {noreply, connected(Result, State#state{phase = none})};
+handle_info({'DOWN', Mon, process, _, _}, #state{session = Mon, phase = Phase} = State) ->
     Now = State#state{session = undefined, link = {down, crashed}},
-    case Way of
-        {replacing, _, Socket} -> {noreply, Now#state{way = {epmd, Socket}}};
-        {asking, _} -> {noreply, try_now(Now#state{way = none})};
-        _ when Way =:= session; Way =:= none -> {noreply, try_now(Now#state{way = none})};
+    case Phase of
+        {replacing, _, Socket} -> {noreply, Now#state{phase = {epmd, Socket}}};
+        {asking, _} -> {noreply, try_now(Now#state{phase = none})};
+        _ when Phase =:= session; Phase =:= none -> {noreply, try_now(Now#state{phase = none})};
         _ -> {noreply, Now}
     end;
-handle_info({tcp, Socket, Data}, #state{way = {sent, Socket, Before, Timer}} = State) ->
+handle_info({tcp, Socket, Data}, #state{phase = {sent, Socket, Before, Timer}} = State) ->
     Received = <<Before/binary, Data/binary>>,
-    {noreply, epmd_says(epmesh_alive:reply(Received), Socket, Received, Timer, State)};
-handle_info({tcp_closed, Socket}, #state{way = {sent, Socket, _, _}} = State) ->
-    {noreply, retry_later(epmd_close, State#state{way = none})};
-handle_info({tcp_closed, Socket}, #state{way = {epmd, Socket}} = State) ->
+    {noreply, epmd_reply(epmesh_alive:reply(Received), Socket, Received, Timer, State)};
+handle_info({tcp_closed, Socket}, #state{phase = {sent, Socket, _, _}} = State) ->
+    {noreply, retry_later(epmd_close, State#state{phase = none})};
+handle_info({tcp_closed, Socket}, #state{phase = {epmd, Socket}} = State) ->
     %% The epmd has stopped. A peer may be replacing it, so try to open a session now.
     ok = epmesh_session:retry(),
-    {noreply, retry_later(epmd_close, State#state{way = none})};
-handle_info({tcp_error, Socket, Reason}, #state{way = {sent, Socket, _, _}} = State) ->
-    {noreply, retry_later(Reason, State#state{way = none})};
-handle_info({timeout, Timer, no_reply}, #state{way = {sent, Socket, _, Timer}} = State) ->
+    {noreply, retry_later(epmd_close, State#state{phase = none})};
+handle_info({tcp_error, Socket, Reason}, #state{phase = {sent, Socket, _, _}} = State) ->
+    {noreply, retry_later(Reason, State#state{phase = none})};
+handle_info({timeout, Timer, no_reply}, #state{phase = {sent, Socket, _, Timer}} = State) ->
     ok = gen_tcp:close(Socket),
-    {noreply, retry_later(no_reg_reply_from_epmd, State#state{way = none})};
-handle_info({timeout, Timer, retry}, #state{retry = Timer, way = none} = State) ->
+    {noreply, retry_later(no_reg_reply_from_epmd, State#state{phase = none})};
+handle_info({timeout, Timer, retry}, #state{retry = Timer, phase = none} = State) ->
     {noreply, try_now(State#state{retry = undefined})};
 handle_info({timeout, Timer, retry}, #state{retry = Timer} = State) ->
     {noreply, replace(State#state{retry = undefined})};
@@ -180,7 +182,7 @@ terminate(Reason, _State) ->
 try_now(#state{own = undefined} = State) ->
     State;
 try_now(#state{link = up, own = Own} = State) ->
-    State#state{way = {asking, ask(Own)}};
+    State#state{phase = {asking, ask(Own)}};
 try_now(#state{link = connecting} = State) ->
     State;
 try_now(#state{link = {down, starting}} = State) ->
@@ -189,7 +191,7 @@ try_now(#state{link = {down, {lost, _}}} = State) ->
     %% The session has just been lost. Wait for the result of the next attempt to reconnect.
     State;
 try_now(#state{link = {down, hangs}, own = #{resume := Resume}} = State) when
-    is_binary(Resume); State#state.is_second
+    is_binary(Resume); State#state.is_duplicate
 ->
     %% The peer is slow to restart. Wait, since a plain EPMD request would be answered no sooner.
     State;
@@ -204,22 +206,22 @@ try_now(#state{link = {down, _}, family = Family} = State) ->
             State;
         false ->
             {_, Mon} = epmesh_connector:start(Family),
-            State#state{way = {connecting, Mon}}
+            State#state{phase = {connecting, Mon}}
     end.
 
-replace(#state{way = {epmd, Socket}, own = Own, secret = Secret} = State) ->
+replace(#state{phase = {epmd, Socket}, own = Own, secret = Secret} = State) ->
     case can_replace(State) andalso is_binary(Secret) of
-        true -> State#state{way = {replacing, ask(Own#{resume := Secret}), Socket}};
+        true -> State#state{phase = {replacing, ask(Own#{resume := Secret}), Socket}};
         false -> State
     end;
 replace(State) ->
     State.
 
 can_replace(#state{link = Link}) ->
-    Link =:= up andalso epmesh_kept:replaces_plain().
+    Link =:= up andalso epmesh_shared_state:replaces_plain().
 
 ask(Own) ->
-    Streams = epmesh_streams_api:listen(epmesh_kept:stream_address()),
+    Streams = epmesh_streams_api:listen(epmesh_shared_state:stream_address()),
     Register = {register, Own#{creation := creation(Own), streams => Streams}},
     epmesh_session:request_async(Register, ms(register)).
 
@@ -232,12 +234,12 @@ creation(#{creation := Given}) ->
     end.
 
 asked({ok, {registered, Creation, Resume}}, #state{own = Own} = State) ->
-    kept(Own#{resume := Resume}, session, Creation, State);
+    succeeded(Own#{resume := Resume}, session, Creation, State);
 asked({error, {taken, _}}, State) ->
-    taken(State#state{is_second = true});
+    taken(State#state{is_duplicate = true});
 asked({error, {unknown_type, _}}, #state{family = Family} = State) ->
     {_, Mon} = epmesh_connector:start(Family),
-    State#state{way = {connecting, Mon}};
+    State#state{phase = {connecting, Mon}};
 asked({error, {not_allowed, _} = Reason}, State) ->
     retry_later(Reason, answer({ok, -1}, State));
 asked({error, Reason}, State) ->
@@ -249,7 +251,7 @@ connected({connected, Socket}, #state{own = Own} = State) ->
         ok ->
             _ = inet:setopts(Socket, [{active, true}]),
             Timer = erlang:start_timer(ms(register), self(), no_reply),
-            State#state{way = {sent, Socket, <<>>, Timer}, secret = Secret};
+            State#state{phase = {sent, Socket, <<>>, Timer}, secret = Secret};
         {error, Reason} ->
             ok = gen_tcp:close(Socket),
             retry_later(Reason, State)
@@ -259,21 +261,21 @@ connected({unreachable, _} = Reason, State) ->
 connected(Crash, State) ->
     retry_later(Crash, answer({ok, -1}, State)).
 
-epmd_says(more, Socket, Received, Timer, State) ->
-    State#state{way = {sent, Socket, Received, Timer}};
-epmd_says({ok, Creation}, Socket, _, Timer, State) ->
+epmd_reply(more, Socket, Received, Timer, State) ->
+    State#state{phase = {sent, Socket, Received, Timer}};
+epmd_reply({ok, Creation}, Socket, _, Timer, State) ->
     _ = erlang:cancel_timer(Timer),
     _ = may_be_a_peer(State) andalso epmesh_session:retry(),
-    replace(kept(starting_with(Creation, State), {epmd, Socket}, Creation, State));
-epmd_says(Refusal, Socket, _, Timer, State) ->
+    replace(succeeded(starting_with(Creation, State), {epmd, Socket}, Creation, State));
+epmd_reply(Refusal, Socket, _, Timer, State) ->
     _ = erlang:cancel_timer(Timer),
     ok = gen_tcp:close(Socket),
     case {Refusal, can_replace(State)} of
         %% The conflict may be with another container's short name. A session uses full names, so
         %% try again there.
-        {taken, true} -> try_now(State#state{way = none});
-        {taken, false} -> taken(State#state{way = none});
-        {{error, Reason}, _} -> retry_later(Reason, State#state{way = none})
+        {taken, true} -> try_now(State#state{phase = none});
+        {taken, false} -> taken(State#state{phase = none});
+        {{error, Reason}, _} -> retry_later(Reason, State#state{phase = none})
     end.
 
 %% Whether the server that accepted the plain registration may be a peer, so that a session is worth
@@ -286,9 +288,9 @@ may_be_a_peer(_State) -> true.
 starting_with(_Creation, #state{own = Own, from = undefined}) -> Own;
 starting_with(Creation, #state{own = Own}) -> Own#{creation := Creation}.
 
-kept(Own, Way, Creation, #state{family = Family} = State) ->
-    ok = epmesh_kept:set_registration({Own, Family}),
-    Kept = State#state{own = Own, way = Way, refusal = undefined, is_second = false},
+succeeded(Own, Phase, Creation, #state{family = Family} = State) ->
+    ok = epmesh_shared_state:set_registration({Own, Family}),
+    Kept = State#state{own = Own, phase = Phase, refusal = undefined, is_duplicate = false},
     answer({ok, Creation}, Kept).
 
 %% In the mode `fail`, a duplicate name fails the node's start, as with erl_epmd. In other modes, or

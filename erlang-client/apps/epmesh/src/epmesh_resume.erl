@@ -1,7 +1,7 @@
 %% The state machine of one end of a *stream*: a distribution connection that survives the loss of
 %% its TCP connection to the relay (its *cable*). It decides which cable to use, and when to wait or
 %% end. The functions are pure: an event and the time go in, and effects for epmesh_carrier come
-%% out. epmesh_ways decides when to reconnect.
+%% out. epmesh_reconnect decides when to reconnect.
 %%
 %%              nothing is heard for 2 s
 %%    FLOWS ◄──────────────────────────────► SILENT
@@ -20,7 +20,7 @@
 
 -import(epmesh_times, [ms/1]).
 
--define(MOST_REPLACED, 4).
+-define(MAX_REPLACED, 4).
 
 -type status() :: flows | silent | broken | ended.
 %% A socket, and the handshake data needed to start using it. Both are opaque to this module.
@@ -47,7 +47,7 @@
     %% Closes a cable. A TCP reset tells the relay that only the cable has ended, whereas a normal
     %% close tells it that the node has ended the connection.
     | {reset | close, cable()}
-    %% Reports the new status to epmesh_ways.
+    %% Reports the new status to epmesh_reconnect.
     | {report, flows | silent | broken}
     | {wake_after, Ms :: pos_integer()}
     | finish.
@@ -144,7 +144,7 @@ break(Effects, #resume{cable = Cable} = S) ->
 %% make the target think that this node has stopped.
 set_aside(#resume{cable = none} = S) ->
     {[], S};
-set_aside(#resume{cable = Cable, replaced = Replaced} = S) when length(Replaced) < ?MOST_REPLACED ->
+set_aside(#resume{cable = Cable, replaced = Replaced} = S) when length(Replaced) < ?MAX_REPLACED ->
     {[], S#resume{replaced = [Cable | Replaced]}};
 set_aside(#resume{cable = Cable} = S) ->
     {[{reset, Cable}], S}.

@@ -5,7 +5,7 @@
 
 -export([ask/2, await/4]).
 
--export_type([way/0, answer/0]).
+-export_type([route/0, answer/0]).
 
 -import(epmesh_times, [ms/1]).
 
@@ -15,9 +15,9 @@
 %% - last: as stream, but the wait for the target's peer has timed out. If that peer has just
 %%   returned, it holds the connection until the target has registered.
 %% - plain: an ordinary connection to this address.
--type way() :: {stream, address() | undefined} | {last | plain, address()} | direct | none.
+-type route() :: {stream, address() | undefined} | {last | plain, address()} | direct | none.
 %% During an outage, the answer says whose peer is down, and which route to use without waiting.
--type answer() :: way() | {outage, own | target, way()}.
+-type answer() :: route() | {outage, own | target, route()}.
 
 -spec ask(Node :: binary(), inet | inet6) -> answer().
 ask(Node, Family) ->
@@ -29,13 +29,13 @@ ask(Node, Family) ->
         {error, Why} -> unless(not lists:member(Why, [no_peer, closed, timeout]), direct)
     end.
 
-unless(_IsFinal = true, Way) -> Way;
-unless(false, Way) -> {outage, own, Way}.
+unless(_IsFinal = true, Route) -> Route;
+unless(false, Route) -> {outage, own, Route}.
 
 %% Waits for a route, and calls Take with it. A killed peer is still listed as up for a while, so
 %% Take may discover an outage itself. If HasTime is true, Take can return `again` to keep waiting.
 -spec await(Node :: binary(), inet | inet6, answer(), Take) -> Result when
-    Take :: fun((way(), HasTime :: boolean()) -> again | Result).
+    Take :: fun((route(), HasTime :: boolean()) -> again | Result).
 await(Node, Family, First, Take) ->
     Deadline = now_ms() + min(ms(outage), net_kernel:connecttime() div 2),
     await(Node, Family, First, Take, Deadline).
@@ -49,7 +49,7 @@ await(Node, Family, Answer, Take, Deadline) ->
             Result
     end.
 
-choose({outage, Whose, Way}, Node, Family, Take, HasTime) ->
+choose({outage, Whose, Route}, Node, Family, Take, HasTime) ->
     Peer = peer(Whose, Node),
     case HasTime andalso epmesh_streams_api:awaits(Peer) of
         true ->
@@ -57,17 +57,17 @@ choose({outage, Whose, Way}, Node, Family, Take, HasTime) ->
             again;
         false ->
             ok = epmesh_streams_api:give_up(Peer),
-            Take(without(Whose, Way, Node, Family), false)
+            Take(without(Whose, Route, Node, Family), false)
     end;
-choose(Way, _Node, _Family, Take, HasTime) ->
-    Take(Way, HasTime).
+choose(Route, _Node, _Family, Take, HasTime) ->
+    Take(Route, HasTime).
 
 without(own, direct, Node, _Family) ->
     case is_cut(Node) of
         true -> none;
         false -> direct
     end;
-without(target, Way, Node, Family) ->
+without(target, Route, Node, Family) ->
     %% Ask with this node's name, because the peer allows a direct connection only if it can check
     %% that no rule cuts the two nodes.
     Request = {route, Node, Family},
@@ -75,10 +75,10 @@ without(target, Way, Node, Family) ->
         {ok, {outage, direct, _}} -> direct;
         {ok, {outage, relay, Address}} -> {last, Address};
         {ok, {stream_route, Address}} -> {last, Address};
-        _ -> Way
+        _ -> Route
     end;
-without(own, Way, _Node, _Family) ->
-    Way.
+without(own, Route, _Node, _Family) ->
+    Route.
 
 %% Keeps waiting after an outage, because a restarted peer may not have either node's registration
 %% yet. If no outage was reported, a target that is no longer listed has stopped.
@@ -86,7 +86,7 @@ ask_again(Before, Node, Family) ->
     IsRegistered = maps:get(registered, epmesh_registration:info()) =:= mesh,
     case {Before, ask(Node, Family)} of
         {{outage, _, _}, none} -> {outage, target, none};
-        {_, {plain, _} = Way} -> unless(IsRegistered, Way);
+        {_, {plain, _} = Route} -> unless(IsRegistered, Route);
         {_, Other} -> Other
     end.
 
@@ -98,9 +98,9 @@ peer(target, Node) ->
         undefined -> Node
     end.
 
-back(Node, Way) ->
+back(Node, Route) ->
     ok = epmesh_streams_api:back([own, peer(target, Node)]),
-    Way.
+    Route.
 
 %% Asks the target's peer whether a rule cuts the two nodes, because the local peer is down. All
 %% peers have the same rules, and reveal a cut in their answer to any client's `resume` request.

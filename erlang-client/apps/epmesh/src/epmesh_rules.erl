@@ -53,8 +53,8 @@ add(Kind, Nodes, Effect, #{one_way := OneWay, for := For, with_id := WithId}) ->
             [{rules, "a time under 1 s"} || is_integer(For), For >= 100, For < 1000] ++
             [{held, "'for => caller'"} || For =:= caller],
     case send(Request, Needs) of
-        {ok, Outcome} when WithId -> {ok, id(Outcome), remarks(Outcome)};
-        {ok, Outcome} -> {ok, remarks(Outcome)};
+        {ok, Outcome} when WithId -> {ok, id(Outcome), warnings(Outcome)};
+        {ok, Outcome} -> {ok, warnings(Outcome)};
         {error, _} = Error -> Error
     end.
 
@@ -71,14 +71,14 @@ log_remaining(Rules) ->
 
 id(Outcome) -> proplists:get_value(rule, Outcome, none).
 
-remarks(Outcome) -> [It || It <- Outcome, not lists:member(element(1, It), [rule, remains])].
+warnings(Outcome) -> [It || It <- Outcome, not lists:member(element(1, It), [rule, remains])].
 
 %% A request that needs newer features gets its own session, so that the peer's feature list can be
 %% checked before the request is sent.
 send(Request, []) ->
     case epmesh_operator:write(Request, ms(request)) of
         {ok, Outcome} ->
-            ok = epmesh_held:release(Request),
+            ok = epmesh_caller_rules:release(Request),
             {ok, Outcome};
         {error, _} = Error ->
             Error
@@ -86,9 +86,9 @@ send(Request, []) ->
 send(Request, Needs) ->
     case epmesh_operator:hold(Request, fun(Welcome) -> check(Needs, Welcome) end, ms(request)) of
         {ok, Socket, Outcome} ->
-            ok = epmesh_held:release(Request),
+            ok = epmesh_caller_rules:release(Request),
             case lists:keymember(held, 1, Needs) of
-                true -> ok = epmesh_held:keep(Socket, Request, id(Outcome));
+                true -> ok = epmesh_caller_rules:keep(Socket, Request, id(Outcome));
                 false -> ok = gen_tcp:close(Socket)
             end,
             {ok, Outcome};

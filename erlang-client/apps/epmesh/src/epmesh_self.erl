@@ -68,7 +68,7 @@ is_forwarded() ->
 %% down: a direct connection would be in clear text, and might reach another container.
 -spec is_relayed() -> boolean().
 is_relayed() ->
-    epmesh_kept:is_relayed().
+    epmesh_shared_state:is_relayed().
 
 -spec needs_peer() -> boolean().
 needs_peer() ->

@@ -19,9 +19,9 @@
 %% Erlang's C epmd logs every attempt to open a session. So while it holds the peer's port, the port
 %% is only probed with lookups of this node's name. After this many probes that do not find the
 %% name, a session is tried anyway.
--define(PLAIN_QUESTIONS, 30).
+-define(MAX_EPMD_PROBES, 30).
 %% The maximum number of requests that may wait for answers.
--define(MOST_REQUESTS, 1000).
+-define(MAX_REQUESTS, 1000).
 
 -type link() :: up | connecting | {down, Reason :: term()}.
 
@@ -58,10 +58,10 @@
     requests = #{} :: #{pos_integer() => request()},
     watch :: epmesh_watch:watch(),
     forget :: reference() | undefined,
-    %% The monitor of the running epmesh_plain probe, and the number of probes since the last
+    %% The monitor of the running epmesh_epmd_query probe, and the number of probes since the last
     %% attempt to open a session.
-    question :: reference() | undefined,
-    questions = 0 :: non_neg_integer()
+    probe :: reference() | undefined,
+    probes = 0 :: non_neg_integer()
 }).
 
 -type request() :: #{
@@ -133,7 +133,7 @@ has_joined() ->
 %% Whether a lookup at the peer can be expected to succeed or fail at once.
 -spec is_responsive() -> boolean().
 is_responsive() ->
-    Outage = epmesh_kept:outage(),
+    Outage = epmesh_shared_state:outage(),
     Outage =:= undefined orelse is_cheap_to_retry(Outage).
 
 -spec subscribe(pid()) -> {ok, reference()} | {error, no_peer}.
@@ -188,7 +188,7 @@ handle_cast(hurry, #state{link = {up, _}} = State) ->
     {noreply, shorten_timer(ms(hurried_ping), ping, State)};
 handle_cast(reconnect, #state{link = {up, _}} = State) ->
     {noreply, fail(closed, State)};
-handle_cast(Wish, State) when Wish =:= retry; Wish =:= hurry; Wish =:= reconnect ->
+handle_cast(Cast, State) when Cast =:= retry; Cast =:= hurry; Cast =:= reconnect ->
     {noreply, State}.
 
 handle_info({tcp, Socket, Data}, #state{link = {_, Socket}, received = Before} = State) ->
@@ -217,8 +217,8 @@ handle_info({'DOWN', Mon, process, _, Result}, #state{link = {connecting, Mon}} 
         {unreachable, Reason} -> {noreply, fail({unreachable, Reason}, State)};
         Crash -> {noreply, fail({unreachable, Crash}, State)}
     end;
-handle_info({'DOWN', Mon, process, _, Result}, #state{question = Mon} = State) ->
-    {noreply, plain(Result, State#state{question = undefined})};
+handle_info({'DOWN', Mon, process, _, Result}, #state{probe = Mon} = State) ->
+    {noreply, plain(Result, State#state{probe = undefined})};
 handle_info({timeout, Timer, Event}, #state{timer = Timer} = State) ->
     {noreply, timer(Event, State#state{timer = undefined})};
 handle_info({timeout, Timer, forget}, #state{forget = Timer, watch = Watch} = State) ->
@@ -250,7 +250,7 @@ connect(#state{unanswered = Socket} = State) when Socket =/= undefined ->
     connect(State#state{unanswered = undefined});
 connect(State) ->
     {_Pid, Mon} = epmesh_connector:start(inet),
-    Connecting = State#state{link = {connecting, Mon}, question = undefined, questions = 0},
+    Connecting = State#state{link = {connecting, Mon}, probe = undefined, probes = 0},
     announce(stop_timer(Connecting)).
 
 greet(Socket, State) ->
@@ -262,9 +262,9 @@ greet(Socket, State) ->
 
 timer(connect, State) ->
     connect(State);
-timer(ask_plainly, State) ->
-    {_Pid, Mon} = epmesh_plain:start(epmesh_self:name()),
-    State#state{question = Mon};
+timer(probe_epmd, State) ->
+    {_Pid, Mon} = epmesh_epmd_query:start(epmesh_self:name()),
+    State#state{probe = Mon};
 timer(no_welcome, #state{link = {greeting, Socket}} = State) ->
     fail(hangs, State#state{unanswered = Socket});
 timer(ping, #state{heard = false} = State) ->
@@ -282,9 +282,9 @@ ping(State) ->
 plain(epmd, State) ->
     %% Set the counter to its limit, so that the first probe that misses the name tries a session. A
     %% miss then means a new server, with which OTP before 23.3 does not register again.
-    start_timer(ms(plain_retry), ask_plainly, State#state{questions = ?PLAIN_QUESTIONS});
-plain(unknown, #state{questions = Asked} = State) when Asked < ?PLAIN_QUESTIONS ->
-    start_timer(ms(plain_retry), ask_plainly, State#state{questions = Asked + 1});
+    start_timer(ms(plain_retry), probe_epmd, State#state{probes = ?MAX_EPMD_PROBES});
+plain(unknown, #state{probes = Asked} = State) when Asked < ?MAX_EPMD_PROBES ->
+    start_timer(ms(plain_retry), probe_epmd, State#state{probes = Asked + 1});
 plain(_, State) ->
     connect(State).
 
@@ -292,7 +292,7 @@ welcome(Welcome, #state{link = {greeting, Socket}, forget = Forget} = State) ->
     _ = is_reference(Forget) andalso erlang:cancel_timer(Forget),
     Features = maps:with([peer, ask_for_routes, through_peer, replaces_plain], Welcome),
     StreamAddress = epmesh_streams_api:address(Welcome, Socket),
-    ok = epmesh_kept:set_peer(Features#{stream_address => StreamAddress}),
+    ok = epmesh_shared_state:set_peer(Features#{stream_address => StreamAddress}),
     Up = State#state{
         link = {up, Socket},
         welcome = Welcome,
@@ -333,7 +333,7 @@ fail(Cause, #state{link = {Was, Socket}, requests = Requests, retry_ms = Ms} = S
         link = {down, Reason}, outage = Reason, requests = #{}, received = <<>>, welcome = #{}
     },
     announce(case Reason of
-        plain_epmd -> start_timer(ms(plain_retry), ask_plainly, forget_later(Down));
+        plain_epmd -> start_timer(ms(plain_retry), probe_epmd, forget_later(Down));
         _ -> start_timer(hurried(Ms), connect, Down#state{retry_ms = min(2 * Ms, ms(last_retry))})
     end).
 
@@ -358,7 +358,7 @@ link_of(#state{link = {down, Reason}}) -> {down, Reason};
 link_of(_) -> connecting.
 
 announce(State) ->
-    ok = epmesh_kept:set_outage(State#state.outage),
+    ok = epmesh_shared_state:set_outage(State#state.outage),
     gen_server:cast(epmesh_registration, {link, link_of(State)}),
     ok = epmesh_streams_api:linked(link_of(State) =:= up),
     State.
@@ -389,7 +389,7 @@ send(Bytes, #state{link = {_, Socket}} = State) ->
 %% Requests.
 
 ask(From, _Request, _Timeout, #state{requests = Requests} = State) when
-    map_size(Requests) >= ?MOST_REQUESTS
+    map_size(Requests) >= ?MAX_REQUESTS
 ->
     reply(#{from => From}, {error, busy}),
     State;
@@ -479,7 +479,7 @@ message({error, Number, Code, Text}, #state{watch = Watch} = State) ->
 message({warning, Text, _Lag}, State) ->
     ok = epmesh_answer:warn(Text),
     State;
-message(stop_question, State) ->
+message(stop_query, State) ->
     tell({stopping, epmesh_self:is_stopping() orelse epmesh_signal:is_told_to_stop()}, State);
 message(_Unknown, State) ->
     %% A message from a newer peer. The protocol allows clients to ignore unknown types.
@@ -488,7 +488,7 @@ message(_Unknown, State) ->
 %% Uses host-local addresses for the nodes of the peer's own host, which may listen only there. A
 %% container cannot reach those addresses.
 from_here(Nodes, #state{welcome = #{peer := Peer}}) ->
-    case epmesh_kept:in_container() of
+    case epmesh_shared_state:in_container() of
         true -> Nodes;
         _ -> [epmesh_entry_codec:local_endpoint(Node, Peer) || Node <- Nodes]
     end.

@@ -1,6 +1,6 @@
 %% The registry of this node's streams: distribution connections through the peer's relay that can
 %% resume on a new TCP connection (a cable). This server tracks their memory (epmesh_budget), owns
-%% the port at which the relay delivers incoming cables, and runs epmesh_ways for interrupted
+%% the port at which the relay delivers incoming cables, and runs epmesh_reconnect for interrupted
 %% streams. Its client functions are in epmesh_streams_api.
 -module(epmesh_streams).
 
@@ -11,22 +11,22 @@
 
 -import(epmesh_times, [ms/1]).
 
--define(MOST_STREAMS, 1024).
+-define(MAX_STREAMS, 1024).
 %% The limit for accepted connections still in their handshake. At the limit, the oldest is closed.
--define(MOST_OPENINGS, 256).
+-define(MAX_HANDSHAKES, 256).
 
 -record(state, {
     listener :: {inet:ip_address(), gen_tcp:socket(), Ticket :: binary()} | undefined,
     acceptor :: pid() | undefined,
-    openings = [] :: [pid()],
+    handshakes = [] :: [pid()],
     %% The process of each stream. Only incoming streams have a key, by which a new cable finds
     %% them.
-    streams = #{} :: #{pid() => epmesh_opening:key() | none},
+    streams = #{} :: #{pid() => epmesh_stream_auth:key() | none},
     loans = #{} :: epmesh_budget:loans(),
-    ways = epmesh_ways:new() :: epmesh_ways:ways(),
-    %% Fires at epmesh_ways:deadline/1.
+    reconnect = epmesh_reconnect:new() :: epmesh_reconnect:state(),
+    %% Fires at epmesh_reconnect:deadline/1.
     timer :: reference() | undefined,
-    inquiry :: reference() | undefined,
+    liveness_check :: reference() | undefined,
     %% Peers that recently failed to come back in time, so that new connections do not wait for
     %% them. Each entry expires with its timer.
     given_up = #{} :: #{own | binary() => reference()}
@@ -39,7 +39,7 @@ start_link() ->
 init([]) ->
     self() ! check,
     %% After a restart of this server, renew the session so that the peer learns the new port.
-    _ = epmesh_kept:stream_address() =:= undefined orelse epmesh_session:reconnect(),
+    _ = epmesh_shared_state:stream_address() =:= undefined orelse epmesh_session:reconnect(),
     {ok, #state{}}.
 
 handle_call({listen, Address}, _From, State) ->
@@ -55,8 +55,8 @@ handle_call(ticket, _From, #state{listener = {_, _, Ticket}} = State) ->
 handle_call(ticket, _From, State) ->
     {reply, undefined, State};
 handle_call(have_room, _From, #state{streams = All} = State) ->
-    {reply, map_size(All) < ?MOST_STREAMS, State};
-handle_call(join, _From, #state{streams = All} = State) when map_size(All) >= ?MOST_STREAMS ->
+    {reply, map_size(All) < ?MAX_STREAMS, State};
+handle_call(join, _From, #state{streams = All} = State) when map_size(All) >= ?MAX_STREAMS ->
     {reply, false, State};
 handle_call(join, {Pid, _}, State) ->
     {reply, true, add(Pid, none, State)};
@@ -67,30 +67,30 @@ handle_call({publish, {Id, _} = Key}, {Pid, _}, State) ->
     end;
 handle_call({find, Id}, _From, State) ->
     {reply, find(Id, State), State};
-handle_call(are_waiting, _From, #state{ways = Ways} = State) ->
-    {reply, epmesh_ways:awaited(Ways) =/= [], State};
+handle_call(are_waiting, _From, #state{reconnect = Reconnect} = State) ->
+    {reply, epmesh_reconnect:awaited(Reconnect) =/= [], State};
 handle_call({awaits, Peer}, _From, State) ->
     {reply, not is_map_key(Peer, State#state.given_up), State};
 handle_call(info, _From, #state{streams = All} = State) ->
-    {reply, #{streams => map_size(All), resumptions => epmesh_kept:resumptions()}, State}.
+    {reply, #{streams => map_size(All), resumptions => epmesh_shared_state:resumptions()}, State}.
 
-handle_cast({accepted, Pid}, #state{acceptor = Pid, openings = Before} = State) ->
-    {Kept, Oldest} = lists:split(min(length(Before), ?MOST_OPENINGS - 1), Before),
-    _ = [exit(Opening, kill) || Opening <- Oldest],
-    {noreply, accept(State#state{acceptor = undefined, openings = [Pid | Kept]})};
+handle_cast({accepted, Pid}, #state{acceptor = Pid, handshakes = Before} = State) ->
+    {Kept, Oldest} = lists:split(min(length(Before), ?MAX_HANDSHAKES - 1), Before),
+    _ = [exit(Handshake, kill) || Handshake <- Oldest],
+    {noreply, accept(State#state{acceptor = undefined, handshakes = [Pid | Kept]})};
 handle_cast({accepted, _AtAnEarlierPort}, State) ->
     {noreply, State};
 handle_cast({rejoin, Pid, Key}, State) ->
     {noreply, add(Pid, Key, State)};
 handle_cast({leave, Pid}, State) ->
     {noreply, remove(Pid, State)};
-handle_cast({borrow, Pid, Wish, Held}, #state{loans = Before} = State) ->
+handle_cast({borrow, Pid, Wanted, Held}, #state{loans = Before} = State) ->
     _ = is_map_key(Pid, Before) orelse erlang:monitor(process, Pid),
-    {Window, Loans} = epmesh_budget:lend(Pid, Wish, Held, Before),
+    {Window, Loans} = epmesh_budget:lend(Pid, Wanted, Held, Before),
     Pid ! {window, Window},
     {noreply, State#state{loans = Loans}};
-handle_cast({event, {listed, Nodes}}, #state{ways = Ways} = State) ->
-    Awaited = sets:from_list(epmesh_ways:awaited(Ways)),
+handle_cast({event, {listed, Nodes}}, #state{reconnect = Reconnect} = State) ->
+    Awaited = sets:from_list(epmesh_reconnect:awaited(Reconnect)),
     Back = [Node || Node <- Nodes, sets:is_element(Node, Awaited), is_registered(Node)],
     {noreply, step({listed, Back}, State)};
 handle_cast({event, Event}, State) ->
@@ -103,15 +103,16 @@ handle_cast({give_up, Peer}, #state{given_up = GivenUp} = State) ->
 handle_cast({back, Peers}, #state{given_up = GivenUp} = State) ->
     {noreply, State#state{given_up = maps:without(Peers, GivenUp)}};
 handle_cast(resumed, State) ->
-    ok = epmesh_kept:count_resumption(),
+    ok = epmesh_shared_state:count_resumption(),
     {noreply, State}.
 
 %% The acceptor has failed, usually for lack of file descriptors. Try again after a pause.
 handle_info({'DOWN', _, process, Pid, _}, #state{acceptor = Pid} = State) ->
     _ = erlang:send_after(ms(poll), self(), accept),
     {noreply, State#state{acceptor = undefined}};
-handle_info({'DOWN', Monitor, process, _, Reason}, #state{inquiry = Monitor} = State) ->
-    {noreply, step({inquired, epmesh_inquiry:facts(Reason)}, State#state{inquiry = undefined})};
+handle_info({'DOWN', Monitor, process, _, Reason}, #state{liveness_check = Monitor} = State) ->
+    Results = epmesh_liveness:results(Reason),
+    {noreply, step({checked, Results}, State#state{liveness_check = undefined})};
 handle_info({'DOWN', _, process, Pid, _}, #state{loans = Loans} = State) ->
     {noreply, remove(Pid, State#state{loans = maps:remove(Pid, Loans)})};
 handle_info({timeout, Timer, wake}, #state{timer = Timer} = State) ->
@@ -130,12 +131,14 @@ handle_info(_, State) ->
 terminate(Reason, _State) ->
     epmesh_restarter:exit_quietly(Reason).
 
-add(Pid, Key, #state{streams = All, openings = Openings} = State) ->
+add(Pid, Key, #state{streams = All, handshakes = Handshakes} = State) ->
     _ = is_map_key(Pid, All) orelse erlang:monitor(process, Pid),
-    State#state{streams = All#{Pid => Key}, openings = lists:delete(Pid, Openings)}.
+    State#state{streams = All#{Pid => Key}, handshakes = lists:delete(Pid, Handshakes)}.
 
-remove(Pid, #state{streams = All, openings = Openings} = State) ->
-    Without = State#state{streams = maps:remove(Pid, All), openings = lists:delete(Pid, Openings)},
+remove(Pid, #state{streams = All, handshakes = Handshakes} = State) ->
+    Without = State#state{
+        streams = maps:remove(Pid, All), handshakes = lists:delete(Pid, Handshakes)
+    },
     step({done, Pid}, Without).
 
 is_registered(Node) ->
@@ -144,22 +147,24 @@ is_registered(Node) ->
         _ -> false
     end.
 
-step(Event, #state{ways = Before, timer = Timer} = State) ->
-    {Effects, Ways} = epmesh_ways:step(Event, erlang:monotonic_time(millisecond), Before),
+step(Event, #state{reconnect = Before, timer = Timer} = State) ->
+    {Effects, Reconnect} = epmesh_reconnect:step(Event, erlang:monotonic_time(millisecond), Before),
     _ = is_reference(Timer) andalso erlang:cancel_timer(Timer),
-    Next = State#state{ways = Ways, timer = wake_at(epmesh_ways:deadline(Ways))},
-    lists:foldl(fun carry_out/2, Next, Effects).
+    Next = State#state{
+        reconnect = Reconnect, timer = wake_at(epmesh_reconnect:deadline(Reconnect))
+    },
+    lists:foldl(fun execute/2, Next, Effects).
 
 wake_at(infinity) -> undefined;
 wake_at(Ms) -> erlang:start_timer(Ms, self(), wake, [{abs, true}]).
 
-carry_out({inquire, Questions}, State) ->
-    {_, Monitor} = spawn_opt(epmesh_inquiry, run, [Questions], [monitor, {priority, max}]),
-    State#state{inquiry = Monitor};
-carry_out(hurry, State) ->
+execute({check_liveness, Request}, State) ->
+    {_, Monitor} = spawn_opt(epmesh_liveness, run, [Request], [monitor, {priority, max}]),
+    State#state{liveness_check = Monitor};
+execute(hurry, State) ->
     ok = epmesh_session:hurry(),
     State;
-carry_out({Decision, Carrier}, State) ->
+execute({Decision, Carrier}, State) ->
     ok = epmesh_carrier:tell(Carrier, Decision),
     State.
 
@@ -177,7 +182,7 @@ move(Address, #state{listener = {_, Socket, _}} = State) ->
 move(undefined, State) ->
     State;
 move(Address, State) ->
-    case open(Address, epmesh_opening:random()) of
+    case open(Address, epmesh_stream_auth:random()) of
         {ok, Socket, Ticket} ->
             accept(State#state{listener = {Address, Socket, Ticket}});
         {error, Reason} ->
@@ -190,7 +195,7 @@ move(Address, State) ->
     end.
 
 open(Address, {ok, <<Random:128>>}) ->
-    Options = [{ip, Address}, binary, {active, false}, {nodelay, true}, {backlog, ?MOST_OPENINGS}],
+    Options = [{ip, Address}, binary, {active, false}, {nodelay, true}, {backlog, ?MAX_HANDSHAKES}],
     case gen_tcp:listen(0, [{inet_backend, inet} | Options]) of
         {ok, Socket} -> {ok, Socket, iolist_to_binary(io_lib:format("~32.16.0b", [Random]))};
         {error, _} = Error -> Error

@@ -38,12 +38,12 @@ is_on() -> setting() =:= true.
 check_setting() ->
     case lists:member(variable(), ["", "true", "false"]) of
         true -> ok;
-        false -> complain(epmesh_self:is_kernel_started())
+        false -> log_invalid(epmesh_self:is_kernel_started())
     end.
 
-complain(true) ->
+log_invalid(true) ->
     logger:error("epmesh: ignoring EPMESH_RESUME=~ts (expected: true or false).", [variable()]);
-complain(false) ->
+log_invalid(false) ->
     later.
 
 variable() -> os:getenv("EPMESH_RESUME", "").
@@ -81,18 +81,18 @@ accepted() -> gen_server:cast(?SERVER, {accepted, self()}).
 join() -> is_on() andalso call(join, false).
 
 %% Registers the calling process under the key's id for find/1. Returns false if the id is in use.
--spec publish(epmesh_opening:key()) -> boolean().
+-spec publish(epmesh_stream_auth:key()) -> boolean().
 publish(Key) -> call({publish, Key}, false).
 
 %% Registers the calling stream again after the server has restarted.
--spec rejoin(epmesh_inquiry:ends(), epmesh_opening:key()) -> ok.
+-spec rejoin(epmesh_liveness:ends(), epmesh_stream_auth:key()) -> ok.
 rejoin(#{role := target}, Key) -> gen_server:cast(?SERVER, {rejoin, self(), Key});
 rejoin(#{role := caller}, _Key) -> gen_server:cast(?SERVER, {rejoin, self(), none}).
 
 -spec leave() -> ok.
 leave() -> gen_server:cast(?SERVER, {leave, self()}).
 
--spec find(Id :: binary()) -> {ok, pid(), epmesh_opening:key()} | error.
+-spec find(Id :: binary()) -> {ok, pid(), epmesh_stream_auth:key()} | error.
 find(Id) -> gen_server:call(?SERVER, {find, Id}, infinity).
 
 -spec resumed() -> ok.
@@ -108,13 +108,13 @@ have_room() -> is_on() andalso call(have_room, false).
 info() -> (call(info, #{streams => 0, resumptions => 0}))#{resume => setting()}.
 
 %% Requests a buffer size for the calling carrier. The answer is the message {window, Bytes}.
--spec borrow(Wish :: pos_integer(), Held :: non_neg_integer()) -> ok.
-borrow(Wish, Held) -> gen_server:cast(?SERVER, {borrow, self(), Wish, Held}).
+-spec borrow(Wanted :: pos_integer(), Held :: non_neg_integer()) -> ok.
+borrow(Wanted, Held) -> gen_server:cast(?SERVER, {borrow, self(), Wanted, Held}).
 
-%% Events for epmesh_ways. Carriers call report/2 and dialled/1, and the session calls linked/1 and
-%% listed/1.
+%% Events for epmesh_reconnect. Carriers call report/2 and dialled/1, and the session calls linked/1
+%% and listed/1.
 
--spec report(epmesh_resume:status(), epmesh_inquiry:ends()) -> ok.
+-spec report(epmesh_resume:status(), epmesh_liveness:ends()) -> ok.
 report(Status, Ends) when Status =:= silent; Status =:= broken -> event({Status, self(), Ends});
 report(_Status, _Ends) -> event({done, self()}).
 

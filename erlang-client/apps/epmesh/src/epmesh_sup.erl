@@ -14,7 +14,7 @@ start_link() ->
 
 init([]) ->
     InContainer = epmesh_container:detect(),
-    ok = epmesh_kept:set_in_container(InContainer),
+    ok = epmesh_shared_state:set_in_container(InContainer),
     Servers =
         [epmesh_streams, epmesh_session, epmesh_registration, epmesh_name_status] ++
             [epmesh_local_registration || InContainer],

@@ -12,7 +12,7 @@
 
 -import(epmesh_times, [ms/1]).
 
--define(QUESTION_BYTES, 47).
+-define(GREETING_BYTES, 47).
 
 %% Accepts and serves one connection. The sockets close when this process exits. The accept may
 %% block for days, and a purge of old code would kill a process with this module on its stack. So
@@ -26,7 +26,7 @@ step(accept, Listener) ->
     gen_tcp:accept(Listener);
 step({serve, Ticket}, {ok, Far}) ->
     ok = epmesh_streams_api:accepted(),
-    serve(mode(gen_tcp:recv(Far, ?QUESTION_BYTES, ms(greeting)), Ticket), Far);
+    serve(mode(gen_tcp:recv(Far, ?GREETING_BYTES, ms(greeting)), Ticket), Far);
 step({serve, _Ticket}, {error, _}) ->
     ok.
 
@@ -47,7 +47,7 @@ serve(1, Far) ->
     end;
 serve(2, Far) ->
     answer(Far, 1),
-    case epmesh_opening:verify(Far, fun epmesh_streams_api:find/1) of
+    case epmesh_stream_auth:verify(Far, fun epmesh_streams_api:find/1) of
         {ok, Carrier, Number, Input} -> epmesh_carrier:offer(Carrier, Far, Number, Input);
         error -> ok
     end;
@@ -56,7 +56,7 @@ serve(_LaterMode, Far) ->
 
 offer({ok, Near}, Far) ->
     answer(Far, 1),
-    open(Near, Far, epmesh_opening:read_first(Far));
+    open(Near, Far, epmesh_stream_auth:read_first(Far));
 offer(_NotConnected, Far) ->
     answer(Far, 0).
 

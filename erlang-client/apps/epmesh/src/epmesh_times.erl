@@ -8,11 +8,11 @@
 %% A *stream* is a relayed connection that can resume on a new TCP connection (a *cable*).
 -module(epmesh_times).
 
--export([ms/1, usual/1]).
+-export([ms/1, default/1]).
 
 -spec ms(Name :: atom()) -> pos_integer().
 ms(Name) ->
-    case usual(Name) of
+    case default(Name) of
         {pause, Ms} -> Ms;
         {limit, Ms} -> hd([Its || {Key, Its} <- given(), Key =:= Name orelse Key =:= all] ++ [Ms])
     end.
@@ -33,188 +33,188 @@ term(Text) ->
     {ok, Term} = erl_parse:parse_term(Tokens),
     Term.
 
--spec usual(Name :: atom()) -> {limit | pause, pos_integer()}.
+-spec default(Name :: atom()) -> {limit | pause, pos_integer()}.
 
 %% The session with the peer.
 
 %% Timeout for a TCP connection within this host, or to the peer.
-usual(connect) -> {limit, 1000};
-usual(welcome) -> {limit, 2000};
+default(connect) -> {limit, 1000};
+default(welcome) -> {limit, 2000};
 %% A peer that sends nothing from one ping to the next counts as hanging.
-usual(ping) -> {limit, 5000};
+default(ping) -> {limit, 5000};
 %% Replaces `ping` while a stream is silent. The first ping is then sent after hurried_retry.
-usual(hurried_ping) -> {limit, 3000};
+default(hurried_ping) -> {limit, 3000};
 %% Between attempts to connect. The pause doubles from the first to the last.
-usual(first_retry) -> {pause, 50};
-usual(last_retry) -> {pause, 2000};
+default(first_retry) -> {pause, 50};
+default(last_retry) -> {pause, 2000};
 %% The longest retry interval while a stream waits. Attempts on a closed port put no load on a peer.
-usual(hurried_retry) -> {pause, 100};
+default(hurried_retry) -> {pause, 100};
 %% Timeout for a request to the peer during connection setup, which can continue without the answer.
-usual(ask) -> {limit, 1000};
+default(ask) -> {limit, 1000};
 %% Timeout for a request to the peer that a program or person waits for.
-usual(request) -> {limit, 5000};
+default(request) -> {limit, 5000};
 %% How long cached names are kept after the peer has restarted, since it may not know them until it
 %% has joined the mesh.
-usual(joining) -> {limit, 5000};
+default(joining) -> {limit, 5000};
 %% The minimum interval between repeats of the warning that the peer's data may be stale.
-usual(repeat_warning) -> {pause, 10000};
+default(repeat_warning) -> {pause, 10000};
 %% Timeout for loading the application, which blocks while any other application stops.
-usual(load) -> {limit, 2000};
+default(load) -> {limit, 2000};
 
 %% When Erlang's own epmd listens at the peer's port.
 
-usual(plain_answer) -> {limit, 2000};
+default(plain_answer) -> {limit, 2000};
 %% The interval between checks for a peer. It is long, because epmd logs each attempt at a session.
-usual(plain_retry) -> {pause, 10000};
+default(plain_retry) -> {pause, 10000};
 %% How long cached names are kept, since epmd may only have taken the port while the peer restarted.
-usual(plain_keep) -> {limit, 60000};
+default(plain_keep) -> {limit, 60000};
 
 %% The node's registration.
 
 %% How long a starting net_kernel waits for the registration.
-usual(boot) -> {limit, 2000};
-usual(register) -> {limit, 10000};
+default(boot) -> {limit, 2000};
+default(register) -> {limit, 10000};
 %% The interval between attempts to register. It equals erl_epmd's, which a restarted peer relies
 %% on.
-usual(register_again) -> {pause, 2000};
+default(register_again) -> {pause, 2000};
 %% After a restart of the peer, a node whose name was taken waits this long, so that the name's
 %% holder can register first.
-usual(holder) -> {limit, 2000};
+default(holder) -> {limit, 2000};
 %% Between checks of whether the node holds its name.
-usual(standing) -> {pause, 1000};
+default(name_check) -> {pause, 1000};
 %% How long a node that lost a name conflict waits before it believes that it has won. It also seems
 %% to win while the other node's peer restarts, although that node still runs.
-usual(namesake_restart) -> {pause, 60000};
+default(name_conflict) -> {pause, 60000};
 %% How long after an outage a "name taken" answer is not believed, because the node's own earlier
 %% registration may still hold the name.
-usual(doubt) -> {pause, 10000};
+default(doubt) -> {pause, 10000};
 %% How long a node counts as stopping after SIGTERM. This is Docker's grace period, so a node that
 %% lives longer has ignored the signal.
-usual(signal) -> {limit, 10000};
+default(signal) -> {limit, 10000};
 
 %% The epmd inside a container.
 
-usual(local_answer) -> {pause, 1000};
-usual(local_request) -> {pause, 5000};
+default(local_answer) -> {pause, 1000};
+default(local_request) -> {pause, 5000};
 %% The delay before registering again after the container's epmd has stopped.
-usual(local_again) -> {pause, 50};
+default(local_again) -> {pause, 50};
 
 %% A new connection, for which distribution allows 7 s.
 
 %% Timeout for asking a host's epmd about a node that the mesh does not know.
-usual(epmd) -> {limit, 5000};
+default(epmd) -> {limit, 5000};
 %% Timeout for listing the names at the epmd of a host that has mappings, and so may have no epmd.
-usual(unmapped) -> {pause, 2000};
+default(unmapped) -> {pause, 2000};
 %% Timeout for resolving a host name that the client needs. It allows for two dead name servers.
-usual(resolve_required) -> {limit, 12000};
+default(resolve_required) -> {limit, 12000};
 %% Timeout for resolving a host name when the client has a fallback.
-usual(resolve) -> {limit, 2000};
+default(resolve) -> {limit, 2000};
 %% Timeout for checking whether a name of this host resolves to loopback. It is short, because such
 %% an answer comes from the hosts file, not from a name server.
-usual(resolve_local) -> {limit, 500};
+default(resolve_local) -> {limit, 500};
 %% Timeout for confirming a cached port during an outage of the peer. It is short, because the
 %% remote EPMD port may be behind a firewall, and the local peer, which confirms mappings, may be
 %% starting.
-usual(current_port) -> {limit, 500};
+default(current_port) -> {limit, 500};
 %% Timeout for a test connection to a node's port, which a firewall may drop. Allows for one lost
 %% SYN.
-usual(probe) -> {limit, 1500};
+default(probe) -> {limit, 1500};
 %% How long a local proxy port waits for distribution to connect. Distribution connects at once,
 %% unless it only wanted to know the address.
-usual(accept) -> {limit, 10000};
+default(accept) -> {limit, 10000};
 %% Timeout for the peer to connect a cable to another node. The peer itself tries for 5 s.
-usual(join) -> {limit, 6500};
+default(join) -> {limit, 6500};
 %% How long a new connection waits for a restarting peer: half of distribution's setup time.
-usual(outage) -> {limit, 3500};
+default(outage) -> {limit, 3500};
 %% After such a wait has timed out, connections do not wait for that peer again for this long. Newer
 %% OTP releases look a node up twice per connection, and applications connect to many nodes in turn.
-usual(given_up) -> {pause, 10000};
+default(given_up) -> {pause, 10000};
 %% Timeout for asking the remote node's peer about cuts, while the local peer is down.
-usual(rules) -> {limit, 500};
+default(rules) -> {limit, 500};
 %% The polling interval for conditions that send no event, such as the end of an outage, of the
 %% boot, or of a shortage of file descriptors.
-usual(poll) -> {pause, 100};
+default(poll) -> {pause, 100};
 
 %% A stream.
 
 %% Timeout for the relay's greeting on an incoming stream connection.
-usual(greeting) -> {limit, 5000};
+default(greeting) -> {limit, 5000};
 %% Timeout for each read in a stream's handshake. It is long, because a rule may delay the traffic.
-usual(opening) -> {limit, 30000};
-usual(tick) -> {pause, 500};
-usual(heartbeat) -> {pause, 1000};
+default(opening) -> {limit, 30000};
+default(tick) -> {pause, 500};
+default(heartbeat) -> {pause, 1000};
 %% A cable counts as silent after two missed heartbeats, since its peer may have vanished.
-usual(silence) -> {pause, 2000};
+default(silence) -> {pause, 2000};
 %% How long a stream waits for a new cable when the relay cannot tell whether the other node still
 %% runs. A running node reconnects within this time.
-usual(grace) -> {limit, 1000};
+default(grace) -> {limit, 1000};
 %% How long the last bytes of a connection may wait for their receiver.
-usual(drain) -> {pause, 60000};
+default(drain) -> {pause, 60000};
 %% The longest interval between polls of a socket's output queue, which sends no event as it drains.
-usual(last_queue_poll) -> {pause, 64};
+default(last_queue_poll) -> {pause, 64};
 
-%% Reconnecting interrupted streams; see epmesh_ways.
+%% Reconnecting interrupted streams; see epmesh_reconnect.
 
 %% The shortest and longest interval between attempts to reach a peer. It grows during an outage.
-usual(first_scout) -> {pause, 100};
-usual(last_scout) -> {pause, 1000};
+default(first_redial) -> {pause, 100};
+default(last_redial) -> {pause, 1000};
 %% The longest interval if the cables are silent but not closed. The other node is then usually
 %% frozen, and each attempt costs two peers a TLS handshake.
-usual(last_silent_scout) -> {pause, 15000};
+default(last_silent_redial) -> {pause, 15000};
 %% How long a pending attempt holds back the next, since it may hang at a peer's old address.
-usual(overlap) -> {pause, 1000};
+default(overlap) -> {pause, 1000};
 %% The interval between checks of whether interrupted streams should give up.
-usual(inquiry) -> {pause, 1000};
+default(liveness_check) -> {pause, 1000};
 %% A node counts as stopped if its peer is up but has not listed it for this long. A live node would
 %% have retried its registration several times, unless it is paused, and then its peer reserves the
 %% name.
-usual(missing) -> {limit, 8000};
+default(missing) -> {limit, 8000};
 
 %% Delivering buffered data when the node stops; see epmesh_flush.
 
-usual(flush) -> {limit, 30000};
-usual(flush_stuck) -> {limit, 3000};
-usual(flush_poll) -> {pause, 10};
+default(flush) -> {limit, 30000};
+default(flush_stuck) -> {limit, 3000};
+default(flush_poll) -> {pause, 10};
 
 %% Automatic connections; see epmesh_autoconnect.
 
 %% How long startup waits for the first connection attempts.
-usual(start) -> {limit, 5000};
+default(start) -> {limit, 5000};
 %% The interval between checks for the kernel application while epmesh_boot suspends the boot.
-usual(boot_poll) -> {pause, 5};
-usual(connect_tick) -> {pause, 1000};
+default(boot_poll) -> {pause, 5};
+default(connect_tick) -> {pause, 1000};
 %% The interval between full listings of the names. Events are not enough: a very large mesh sends
 %% none, and distribution may start later.
-usual(refresh) -> {pause, 10000};
+default(refresh) -> {pause, 10000};
 %% How long a peer gets to learn the host part of a new node, before the client guesses it.
-usual(learn) -> {pause, 1000};
+default(learn) -> {pause, 1000};
 %% Timeout for fetching the peers' host names, from which a node's host part is guessed.
-usual(candidates) -> {limit, 2000};
+default(candidates) -> {limit, 2000};
 %% A connection attempt that takes longer than this to fail counts as a timeout, not as a refusal.
-usual(refusal) -> {limit, 3000};
+default(refusal) -> {limit, 3000};
 %% The interval between attempts to reach a node. Only an attempt shows that a partition has ended.
-usual(connect_again) -> {pause, 10000};
+default(connect_again) -> {pause, 10000};
 %% The backoff after a refused connection, which both nodes log. It doubles from first to last.
-usual(first_refused) -> {pause, 5000};
-usual(last_refused) -> {pause, 300000};
+default(first_refused) -> {pause, 5000};
+default(last_refused) -> {pause, 300000};
 
 %% The steps of epmesh:diagnose/1.
 
-usual(dial) -> {limit, 3000};
-usual(tls) -> {limit, 3000};
-usual(handshake) -> {limit, 3000};
+default(dial) -> {limit, 3000};
+default(tls) -> {limit, 3000};
+default(handshake) -> {limit, 3000};
 %% How long a TLS test connection stays open, so that the other node can finish its handshake.
-usual(linger) -> {pause, 200};
+default(linger) -> {pause, 200};
 
 %% The library for epmdless.
 
 %% The interval between attempts to share a mapping, and between polls of the list of peers.
-usual(share_again) -> {pause, 2000};
+default(share_again) -> {pause, 2000};
 %% The polling interval is at least this much per peer, so that a long list is fetched less often.
-usual(look_per_peer) -> {pause, 50};
+default(look_per_peer) -> {pause, 50};
 
 %% The delay before restarting a crashed server doubles from first to last. A server that has run
 %% for last_restart counts as recovered.
 
-usual(first_restart) -> {pause, 100};
-usual(last_restart) -> {pause, 30000}.
+default(first_restart) -> {pause, 100};
+default(last_restart) -> {pause, 30000}.

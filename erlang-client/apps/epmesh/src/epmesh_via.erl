@@ -67,13 +67,13 @@ accept(Listener, Node) ->
 %% This process owns both sockets, so they close when it ends.
 join(Near, Node) ->
     Own = epmesh_self:name(),
-    NewKey = epmesh_streams_api:join() andalso epmesh_opening:new_key(),
+    NewKey = epmesh_streams_api:join() andalso epmesh_stream_auth:new_key(),
     case open(Own, Node, NewKey) of
         {stream, Far, Early, Key} ->
             Creation = erlang:system_info(creation),
             Caller = #{node => Own, creation => Creation, forwarded => epmesh_self:is_forwarded()},
             %% If sending fails, the carrier sees the socket close.
-            _ = gen_tcp:send(Far, epmesh_opening:first(Key, Caller)),
+            _ = gen_tcp:send(Far, epmesh_stream_auth:first(Key, Caller)),
             Ends = #{role => caller, own => Own, other => Node},
             Input = epmesh_chunks:read(Early, epmesh_chunks:new()),
             ok = epmesh_flush:watch(self()),
@@ -94,7 +94,7 @@ open(Own, Node, Key) ->
         true ->
             connect(Own, Node, Key);
         false ->
-            Take = fun(Way, HasTime) -> take(Way, HasTime, Own, Node, Key) end,
+            Take = fun(Route, HasTime) -> take(Route, HasTime, Own, Node, Key) end,
             epmesh_route:await(Node, inet, {stream, undefined}, Take)
     end.
 
@@ -108,8 +108,8 @@ take({Kind, _}, _HasTime, Own, Node, Key) when Kind =:= stream; Kind =:= last ->
     connect(Own, Node, Key);
 take({plain, {Address, Port}}, _HasTime, _Own, _Node, _Key) ->
     dial(Address, Port);
-take(Way, _HasTime, _Own, Node, _Key) ->
-    case {Way, epmesh_names:endpoint(Node)} of
+take(Route, _HasTime, _Own, Node, _Key) ->
+    case {Route, epmesh_names:endpoint(Node)} of
         {direct, {Address, Port, _}} -> dial(Address, Port);
         _ -> {error, closed}
     end.

@@ -2,7 +2,7 @@
 %% applies the peer's updates to the cache epmesh_names, and notifies subscribers. Runs in the
 %% session's process.
 %%
-%% In a mesh of more than ?MOST_NAMES names, only names that were looked up are watched. If there
+%% In a mesh of more than ?MAX_NAMES names, only names that were looked up are watched. If there
 %% are too many of those, the oldest watch is dropped.
 -module(epmesh_watch).
 
@@ -12,12 +12,12 @@
 
 -export_type([watch/0]).
 
--import(epmesh_kept, [subscribers/0]).
+-import(epmesh_shared_state, [subscribers/0]).
 -import(epmesh_times, [ms/1]).
 
--define(MOST_NAMES, 10000).
+-define(MAX_NAMES, 10000).
 %% A session can have at most 256 watches.
--define(MOST_WATCHED, 250).
+-define(MAX_WATCHED, 250).
 
 -type watch() :: #{
     kind := all | on_demand | none,
@@ -71,12 +71,12 @@ begun(Number, #{begins := Node, named := Named} = Watch) ->
 %% The session has ended, so the table misses changes until the next watch has caught up.
 -spec interrupted() -> ok.
 interrupted() ->
-    epmesh_kept:set_current_generation(none).
+    epmesh_shared_state:set_current_generation(none).
 
 %% Whether the running watch keeps the cached entry of this node up to date. Any process may ask.
 -spec is_current(Node :: binary()) -> boolean().
 is_current(Node) ->
-    epmesh_names:generation(Node) =:= epmesh_kept:current_generation().
+    epmesh_names:generation(Node) =:= epmesh_shared_state:current_generation().
 
 %% The peer has refused a watch.
 -spec failed(pos_integer(), term(), watch()) -> watch().
@@ -99,7 +99,7 @@ found(Node, #{kind := on_demand, named := Named} = Watch) ->
 found(_Node, _Watch) ->
     {[], none}.
 
-oldest([{Number, Node} | Others] = Named) when length(Named) >= ?MOST_WATCHED ->
+oldest([{Number, Node} | Others] = Named) when length(Named) >= ?MAX_WATCHED ->
     _ = take(Node),
     {[{unwatch, Number}], Others};
 oldest(Named) ->
@@ -114,10 +114,10 @@ watched(Number, {watched, Kind, More, Version, Nodes, Gone}, #{number := Number}
     #{generation := Generation} = Filling = filling(Kind, Watch),
     lists:foreach(fun(Node) -> enter(Node, Generation) end, Nodes),
     lists:foreach(fun take/1, Gone),
-    case epmesh_names:size() > ?MOST_NAMES of
+    case epmesh_names:size() > ?MAX_NAMES of
         true ->
             ok = epmesh_names:clear(),
-            ok = epmesh_kept:set_current_generation(0),
+            ok = epmesh_shared_state:set_current_generation(0),
             {[{unwatch, Number}], Filling#{
                 kind := on_demand, number := undefined, version := undefined, filling := false
             }};
@@ -144,7 +144,7 @@ filling(_, Watch) ->
     Watch.
 
 complete({Run, _} = Version, #{filling := Filling, run := Before} = Watch) ->
-    ok = epmesh_kept:set_current_generation(map_get(generation, Watch)),
+    ok = epmesh_shared_state:set_current_generation(map_get(generation, Watch)),
     Complete = Watch#{kind := all, version := Version, run := Run, filling := false},
     case Filling of
         true when Before =:= undefined; Before =:= Run -> sweep(Complete);
@@ -182,18 +182,18 @@ enter({_, _, Record} = Node, Generation) ->
 take(Node) ->
     lists:foreach(fun(Record) -> tell(down, Record) end, epmesh_names:remove(Node)).
 
-%% Subscribers are stored in epmesh_kept, so that they survive a crash of the session.
+%% Subscribers are stored in epmesh_shared_state, so that they survive a crash of the session.
 
 -spec subscribe(pid()) -> reference().
 subscribe(Pid) ->
     Ref = make_ref(),
     _ = erlang:monitor(process, Pid),
-    ok = epmesh_kept:add_subscriber(Ref, Pid),
+    ok = epmesh_shared_state:add_subscriber(Ref, Pid),
     Ref.
 
 -spec unsubscribe(reference()) -> ok.
 unsubscribe(Ref) ->
-    epmesh_kept:remove_subscriber(Ref).
+    epmesh_shared_state:remove_subscriber(Ref).
 
 -spec subscriber_down(tuple()) -> ok.
 subscriber_down({'DOWN', _, process, Pid, _}) ->

@@ -131,18 +131,18 @@ epmd_hasTheName_nodeFails(Config) ->
     Port = epmesh_world:free_port(),
     Epmd = epmesh_world:c_epmd(Port),
     _ = start(Config, Port),
-    {Status, Said} = epmesh_world:erl(
+    {Status, Output} = epmesh_world:erl(
         Port, epmesh_world:flags() ++ ["-sname", "a@localhost", "-s", "init", "stop"], []
     ),
     ?assertEqual(1, Status),
-    ?assertNotEqual(nomatch, binary:match(Said, <<"seems to be in use">>)),
+    ?assertNotEqual(nomatch, binary:match(Output, <<"seems to be in use">>)),
     epmesh_world:stop_epmd(Epmd).
 
 epmd_hasTheName_nodeWithFixedPortStarts(Config) ->
-    starts_beside_namesake(Config, ["-erl_epmd_port"]).
+    starts_with_duplicate_name(Config, ["-erl_epmd_port"]).
 
 nodeListenPort_behavesLikeErlEpmdPort(Config) ->
-    starts_beside_namesake(Config, ["-kernel", "erl_epmd_node_listen_port"]).
+    starts_with_duplicate_name(Config, ["-kernel", "erl_epmd_node_listen_port"]).
 
 epmd_restarts_nodeRegistersAgain(Config) ->
     Port = epmesh_world:free_port(),
@@ -161,8 +161,8 @@ epmd_keepsRunning_getsOnlyOneSessionAttempt(Config) ->
     Port = epmesh_world:free_port(),
     Epmd = epmesh_world:c_epmd(Port, ["-d"]),
     _ = start(Config, Port),
-    Said = epmesh_world:said_until(Epmd, "got PORT2_REQ"),
-    ?assertMatch([_], [Line || Line <- Said, string:find(Line, "garbage") =/= nomatch]),
+    Output = epmesh_world:output_until(Epmd, "got PORT2_REQ"),
+    ?assertMatch([_], [Line || Line <- Output, string:find(Line, "garbage") =/= nomatch]),
     epmesh_world:stop_epmd(Epmd).
 
 %% This node registers through erl_epmd, so the client has no connection that would close when the
@@ -179,7 +179,7 @@ peer_replacesEpmd_stockNodeFindsIt(Config) ->
     epmesh_world:until(fun() -> Link() =:= {down, plain_epmd} end),
     %% Wait until a poll has found the node's name. Otherwise, on an OTP that never registers again,
     %% the client would take five minutes to try a session.
-    _ = epmesh_world:said_until(Epmd, "sent PORT2_RESP (ok)"),
+    _ = epmesh_world:output_until(Epmd, "sent PORT2_RESP (ok)"),
     epmesh_world:stop_epmd(Epmd),
     _ = epmesh_world:peer(?config(dir, Config), Port),
     epmesh_world:until(fun() -> Link() =:= up end).
@@ -205,7 +205,7 @@ server_hangs_netKernelAnswersAtOnce(Config) ->
         #{link := Link} = epmesh_world:call(Node, {epmesh, info, []}),
         Link =:= connecting
     end),
-    Kept = epmesh_world:call(Node, {epmesh_lookups, net_kernel_kept, ['c@localhost']}),
+    Kept = epmesh_world:call(Node, {epmesh_lookups, net_kernel_latency, ['c@localhost']}),
     ct:pal("net_kernel was kept for ~b microseconds at most", [Kept]),
     ?assert(Kept < 300000),
     ?assertEqual([], epmesh_world:crashes(Node)).
@@ -320,7 +320,7 @@ distribution_starts_in_time(Config, Port) ->
     ?assertMatch(Ms when Ms < ?IN_TIME_MS, Micros div 1000).
 
 %% The node listens at the flag's port, expects others there, and logs only that its name is taken.
-starts_beside_namesake(Config, PortFlag) ->
+starts_with_duplicate_name(Config, PortFlag) ->
     Port = epmesh_world:free_port(),
     Epmd = epmesh_world:c_epmd(Port),
     _ = start(Config, Port),

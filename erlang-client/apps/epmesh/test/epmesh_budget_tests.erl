@@ -11,11 +11,11 @@ lend_toStalledCarriers_staysInTheBudget_andStarvesNone_test() ->
     ?assert(lists:sum(Windows) =< (16 bsl 20) + 1024 * (128 bsl 10)).
 
 lend_smallerWindow_countsWhatIsStillHeld_test() ->
-    Least = epmesh_budget:least(),
-    ?assertEqual({Least, #{a => 7}}, epmesh_budget:lend(a, Least, Least + 7, #{a => 4000})).
+    Min = epmesh_budget:min_window(),
+    ?assertEqual({Min, #{a => 7}}, epmesh_budget:lend(a, Min, Min + 7, #{a => 4000})).
 
 send_inASmallWindow_getsAnAckBeforeItIsFull_test() ->
     New = epmesh_stream:new(),
-    {Bytes, _} = epmesh_stream:send(<<0:32768/unit:8>>, epmesh_budget:least(), New),
+    {Bytes, _} = epmesh_stream:send(<<0:32768/unit:8>>, epmesh_budget:min_window(), New),
     {more, _, [], Receiver} = epmesh_stream:read([iolist_to_binary(Bytes)], New),
     ?assertMatch({[<<2, 32768:64>>], _}, epmesh_stream:acknowledge(0, Receiver)).

@@ -17,7 +17,9 @@ cut_invalidOptions_areRefused_test_() ->
 slow_invalidOptions_areRefused_test_() ->
     [
         ?_assertEqual({error, {bad_option, Bad}}, epmesh:slow_cables(a@h1, "*", Bad))
-     || Bad <- [#{}, 50, [50], [{latency, -1}], [{jitter, 60001}], [{latency, 1}, {treatment, reset}]]
+     || Bad <- [
+            #{}, 50, [50], [{latency, -1}], [{jitter, 60001}], [{latency, 1}, {treatment, reset}]
+        ]
     ].
 
 %% Uses a free port, because a developer's real peer at the EPMD port would execute these cuts.

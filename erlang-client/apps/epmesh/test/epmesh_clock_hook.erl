@@ -14,8 +14,8 @@
 
 -spec init(term(), term()) -> {ok, Before :: [{string(), string() | false}]}.
 init(_Id, _Options) ->
-    Before = [{Name, os:getenv(Name)} || {Name, _} <- patient()],
-    set(patient()),
+    Before = [{Name, os:getenv(Name)} || {Name, _} <- long_timeouts()],
+    set(long_timeouts()),
     {ok, Before}.
 
 -spec post_all(module(), term(), [tuple()]) -> term().
@@ -32,11 +32,11 @@ pre_init_per_group(_Suite, Group, Config, Before) ->
 
 -spec post_end_per_group(module(), atom(), term(), Result, Before) -> {Result, Before}.
 post_end_per_group(_Suite, Group, _Config, Result, Before) ->
-    _ = Group =:= timing andalso set(patient()),
+    _ = Group =:= timing andalso set(long_timeouts()),
     {Result, Before}.
 
 %% The environment with long timeouts. A node's own flags come after ERL_AFLAGS, and so override it.
-patient() ->
+long_timeouts() ->
     Kernel = ["-kernel net_setuptime ", ?HANG div 1000, " -kernel net_ticktime ", ?CASE_SECONDS],
     OfPeers = ["-Depmesh.test.deadlines=disk=", ?HANG, ",stop=", ?HANG, ",stay=", ?HANG],
     [
@@ -52,4 +52,4 @@ set(Variables) ->
         ({Name, Value}) -> os:putenv(Name, Value)
     end,
     lists:foreach(Set, Variables),
-    epmesh_world:give_deadlines(#{}).
+    epmesh_world:set_timeouts(#{}).

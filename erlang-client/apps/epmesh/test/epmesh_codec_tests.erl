@@ -86,11 +86,11 @@ warning_isRead_test() ->
     ?assertMatch(<<"this peer cannot reach h2, h3. ", _/bits>>, Text).
 
 stopQuery_andItsAnswer_areGolden_test() ->
-    ?assertEqual(stop_question, decoded("stop-question")),
+    ?assertEqual(stop_query, decoded("stop-question")),
     ?assertEqual(golden("request-stopping"), epmesh_codec:request(?NUMBER, {stopping, true})).
 
 problems_areGolden_test() ->
-    Request = {mistakes, <<"a@b">>, [{cookie, <<"no">>, <<"do">>}]},
+    Request = {problems, <<"a@b">>, [{cookie, <<"no">>, <<"do">>}]},
     ?assertEqual(golden("request-mistakes"), epmesh_codec:request(?NUMBER, Request)).
 
 welcome_isRead_test() ->
@@ -314,10 +314,10 @@ longerBody_isRead_test_() ->
 
 %% The length at which an older peer's answer to a rule change, a route or a connect request ends. A
 %% frame cut there is valid, and bytes appended there would be read as the newer fields.
-older_end(<<Type, _Number:32, _More, Remarks/binary>> = Frame) when
+older_end(<<Type, _Number:32, _More, Warnings/binary>> = Frame) when
     Type >= 176, Type =< 178; Type =:= 182; Type =:= 183
 ->
-    {_, Rest} = epmesh_fields:list(Remarks, fun epmesh_fields:record/1),
+    {_, Rest} = epmesh_fields:list(Warnings, fun epmesh_fields:record/1),
     byte_size(Frame) - byte_size(Rest);
 older_end(<<180, _Number:32, 1, Size:16, _/binary>>) ->
     10 + Size;

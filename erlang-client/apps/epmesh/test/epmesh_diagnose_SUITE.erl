@@ -155,9 +155,9 @@ tlsAgainstClearText(Config) ->
     Tls = #{args => ["-proto_dist", "inet_tls" | epmesh_world:tls(?config(priv_dir, Config))]},
     [A, _] = [start(Config, Name, Tls) || Name <- [tls1, tls2]],
     pang(?config(client, Config), tls2@localhost, tls_mismatch, "uses TLS, and this node clear"),
-    ok = epmesh_world:give_deadlines(A, #{tls => ?SHORT}),
+    ok = epmesh_world:set_timeouts(A, #{tls => ?SHORT}),
     ?assertMatch({pang, #{cause := tls_mismatch, own := tls}}, diagnose(A, plain@localhost)),
-    ok = epmesh_world:give_deadlines(A, #{}),
+    ok = epmesh_world:set_timeouts(A, #{}),
     ?assertEqual(ok, diagnose(A, tls2@localhost)),
     true = call(A, {erlang, set_cookie, [tls2@localhost, another]}),
     pang(A, tls2@localhost, cookie, "another cookie"),
@@ -228,7 +228,7 @@ silentPeer_isNotOk(Shared) ->
     [A, _] = [start([{port, Port} | Shared], Name, #{}) || Name <- [near, far]],
     pong = call(A, {net_adm, ping, [far@localhost]}),
     "" = os:cmd("kill -STOP " ++ integer_to_list(Peer)),
-    ok = epmesh_world:give_deadlines(A, ?SHORT_ANSWERS),
+    ok = epmesh_world:set_timeouts(A, ?SHORT_ANSWERS),
     ?assertMatch({unknown, #{cause := cuts_unknown}}, diagnose(A, far@localhost)).
 
 %% The other node's epmd answers, but only the silent peer could tell whether the returned port

@@ -24,7 +24,7 @@ run(Modules) ->
 %% Returns all unit tests, and sets the client's timeouts to ?HANG.
 -spec tests() -> [{Title :: string(), [tuple()]}].
 tests() ->
-    ok = epmesh_world:give_deadlines(#{all => ?HANG}),
+    ok = epmesh_world:set_timeouts(#{all => ?HANG}),
     [_ | _] = Files = filelib:wildcard("erlang-client/apps/*/test/*_tests.erl", epmesh_tree:root()),
     [module(list_to_atom(filename:basename(File, ".erl"))) || File <- Files].
 

@@ -356,5 +356,5 @@ inside(Prefix, Host, Format, Args) ->
 run(Format, Args) ->
     case os:cmd(lists:flatten(io_lib:format(Format, Args)) ++ " 2>&1") of
         "" -> ok;
-        Said -> {error, Said}
+        Output -> {error, Output}
     end.

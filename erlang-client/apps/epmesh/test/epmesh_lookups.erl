@@ -1,7 +1,7 @@
 %% Lookups as distribution makes them, run on the node itself.
 -module(epmesh_lookups).
 
--export([all/1, net_kernel_kept/1]).
+-export([all/1, net_kernel_latency/1]).
 
 all(Nodes) ->
     [
@@ -10,7 +10,7 @@ all(Nodes) ->
     ].
 
 %% net_kernel's longest response time in microseconds, while it is asked to connect.
-net_kernel_kept(Node) ->
+net_kernel_latency(Node) ->
     _ = spawn(net_kernel, connect_node, [Node]),
     lists:max([
         Micros

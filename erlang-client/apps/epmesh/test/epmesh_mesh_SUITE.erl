@@ -183,8 +183,8 @@ writes_needTheTokenOfTheOperator(Config) ->
     NotAllowed = {error, {not_allowed, <<"not allowed without the operator's token">>}},
 
     A = Start(a, #{}),
-    Denied = fun(Said) ->
-        {error, {not_allowed, Text}} = Said,
+    Denied = fun(Output) ->
+        {error, {not_allowed, Text}} = Output,
         {error, {not_allowed, hd(binary:split(Text, <<". ">>))}}
     end,
     ?assertEqual(NotAllowed, Denied(epmesh_world:call(A, Add))),
@@ -241,13 +241,13 @@ assert_removes_in_stop(Adder, Remover) ->
 
 takenName_nodeFails(Config) ->
     _ = start(Config, a),
-    {Status, Said} = epmesh_world:erl(
+    {Status, Output} = epmesh_world:erl(
         ?config(port, Config),
         epmesh_world:flags() ++ ["-sname", "a@localhost", "-s", "init", "stop"],
         []
     ),
     ?assertEqual(1, Status),
-    ?assertNotEqual(nomatch, binary:match(Said, <<"seems to be in use">>)).
+    ?assertNotEqual(nomatch, binary:match(Output, <<"seems to be in use">>)).
 
 hiddenNode_isRegisteredAndFound(Config) ->
     A = start(Config, a),
@@ -297,7 +297,7 @@ tls(Config) ->
 
 remoteShellNode_looksUpWithoutRegistering(Config) ->
     _ = start(Config, a),
-    {0, Said} = epmesh_world:erl(
+    {0, Output} = epmesh_world:erl(
         ?config(port, Config),
         epmesh_world:flags() ++
             [
@@ -306,7 +306,7 @@ remoteShellNode_looksUpWithoutRegistering(Config) ->
             ],
         []
     ),
-    ?assertEqual(<<"a@localhost">>, Said).
+    ?assertEqual(<<"a@localhost">>, Output).
 
 erlCall_findsTheNode(Config) ->
     A = start(Config, a),

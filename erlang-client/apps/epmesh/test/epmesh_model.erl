@@ -1,6 +1,6 @@
 %% Simulates nodes on two hosts in virtual time. Their streams (resumable connections) run the real
-%% epmesh_stream, epmesh_resume and epmesh_ways. This module simulates the rest: the proxy processes
-%% (carriers), the TCP connections (cables), the sessions and the daemons (peers).
+%% epmesh_stream, epmesh_resume and epmesh_reconnect. This module simulates the rest: the proxy
+%% processes (carriers), the TCP connections (cables), the sessions and the daemons (peers).
 %%
 %% A node is {Host, N}, a stream is {Caller, Target}, and an end is {Stream, caller | target}. At
 %% random ticks each end sends the next number, and it checks that the other end's arrive in order.
@@ -23,7 +23,7 @@
     peers = #{1 => up, 2 => up},
     %% The state of each node: linked (it has a session with its peer), unlinked or ended.
     nodes,
-    ways,
+    reconnect,
     sides = #{},
     cables = #{},
     sent = #{},
@@ -37,7 +37,7 @@
 -type fault() ::
     {stop | hang | continue, Host :: 1..2}
     %% Starts a peer. The flag says whether other nodes get updates for the names on its host.
-    | {start, Host :: 1..2, HasNews :: boolean()}
+    | {start, Host :: 1..2, HasUpdates :: boolean()}
     | {break, Percent :: 1..100}
     | {kill, name()}
     | stop_sending.
@@ -48,7 +48,8 @@
 new(Streams) ->
     Nodes = lists:usort([Node || {Caller, Target} <- Streams, Node <- [Caller, Target]]),
     Each = fun(Value) -> maps:from_list([{Node, Value} || Node <- Nodes]) end,
-    lists:foldl(fun open/2, #world{nodes = Each(linked), ways = Each(epmesh_ways:new())}, Streams).
+    World = #world{nodes = Each(linked), reconnect = Each(epmesh_reconnect:new())},
+    lists:foldl(fun open/2, World, Streams).
 
 open(Stream, Before) ->
     {Cable, World} = new_cable(Stream, Before),
@@ -66,7 +67,7 @@ run(Ms, #world{now = Now} = W) ->
 until(End, #world{events = Events} = W) ->
     case gb_sets:is_empty(Events) orelse gb_sets:take_smallest(Events) of
         {{At, _, Event}, Rest} when At =< End ->
-            until(End, happen(Event, W#world{now = At, events = Rest}));
+            until(End, handle(Event, W#world{now = At, events = Rest}));
         _ ->
             W#world{now = End}
     end.
@@ -101,11 +102,11 @@ fault({hang, Host}, W) ->
     later(4000, {notice_hang, Host}, each_cable(Host, Mute, set_peer(Host, hung, W)));
 fault({continue, Host}, W) ->
     set_links(Host, {linked, true}, 300, each_cable(Host, fun unmute/2, set_peer(Host, up, W)));
-fault({start, Host, HasNews}, W) ->
+fault({start, Host, HasUpdates}, W) ->
     %% A peer that hung returns at another address, so nothing resets its cables.
     Lose = fun(Cable, Acc) -> change_cable(Cable, fun({mute, _}) -> lost; (S) -> S end, Acc) end,
     Started = set_links(Host, unlinked, 0, each_cable(Host, Lose, set_peer(Host, up, W))),
-    set_links(Host, {linked, HasNews}, 300, Started);
+    set_links(Host, {linked, HasUpdates}, 300, Started);
 fault({break, Percent}, #world{cables = Cables} = W) ->
     lists:foldl(fun reset/2, W, [C || C <- maps:keys(Cables), rand:uniform(100) =< Percent]);
 fault({kill, Node}, #world{nodes = Nodes, sides = Sides} = W) ->
@@ -155,7 +156,7 @@ unmute(Id, #world{cables = Cables} = W) ->
     case Cables of
         #{Id := #cable{state = {mute, Held}}} ->
             Open = change_cable(Id, fun(_) -> open end, W),
-            lists:foldr(fun happen/2, Open, Held);
+            lists:foldr(fun handle/2, Open, Held);
         _ ->
             W
     end.
@@ -168,50 +169,52 @@ pass(Id, From, What, #world{now = Now, cables = Cables} = W) ->
 
 %% Events.
 
-happen({proof, Id, End, Number}, #world{cables = Cables} = W) ->
+handle({proof, Id, End, Number}, #world{cables = Cables} = W) ->
     case {(map_get(Id, Cables))#cable.state, is_running(End, W) andalso rand:uniform(30)} of
         %% Simulate a target that read the caller's proof just before the cable was reset.
         {reset, Dice} when Dice =/= false -> later(1, {reset, Id, End}, offer(Id, End, Number, W));
         %% One time in 30, simulate a target that has timed out waiting for the proof.
         {open, 1} -> pass(Id, End, {notice, closed}, W);
-        _ -> happen({arrive, Id, End, {offer, Number}}, W)
+        _ -> handle({arrive, Id, End, {offer, Number}}, W)
     end;
-happen({arrive, Id, End, What} = Event, #world{cables = Cables} = W) ->
+handle({arrive, Id, End, What} = Event, #world{cables = Cables} = W) ->
     case (map_get(Id, Cables))#cable.state of
         open -> if_running(End, fun() -> arrive(What, Id, End, W) end, W);
         {mute, Held} -> change_cable(Id, fun(_) -> {mute, [Event | Held]} end, W);
         _ -> W
     end;
-happen({reset, Id, End}, W) ->
+handle({reset, Id, End}, W) ->
     if_running(End, fun() -> arrive({notice, no_notice}, Id, End, W) end, W);
-happen({tick, End}, W) ->
+handle({tick, End}, W) ->
     if_running(End, fun() -> tick(End, later(500, {tick, End}, W)) end, W);
-happen({resume, End, Event}, W) ->
+handle({resume, End, Event}, W) ->
     if_running(End, fun() -> resume(End, Event, W) end, W);
-happen({dialled, End, Result}, W) ->
+handle({dialled, End, Result}, W) ->
     if_running(End, fun() -> dialled(Result, End, W) end, W);
-happen({ways, Node, Event}, W) ->
-    ways(Node, Event, W);
-happen({wake, Node}, #world{now = Now, ways = Ways} = W) ->
-    case epmesh_ways:deadline(map_get(Node, Ways)) =< Now of
-        true -> ways(Node, wake, W);
+handle({reconnect, Node, Event}, W) ->
+    reconnect(Node, Event, W);
+handle({wake, Node}, #world{now = Now, reconnect = Reconnect} = W) ->
+    case epmesh_reconnect:deadline(map_get(Node, Reconnect)) =< Now of
+        true -> reconnect(Node, wake, W);
         false -> W
     end;
-happen({notice_hang, Host}, #world{peers = Peers} = W) when map_get(Host, Peers) =:= hung ->
+handle({notice_hang, Host}, #world{peers = Peers} = W) when map_get(Host, Peers) =:= hung ->
     set_links(Host, unlinked, 0, W);
-happen({link, Node, Link}, #world{nodes = Nodes} = W) when map_get(Node, Nodes) =/= ended ->
+handle({link, Node, Link}, #world{nodes = Nodes} = W) when map_get(Node, Nodes) =/= ended ->
     link(Link, Node, W);
-happen(_Outdated, W) ->
+handle(_Outdated, W) ->
     W.
 
-link({linked, HasNews}, {Host, _} = Node, #world{nodes = Nodes, peers = Peers} = W) when
+link({linked, HasUpdates}, {Host, _} = Node, #world{nodes = Nodes, peers = Peers} = W) when
     map_get(Host, Peers) =:= up
 ->
-    Tell = fun(Other, Acc) -> later(rand:uniform(200), {ways, Other, {listed, [Node]}}, Acc) end,
-    Linked = ways(Node, {link, true}, W#world{nodes = Nodes#{Node := linked}}),
-    lists:foldl(Tell, Linked, [Other || HasNews, {Other, linked} <- maps:to_list(Nodes)]);
+    Tell = fun(Other, Acc) ->
+        later(rand:uniform(200), {reconnect, Other, {listed, [Node]}}, Acc)
+    end,
+    Linked = reconnect(Node, {link, true}, W#world{nodes = Nodes#{Node := linked}}),
+    lists:foldl(Tell, Linked, [Other || HasUpdates, {Other, linked} <- maps:to_list(Nodes)]);
 link(_Down, Node, #world{nodes = Nodes} = W) ->
-    ways(Node, {link, false}, W#world{nodes = Nodes#{Node := unlinked}}).
+    reconnect(Node, {link, false}, W#world{nodes = Nodes#{Node := unlinked}}).
 
 %% The simulation of epmesh_carrier.
 
@@ -263,58 +266,58 @@ read(Bytes, End, #side{stream = Before} = Side, #world{got = Got} = W) ->
 dialled({cable, Id}, End, #world{cables = Cables} = W) ->
     case (map_get(Id, Cables))#cable.state of
         reset -> dialled(failed, End, W);
-        _ -> resume(End, {dialled, Id, none}, ways(node_of(End), {dialled, End, cable}, W))
+        _ -> resume(End, {dialled, Id, none}, reconnect(node_of(End), {dialled, End, cable}, W))
     end;
 dialled(ended, End, W) ->
     resume(End, give_up, W);
 dialled(failed, End, W) ->
-    ways(node_of(End), {dialled, End, failed}, W).
+    reconnect(node_of(End), {dialled, End, failed}, W).
 
 resume(End, Event, W) ->
     #side{resume = Before} = Side = side(End, W),
     {Effects, Resume} = epmesh_resume:step(Event, W#world.now, Before),
-    CarryOut = fun(Effect, Acc) -> carry_out(Effect, End, side(End, Acc), Acc) end,
-    lists:foldl(CarryOut, put_side(End, Side#side{resume = Resume}, W), Effects).
+    Execute = fun(Effect, Acc) -> execute(Effect, End, side(End, Acc), Acc) end,
+    lists:foldl(Execute, put_side(End, Side#side{resume = Resume}, W), Effects).
 
-carry_out({use, Id, Number, _}, {_, caller} = End, Side, #world{now = Now, cables = All} = W) ->
+execute({use, Id, Number, _}, {_, caller} = End, Side, #world{now = Now, cables = All} = W) ->
     %% Sometimes delay the proof, so that the cable is replaced before the target has seen it.
     Ms = rarely(3000),
     Slowed = W#world{cables = All#{Id := (map_get(Id, All))#cable{arrives = Now + Ms}}},
     use(Id, End, Side, later(Ms, {proof, Id, other(End), Number}, Slowed));
-carry_out({use, Id, _Number, _}, End, Side, W) ->
+execute({use, Id, _Number, _}, End, Side, W) ->
     use(Id, End, Side, W);
-carry_out(detach, End, #side{stream = Stream} = Side, W) ->
+execute(detach, End, #side{stream = Stream} = Side, W) ->
     put_side(End, Side#side{cable = none, stream = epmesh_stream:break(Stream)}, W);
-carry_out({reset, Id}, _End, _Side, #world{cables = Cables} = W) ->
+execute({reset, Id}, _End, _Side, #world{cables = Cables} = W) ->
     case Cables of
         #{Id := #cable{state = open}} -> reset(Id, W);
         _ -> W
     end;
-carry_out({close, Id}, End, _Side, W) ->
+execute({close, Id}, End, _Side, W) ->
     pass(Id, End, {notice, closed}, W);
-carry_out({report, flows}, End, _Side, W) ->
-    ways(node_of(End), {done, End}, W);
-carry_out({report, Status}, {_, Role} = End, _Side, W) ->
+execute({report, flows}, End, _Side, W) ->
+    reconnect(node_of(End), {done, End}, W);
+execute({report, Status}, {_, Role} = End, _Side, W) ->
     {Host, _} = Other = node_of(other(End)),
     Ends = #{role => Role, own => node_of(End), other => Other, peer => Host},
-    ways(node_of(End), {Status, End, Ends}, W);
-carry_out({wake_after, Ms}, End, _Side, W) ->
+    reconnect(node_of(End), {Status, End, Ends}, W);
+execute({wake_after, Ms}, End, _Side, W) ->
     later(Ms, {resume, End, wake}, W);
-carry_out(finish, End, Side, W) ->
-    ways(node_of(End), {done, End}, put_side(End, Side#side{cable = none}, W)).
+execute(finish, End, Side, W) ->
+    reconnect(node_of(End), {done, End}, put_side(End, Side#side{cable = none}, W)).
 
 use(Id, End, #side{stream = Stream} = Side, W) ->
     write(End, epmesh_stream:resume(Stream), put_side(End, Side#side{cable = Id}, W)).
 
 %% The simulation of epmesh_streams, including the results of its reconnects and liveness checks.
 
-ways(Node, _Event, #world{nodes = Nodes} = W) when map_get(Node, Nodes) =:= ended ->
+reconnect(Node, _Event, #world{nodes = Nodes} = W) when map_get(Node, Nodes) =:= ended ->
     W;
-ways(Node, Event, #world{now = Now, ways = All} = W) ->
-    {Effects, Ways} = epmesh_ways:step(Event, Now, map_get(Node, All)),
-    CarryOut = fun(Effect, Acc) -> decided(Effect, Node, Acc) end,
-    Stepped = lists:foldl(CarryOut, W#world{ways = All#{Node := Ways}}, Effects),
-    case epmesh_ways:deadline(Ways) of
+reconnect(Node, Event, #world{now = Now, reconnect = All} = W) ->
+    {Effects, Reconnect} = epmesh_reconnect:step(Event, Now, map_get(Node, All)),
+    Execute = fun(Effect, Acc) -> decided(Effect, Node, Acc) end,
+    Stepped = lists:foldl(Execute, W#world{reconnect = All#{Node := Reconnect}}, Effects),
+    case epmesh_reconnect:deadline(Reconnect) of
         infinity -> Stepped;
         At when At > Now -> later(At - Now, {wake, Node}, Stepped)
     end.
@@ -323,15 +326,17 @@ decided({dial, End}, _Node, #world{attempts = Attempts} = W) ->
     dial(End, W#world{attempts = Attempts + 1});
 decided({give_up, End}, _Node, W) ->
     later(0, {resume, End, give_up}, W);
-decided({inquire, #{nodes := Asked}}, {Own, _} = Node, #world{peers = Peers, nodes = Nodes} = W) ->
+decided(
+    {check_liveness, #{nodes := Asked}}, {Own, _} = Node, #world{peers = Peers, nodes = Nodes} = W
+) ->
     Missing = [
         {Other, missing}
      || #{other := Other, peer := Host} <- Asked,
         {map_get(Own, Peers), map_get(Host, Peers)} =:= {up, up},
         map_get(Other, Nodes) =/= linked
     ],
-    Facts = #{patience => 90000, nodes => maps:from_list(Missing), reset => []},
-    later(rand:uniform(50), {ways, Node, {inquired, Facts}}, W);
+    Results = #{timeout => 90000, nodes => maps:from_list(Missing), reset => []},
+    later(rand:uniform(50), {reconnect, Node, {checked, Results}}, W);
 decided(hurry, _Node, W) ->
     W.
 

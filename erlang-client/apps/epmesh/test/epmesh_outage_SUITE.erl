@@ -86,10 +86,10 @@ outages(Config, LookUp, Notice) ->
 %% that a slow machine cannot cause further timeouts.
 notice_the_hang(Nodes) ->
     Pings = #{ping => ?SHORT, hurried_ping => ?SHORT},
-    [epmesh_world:give_deadlines(Node, Pings) || Node <- Nodes],
+    [epmesh_world:set_timeouts(Node, Pings) || Node <- Nodes],
     [epmesh_world:call(Node, {epmesh_session, hurry, []}) || Node <- Nodes],
     [epmesh_world:until(fun() -> link_of(Node) =/= up end) || Node <- Nodes],
-    [epmesh_world:give_deadlines(Node, #{}) || Node <- Nodes].
+    [epmesh_world:set_timeouts(Node, #{}) || Node <- Nodes].
 
 boot_peerIsFrozen_registersLater(Config) ->
     Port = epmesh_world:free_port(),
@@ -101,7 +101,7 @@ boot_peerIsFrozen_registersLater(Config) ->
     %% Wait until the session's handshake times out, and the node falls back to plain EPMD.
     Outage = fun() -> maps:get(outage, epmesh_world:call(Node, {epmesh, info, []})) end,
     epmesh_world:until(fun() -> Outage() =:= hangs end),
-    ok = epmesh_world:give_deadlines(Node, #{}),
+    ok = epmesh_world:set_timeouts(Node, #{}),
     ok = epmesh_world:signal(Peer, "CONT"),
     epmesh_world:until(fun() -> is_registered(Node, [mesh]) end),
     ?assertEqual([], epmesh_world:crashes(Node)).
@@ -193,11 +193,11 @@ known(Node) ->
     #{link := Link, names := Names} = epmesh_world:call(Node, {epmesh, info, []}),
     {Link, Names} =:= {up, ?NODES} orelse {Link, Names}.
 
-all_registered(Nodes, Ways) ->
-    [epmesh_world:until(fun() -> is_registered(Node, Ways) end) || Node <- Nodes].
+all_registered(Nodes, Methods) ->
+    [epmesh_world:until(fun() -> is_registered(Node, Methods) end) || Node <- Nodes].
 
-is_registered(Node, Ways) ->
-    lists:member(registered(Node), Ways).
+is_registered(Node, Methods) ->
+    lists:member(registered(Node), Methods).
 
 registered(Node) ->
     #{registration := #{registered := How}} = epmesh_world:call(Node, {epmesh, info, []}),

@@ -91,11 +91,11 @@ ended(Process) ->
     {Status, _} = output(Process, <<>>),
     ?assertEqual(0, Status).
 
-output(Process, Said) ->
+output(Process, Output) ->
     receive
         {Process, {data, Data}} ->
-            output(Process, <<Said/binary, Data/binary>>);
+            output(Process, <<Output/binary, Data/binary>>);
         {Process, {exit_status, Status}} ->
-            ct:log("~ts", [Said]),
-            {Status, Said}
+            ct:log("~ts", [Output]),
+            {Status, Output}
     end.

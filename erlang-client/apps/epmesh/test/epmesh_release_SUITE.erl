@@ -72,23 +72,23 @@ console(Script, Env, Host) ->
                 binary,
                 exit_status
             ]),
-            said(Console, iolist_to_binary(["(mesh_example1@", Host, ")1>"]), <<>>),
+            await_output(Console, iolist_to_binary(["(mesh_example1@", Host, ")1>"]), <<>>),
             port_command(Console, "{answer, element(1, mesh_example:who())}.\n"),
-            said(Console, iolist_to_binary(["{answer,mesh_example1@", Host, "}"]), <<>>),
+            await_output(Console, iolist_to_binary(["{answer,mesh_example1@", Host, "}"]), <<>>),
             %% The remote shell does not exit at the end of its input, so press Ctrl-G and then q.
             port_command(Console, [7]),
-            said(Console, <<"-->">>, <<>>),
+            await_output(Console, <<"-->">>, <<>>),
             port_command(Console, "q\n"),
             receive
                 {Console, {exit_status, _}} -> ok
             end
     end.
 
-said(Port, Expected, Before) ->
+await_output(Port, Expected, Before) ->
     case binary:match(Before, Expected) of
         nomatch ->
             receive
-                {Port, {data, Data}} -> said(Port, Expected, <<Before/binary, Data/binary>>)
+                {Port, {data, Data}} -> await_output(Port, Expected, <<Before/binary, Data/binary>>)
             end;
         _ ->
             ok
@@ -154,11 +154,11 @@ run(Command, Options) ->
     ),
     output(Port, <<>>).
 
-output(Port, Said) ->
+output(Port, Output) ->
     receive
         {Port, {data, Data}} ->
-            output(Port, <<Said/binary, Data/binary>>);
+            output(Port, <<Output/binary, Data/binary>>);
         {Port, {exit_status, Status}} ->
-            ct:log("~ts", [Said]),
-            {Status, Said}
+            ct:log("~ts", [Output]),
+            {Status, Output}
     end.

@@ -18,8 +18,9 @@ mutants_areCaught_test_() ->
     Mutants = [
         {epmesh_resume, "false}) -> broken", "false}) -> ended"},
         {epmesh_resume, "true -> become(silent, [], S)", "true -> {[], S}"},
-        {epmesh_ways, "true -> renew(Id, Now, Now,", "true -> renew(Id, Now, infinity,"},
-        {epmesh_ways, "Now + pause(Key, Now - Since)}", "Now + 1 + 0 * Since}"}
+        {epmesh_reconnect, "true -> reset_backoff(Id, Now, Now,",
+            "true -> reset_backoff(Id, Now, infinity,"},
+        {epmesh_reconnect, "Now + pause(Key, Now - Since)}", "Now + 1 + 0 * Since}"}
     ],
     Seeds = fun first_failure/0,
     [
@@ -32,7 +33,7 @@ restart_ofAFullMesh_takesFewAttempts_test() ->
     Nodes = [{Host, N} || Host <- [1, 2], N <- lists:seq(1, 20)],
     Streams = [{A, B} || A <- Nodes, B <- Nodes, A < B],
     Broken = length([Stream || {_, {2, _}} = Stream <- Streams]),
-    with_usual_times(fun() ->
+    with_default_times(fun() ->
         _ = rand:seed(exsss, 1),
         Waiting = run(1000, fault({stop, 2}, run(1000, epmesh_model:new(Streams)))),
         ?assert(attempts(Waiting) =< 10 * 20 + 3 * 20),
@@ -62,7 +63,7 @@ cable_endsBeforeTheHandshake_endsTheStream_test() ->
     New = epmesh_resume:new(first, false),
     ?assertMatch({[finish], _}, epmesh_resume:step({cable_ended, no_notice, false}, 0, New)).
 
-with_usual_times(Test) ->
+with_default_times(Test) ->
     {ok, Before} = application:get_env(epmesh, times),
     ok = application:set_env(epmesh, times, []),
     try
@@ -72,7 +73,7 @@ with_usual_times(Test) ->
     end.
 
 first_failure() ->
-    with_usual_times(fun() -> first_failure(1) end).
+    with_default_times(fun() -> first_failure(1) end).
 
 first_failure(Seed) when Seed > ?SEEDS ->
     none;
@@ -122,8 +123,8 @@ outage(Meanwhile, Streams, Before) ->
     ?assertEqual([], [Both || [_, _] = Both <- Statuses, Both =/= [flows, flows]]),
     %% Bound the attempts: a node waits for at most two peers, and its probes of each slow down from
     %% ten a second to one.
-    Scouts = 2 * length(lists:usort([Caller || {Caller, _} <- Streams])) * (35 + Ms div 1000),
-    ?assert(attempts(After) - attempts(Before) =< Scouts + 4 * length(Streams)),
+    Probes = 2 * length(lists:usort([Caller || {Caller, _} <- Streams])) * (35 + Ms div 1000),
+    ?assert(attempts(After) - attempts(Before) =< Probes + 4 * length(Streams)),
     After.
 
 pick(Choices) -> lists:nth(rand:uniform(length(Choices)), Choices).

@@ -133,7 +133,8 @@ cut_under_delay(A, B, _C) ->
     ok = logger:add_primary_filter(test, {Forward, self()}),
     ok = epmesh:fix_cables(A, B),
     receive
-        {logged, {"epmesh: wider" ++ _, Rules}} -> ?assertNotEqual(nomatch, string:find(Rules, Delay))
+        {logged, {"epmesh: wider" ++ _, Rules}} ->
+            ?assertNotEqual(nomatch, string:find(Rules, Delay))
     after 0 -> error(nothing_logged)
     end,
     ?assertEqual({pong, [Delay]}, {net_adm:ping(B), ids()}),

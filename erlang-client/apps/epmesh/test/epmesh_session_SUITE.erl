@@ -39,7 +39,7 @@ init_per_testcase(Case, Config) ->
     [{sup, Sup} | Config].
 
 end_per_testcase(_Case, Config) ->
-    ok = epmesh_world:give_deadlines(#{}),
+    ok = epmesh_world:set_timeouts(#{}),
     Sup = ?config(sup, Config),
     ok = epmesh_epmd:stop(),
     ?assertNot(is_process_alive(Sup)),
@@ -50,7 +50,7 @@ lookup_readsTheTable_whilePeerIsAway(_Config) ->
     Watch = watched(Peer, undefined),
     snapshot(Peer, Watch, [<<"a@h">>]),
     until_known(<<"a@h">>),
-    epmesh_world:give_deadlines(?SHORT_ANSWERS),
+    epmesh_world:set_timeouts(?SHORT_ANSWERS),
     hang_up(Peer),
     ?assertEqual({ok, {10, 0, 0, 1}, 4000, 6}, epmesh_epmd:address_please("a", "h", inet)),
     ?assertEqual(
@@ -83,7 +83,7 @@ lookup_peerHasNotJoined_keepsTheCachedMapping(_Config) ->
 %% A lookup that asked the suspended session would never return.
 lookup_peerHangs_usesTheCachedMappingWithoutAsking(_Config) ->
     Peer = with_mapping(),
-    epmesh_world:give_deadlines(#{welcome => ?SHORT}),
+    epmesh_world:set_timeouts(#{welcome => ?SHORT}),
     hang_up(Peer),
     epmesh_world:until(fun() -> map_get(outage, epmesh:info()) =:= hangs end),
     ok = sys:suspend(epmesh_session),
@@ -239,7 +239,7 @@ unansweredRequest_isATimeout(_Config) ->
     _ = welcomed(),
     ?assertEqual({error, timeout}, epmesh_session:request({lookup, <<"a@h">>}, ?SHORT)),
     %% After such a timeout, address_please falls back to resolving the host name.
-    epmesh_world:give_deadlines(?SHORT_ANSWERS),
+    epmesh_world:set_timeouts(?SHORT_ANSWERS),
     ?assertEqual({error, nxdomain}, epmesh_epmd:address_please("a", "no.such.host.invalid", inet)).
 
 unansweredWrite_mayHaveHappened(_Config) ->
@@ -291,7 +291,7 @@ crashOfTheSession_keepsNamesAndSubscribers(_Config) ->
     exit(whereis(epmesh_session), kill),
     ?assertEqual({port, 4000, 6}, epmesh_epmd:port_please("a", "h")),
     Again = welcomed(),
-    epmesh_world:give_deadlines(#{joining => ?SHORT}),
+    epmesh_world:set_timeouts(#{joining => ?SHORT}),
     snapshot(Again, watched(Again, undefined), [<<"b@h">>]),
     Heard = [receive {epmesh, Ref, {C, #{node := N}}} -> {C, N} end || _ <- [1, 2]],
     ?assertEqual([{down, <<"a@h">>}, {up, <<"b@h">>}], lists:sort(Heard)).

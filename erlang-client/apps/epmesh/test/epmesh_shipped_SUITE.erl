@@ -56,8 +56,8 @@ unsupportedOtp_printsError(Config) ->
         true ->
             Args = [Otp23, "-noinput", "-sname", "a", "-dist_listen", "false" | flags(Config)],
             Erl = filename:join(Root, "bin/lib/otp-erl.sh"),
-            {1, Said} = epmesh_project:run(Erl, Args, Root, [{"ERL_CRASH_DUMP_SECONDS", "0"}]),
-            ?assertMatch({match, _}, re:run(Said, "epmesh: the client does not load.*\n$"));
+            {1, Output} = epmesh_project:run(Erl, Args, Root, [{"ERL_CRASH_DUMP_SECONDS", "0"}]),
+            ?assertMatch({match, _}, re:run(Output, "epmesh: the client does not load.*\n$"));
         false ->
             {skip, "needs OTP 23: fetched by bin/verify --long"}
     end.

@@ -34,7 +34,7 @@ end_per_testcase(_Case, _Config) ->
 
 node_stopsWithItsPeer_isRelayedUntilItExits(Config) ->
     shut_down(?HANG, start_application, Config, fun(Peer, Observer, Stopping) ->
-        _ = epmesh_world:said_until(Peer, "waiting for nodes that stop too"),
+        _ = epmesh_world:output_until(Peer, "waiting for nodes that stop too"),
         ?assertEqual(pong, call(Observer, {net_adm, ping, [Stopping]})),
         go = call(Observer, {erlang, send, [{?MODULE, Stopping}, go]})
     end).

@@ -42,11 +42,11 @@ handle_event(sigterm, {Module, Function, Args}) ->
 -spec belongs_in_stop() -> boolean().
 belongs_in_stop() ->
     ok = application:start(epmesh),
-    Standing = whereis(epmesh_name_status),
-    ok = sys:suspend(Standing, ?HANG),
-    epmesh_world:until(fun() -> process_info(Standing, messages) =:= {messages, [check]} end),
+    Server = whereis(epmesh_name_status),
+    ok = sys:suspend(Server, ?HANG),
+    epmesh_world:until(fun() -> process_info(Server, messages) =:= {messages, [check]} end),
     Ask = fun() ->
-        ok = sys:resume(Standing, ?HANG),
+        ok = sys:resume(Server, ?HANG),
         epmesh_name_status:belongs()
     end,
     apply_in_stop({erlang, apply, [Ask, []]}).

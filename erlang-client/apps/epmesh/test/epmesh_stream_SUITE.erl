@@ -150,14 +150,14 @@ disconnects_duringOutage_areDetectedAfterwards(Config) ->
 duplicateName_peerRestarts_holderKeepsName(Config) ->
     {_, Holder} = Pair = traffic({node(h1, Config), node(h2, Config)}),
     Options = #{short => maps:get(short, Holder), args => ["-erl_epmd_port", "0"]},
-    Namesake = start_node(h2, Options, Config),
-    until(fun() -> registered(Namesake) =:= {no, duplicate_name} end),
+    Duplicate = start_node(h2, Options, Config),
+    until(fun() -> registered(Duplicate) =:= {no, duplicate_name} end),
     ok = epmesh_world:signal(Holder, "STOP"),
     stop_peer(h2, "KILL", Config),
     remove_data(h2, Config),
     start_peer(h2, "127.0.0.2", Config),
     Ask = {epmesh_session, request, [peers, ?HANG]},
-    until(fun() -> element(1, call(Namesake, Ask)) =:= ok end),
+    until(fun() -> element(1, call(Duplicate, Ask)) =:= ok end),
     ok = epmesh_world:signal(Holder, "CONT"),
     flows(Pair).
 
@@ -204,8 +204,8 @@ clientWithoutSecret_cannotResumeStream(Config) ->
         {ok, <<"epmesh-stream!", 1>>} = gen_tcp:recv(Socket, 15),
         Socket
     end,
-    {ok, {Id, _} = Key} = epmesh_opening:new_key(),
-    First = epmesh_opening:first(Key, #{node => <<"x@h1">>, creation => 1, forwarded => false}),
+    {ok, {Id, _} = Key} = epmesh_stream_auth:new_key(),
+    First = epmesh_stream_auth:first(Key, #{node => <<"x@h1">>, creation => 1, forwarded => false}),
     {ok, _Ack} = gen_tcp:recv(Dial(1, [First, 5]), 9),
     Resume = fun(Prove) ->
         Socket = Dial(2, [Id, <<7:128>>]),
@@ -214,7 +214,9 @@ clientWithoutSecret_cannotResumeStream(Config) ->
         ok = gen_tcp:send(Socket, chunk(Proof)),
         {gen_tcp:recv(Socket, 9), Proof}
     end,
-    With = fun(K, Number) -> Resume(fun(Nonces) -> epmesh_opening:prove(K, Nonces, Number) end) end,
+    With = fun(K, Number) ->
+        Resume(fun(Nonces) -> epmesh_stream_auth:prove(K, Nonces, Number) end)
+    end,
     {{ok, <<3, 0:64>>}, [_, Seen]} = With(Key, 2),
     [?assertMatch({{error, closed}, _}, Resume(fun(_) -> [<<N:64>>, Seen] end)) || N <- [2, 3]],
     ?assertMatch({{error, closed}, _}, With({Id, <<0:128>>}, 3)),
@@ -291,7 +293,7 @@ stop_whileAPeerIsDown_deliversAll(Config) ->
     true = call(B, {epmesh_traffic, sink, []}),
     stop_peer(h1, "KILL", Config),
     until(fun() -> call(Job, {epmesh_streams_api, are_waiting, []}) end),
-    ok = epmesh_world:give_deadlines(Job, #{flush_stuck => ?SHORT}),
+    ok = epmesh_world:set_timeouts(Job, #{flush_stuck => ?SHORT}),
     ok = call(Job, {epmesh_traffic, send, [name(B), 1]}),
     stop(Job),
     %% Outlast flush_stuck: a stopping node must wait longer for a peer than for a stuck connection.
@@ -367,7 +369,7 @@ connect_duringAnOutage_waitsOrGoesDirectly(Config) ->
     [X, Y] = [node(h2, OnH2, Config) || _ <- "xy"],
     [await_name(From, To) || From <- [A, B, Cut, X, Y], To <- [A, B, Cut, X, Y]],
     {ok, _} = call(A, {epmesh, cut_cables, [name(Cut), "*", #{treatment => reset}]}),
-    [epmesh_world:give_deadlines(Hasty, #{outage => 1}) || Hasty <- [A, Cut, X]],
+    [epmesh_world:set_timeouts(Hasty, #{outage => 1}) || Hasty <- [A, Cut, X]],
     stop_peer(h2, "TERM", Config),
     State = fun() -> maps:get(state, element(2, call(A, {epmesh, lookup, [name(X)]}))) end,
     until(fun() -> State() =:= orphaned end),

@@ -56,8 +56,8 @@ chunks_byteByByte_endAtTheNotice_test() ->
     ].
 
 hmac_equalsThatOfCrypto_test() ->
-    {ok, {Key, Message}} = epmesh_opening:new_key(),
-    ?assertEqual(crypto:mac(hmac, md5, Key, Message), epmesh_opening:hmac(Key, Message)).
+    {ok, {Key, Message}} = epmesh_stream_auth:new_key(),
+    ?assertEqual(crypto:mac(hmac, md5, Key, Message), epmesh_stream_auth:hmac(Key, Message)).
 
 first_failure() ->
     first_failure(1).
@@ -155,7 +155,7 @@ swap({A, B}) -> {B, A}.
 
 pick(Choices) -> lists:nth(rand:uniform(length(Choices)), Choices).
 
-up_to(Most) -> rand:uniform(Most + 1) - 1.
+up_to(Max) -> rand:uniform(Max + 1) - 1.
 
 keepsOnlyTicks_tellsTicksFromMessages_test() ->
     Send = fun(Bytes, Stream) -> element(2, epmesh_stream:send(Bytes, Stream)) end,

@@ -9,32 +9,34 @@
 -define(TICKS_MS, 45000).
 
 newConnection_fitsIntoDistributionsTime_test() ->
-    ?assert(usual(join) < ?SETUP_MS),
-    ?assert(2 * usual(outage) =< ?SETUP_MS),
-    ?assert(usual(ask) + usual(epmd) < ?SETUP_MS),
-    ?assert(usual(ask) + usual(resolve_local) + usual(resolve) + 2 * usual(probe) < ?SETUP_MS).
+    ?assert(default(join) < ?SETUP_MS),
+    ?assert(2 * default(outage) =< ?SETUP_MS),
+    ?assert(default(ask) + default(epmd) < ?SETUP_MS),
+    ?assert(
+        default(ask) + default(resolve_local) + default(resolve) + 2 * default(probe) < ?SETUP_MS
+    ).
 
 clientTimeouts_exceedRelayTimeouts_test() ->
-    ?assert(usual(join) > of_relay("CALL_PATIENCE") + of_relay("RETURN_PATIENCE")),
-    ?assert(usual(greeting) > of_relay("CALL_PATIENCE")).
+    ?assert(default(join) > of_relay("CALL_TIMEOUT") + of_relay("REREGISTER_TIMEOUT")),
+    ?assert(default(greeting) > of_relay("CALL_TIMEOUT")).
 
 relayTimeout_exceedsClientRetryIntervals_test() ->
-    ?assert(of_relay("RETURN_PATIENCE") > max(usual(last_retry), usual(register_again))).
+    ?assert(of_relay("REREGISTER_TIMEOUT") > max(default(last_retry), default(register_again))).
 
 interruptedStream_retriesSeveralTimesBeforeTickTimeout_test() ->
-    ?assert(usual(silence) >= 2 * usual(heartbeat)),
-    ?assert(usual(grace) > usual(first_scout)),
-    ?assert(usual(missing) >= 4 * usual(register_again)),
-    ?assert(usual(silence) + 2 * usual(last_silent_scout) < ?TICKS_MS).
+    ?assert(default(silence) >= 2 * default(heartbeat)),
+    ?assert(default(grace) > default(first_redial)),
+    ?assert(default(missing) >= 4 * default(register_again)),
+    ?assert(default(silence) + 2 * default(last_silent_redial) < ?TICKS_MS).
 
 ms_givenByATest_replacesOnlyLimits_test() ->
     {ok, Before} = application:get_env(epmesh, times),
     ok = application:set_env(epmesh, times, [{boot, 1}, {all, 2}]),
     Times = lists:map(fun epmesh_times:ms/1, [boot, welcome, tick]),
     ok = application:set_env(epmesh, times, Before),
-    ?assertEqual([1, 2, usual(tick)], Times).
+    ?assertEqual([1, 2, default(tick)], Times).
 
-usual(Name) -> element(2, epmesh_times:usual(Name)).
+default(Name) -> element(2, epmesh_times:default(Name)).
 
 %% Reads a constant such as Duration.ofMillis(3_500) from the relay's Java source.
 of_relay(Name) ->

@@ -20,8 +20,8 @@ watch_test_() ->
         {"a subscriber that has exited gets no events", fun subscriber_ends/0}
     ],
     {foreach,
-        fun() -> [Table:create() || Table <- [epmesh_names, epmesh_kept]] end,
-        fun(_) -> [Table:delete() || Table <- [epmesh_names, epmesh_kept]] end,
+        fun() -> [Table:create() || Table <- [epmesh_names, epmesh_shared_state]] end,
+        fun(_) -> [Table:delete() || Table <- [epmesh_names, epmesh_shared_state]] end,
         [{Title, Case} || {Title, Case} <- Cases]}.
 
 fills() ->

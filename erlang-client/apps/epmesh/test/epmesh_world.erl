@@ -10,11 +10,11 @@
 -include("epmesh_test.hrl").
 
 -export([free_port/0, peer/2, peer/4, kill/1, signal/2, gone/1]).
--export([c_epmd/1, c_epmd/2, said_until/2, stop_epmd/1, listener/1]).
+-export([c_epmd/1, c_epmd/2, output_until/2, stop_epmd/1, listener/1]).
 -export([node/3, stop/1, stop_all/0, call/2, log/1, crashes/1]).
 -export([is_other_release/0, ebin/0, tests/0, flags/0, tls/1, erl/3]).
 -export([spawned/3, until/2, until/1, keep/1, release/1]).
--export([deadlines/1, give_deadlines/1, give_deadlines/2, await_full_name/2, synced_log/1]).
+-export([deadlines/1, set_timeouts/1, set_timeouts/2, await_full_name/2, synced_log/1]).
 
 %% The marker line that the wrapper shell prints when its program has exited.
 -define(ENDED, "epmesh_world_program_ended").
@@ -60,17 +60,17 @@ spawned(Command, Args, Port) ->
     after ?HANG -> error({not_spawned, Command})
     end.
 
-until_up(Process, Said) ->
+until_up(Process, Output) ->
     receive
         {Process, {data, {eol, ?ENDED}}} ->
-            error({peer_has_ended, lists:reverse(Said)});
+            error({peer_has_ended, lists:reverse(Output)});
         {Process, {data, {_, Line}}} ->
             case string:find(Line, " is up: ") of
-                nomatch -> until_up(Process, [Line | Said]);
+                nomatch -> until_up(Process, [Line | Output]);
                 _ -> ok
             end
     after ?HANG ->
-        error({peer_is_not_up, lists:reverse(Said)})
+        error({peer_is_not_up, lists:reverse(Output)})
     end.
 
 kill(#{pid := Pid} = Started) ->
@@ -94,11 +94,11 @@ c_epmd(Port, Flags) ->
     Epmd.
 
 %% The lines that a program has printed, up to one with this text.
-said_until(#{process := Process} = Started, Text) ->
+output_until(#{process := Process} = Started, Text) ->
     receive
         {Process, {data, {_, Line}}} ->
             case string:find(Line, Text) of
-                nomatch -> [Line | said_until(Started, Text)];
+                nomatch -> [Line | output_until(Started, Text)];
                 _ -> [Line]
             end
     after ?HANG ->
@@ -115,29 +115,29 @@ listens(Port) ->
     end.
 
 %% A server that calls Treat for each connection, until the caller ends.
-listener(Treat) ->
+listener(Handle) ->
     Options = [binary, {active, false}, {reuseaddr, true}, {ip, {127, 0, 0, 1}}, {backlog, 128}],
     {ok, Listen} = gen_tcp:listen(0, Options),
     {ok, Port} = inet:port(Listen),
     Acceptor = spawn_link(fun() ->
         receive
-            go -> accept(Listen, Treat)
+            go -> accept(Listen, Handle)
         end
     end),
     ok = gen_tcp:controlling_process(Listen, Acceptor),
     Acceptor ! go,
     Port.
 
-accept(Listen, Treat) ->
+accept(Listen, Handle) ->
     {ok, Socket} = gen_tcp:accept(Listen),
-    Servant = spawn(fun() ->
+    Handler = spawn(fun() ->
         receive
-            go -> Treat(Socket)
+            go -> Handle(Socket)
         end
     end),
-    ok = gen_tcp:controlling_process(Socket, Servant),
-    Servant ! go,
-    accept(Listen, Treat).
+    ok = gen_tcp:controlling_process(Socket, Handler),
+    Handler ! go,
+    accept(Listen, Handle).
 
 %% Calls Start in a process that outlives init_per_suite, so that the peers and nodes it starts do
 %% too.
@@ -182,14 +182,14 @@ times(Given) ->
     end.
 
 %% Replaces the timeout overrides of this VM's client. Timers that already run are not affected.
--spec give_deadlines(#{atom() => pos_integer()}) -> ok.
-give_deadlines(Given) ->
+-spec set_timeouts(#{atom() => pos_integer()}) -> ok.
+set_timeouts(Given) ->
     application:set_env(epmesh, times, times(Given), [{persistent, true}]).
 
-%% Like give_deadlines/1, on another node. Loads the application first, because loading it later
+%% Like set_timeouts/1, on another node. Loads the application first, because loading it later
 %% would overwrite the setting with the node's flags.
--spec give_deadlines(map(), #{atom() => pos_integer()}) -> ok.
-give_deadlines(Node, Given) ->
+-spec set_timeouts(map(), #{atom() => pos_integer()}) -> ok.
+set_timeouts(Node, Given) ->
     _ = call(Node, {application, load, [epmesh]}),
     call(Node, {application, set_env, [epmesh, times, times(Given)]}).
 
@@ -357,19 +357,19 @@ erl(Port, Args, Env) ->
     Options = [stderr_to_stdout, exit_status, binary],
     output(open_port({spawn_executable, Erl}, Start ++ Options), <<>>).
 
-output(Process, Said) ->
+output(Process, Output) ->
     receive
-        {Process, {data, Data}} -> output(Process, <<Said/binary, Data/binary>>);
-        {Process, {exit_status, Status}} -> {Status, Said}
-    after ?HANG -> error({no_end, Said})
+        {Process, {data, Data}} -> output(Process, <<Output/binary, Data/binary>>);
+        {Process, {exit_status, Status}} -> {Status, Output}
+    after ?HANG -> error({no_end, Output})
     end.
 
 %% Waits until something is true; fails with its last value.
 until(Holds) ->
     until(Holds, ?HANG).
 
-until(Holds, PatienceMs) ->
-    until_deadline(Holds, erlang:monotonic_time(millisecond) + PatienceMs).
+until(Holds, TimeoutMs) ->
+    until_deadline(Holds, erlang:monotonic_time(millisecond) + TimeoutMs).
 
 until_deadline(Holds, Deadline) ->
     case Holds() of

@@ -1,6 +1,6 @@
 %% The table of this node's own changes: the mappings that it has added, and the removals that it
 %% could not share yet. Lookups read it in their own process; only epmdless_sharing writes to it.
--module(epmdless_own).
+-module(epmdless_changes).
 
 -export([create/0, put/2, delete/1, get/1, all/0, at/2]).
 

@@ -1,11 +1,11 @@
 %% Checks whether the remote nodes of interrupted streams (resumable connections) are still alive,
 %% by asking the mesh. While a relay is down, nothing else tells a stream that its remote node has
-%% stopped. epmesh_ways uses the results to decide which streams give up.
--module(epmesh_inquiry).
+%% stopped. epmesh_reconnect uses the results to decide which streams give up.
+-module(epmesh_liveness).
 
--export([locate/1, run/1, facts/1]).
+-export([locate/1, run/1, results/1]).
 
--export_type([ends/0, questions/0, facts/0]).
+-export_type([ends/0, request/0, results/0]).
 
 -import(epmesh_times, [ms/1]).
 
@@ -21,14 +21,14 @@
 
 %% What to check. `nodes`: the streams whose remote nodes are looked up. `rules`: the streams to
 %% check for a rule that resets them, in this order, stopping at the first that is not reset.
--type questions() :: #{nodes := [ends()], rules := [{Id :: term(), ends()}]}.
+-type request() :: #{nodes := [ends()], rules := [{Id :: term(), ends()}]}.
 
 %% The results: how long a stream may wait, each node's status, and the streams that a rule resets.
 %% - missing: the node's peer is up, and does not list the node.
 %% - reserved: as missing, but the peer has no evidence that the node has stopped.
 %% - creation: exactly one node has the name, with this creation.
--type facts() :: #{
-    patience := non_neg_integer() | infinity,
+-type results() :: #{
+    timeout := non_neg_integer() | infinity,
     nodes := #{binary() => missing | reserved | {creation, non_neg_integer()} | unknown},
     reset := [Id :: term()]
 }.
@@ -47,21 +47,21 @@ locate(#{other := Other} = Ends) ->
     end.
 
 %% Runs the checks. They block, so this runs in its own process, whose exit reason is the result.
--spec run(questions()) -> no_return().
+-spec run(request()) -> no_return().
 run(#{nodes := Nodes, rules := Rules}) ->
     Reset = [Id || {Id, _} <- lists:takewhile(fun({_, Ends}) -> is_reset(Ends) end, Rules)],
-    exit({facts, #{patience => patience_ms(), nodes => look_for(Nodes), reset => Reset}}).
+    exit({results, #{timeout => timeout_ms(), nodes => check_nodes(Nodes), reset => Reset}}).
 
 %% Extracts the results from the exit reason of run/1. There are none if distribution stopped during
 %% the call to net_kernel.
--spec facts(ExitReason :: term()) -> facts().
-facts({facts, Facts}) -> Facts;
-facts(_Interrupted) -> #{patience => infinity, nodes => #{}, reset => []}.
+-spec results(ExitReason :: term()) -> results().
+results({results, Results}) -> Results;
+results(_Interrupted) -> #{timeout => infinity, nodes => #{}, reset => []}.
 
 %% How long a stream may wait: 1.5 times net_ticktime, so distribution normally closes it first.
 %% This timeout ends a stream whose buffers are too full to read that close, or that cannot deliver
 %% the close to the remote node.
-patience_ms() ->
+timeout_ms() ->
     case net_kernel:get_net_ticktime() of
         Seconds when is_integer(Seconds) -> 1500 * Seconds;
         {ongoing_change_to, _} -> infinity;
@@ -75,12 +75,14 @@ is_reset(#{own := Own, other := Other}) ->
         {error, _} -> false
     end.
 
-look_for([]) ->
+check_nodes([]) ->
     #{};
-look_for(Nodes) ->
+check_nodes(Nodes) ->
     Up = peers_that_are_up(),
-    Facts = [{Node, fact(Node, lists:member(Peer, Up))} || #{other := Node, peer := Peer} <- Nodes],
-    maps:from_list(Facts).
+    Results = [
+        {Node, node_status(Node, lists:member(Peer, Up))} || #{other := Node, peer := Peer} <- Nodes
+    ],
+    maps:from_list(Results).
 
 %% Until the local peer has joined the mesh, it remembers the other peers from before its restart
 %% but does not know their nodes. So remote peers count only after it has joined.
@@ -96,12 +98,12 @@ peers_that_are_up() ->
 %% Asks the peer, because the local cache may keep a name for a while after the peer has dropped it.
 %% The lookup is repeated after the reservation is read, because a paused node may have registered
 %% again in between.
-fact(Node, _IsItsPeerUp = true) ->
+node_status(Node, _IsItsPeerUp = true) ->
     case look_up(Node, missing) of
         missing -> look_up(Node, reservation(Node));
-        Fact -> Fact
+        Status -> Status
     end;
-fact(Node, false) ->
+node_status(Node, false) ->
     listed(epmesh_names:info(Node), unknown).
 
 look_up(Node, IfUnlisted) ->

@@ -1,6 +1,6 @@
 %% A wrong pattern, a mix of short and long names, or a wrong cookie keeps nodes from connecting.
 %% Each problem must be logged, and shown by "epmesh doctor".
--module(epmesh_mistakes_SUITE).
+-module(epmesh_problems_SUITE).
 
 -include_lib("common_test/include/ct.hrl").
 -include_lib("stdlib/include/assert.hrl").
@@ -30,26 +30,26 @@ problems_areLoggedOnce_andShownWhileTheyLast(Config) ->
     Other = Start(other, "false", #{}),
     true = call(Other, {erlang, set_cookie, [other@h, another]}),
     Long = Start(long, "false", #{longnames => true, host => "h.example"}),
-    [_, {Dotless, _}, _, {Refused, _}] = Mistakes = [
+    [_, {Dotless, _}, _, {Refused, _}] = Problems = [
         {Start(shop, "app@*", #{}), <<"no name matches app@*, not even its own">>},
         {Start(dotless, "other@*", #{longnames => true}), <<"The host of other@h has no dot">>},
         {Start(short, "long@*", #{}), <<"long@h.example has a long name">>},
         {Start(refused, "other@*", #{}), <<"other@h has another cookie">>}
     ],
-    [until(fun() -> logged(Node, Text) > 0 end) || {Node, Text} <- Mistakes],
+    [until(fun() -> logged(Node, Text) > 0 end) || {Node, Text} <- Problems],
     until(fun() ->
-        {Status, Said} = doctor(Port),
-        {Status, [count(Said, Text) || {_, Text} <- Mistakes]} =:= {1, [1, 1, 1, 1]} orelse Said
+        {Status, Output} = doctor(Port),
+        {Status, [count(Output, Text) || {_, Text} <- Problems]} =:= {1, [1, 1, 1, 1]} orelse Output
     end),
-    [?assertEqual(1, logged(Node, <<"epmesh: ">>)) || {Node, _} <- Mistakes],
+    [?assertEqual(1, logged(Node, <<"epmesh: ">>)) || {Node, _} <- Problems],
 
     _ = Start(app, "false", #{}),
     lists:foreach(fun epmesh_world:stop/1, [Dotless, Long]),
     true = call(Other, {erlang, set_cookie, [other@h, epmesh]}),
     until(fun() -> call(Refused, {net_kernel, connect_node, [other@h]}) end),
     until(fun() ->
-        {_, Said} = doctor(Port),
-        count(Said, <<"auto-connect">>) =:= 0 orelse Said
+        {_, Output} = doctor(Port),
+        count(Output, <<"auto-connect">>) =:= 0 orelse Output
     end),
     ?assertEqual(<<>>, epmesh_world:synced_log(First)).
 
@@ -59,4 +59,4 @@ doctor(Port) ->
 
 logged(Node, Text) -> count(epmesh_world:synced_log(Node), Text).
 
-count(Said, Text) -> length(binary:matches(Said, Text)).
+count(Output, Text) -> length(binary:matches(Output, Text)).

@@ -2,18 +2,18 @@
 %% logged once, and epmesh_name_status reports it to the peer for as long as it lasts.
 %%
 %% Outages do not count as problems: they end by themselves, and the peer sees them too.
--module(epmesh_mistakes).
+-module(epmesh_problems).
 
 -export([new/1, listed/2, changed/2, gone/2, diagnosed/3, review/3, report_loopback_name/0]).
 
--export_type([search/0, mistake/0, target/0]).
+-export_type([search/0, problem/0, target/0]).
 
 %% Limits the diagnoses of one node, because each connects to that node, which may log it.
--define(MOST_DIAGNOSES, 3).
+-define(MAX_DIAGNOSES, 3).
 %% The maximum length that the peer accepts for a problem's text or advice.
--define(MOST_CHARACTERS, 500).
+-define(MAX_CHARACTERS, 500).
 
--type mistake() :: {Cause :: atom(), Text :: binary(), Advice :: binary()}.
+-type problem() :: {Cause :: atom(), Text :: binary(), Advice :: binary()}.
 -type target() :: {[node(), ...], epmesh:entry(), Refusals :: non_neg_integer()}.
 %% A node that refuses connections. Its mesh entry distinguishes the node's incarnations.
 -type refuser() :: {node(), epmesh:entry()}.
@@ -23,12 +23,12 @@
     %% Once any node has matched, the patterns count as correct, even if that node has stopped.
     has_matched = false :: boolean(),
     %% Matching nodes that have long names while this node has a short name, or the reverse.
-    unfit = #{} :: #{binary() => true},
+    mismatched = #{} :: #{binary() => true},
     %% The running diagnosis or its result. Only one node is diagnosed at a time, because with a
     %% wrong cookie every node of the cluster refuses.
-    diagnosis = none :: none | {refuser(), reference() | mistake()},
+    diagnosis = none :: none | {refuser(), reference() | problem()},
     diagnosed = [] :: [{refuser(), Refusals :: pos_integer()}],
-    found = [] :: [mistake()],
+    found = [] :: [problem()],
     logged = [] :: [atom()]
 }).
 
@@ -41,25 +41,28 @@ new(Patterns) ->
 %% Updates the search from a full listing of the mesh.
 -spec listed([epmesh:entry()], search()) -> search().
 listed(Entries, Search) ->
-    lists:foldl(fun changed/2, Search#search{unfit = #{}}, Entries).
+    lists:foldl(fun changed/2, Search#search{mismatched = #{}}, Entries).
 
 -spec changed(epmesh:entry(), search()) -> search().
-changed(#{node := Node} = Entry, #search{patterns = Patterns, unfit = Unfit} = Search) ->
-    case epmesh_pattern:matches(Node, Patterns) andalso {matches, is_unfit(Entry)} of
-        {matches, true} -> Search#search{has_matched = true, unfit = Unfit#{Node => true}};
-        {matches, false} -> gone(Node, Search#search{has_matched = true});
-        false -> Search
+changed(#{node := Node} = Entry, #search{patterns = Patterns, mismatched = Mismatched} = Search) ->
+    case epmesh_pattern:matches(Node, Patterns) andalso {matches, is_mismatched(Entry)} of
+        {matches, true} ->
+            Search#search{has_matched = true, mismatched = Mismatched#{Node => true}};
+        {matches, false} ->
+            gone(Node, Search#search{has_matched = true});
+        false ->
+            Search
     end.
 
-is_unfit(#{node := Node, type := normal, state := up} = Entry) ->
+is_mismatched(#{node := Node, type := normal, state := up} = Entry) ->
     is_alive() andalso not epmesh_auto_variable:skips(Node) andalso
         epmesh_candidates:is_other_kind(Entry);
-is_unfit(_Entry) ->
+is_mismatched(_Entry) ->
     false.
 
 -spec gone(Node :: binary(), search()) -> search().
-gone(Node, #search{unfit = Unfit} = Search) ->
-    Search#search{unfit = maps:remove(Node, Unfit)}.
+gone(Node, #search{mismatched = Mismatched} = Search) ->
+    Search#search{mismatched = maps:remove(Node, Mismatched)}.
 
 %% Handles a 'DOWN' message: records the result of the running diagnosis, and ignores other
 %% monitors.
@@ -83,7 +86,7 @@ review(Targets, Connected, #search{has_matched = HasMatched} = Before) ->
     case is_alive() andalso not epmesh_self:is_tool() of
         true ->
             Refusing = [
-                {{hd(Names), Entry}, min(Refusals, ?MOST_DIAGNOSES)}
+                {{hd(Names), Entry}, min(Refusals, ?MAX_DIAGNOSES)}
              || {Names, Entry, Refusals} <- Targets, Refusals > 0, Names -- Connected =:= Names
             ],
             Now = diagnose(Refusing, Before#search{has_matched = HasMatched orelse Targets =/= []}),
@@ -106,7 +109,7 @@ diagnose(Refusing, #search{diagnosed = Diagnosed} = Search) ->
             Search#search{diagnosis = {Refuser, Monitor}, diagnosed = Refusing -- Later}
     end.
 
-by_refusal(#search{diagnosis = {_, {_, _, _} = Mistake}}) -> [Mistake];
+by_refusal(#search{diagnosis = {_, {_, _, _} = Problem}}) -> [Problem];
 by_refusal(_Search) -> [].
 
 %% Reports patterns that have never matched. Two cases are excused: the patterns match this node,
@@ -118,7 +121,7 @@ by_pattern(#search{patterns = Patterns}) ->
     Texts = epmesh_pattern:texts(Patterns),
     [Short | _] = binary:split(Own, <<"@">>),
     [
-        mistake(
+        problem(
             pattern,
             [Own, " finds no node to connect to: ", unmatched(Texts)],
             [
@@ -134,10 +137,10 @@ by_pattern(#search{patterns = Patterns}) ->
 unmatched([]) -> "EPMESH_AUTO_CONNECT has no valid pattern";
 unmatched(Texts) -> ["no name matches ", lists:join(",", Texts), ", not even its own"].
 
-by_name(_Connected, #search{unfit = Unfit}) when map_size(Unfit) =:= 0 ->
+by_name(_Connected, #search{mismatched = Mismatched}) when map_size(Mismatched) =:= 0 ->
     [];
-by_name(Connected, #search{unfit = Unfit}) ->
-    Apart = maps:without([atom_to_binary(Node, utf8) || Node <- [node() | Connected]], Unfit),
+by_name(Connected, #search{mismatched = Mismatched}) ->
+    Apart = maps:without([atom_to_binary(Node, utf8) || Node <- [node() | Connected]], Mismatched),
     Facts = #{cause => name_kind, own => epmesh_diagnosis:own_name_kind()},
     [
         from_finding(epmesh_causes:with_text(Facts#{node => Node}))
@@ -145,7 +148,7 @@ by_name(Connected, #search{unfit = Unfit}) ->
     ].
 
 from_finding(#{cause := Cause, node := Node, text := Text}) ->
-    mistake(Cause, [epmesh_self:name(), " cannot connect to ", Node], [
+    problem(Cause, [epmesh_self:name(), " cannot connect to ", Node], [
         Text, " If it belongs to another cluster, narrow the pattern."
     ]).
 
@@ -153,7 +156,7 @@ from_finding(#{cause := Cause, node := Node, text := Text}) ->
 %% stays reported until distribution stops.
 -spec report_loopback_name() -> ok.
 report_loopback_name() ->
-    Mistake = mistake(
+    Problem = problem(
         loopback_name,
         [
             epmesh_self:name(),
@@ -163,22 +166,22 @@ report_loopback_name() ->
         "Start it with -sname and only the part before the @. For a Mix release, set"
         " RELEASE_DISTRIBUTION=sname, and RELEASE_NODE to that part."
     ),
-    ok = log(Mistake),
-    epmesh_name_status:set_mistakes(whereis(net_kernel), [Mistake]).
+    ok = log(Problem),
+    epmesh_name_status:set_problems(whereis(net_kernel), [Problem]).
 
-mistake(Cause, Text, Advice) ->
+problem(Cause, Text, Advice) ->
     {Cause, shortened(Text), shortened(Advice)}.
 
 shortened(Text) ->
-    <<<<C/utf8>> || C <- lists:sublist(unicode:characters_to_list(Text), ?MOST_CHARACTERS)>>.
+    <<<<C/utf8>> || C <- lists:sublist(unicode:characters_to_list(Text), ?MAX_CHARACTERS)>>.
 
 report([], #search{found = []} = Search) ->
     Search;
 report(All, #search{logged = Logged} = Search) ->
     Found = lists:ukeysort(1, All),
-    New = [Mistake || {Cause, _, _} = Mistake <- Found, not lists:member(Cause, Logged)],
+    New = [Problem || {Cause, _, _} = Problem <- Found, not lists:member(Cause, Logged)],
     lists:foreach(fun log/1, New),
-    ok = epmesh_name_status:set_mistakes(self(), Found),
+    ok = epmesh_name_status:set_problems(self(), Found),
     Search#search{found = Found, logged = [Cause || {Cause, _, _} <- New] ++ Logged}.
 
 log({_Cause, Text, Advice}) ->

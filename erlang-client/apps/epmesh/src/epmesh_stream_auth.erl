@@ -9,7 +9,7 @@
 %%
 %% The proofs are HMAC-MD5, since a release may lack the application crypto. HMAC does not depend on
 %% collision resistance, which MD5 has lost.
--module(epmesh_opening).
+-module(epmesh_stream_auth).
 
 -export([random/0, new_key/0, first/2, read_first/1, challenge/3, prove/3, verify/2, hmac/2]).
 

@@ -1,6 +1,6 @@
 %% Lookups in the standard EPMD protocol, which both a peer (the epmesh daemon) and Erlang's C epmd
 %% answer. They avoid the error that the C epmd logs for each attempt to open a mesh session.
--module(epmesh_plain).
+-module(epmesh_epmd_query).
 
 -export([start/1, node_type/2, port/2]).
 

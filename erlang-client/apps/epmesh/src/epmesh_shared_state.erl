@@ -1,7 +1,7 @@
 %% An ETS table for state that must survive a server's crash, or be read without calling a server.
 %% epmesh_owner owns the table. Any process may read it, and each key is written by one module. If
 %% the table does not exist, reads return defaults.
--module(epmesh_kept).
+-module(epmesh_shared_state).
 
 -export([create/0, delete/0]).
 -export([set_peer/1, asks_for_routes/0, is_relayed/0, replaces_plain/0, stream_address/0]).
@@ -9,7 +9,7 @@
 -export([set_current_generation/1, current_generation/0]).
 -export([set_in_container/1, set_on_host/0, in_container/0]).
 -export([set_host/2, host/1, set_registration/1, registration/0]).
--export([set_standing/1, standing/0, set_mistakes/1, mistakes/0]).
+-export([set_name_status/1, name_status/0, set_problems/1, problems/0]).
 -export([count_resumption/0, resumptions/0, add_subscriber/2, remove_subscriber/1, subscribers/0]).
 
 -type peer() :: #{
@@ -20,8 +20,8 @@
     stream_address := inet:ip_address() | undefined
 }.
 -type registration() :: {epmesh_codec:registration() | undefined, inet | inet6}.
--type standing() :: {epmesh_self:listener(), epmesh_name_status:standing()}.
--type mistakes() :: [{Owner :: pid(), [epmesh_mistakes:mistake()]}].
+-type name_status() :: {epmesh_self:listener(), epmesh_name_status:status()}.
+-type problems() :: [{Owner :: pid(), [epmesh_problems:problem()]}].
 
 -spec create() -> ok.
 create() ->
@@ -102,17 +102,17 @@ registration() -> get(registration, {undefined, inet}).
 %% Whether this node holds its name in the mesh. Written by epmesh_name_status, as are the
 %% configuration problems below.
 
--spec set_standing(standing()) -> ok.
-set_standing(Standing) -> set(standing, Standing).
+-spec set_name_status(name_status()) -> ok.
+set_name_status(Status) -> set(name_status, Status).
 
--spec standing() -> standing() | none.
-standing() -> get(standing, none).
+-spec name_status() -> name_status() | none.
+name_status() -> get(name_status, none).
 
--spec set_mistakes(mistakes()) -> ok.
-set_mistakes(Mistakes) -> set(mistakes, Mistakes).
+-spec set_problems(problems()) -> ok.
+set_problems(Problems) -> set(problems, Problems).
 
--spec mistakes() -> mistakes().
-mistakes() -> get(mistakes, []).
+-spec problems() -> problems().
+problems() -> get(problems, []).
 
 %% Counts a connection that has resumed after an interruption. Called by epmesh_streams.
 

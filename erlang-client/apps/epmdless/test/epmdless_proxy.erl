@@ -1,6 +1,6 @@
 %% A TCP proxy between a node and its peer, which a test opens and closes. While the proxy is
 %% closed, nothing listens on its port, as on a host whose peer has stopped.
--module(epmdless_way).
+-module(epmdless_proxy).
 
 -export([new/2, open/1, close/1]).
 
@@ -10,10 +10,10 @@ new(To, Kind) ->
     #{port => epmesh_world:free_port(), to => To, kind => Kind}.
 
 %% Starts the proxy, which listens until close/1 or until the calling process exits.
-open(#{port := Port} = Way) ->
+open(#{port := Port} = Proxy) ->
     Options = [binary, {active, false}, {reuseaddr, true}, {ip, {127, 0, 0, 1}}, {backlog, 128}],
     {ok, Listen} = gen_tcp:listen(Port, Options),
-    _ = put({?MODULE, Port}, {Listen, spawn_link(fun() -> accept(Listen, Way) end)}),
+    _ = put({?MODULE, Port}, {Listen, spawn_link(fun() -> accept(Listen, Proxy) end)}),
     ok.
 
 close(#{port := Port}) ->
@@ -24,10 +24,10 @@ close(#{port := Port}) ->
     ok.
 
 %% Each process serves one connection. They stay linked, and so end together.
-accept(Listen, #{to := To, kind := Kind} = Way) ->
+accept(Listen, #{to := To, kind := Kind} = Proxy) ->
     case gen_tcp:accept(Listen) of
         {ok, Near} ->
-            _ = spawn_link(fun() -> accept(Listen, Way) end),
+            _ = spawn_link(fun() -> accept(Listen, Proxy) end),
             {ok, Far} = gen_tcp:connect({127, 0, 0, 1}, To, [binary, {active, true}]),
             _ = inet:setopts(Near, [{active, true}]),
             copy(Near, Far, {Kind, 16, <<>>}),

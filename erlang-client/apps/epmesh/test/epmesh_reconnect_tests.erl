@@ -1,5 +1,5 @@
 %% Tests when interrupted streams reconnect or give up. epmesh_resume_tests simulates whole outages.
--module(epmesh_ways_tests).
+-module(epmesh_reconnect_tests).
 
 -include_lib("eunit/include/eunit.hrl").
 
@@ -29,79 +29,83 @@ cutPairs_doNotDelayTheOthers_test() ->
 
 openRoute_allowsFourConcurrentAttempts_test() ->
     {[{dial, 1}], Waiting} = steps([{broken, N, ends(caller, N)} || N <- lists:seq(1, 9)], 0),
-    {Effects, Open} = epmesh_ways:step({dialled, 1, cable}, 1, Waiting),
+    {Effects, Open} = epmesh_reconnect:step({dialled, 1, cable}, 1, Waiting),
     ?assertEqual([{dial, N} || N <- [2, 3, 4, 5]], Effects),
-    ?assertMatch({[{dial, 6}], _}, epmesh_ways:step({dialled, 3, cable}, 2, Open)).
+    ?assertMatch({[{dial, 6}], _}, epmesh_reconnect:step({dialled, 3, cable}, 2, Open)).
 
 targets_takeTurnsToAskForARule_test() ->
     Effects = minute([{broken, Id, ends(target, Id)} || Id <- [a, b]], none),
-    ?assertMatch([a, b, a | _], [Id || {_, {inquire, #{rules := [{Id, _} | _]}}} <- Effects]).
+    ?assertMatch(
+        [a, b, a | _], [Id || {_, {check_liveness, #{rules := [{Id, _} | _]}}} <- Effects]
+    ).
 
 silentCable_doesNotCheckRemoteNode_test() ->
     Effects = minute([{silent, a, ends(target, a)}], none),
-    ?assertEqual([#{nodes => [], rules => []}], lists:usort([It || {_, {inquire, It}} <- Effects])).
+    ?assertEqual(
+        [#{nodes => [], rules => []}], lists:usort([It || {_, {check_liveness, It}} <- Effects])
+    ).
 
 restartResetOrTimeout_givesUp_test() ->
     {[], Waiting} = steps([{broken, a, (ends(target, a))#{creation => 7}}], 0),
-    Effects = fun(Facts) ->
-        element(1, epmesh_ways:step({inquired, maps:merge(nothing(), Facts)}, 9, Waiting))
+    Effects = fun(Results) ->
+        element(1, epmesh_reconnect:step({checked, maps:merge(nothing(), Results)}, 9, Waiting))
     end,
-    ?assertEqual([], Effects(#{nodes => #{a => {creation, 7}}, patience => 9})),
+    ?assertEqual([], Effects(#{nodes => #{a => {creation, 7}}, timeout => 9})),
     ?assertEqual([], Effects(#{nodes => #{a => missing}})),
     [
-        ?assertEqual([{give_up, a}], Effects(Facts))
-     || Facts <- [#{nodes => #{a => {creation, 8}}}, #{reset => [a]}, #{patience => 8}]
+        ?assertEqual([{give_up, a}], Effects(Results))
+     || Results <- [#{nodes => #{a => {creation, 8}}}, #{reset => [a]}, #{timeout => 8}]
     ].
 
 missing_givesUpOnlyIfTheNodeIsNeverListedMeanwhile_test() ->
     Limit = epmesh_times:ms(missing),
     Effects = fun(Between) ->
-        Step = fun({At, Fact}, {_, Ways}) ->
-            epmesh_ways:step({inquired, (nothing())#{nodes := #{a => Fact}}}, At, Ways)
+        Step = fun({At, Status}, {_, State}) ->
+            epmesh_reconnect:step({checked, (nothing())#{nodes := #{a => Status}}}, At, State)
         end,
-        Facts = [{1, missing}, {2, Between}, {Limit + 1, missing}],
-        element(1, lists:foldl(Step, steps([{broken, a, ends(target, a)}], 0), Facts))
+        Results = [{1, missing}, {2, Between}, {Limit + 1, missing}],
+        element(1, lists:foldl(Step, steps([{broken, a, ends(target, a)}], 0), Results))
     end,
     ?assertEqual([{give_up, a}], Effects(missing)),
     ?assertEqual([], Effects(unknown)).
 
 reserved_givesUpAsSoonAsTheReservationEnds_test() ->
     Limit = epmesh_times:ms(missing),
-    Step = fun({At, Fact}, Ways) ->
-        epmesh_ways:step({inquired, (nothing())#{nodes := #{a => Fact}}}, At, Ways)
+    Step = fun({At, Status}, State) ->
+        epmesh_reconnect:step({checked, (nothing())#{nodes := #{a => Status}}}, At, State)
     end,
     {[], Waiting} = steps([{broken, a, ends(target, a)}], 0),
-    Facts = [{1, reserved}, {Limit + 1, reserved}, {Limit + 2, missing}],
-    ?assertMatch({[[], [], [{give_up, a}]], _}, lists:mapfoldl(Step, Waiting, Facts)).
+    Results = [{1, reserved}, {Limit + 1, reserved}, {Limit + 2, missing}],
+    ?assertMatch({[[], [], [{give_up, a}]], _}, lists:mapfoldl(Step, Waiting, Results)).
 
 ends(Role, Other) -> #{role => Role, own => own, other => Other, peer => far}.
 
 fails(_Id) -> failed.
 
-nothing() -> #{patience => infinity, nodes => #{}, reset => []}.
+nothing() -> #{timeout => infinity, nodes => #{}, reset => []}.
 
 steps(Events, Now) ->
-    Step = fun(Event, {Before, Ways}) ->
-        {Effects, Next} = epmesh_ways:step(Event, Now, Ways),
+    Step = fun(Event, {Before, State}) ->
+        {Effects, Next} = epmesh_reconnect:step(Event, Now, State),
         {Before ++ Effects, Next}
     end,
-    lists:foldl(Step, {[], epmesh_ways:new()}, Events).
+    lists:foldl(Step, {[], epmesh_reconnect:new()}, Events).
 
 %% Simulates a minute in which each attempt and check is answered at once. Returns [{TimeMs,
 %% Effect}].
 minute(Events, Answer) ->
     minute(0, steps(Events, 0), Answer).
 
-minute(Now, {[], Ways}, Answer) ->
-    case epmesh_ways:deadline(Ways) of
+minute(Now, {[], State}, Answer) ->
+    case epmesh_reconnect:deadline(State) of
         At when At > 60000 -> [];
-        At when At > Now -> minute(At, epmesh_ways:step(wake, At, Ways), Answer)
+        At when At > Now -> minute(At, epmesh_reconnect:step(wake, At, State), Answer)
     end;
-minute(Now, {[Effect | Others], Ways}, Answer) ->
+minute(Now, {[Effect | Others], State}, Answer) ->
     {More, Next} =
         case Effect of
-            {dial, Id} -> epmesh_ways:step({dialled, Id, Answer(Id)}, Now, Ways);
-            {inquire, _} -> epmesh_ways:step({inquired, nothing()}, Now, Ways);
-            hurry -> {[], Ways}
+            {dial, Id} -> epmesh_reconnect:step({dialled, Id, Answer(Id)}, Now, State);
+            {check_liveness, _} -> epmesh_reconnect:step({checked, nothing()}, Now, State);
+            hurry -> {[], State}
         end,
     [{Now, Effect} | minute(Now, {Others ++ More, Next}, Answer)].

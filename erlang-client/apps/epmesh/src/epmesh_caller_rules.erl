@@ -2,7 +2,7 @@
 %% rule when the session that made it closes. The caller owns the session's socket, which therefore
 %% closes however the process or its VM ends. The sockets are listed in the process dictionary, so
 %% that a loop of cuts and fixes can close them instead of leaking them.
--module(epmesh_held).
+-module(epmesh_caller_rules).
 
 -export([keep/3, release/1]).
 
