@@ -342,7 +342,8 @@ should_fall_back(Preferred, Other) ->
 probe({ok, Address, Port, _Version}) -> epmesh_direct:probe(Address, Port);
 probe({error, _}) -> closed.
 
-%% epmdless resolves the host in a node's name at each connection.
+%% Without an explicit host, resolve the node's host name again for each connection, as epmdless
+%% does. If that fails, use the address from the time of add_node.
 address(#{host := undefined, address := Before, port := Port}, Host, Family) ->
     case resolve_or_use(Host, Family, epmesh_lookup:reach({Before, Port, 6}, Family)) of
         {ok, Address} -> Address;

@@ -61,7 +61,8 @@ remove(Node) ->
 remove_own(Node) ->
     ok = epmdless_sharing:change(Node, removed).
 
-%% The node may have been added under another name of its host.
+%% Finds this node's mappings for the same short name and address, since the node may have been
+%% added under another name of its host.
 aliases(Node, Short, Host) ->
     IsUnknown =
         epmdless_changes:get(Node) =:= undefined andalso epmesh_names:info(Node) =:= undefined,

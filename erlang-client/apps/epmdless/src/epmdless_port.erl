@@ -10,7 +10,7 @@
 %% epmd on the node's host does not report a port.
 -type fallback() :: {guess | fixed, inet:port_number()} | none.
 
-%% The port of this node, or of all nodes: ERL_DIST_PORT.
+%% ERL_DIST_PORT: the port that this node listens on, and at which it expects unknown nodes.
 -spec dist() -> given().
 dist() ->
     read("ERL_DIST_PORT").

@@ -58,8 +58,8 @@ listen_at(Port) ->
     ok = application:set_env(kernel, inet_dist_listen_min, Port),
     ok = application:set_env(kernel, inet_dist_listen_max, Port).
 
-%% Distribution starts before the application is loaded, except in a release. Loading it again
-%% would block net_kernel while any application stops.
+%% Loads the epmdless application if needed, since distribution starts before that, except in a
+%% release. An unnecessary application:load/1 would block net_kernel while any application stops.
 setting(Key) ->
     _ = application:get_key(epmdless, vsn) =/= undefined orelse application:load(epmdless),
     application:get_env(epmdless, Key).

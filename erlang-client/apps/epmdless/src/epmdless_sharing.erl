@@ -269,7 +269,8 @@ compare(Own, #{self := #{id := Id, hosts := Here}} = Snapshot) ->
     end,
     case epmesh_exchange:ask_with_lag(mappings, IsSamePeer, ms(request)) of
         {ok, Mappings, Lag} ->
-            %% Each host has its own mappings of names such as x@localhost.
+            %% Loopback names such as x@localhost are per host, so ignore those written on other
+            %% hosts.
             ByNode = maps:from_list([
                 {Node, Mapping}
              || #{node := Node, writer := Writer} = Mapping <- Mappings,

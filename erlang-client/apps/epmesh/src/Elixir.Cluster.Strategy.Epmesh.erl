@@ -34,7 +34,7 @@ start_link([#{config := Config, list_nodes := ListNodes} = State | _]) ->
     Dialler = #{connect => Connect, list_nodes => ListNodes},
     epmesh_autoconnect:await(epmesh_autoconnect:start_supervised(Patterns, Dialler)).
 
-%% libcluster logs the result, and reports it to telemetry.
+%% Connects through libcluster, so that it logs the result and reports it to telemetry.
 -spec connect(module(), state(), node()) -> boolean().
 connect(Libcluster, #{topology := Topology, connect := Connect, list_nodes := ListNodes}, Node) ->
     Libcluster:connect_nodes(Topology, Connect, ListNodes, [Node]) =:= ok.

@@ -13,7 +13,7 @@ request(Own) ->
 
 -spec request(own(), Extra :: binary()) -> binary().
 request(#{node := Node, port := Port, highest := Highest, lowest := Lowest}, Extra) ->
-    %% EPMD uses short names.
+    %% EPMD registers only the part of the name before the @.
     [Name | _] = binary:split(Node, <<"@">>),
     Body = <<
         $x, Port:16, $M, 0, Highest:16, Lowest:16, (byte_size(Name)):16, Name/binary,

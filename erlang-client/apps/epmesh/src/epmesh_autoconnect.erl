@@ -193,7 +193,7 @@ report_unjoined(#{link := Link}) ->
             [epmesh_connector:describe()]
         ).
 
-%% Which nodes to dial.
+%% Choosing the nodes to connect to.
 
 refresh(#state{subscribed = Subscribed} = State) ->
     _ = erlang:send_after(ms(refresh), self(), refresh),
@@ -226,7 +226,7 @@ targets(Entries, Due, #state{patterns = Patterns, targets = Known}) ->
 target(Entry, Names, _Due, {ok, #target{entry = Entry} = Same}) -> Same#target{names = Names};
 target(Entry, Names, Due, _) -> #target{entry = Entry, names = Names, next = Due}.
 
-%% When to dial them.
+%% Scheduling connection attempts.
 
 tick(#state{targets = Targets, dialler = Dialler} = State) ->
     _ = erlang:send_after(ms(connect_tick), self(), tick),
@@ -284,7 +284,7 @@ run(#state{awaiting = Awaiting} = State) ->
     lists:foreach(fun(From) -> gen_server:reply(From, ok) end, Awaiting),
     State#state{phase = running, awaiting = []}.
 
-%% What to report.
+%% Reporting configuration problems and outages of the peer.
 
 review(#state{targets = Targets, dialler = Dialler, search = Search} = State) ->
     Tried = [{N, E, R} || #target{names = N, entry = E, refusals = R} <- maps:values(Targets)],

@@ -58,7 +58,8 @@ text(name_kind, Node, #{own := short} = Facts) ->
         " -name.",
         [maps:get(found, Facts, Node)]
     };
-%% The other node may run with -name too: Erlang accepts any host in a node's own name.
+%% The text does not claim that the other node uses -sname, because Erlang also lets a node start
+%% with -name and a host without a dot.
 text(name_kind, Node, #{own := long} = Facts) ->
     {
         "The host of ~ts has no dot, so this node, which runs with -name, cannot connect to it."

@@ -96,7 +96,7 @@
     since := integer(),
     conflicting := boolean(),
     may_ask := boolean(),
-    %% Only in a mapping that was given another host than the one in the node's name.
+    %% Present only in a mapping whose host differs from the host in the node's name.
     explicit_host => true
 }.
 

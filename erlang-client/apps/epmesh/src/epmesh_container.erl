@@ -53,7 +53,7 @@ addresses() ->
         {error, _} -> [{0, 0, 0, 0, 0, 0, 0, 1}]
     end.
 
-%% The field Extra of this node's registration.
+%% Builds the Extra field of this node's EPMD registration: its full name, a space and its address.
 -spec extra(Node :: binary()) -> binary().
 extra(Node) ->
     Address =

@@ -337,7 +337,8 @@ explain_other_node(Node, Other, At) ->
             pang(other_node, At#{found => Other})
     end.
 
-%% A node that listens in the other address family leaves the port closed in this one.
+%% Explains a refused connection. The node may listen on IPv6 while this node uses IPv4, or the
+%% reverse, so the other family is tried too.
 -spec explain_closed(binary(), epmesh_handshake:endpoint(), map()) -> no_return().
 explain_closed(Node, {Address, Port}, At) ->
     [_, Host] = binary:split(Node, <<"@">>),
@@ -404,7 +405,7 @@ cuts(Node) ->
 
 is_cut(Effect) -> Effect =:= stall orelse Effect =:= reset.
 
-%% *@HOST also stands for the nodes that run there under another host part.
+%% The pattern *@HOST also matches nodes that run on HOST but have another host part in their name.
 matches(Pattern, {Node, Hosts}) ->
     {ok, Compiled} = epmesh_pattern:compile(Pattern),
     epmesh_pattern:matches(Node, Compiled) orelse

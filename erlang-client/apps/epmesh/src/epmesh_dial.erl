@@ -23,7 +23,8 @@ start(Entry, Names, Dialler) ->
 connected(#{list_nodes := {Module, Function, Args}}) ->
     apply(Module, Function, Args).
 
-%% The time until the next attempt, after this many refusals in a row. Both nodes log a refusal.
+%% The delay until the next attempt, after this many refusals in a row. Refusals back off
+%% exponentially, because both nodes log each of them.
 -spec pause_ms(non_neg_integer()) -> pos_integer().
 pause_ms(0) -> ms(connect_again);
 pause_ms(Refusals) -> min(ms(first_refused) bsl min(Refusals - 1, 16), ms(last_refused)).

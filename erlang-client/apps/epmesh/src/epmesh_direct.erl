@@ -46,8 +46,9 @@ route(#{source := Source, peer := Peer}, Address, Family) ->
         false -> remote
     end.
 
-%% Connecting a UDP socket sends nothing, but makes the kernel choose a source address. There is no
-%% route to an address that this host has just lost.
+%% Connecting a UDP socket sends nothing, but makes the kernel choose a source address. If that
+%% equals Address, the address is local. `none` means that there is no route, as when this host has
+%% just lost the address.
 system_route(Address, Family) ->
     case gen_udp:open(0, [Family, {active, false}]) of
         {ok, Socket} ->

@@ -22,7 +22,7 @@ start_link() ->
         false -> not_loaded(code:which(epmesh_sup))
     end.
 
-%% A running VM must survive the removal of the client's directory.
+%% If the client's directory was removed, return an error instead of halting the running VM.
 not_loaded(non_existing) -> {error, {epmesh_client_removed, "restart this VM with its new path"}};
 not_loaded(_File) -> halt_unsupported().
 

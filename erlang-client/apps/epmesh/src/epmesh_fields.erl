@@ -28,7 +28,7 @@ optional_field(<<1, Rest/bits>>, Read) -> Read(Rest);
 optional_field(<<Other, _/bits>>, _Read) -> malformed("present: ~b (expected: 0, 1)", [Other]);
 optional_field(<<>>, _Read) -> short("optional", <<>>).
 
-%% The count is not trusted: each element must be there.
+%% Reads a list with a 32-bit count. A count larger than the data makes the list malformed.
 -spec list(binary(), reader(T)) -> read([T]).
 list(<<Count:32, Rest/bits>>, Read) -> list(Count, Rest, Read, []);
 list(Bytes, _Read) -> short("list", Bytes).

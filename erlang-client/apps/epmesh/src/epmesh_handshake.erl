@@ -98,7 +98,7 @@ linger({Ssl, Socket, _Bits}) ->
 digest(Node, Challenge) ->
     erlang:md5([atom_to_list(cookie(Node)), integer_to_list(Challenge)]).
 
-%% A name that is not an atom yet cannot have a cookie of its own.
+%% A node whose name is not an atom yet cannot have a per-node cookie, so the default applies.
 cookie(Node) ->
     try binary_to_existing_atom(Node, utf8) of
         Atom -> auth:get_cookie(Atom)
@@ -107,7 +107,7 @@ cookie(Node) ->
     end.
 
 exchange(Link, Message) ->
-    %% If sending fails, receiving does too, and it has the better reason.
+    %% If sending fails, receiving fails too, and reports a more useful reason.
     _ = send(Link, Message),
     recv(Link).
 
@@ -127,7 +127,7 @@ recv({Module, Socket, Bits}) ->
         %% With TLS 1.3 a server rejects a certificate after the client's handshake has ended.
         {error, {tls_alert, _} = Alert} ->
             {error, tls_failed(Alert)};
-        %% A TLS node closes without a word if the certificate has no host of its allow list.
+        %% A TLS node closes silently if our certificate names no host on its allow list.
         {error, closed} when Module =/= gen_tcp ->
             {error, not_allowed};
         _ ->
@@ -150,8 +150,8 @@ with_link({Address, Port}, Transport, Use) ->
             {no_connection, Reason}
     end.
 
-%% The module is an argument because the application must not depend on ssl. A node that uses TLS
-%% has it.
+%% The module ssl is passed as an argument, to avoid a static dependency on that application. Any
+%% node that uses TLS distribution has it.
 with_tls(Ssl, Socket, Host, Use) ->
     Ours = [{server_name_indication, Host}, {log_level, none}],
     Theirs = tls_options(inet_tls_dist),

@@ -94,8 +94,8 @@ in_mesh(Node, Host, Family) ->
         {_, Endpoint, _} = Listed -> {listed, Listed, known(Node, Endpoint, Family)}
     end.
 
-%% A shell with a fixed port for a name such as app@127.0.0.1 means whatever is at that port, often
-%% a tunnel to another host. It must not reach a local node of the same name instead.
+%% A remote shell with a fixed port and a loopback target, such as app@127.0.0.1, wants whatever
+%% listens at that port, often a tunnel. It must not reach a local node of the same name instead.
 on_this_host(Node) ->
     case epmesh_self:dials_fixed_port() andalso loopback_host(Node) of
         {ok, _} -> tunnel;
@@ -226,8 +226,9 @@ follow(direct, _Node, _Family, Direct) ->
 follow(none, _Node, _Family, _Direct) ->
     {error, no_way}.
 
-%% net_kernel only checks that there may be an address. A separate process then asks again, and may
-%% wait (OTP 24 and 25; later releases only ask from such a process).
+%% Looks up a node that is not cached. In OTP 24 and 25, net_kernel first checks that the node may
+%% have an address. It must not block, so it gets a dummy. The process that connects then asks
+%% again, and may wait for the peer. Later releases ask only from that process.
 unknown(Node, Host, Family) ->
     case self() =:= whereis(net_kernel) of
         true ->
@@ -262,7 +263,8 @@ as_family({0, 0, 0, 0, 0, 16#ffff, AB, CD}, inet) ->
 as_family({0, 0, 0, 0, 0, 0, 0, 1}, inet) -> {ok, {127, 0, 0, 1}};
 as_family(_, inet) -> error;
 as_family(Address, inet6) when tuple_size(Address) =:= 8 -> {ok, Address};
-%% An IPv6 node bound to loopback is at ::1; any other also accepts mapped IPv4 addresses.
+%% An IPv6 node that is bound to loopback listens at ::1. Other IPv6 nodes also accept connections
+%% to an IPv4-mapped address.
 as_family({127, _, _, _}, inet6) -> {ok, {0, 0, 0, 0, 0, 0, 0, 1}};
 as_family({A, B, C, D}, inet6) ->
     {ok, {0, 0, 0, 0, 0, 16#ffff, A bsl 8 + B, C bsl 8 + D}}.

@@ -50,7 +50,8 @@ search({search, Domains}, _Earlier) -> Domains;
 search({domain, [_ | _] = Domain}, _Earlier) -> [Domain];
 search(_Setting, Earlier) -> Earlier.
 
-%% The file server may not run yet. Erlang's resolver also treats an unreadable file as empty.
+%% Uses erl_prim_loader, because the file server may not be running yet. An unreadable file counts
+%% as empty, as it does for Erlang's resolver.
 read(File) ->
     case erl_prim_loader:get_file(File) of
         {ok, Text, _} -> Text;

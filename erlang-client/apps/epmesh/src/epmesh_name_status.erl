@@ -159,7 +159,7 @@ by_winner({ok, #{peer := Other, state := up, source := live} = Entry}, Peer, Bef
 ->
     case Entry of
         #{conflicting := true} -> {lost, now_ms()};
-        %% The table does not have this node's registration yet.
+        %% No conflict is listed, so the cache does not have this node's registration yet.
         _ -> Before
     end;
 by_winner({error, Reason}, _Peer, Before) when Reason =/= not_found ->

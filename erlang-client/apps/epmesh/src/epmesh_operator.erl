@@ -55,8 +55,9 @@ file() ->
             {ok, File}
     end.
 
-%% The setting is only known once the application is loaded. Loading waits while any application
-%% stops, and that stop may wait for the caller. A peer that wants the token then refuses the write.
+%% Loads the epmesh application, so that its setting can be read. Loading blocks while any
+%% application stops, and that stop may be waiting for the caller, so there is a timeout. The write
+%% then goes out without a token, and a peer that requires one refuses it.
 ensure_loaded() ->
     application:get_key(epmesh, vsn) =/= undefined orelse epmesh_self:is_stopping() orelse
         rpc:call(node(), application, load, [epmesh], ms(load)).

@@ -37,7 +37,8 @@ stop() ->
     end.
 
 init([]) ->
-    %% An application that stops kills all processes that have its group leader.
+    %% Leave the caller's application, which kills all processes with its group leader when it
+    %% stops.
     true = group_leader(whereis(init), self()),
     process_flag(trap_exit, true),
     {ok, #state{}}.

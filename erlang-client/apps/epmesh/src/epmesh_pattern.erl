@@ -5,7 +5,7 @@
 
 -export_type([patterns/0]).
 
-%% Each text with its compiled regular expression, whose type older releases do not export.
+%% Each pattern with its compiled regular expression. Older OTP releases do not export re:mp().
 -opaque patterns() :: [{binary(), tuple()}].
 
 %% Takes a string or a binary, or a list of these.

@@ -36,7 +36,7 @@
 %% node starts anyway. background: the start does not wait for the answer at all.
 -type mode() :: fail | start | background.
 
-%% How the name is or is being registered.
+%% The progress of the registration. `session` and `epmd` are the two registered states.
 -type phase() ::
     none
     | {asking, Tag :: reference()}
@@ -172,7 +172,7 @@ handle_info({timeout, Timer, retry}, #state{retry = Timer} = State) ->
 handle_info({timeout, _, {boot, From}}, #state{from = From} = State) ->
     {noreply, answer({ok, -1}, State)};
 handle_info(_, State) ->
-    %% From an earlier socket, timer or request.
+    %% Ignore stale messages from an earlier socket, timer or request.
     {noreply, State}.
 
 terminate(Reason, _State) ->

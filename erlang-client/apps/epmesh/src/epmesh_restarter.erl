@@ -33,8 +33,8 @@ start_link(Module, Args) ->
 server(Restarter) ->
     gen_server:call(Restarter, server, infinity).
 
-%% For a server's terminate/2. The signal ends the server before gen_server and proc_lib write
-%% their reports, which they would repeat at each crash.
+%% Call this from a server's terminate/2. The exit signal kills the server before gen_server and
+%% proc_lib log their crash reports, which would otherwise repeat at every crash.
 -spec exit_quietly(Reason :: term()) -> true.
 exit_quietly(Reason) ->
     exit(self(), Reason).

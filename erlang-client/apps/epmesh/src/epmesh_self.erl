@@ -93,13 +93,14 @@ is_kernel_started() ->
 is_stopping() ->
     element(1, init:get_status()) =:= stopping.
 
-%% Whether the epmd module is one of the replacement library for epmdless.
+%% Whether this node uses one of the epmd modules that replace the epmdless library's.
 -spec is_epmdless() -> boolean().
 is_epmdless() ->
     lists:member(net_kernel:epmd_module(), [epmdless_client, epmdless_static]).
 
-%% Whether this VM serves a command such as rpc or rabbitmqctl. It inherits the variables that are
-%% meant for the application's node, and scripts read its output.
+%% Whether this VM runs a command-line tool, such as a release's rpc or rabbitmqctl. Tools need
+%% special handling: they inherit the variables meant for the application's node, and scripts parse
+%% their output.
 -spec is_tool() -> boolean().
 is_tool() ->
     Plain = init:get_plain_arguments(),

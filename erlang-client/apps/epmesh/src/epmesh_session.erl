@@ -237,7 +237,7 @@ handle_info({'DOWN', _, process, _, _} = Down, State) ->
     epmesh_watch:subscriber_down(Down),
     {noreply, State};
 handle_info(_, State) ->
-    %% From an earlier socket or timer.
+    %% Ignore stale messages from an earlier socket or timer.
     {noreply, State}.
 
 terminate(Reason, _State) ->

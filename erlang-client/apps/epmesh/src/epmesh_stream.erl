@@ -45,7 +45,7 @@
     reported = 0 :: position(),
     received = 0 :: position(),
     frames_until_ack = ?ACK_FRAMES :: integer(),
-    %% The start of a frame's header, or how many bytes of a data frame are still to come.
+    %% Parser state: the bytes of an incomplete header, or the number of bytes left in a data frame.
     partial = <<>> :: binary() | pos_integer()
 }).
 

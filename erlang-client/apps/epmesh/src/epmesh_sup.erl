@@ -47,7 +47,8 @@ load_whole() ->
         Name <- modules_in(filename:dirname(File)),
         Prefix <- ["epmesh", "epmdless", "epmdpxy", "Elixir.Cluster.Strategy.Epmesh"],
         lists:prefix(Prefix, Name),
-        %% An embedded boot runs on_load functions only after distribution has started.
+        %% Skip epmesh_preload in an embedded boot, which runs on_load functions only after
+        %% distribution has started.
         {Name, code:get_mode()} =/= {"epmesh_preload", embedded}
     ]).
 

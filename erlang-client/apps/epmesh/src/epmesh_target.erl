@@ -30,7 +30,7 @@ step({serve, Ticket}, {ok, Far}) ->
 step({serve, _Ticket}, {error, _}) ->
     ok.
 
-%% Compares digests, so that the time does not tell how much of a ticket is right.
+%% Compares digests instead of the tickets, so that timing does not reveal a matching prefix.
 mode({ok, <<"epmesh-stream?", Mode, Shown:32/binary>>}, Ticket) ->
     erlang:md5(Shown) =:= erlang:md5(Ticket) andalso Mode;
 mode(_, _Ticket) ->

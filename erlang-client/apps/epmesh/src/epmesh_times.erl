@@ -44,7 +44,7 @@ default(welcome) -> {limit, 2000};
 default(ping) -> {limit, 5000};
 %% Replaces `ping` while a stream is silent. The first ping is then sent after hurried_retry.
 default(hurried_ping) -> {limit, 3000};
-%% Between attempts to connect. The pause doubles from the first to the last.
+%% The interval between attempts to connect to the peer. It doubles from first to last.
 default(first_retry) -> {pause, 50};
 default(last_retry) -> {pause, 2000};
 %% The longest retry interval while a stream waits. Attempts on a closed port put no load on a peer.
@@ -80,7 +80,7 @@ default(register_again) -> {pause, 2000};
 %% After a restart of the peer, a node whose name was taken waits this long, so that the name's
 %% holder can register first.
 default(holder) -> {limit, 2000};
-%% Between checks of whether the node holds its name.
+%% The interval between checks of whether the node holds its name.
 default(name_check) -> {pause, 1000};
 %% How long a node that lost a name conflict waits before it believes that it has won. It also seems
 %% to win while the other node's peer restarts, although that node still runs.
@@ -99,7 +99,7 @@ default(local_request) -> {pause, 5000};
 %% The delay before registering again after the container's epmd has stopped.
 default(local_again) -> {pause, 50};
 
-%% A new connection, for which distribution allows 7 s.
+%% Setting up a connection to another node, for which distribution allows 7 s by default.
 
 %% Timeout for asking a host's epmd about a node that the mesh does not know.
 default(epmd) -> {limit, 5000};
@@ -135,7 +135,7 @@ default(rules) -> {limit, 500};
 %% boot, or of a shortage of file descriptors.
 default(poll) -> {pause, 100};
 
-%% A stream.
+%% Established streams.
 
 %% Timeout for the relay's greeting on an incoming stream connection.
 default(greeting) -> {limit, 5000};

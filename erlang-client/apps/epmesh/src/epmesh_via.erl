@@ -151,7 +151,8 @@ connect(Own, Node, {ok, Key}) ->
 connect(_Own, Node, _NoStream) ->
     epmesh_exchange:connect(Node, join_ms()).
 
-%% With a longer net_setuptime, a connection waits longer for the end of a cut.
+%% The timeout for connecting through the peer. It grows with net_setuptime, so that an attempt that
+%% a cut has stalled can use nearly all the time that distribution allows.
 join_ms() ->
     max(ms(join), net_kernel:connecttime() - 500).
 

@@ -16,7 +16,7 @@
 -import(epmesh_times, [ms/1]).
 
 -define(MAX_NAMES, 10000).
-%% A session can have at most 256 watches.
+%% Stays below the peer's limit of 256 watches per session.
 -define(MAX_WATCHED, 250).
 
 -type watch() :: #{
@@ -73,7 +73,7 @@ begun(Number, #{begins := Node, named := Named} = Watch) ->
 interrupted() ->
     epmesh_shared_state:set_current_generation(none).
 
-%% Whether the running watch keeps the cached entry of this node up to date. Any process may ask.
+%% Whether the running watch keeps the cached entry of Node up to date. Any process may call this.
 -spec is_current(Node :: binary()) -> boolean().
 is_current(Node) ->
     epmesh_names:generation(Node) =:= epmesh_shared_state:current_generation().
