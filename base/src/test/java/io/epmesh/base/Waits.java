@@ -15,7 +15,7 @@ public final class Waits {
 
     /// An option for `EPMESH_JAVA_OPTIONS` that sets all overridable timeouts of a peer or command
     /// to [#HANG].
-    public static final String PATIENT_PROCESS = "-Depmesh.test.deadlines=all=" + HANG_MILLIS;
+    public static final String LONG_TIMEOUTS_OPTION = "-Depmesh.test.deadlines=all=" + HANG_MILLIS;
 
     private static final Duration POLL = Duration.ofMillis(10);
 

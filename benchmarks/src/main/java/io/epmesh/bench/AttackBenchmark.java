@@ -107,9 +107,9 @@ public final class AttackBenchmark {
             Thread clientThread = Thread.ofPlatform().name("client").start(client);
             CompletableFuture<Swarm.Tally> swarm =
                     CompletableFuture.supplyAsync(() -> attack(attack, port));
-            long most = before;
+            long max = before;
             while (!isDone(swarm)) {
-                most = Math.max(most, residentKib(server));
+                max = Math.max(max, residentKib(server));
             }
             client.stop();
             clientThread.join();
@@ -135,7 +135,7 @@ public final class AttackBenchmark {
                     client.failures(),
                     kept,
                     before / 1024.0,
-                    most / 1024.0,
+                    max / 1024.0,
                     alive ? String.format(Locale.ROOT, "%.1f", after / 1024.0) : "ended",
                     alive ? String.format(Locale.ROOT, "%.0f %%", cpu * 100) : "ended");
         }

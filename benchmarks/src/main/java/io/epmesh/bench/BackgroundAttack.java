@@ -11,8 +11,9 @@ final class BackgroundAttack implements AutoCloseable {
     private final List<Thread> threads = new ArrayList<>();
 
     @SuppressWarnings("ThreadPriorityCheck") // the low priority is deliberate, see above
-    BackgroundAttack(List<Stranger> kinds, InetSocketAddress target, Stranger.Loot loot) {
-        for (Stranger kind : kinds) {
+    BackgroundAttack(
+            List<Attacker> kinds, InetSocketAddress target, Attacker.AttackMaterial material) {
+        for (Attacker kind : kinds) {
             for (int i = 0; i < kind.count(); i++) {
                 int number = i;
                 threads.add(
@@ -20,7 +21,7 @@ final class BackgroundAttack implements AutoCloseable {
                                 .name("stranger")
                                 .priority(Thread.MIN_PRIORITY)
                                 .daemon()
-                                .start(() -> kind.haunt(number, target, loot)));
+                                .start(() -> kind.attackRepeatedly(number, target, material)));
             }
         }
     }

@@ -52,7 +52,7 @@ final class ForeignIdentity {
             SSLContext context = SSLContext.getInstance("TLSv1.3");
             context.init(
                     managers.getKeyManagers(),
-                    new TrustManager[] {new Credulous()},
+                    new TrustManager[] {new AcceptAnyCertificate()},
                     new SecureRandom());
             return context;
         } finally {
@@ -61,7 +61,7 @@ final class ForeignIdentity {
         }
     }
 
-    private static final class Credulous implements X509TrustManager {
+    private static final class AcceptAnyCertificate implements X509TrustManager {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type) {}
 

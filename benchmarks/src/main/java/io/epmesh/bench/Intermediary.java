@@ -11,7 +11,7 @@ import org.HdrHistogram.Histogram;
 /// A proxy under test, or a direct connection, with its results for each round. Used by one thread.
 final class Intermediary {
     static final int MANY = 16;
-    static final int QUESTION_BYTES = 100;
+    static final int REQUEST_BYTES = 100;
 
     private static final long WARM_UP_NANOS = 3_000_000_000L;
 
@@ -30,13 +30,13 @@ final class Intermediary {
     void warmUp() throws IOException, InterruptedException {
         System.err.println("bench: warming up: " + name);
         double _ = passage.bytesPerSecond(MANY, WARM_UP_NANOS);
-        Histogram _ = passage.roundTrips(QUESTION_BYTES, WARM_UP_NANOS);
+        Histogram _ = passage.roundTrips(REQUEST_BYTES, WARM_UP_NANOS);
     }
 
     void measure(long nanos) throws IOException, InterruptedException {
         one.add(passage.bytesPerSecond(1, nanos));
         many.add(passage.bytesPerSecond(MANY, nanos));
-        Histogram times = passage.roundTrips(QUESTION_BYTES, nanos);
+        Histogram times = passage.roundTrips(REQUEST_BYTES, nanos);
         p50.add(times.getValueAtPercentile(50) / 1e3);
         p99.add(times.getValueAtPercentile(99) / 1e3);
     }

@@ -47,7 +47,8 @@ final class Lab {
     }
 
     /// Makes the hosts in `deaf` drop all packets from the hosts in `silent`.
-    void deafen(List<LabHost> deaf, List<LabHost> silent) throws IOException, InterruptedException {
+    void dropPackets(List<LabHost> deaf, List<LabHost> silent)
+            throws IOException, InterruptedException {
         for (LabHost each : deaf) {
             String sources = silent.stream().map(LabHost::address).collect(Collectors.joining(","));
             Machine.run(
@@ -56,7 +57,7 @@ final class Lab {
     }
 
     /// Repairs all faults between hosts.
-    void mend(List<LabHost> hosts) throws IOException, InterruptedException {
+    void heal(List<LabHost> hosts) throws IOException, InterruptedException {
         for (LabHost each : hosts) {
             run("ip link set v%d up".formatted(each.number()));
             Machine.run(each.inside(List.of("iptables", "-F", "INPUT")));

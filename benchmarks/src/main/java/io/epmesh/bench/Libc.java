@@ -136,10 +136,10 @@ final class Libc {
     /// Waits for events.
     ///
     /// @return how many there are; 0 after a timeout
-    int epollWait(int epoll, MemorySegment events, int most, int millis) throws IOException {
+    int epollWait(int epoll, MemorySegment events, int max, int millis) throws IOException {
         try {
             return checked(
-                    "epoll_wait", (int) epollWait.invokeExact(state, epoll, events, most, millis));
+                    "epoll_wait", (int) epollWait.invokeExact(state, epoll, events, max, millis));
         } catch (Throwable e) {
             throw rethrown(e);
         }

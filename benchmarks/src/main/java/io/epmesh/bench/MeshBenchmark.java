@@ -26,7 +26,7 @@ public final class MeshBenchmark {
     private static final Duration SETTLE = Duration.ofSeconds(10);
 
     /// After this many changes that never arrived, no more are made.
-    private static final int MOST_MISSED = 3;
+    private static final int MAX_MISSED = 3;
 
     private final Lab lab;
     private final List<String> parts;
@@ -218,7 +218,7 @@ public final class MeshBenchmark {
         long from = System.nanoTime();
         try {
             for (int i = 0;
-                    System.nanoTime() - from < time.toNanos() && figure.missed() < MOST_MISSED;
+                    System.nanoTime() - from < time.toNanos() && figure.missed() < MAX_MISSED;
                     i++) {
                 change.to(cluster.hosts().get(i % cluster.hosts().size()));
                 TimeUnit.MILLISECONDS.sleep(ThreadLocalRandom.current().nextInt(5, 40));

@@ -170,11 +170,11 @@ final class PassThroughBenchmark {
         Histogram times = new Histogram(60_000_000_000L, 3);
         try (Ends ends = connect()) {
             Thread echo = start("echo", () -> echo(ends.reached(), bytes));
-            ByteBuffer question = ByteBuffer.allocateDirect(bytes);
+            ByteBuffer request = ByteBuffer.allocateDirect(bytes);
             long end = System.nanoTime() + nanos;
             for (long now = System.nanoTime(); now < end; ) {
-                ends.source().write(question.clear());
-                readFully(ends.source(), question.clear());
+                ends.source().write(request.clear());
+                readFully(ends.source(), request.clear());
                 long then = System.nanoTime();
                 times.recordValue(then - now);
                 now = then;
@@ -186,11 +186,11 @@ final class PassThroughBenchmark {
     }
 
     private static void echo(SocketChannel reached, int bytes) throws IOException {
-        ByteBuffer question = ByteBuffer.allocateDirect(bytes);
-        while (reached.read(question) >= 0) {
-            if (!question.hasRemaining()) {
-                reached.write(question.flip());
-                question.clear();
+        ByteBuffer request = ByteBuffer.allocateDirect(bytes);
+        while (reached.read(request) >= 0) {
+            if (!request.hasRemaining()) {
+                reached.write(request.flip());
+                request.clear();
             }
         }
     }

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /// Peers with a key on the hosts of a lab. Each has a client that watches it, and one permanent
 /// name. Used by one thread.
 final class Peers implements Cluster {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /// The time allowed for each peer's start on a busy machine, including the work that its join
     /// causes the other peers.
@@ -40,7 +40,7 @@ final class Peers implements Cluster {
     private final List<LabHost> hosts;
     private final Path epmesh;
     private final Path directory;
-    private final Sightings sightings = new Sightings();
+    private final Observations observations = new Observations();
     private final List<NameWatch> watches = new CopyOnWriteArrayList<>();
     private final Map<LabHost, LabHost.Held> keepers = new ConcurrentHashMap<>();
     private final List<LabHost.Held> held = new ArrayList<>();
@@ -115,7 +115,9 @@ final class Peers implements Cluster {
         }
         Set<String> kept = hosts.stream().map(Peers::keeper).collect(Collectors.toSet());
         return new Meeting(
-                firstStart, lastStart, sightings.meeting(LabHost.numbers(hosts), kept, MEETING));
+                firstStart,
+                lastStart,
+                observations.awaitAllUp(LabHost.numbers(hosts), kept, MEETING));
     }
 
     /// Starts a host's client on its own thread, so that the next start does not wait for this one.
@@ -127,7 +129,7 @@ final class Peers implements Cluster {
                             new NameWatch(
                                     () -> host.namespace().connect(LabHost.EPMD),
                                     host.number(),
-                                    sightings::add));
+                                    observations::add));
                 });
         Thread.ofPlatform().name("client-" + host.name()).daemon().start(client);
         return client;
@@ -135,7 +137,7 @@ final class Peers implements Cluster {
 
     /// Gives up if the running peers leave no processor time for the next one.
     private void checkPace(LabHost next, long nanos) throws TimeoutException {
-        Duration limit = PATIENCE.plus(START.multipliedBy(hosts.size()));
+        Duration limit = TIMEOUT.plus(START.multipliedBy(hosts.size()));
         if (nanos > limit.toNanos()) {
             throw new TimeoutException(
                     "only %d of %d peers started within %d s"
@@ -153,9 +155,9 @@ final class Peers implements Cluster {
     }
 
     private OptionalLong waitUntilEqual() throws InterruptedException, TimeoutException {
-        OptionalLong at = sightings.until(this::isEqual, PATIENCE);
+        OptionalLong at = observations.until(this::isEqual, TIMEOUT);
         if (at.isEmpty()) {
-            throw new TimeoutException("peers still differ after " + PATIENCE.toSeconds() + " s");
+            throw new TimeoutException("peers still differ after " + TIMEOUT.toSeconds() + " s");
         }
         return at;
     }
@@ -177,24 +179,26 @@ final class Peers implements Cluster {
             throws IOException, InterruptedException {
         String name = "n" + ++names;
         String full = name + "@" + host.name();
-        sightings.clear();
+        observations.clear();
         LabHost.Held held = host.register(name, 40_000);
-        registered.add(held.ackNanos(), sightings.last(LabHost.numbers(hosts), full, UP, PATIENCE));
-        sightings.clear();
+        registered.add(
+                held.ackNanos(), observations.last(LabHost.numbers(hosts), full, UP, TIMEOUT));
+        observations.clear();
         long from = System.nanoTime();
         held.connection().close();
-        ended.add(from, sightings.last(LabHost.numbers(hosts), full, GONE, PATIENCE));
+        ended.add(from, observations.last(LabHost.numbers(hosts), full, GONE, TIMEOUT));
     }
 
     @Override
     public void kill(LabHost host, Figure into)
             throws IOException, InterruptedException, TimeoutException {
-        sightings.clear();
+        observations.clear();
         long from = System.nanoTime();
         host.kill();
         into.add(
                 from,
-                sightings.last(LabHost.numbers(othersThan(host)), keeper(host), NOT_UP, PATIENCE));
+                observations.last(
+                        LabHost.numbers(othersThan(host)), keeper(host), NOT_UP, TIMEOUT));
         host.restart();
         keep(host);
         waitUntilEqual();
@@ -203,12 +207,13 @@ final class Peers implements Cluster {
     /// Suspends a peer, as if its whole host were suspended.
     void freeze(LabHost host, Figure into)
             throws IOException, InterruptedException, TimeoutException {
-        sightings.clear();
+        observations.clear();
         long from = System.nanoTime();
         host.signal("STOP");
         into.add(
                 from,
-                sightings.last(LabHost.numbers(othersThan(host)), keeper(host), NOT_UP, PATIENCE));
+                observations.last(
+                        LabHost.numbers(othersThan(host)), keeper(host), NOT_UP, TIMEOUT));
         host.signal("CONT");
         waitUntilEqual();
     }
@@ -216,32 +221,34 @@ final class Peers implements Cluster {
     @Override
     public void unplug(LabHost host, Figure into, Figure healed)
             throws IOException, InterruptedException, TimeoutException {
-        sightings.clear();
+        observations.clear();
         long from = System.nanoTime();
         lab.unplug(host);
         into.add(
                 from,
-                sightings.last(LabHost.numbers(othersThan(host)), keeper(host), NOT_UP, PATIENCE));
+                observations.last(
+                        LabHost.numbers(othersThan(host)), keeper(host), NOT_UP, TIMEOUT));
         heal(healed);
     }
 
     /// Mutes a host: it hears all others, but none of them hears it.
     void mute(LabHost host, Figure into, Figure healed)
             throws IOException, InterruptedException, TimeoutException {
-        sightings.clear();
+        observations.clear();
         long from = System.nanoTime();
-        lab.deafen(othersThan(host), List.of(host));
+        lab.dropPackets(othersThan(host), List.of(host));
         into.add(
                 from,
-                sightings.last(LabHost.numbers(othersThan(host)), keeper(host), NOT_UP, PATIENCE));
+                observations.last(
+                        LabHost.numbers(othersThan(host)), keeper(host), NOT_UP, TIMEOUT));
         heal(healed);
     }
 
     /// Splits the mesh into halves for a while; names are registered in both.
     void part(Duration time, Figure healed)
             throws IOException, InterruptedException, TimeoutException {
-        lab.deafen(hosts.subList(0, 5), hosts.subList(5, 10));
-        lab.deafen(hosts.subList(5, 10), hosts.subList(0, 5));
+        lab.dropPackets(hosts.subList(0, 5), hosts.subList(5, 10));
+        lab.dropPackets(hosts.subList(5, 10), hosts.subList(0, 5));
         TimeUnit.NANOSECONDS.sleep(time.toNanos());
         List<LabHost.Held> held = new ArrayList<>();
         for (LabHost host : hosts) {
@@ -260,10 +267,10 @@ final class Peers implements Cluster {
     /// @return how often an orphan was seen
     long bridge(int count, Figure registered, Figure ended, Figure healed)
             throws IOException, InterruptedException, TimeoutException {
-        lab.deafen(hosts.subList(0, 4), hosts.subList(6, 10));
-        lab.deafen(hosts.subList(6, 10), hosts.subList(0, 4));
+        lab.dropPackets(hosts.subList(0, 4), hosts.subList(6, 10));
+        lab.dropPackets(hosts.subList(6, 10), hosts.subList(0, 4));
         TimeUnit.SECONDS.sleep(10);
-        long alarms = sightings.count(State.ORPHANED);
+        long alarms = observations.count(State.ORPHANED);
         for (int i = 0; i < count; i++) {
             name(hosts.get(i % hosts.size()), registered, ended);
         }
@@ -272,9 +279,9 @@ final class Peers implements Cluster {
     }
 
     private void heal(Figure healed) throws IOException, InterruptedException, TimeoutException {
-        sightings.clear();
+        observations.clear();
         long from = System.nanoTime();
-        lab.mend(hosts);
+        lab.heal(hosts);
         healed.add(from, waitUntilEqual());
     }
 

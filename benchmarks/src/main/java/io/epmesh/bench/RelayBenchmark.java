@@ -102,7 +102,7 @@ public final class RelayBenchmark {
                         + " bytes each way, in µs. Load average before: %s.%n%n",
                 rounds,
                 nanos / 1e9,
-                Intermediary.QUESTION_BYTES,
+                Intermediary.REQUEST_BYTES,
                 load);
         System.out.printf(
                 "| between | MiB/s, 1 connection | MiB/s, %d | p50 | p99 |%n", Intermediary.MANY);

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 
 /// Encrypted Serf agents on the hosts of a lab, watched through their logs. Used by one thread.
 final class Serf implements Cluster {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Set<State> UP = EnumSet.of(State.UP);
     private static final Set<State> GONE = EnumSet.of(State.GONE);
     private static final String KEY = "T9jncgl9mbLus+baTTa7q7nPSUrXwbDi2dhbtqir37s=";
@@ -32,7 +32,7 @@ final class Serf implements Cluster {
     private final Lab lab;
     private final List<LabHost> hosts;
     private final Path directory;
-    private final Sightings sightings = new Sightings();
+    private final Observations observations = new Observations();
     private int events;
 
     /// @param directory for the agents' snapshots
@@ -72,7 +72,9 @@ final class Serf implements Cluster {
         }
         Set<String> names = hosts.stream().map(LabHost::name).collect(Collectors.toSet());
         return new Meeting(
-                firstStart, lastStart, sightings.meeting(LabHost.numbers(hosts), names, MEETING));
+                firstStart,
+                lastStart,
+                observations.awaitAllUp(LabHost.numbers(hosts), names, MEETING));
     }
 
     /// Reads an agent's log until it ends.
@@ -90,7 +92,7 @@ final class Serf implements Cluster {
                 long now = System.nanoTime();
                 Matcher event = LINE.matcher(line);
                 if (event.matches()) {
-                    sightings.add(sighting(host, event, now));
+                    observations.add(observation(host, event, now));
                 }
             }
         } catch (IOException ended) {
@@ -98,7 +100,7 @@ final class Serf implements Cluster {
         }
     }
 
-    private static Observation sighting(int host, Matcher event, long now) {
+    private static Observation observation(int host, Matcher event, long now) {
         if (event.group(1) != null) {
             return new Observation(host, event.group(1), State.UP, now);
         }
@@ -112,36 +114,36 @@ final class Serf implements Cluster {
     public void name(LabHost host, Figure known, Figure ended)
             throws IOException, InterruptedException {
         String name = "e" + ++events;
-        sightings.clear();
+        observations.clear();
         Machine.run(host.inside(List.of("serf", "event", "-coalesce=false", name)));
-        OptionalLong last = sightings.last(LabHost.numbers(hosts), name, UP, PATIENCE);
-        known.add(sightings.firstNanos(), last);
+        OptionalLong last = observations.last(LabHost.numbers(hosts), name, UP, TIMEOUT);
+        known.add(observations.firstNanos(), last);
     }
 
     @Override
     public void kill(LabHost host, Figure known) throws IOException, InterruptedException {
         Set<Integer> others = othersThan(host);
-        sightings.clear();
+        observations.clear();
         long from = System.nanoTime();
         host.kill();
-        known.add(from, sightings.last(others, host.name(), GONE, PATIENCE));
-        sightings.clear();
+        known.add(from, observations.last(others, host.name(), GONE, TIMEOUT));
+        observations.clear();
         host.restart();
         read(host);
-        sightings.last(others, host.name(), UP, PATIENCE);
+        observations.last(others, host.name(), UP, TIMEOUT);
     }
 
     @Override
     public void unplug(LabHost host, Figure known, Figure healed)
             throws IOException, InterruptedException {
-        sightings.clear();
+        observations.clear();
         long from = System.nanoTime();
         lab.unplug(host);
-        known.add(from, sightings.last(othersThan(host), host.name(), GONE, PATIENCE));
-        sightings.clear();
+        known.add(from, observations.last(othersThan(host), host.name(), GONE, TIMEOUT));
+        observations.clear();
         long back = System.nanoTime();
-        lab.mend(List.of(host));
-        healed.add(back, sightings.last(othersThan(host), host.name(), UP, PATIENCE));
+        lab.heal(List.of(host));
+        healed.add(back, observations.last(othersThan(host), host.name(), UP, TIMEOUT));
     }
 
     private Set<Integer> othersThan(LabHost host) {

@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 
 /// Whether this machine has processor time left.
 final class SpareTime {
-    private static final int LOOK_MILLIS = 400;
-    private static final int MOST_LOOKS = 150;
+    private static final int SAMPLE_MILLIS = 400;
+    private static final int MAX_SAMPLES = 150;
 
     /// The share of the processors that must be idle.
     private static final double ENOUGH = 0.3;
@@ -23,8 +23,8 @@ final class SpareTime {
     /// where a process that starts on one host does not slow down the others.
     static void await() throws IOException, InterruptedException {
         Ticks before = read();
-        for (int look = 0; look < MOST_LOOKS; look++) {
-            TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+        for (int look = 0; look < MAX_SAMPLES; look++) {
+            TimeUnit.MILLISECONDS.sleep(SAMPLE_MILLIS);
             Ticks now = read();
             if (now.idle() - before.idle() >= ENOUGH * (now.all() - before.all())) {
                 return;

@@ -20,7 +20,7 @@ public final class StartBenchmark {
     private static final int EPMD_PORT = 14_398;
     private static final String NODE = "prompt";
     private static final Duration JOIN = Duration.ofSeconds(10);
-    private static final int MOST_JOINS = 5;
+    private static final int MAX_JOINS = 5;
 
     /// Time for the peer to finish what it does after its first answer.
     private static final long REST_SECONDS = 5;
@@ -104,7 +104,7 @@ public final class StartBenchmark {
         Path key = Machine.newKey(Path.of(epmesh), directory.resolve("mesh.key"));
         try (NameServer seed = withKey(key, EPMD_PORT)) {
             seed.awaitAnswer();
-            for (int round = 0; round < Math.min(rounds, MOST_JOINS); round++) {
+            for (int round = 0; round < Math.min(rounds, MAX_JOINS); round++) {
                 try (NameServer peer = withKey(key, PEER_PORT)) {
                     TimeUnit.NANOSECONDS.sleep(JOIN.toNanos());
                     add(
@@ -197,13 +197,13 @@ public final class StartBenchmark {
                     what,
                     all.size(),
                     Paired.median(wall),
-                    least(wall),
+                    min(wall),
                     Paired.median(cpu),
-                    least(cpu));
+                    min(cpu));
         });
     }
 
-    private static double least(double... values) {
+    private static double min(double... values) {
         return Arrays.stream(values).min().orElseThrow();
     }
 }

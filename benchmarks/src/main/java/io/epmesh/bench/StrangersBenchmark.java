@@ -26,7 +26,7 @@ public final class StrangersBenchmark {
     private final int joins;
     private int next = 4;
 
-    private record Scenario(String name, List<Stranger> kinds) {}
+    private record Scenario(String name, List<Attacker> kinds) {}
 
     private StrangersBenchmark(MeshOfThree mesh, int joins) {
         this.mesh = mesh;
@@ -50,7 +50,8 @@ public final class StrangersBenchmark {
     }
 
     private void run() throws IOException, InterruptedException, GeneralSecurityException {
-        Stranger.Loot loot = new Stranger.Loot(record(), ForeignIdentity.make());
+        Attacker.AttackMaterial material =
+                new Attacker.AttackMaterial(record(), ForeignIdentity.make());
         System.out.printf(
                 "%d joins per row: from the first EPMD answer of a fourth peer until all four see"
                         + " each other up. Checked every %d ms: whether all members see each other"
@@ -62,7 +63,7 @@ public final class StrangersBenchmark {
                         + " | longest silence ms | MiB before | MiB after |");
         System.out.println("|---|--:|--:|--:|--:|--:|--:|--:|");
         List<Scenario> scenarios = new ArrayList<>(List.of(new Scenario("none", List.of())));
-        for (Stranger kind : Stranger.values()) {
+        for (Attacker kind : Attacker.values()) {
             scenarios.add(
                     new Scenario(
                             "%,d %s".formatted(kind.count(), kind.name().toLowerCase(Locale.ROOT)),
@@ -70,20 +71,20 @@ public final class StrangersBenchmark {
         }
         scenarios.add(
                 new Scenario(
-                        "%,d silent".formatted(CROWD * Stranger.SILENT.count()),
-                        Collections.nCopies(CROWD, Stranger.SILENT)));
+                        "%,d silent".formatted(CROWD * Attacker.SILENT.count()),
+                        Collections.nCopies(CROWD, Attacker.SILENT)));
         scenarios.add(
                 new Scenario(
                         "all kinds, %,d"
                                 .formatted(
-                                        Stream.of(Stranger.values())
-                                                .mapToInt(Stranger::count)
+                                        Stream.of(Attacker.values())
+                                                .mapToInt(Attacker::count)
                                                 .sum()),
-                        List.of(Stranger.values())));
+                        List.of(Attacker.values())));
         scenarios.add(new Scenario("none, again", List.of()));
         for (Scenario each : scenarios) {
             System.err.println("bench: " + each.name());
-            System.out.println(measure(each, loot));
+            System.out.println(measure(each, material));
         }
     }
 
@@ -95,14 +96,14 @@ public final class StrangersBenchmark {
         }
     }
 
-    private String measure(Scenario scenario, Stranger.Loot loot)
+    private String measure(Scenario scenario, Attacker.AttackMaterial material)
             throws IOException, InterruptedException {
         ProcessFigures seed = mesh.peers().getFirst().figures();
         double before = seed.residentKib() / 1024.0;
         double[] millis = new double[joins];
         Watch watch = new Watch();
         try (BackgroundAttack _ =
-                new BackgroundAttack(scenario.kinds(), MeshOfThree.gossip(1), loot)) {
+                new BackgroundAttack(scenario.kinds(), MeshOfThree.gossip(1), material)) {
             Thread looking = Thread.ofVirtual().name("watch").start(watch);
             TimeUnit.SECONDS.sleep(REST_SECONDS);
             for (int i = 0; i < joins; i++) {

@@ -35,7 +35,7 @@ import java.util.function.Consumer;
 final class ChaosRun {
     private final Options options;
     private final Path directory;
-    private final Consumer<String> says;
+    private final Consumer<String> progress;
     private final Random random;
 
     /// The parameters of a run.
@@ -60,11 +60,11 @@ final class ChaosRun {
     }
 
     /// @param directory for the history and the logs
-    /// @param says gets the progress, one line at a time
-    ChaosRun(Options options, Path directory, Consumer<String> says) {
+    /// @param progress gets the progress, one line at a time
+    ChaosRun(Options options, Path directory, Consumer<String> progress) {
         this.options = options;
         this.directory = directory;
-        this.says = says;
+        this.progress = progress;
         this.random = new Random(options.seed());
     }
 
@@ -85,7 +85,7 @@ final class ChaosRun {
                     AutoCloseable _ = () -> cluster.finish(logs);
                     AutoCloseable _ = clients::end) {
                 cluster.start();
-                says.accept(hosts.all().size() + " peers and their nodes are up");
+                progress.accept(hosts.all().size() + " peers and their nodes are up");
                 converge(clients, history.now(), 0);
                 workload.start(clients, options.seed());
                 cycles(clients);
@@ -105,12 +105,13 @@ final class ChaosRun {
             Schedule.Cycle cycle = schedule.next();
             clients.cycle(cycle.number());
             load(history);
-            says.accept("cycle %d: %s".formatted(cycle.number(), cycle.faults()));
-            hurt(clients, nemesis, cycle);
+            progress.accept("cycle %d: %s".formatted(cycle.number(), cycle.faults()));
+            injectFaults(clients, nemesis, cycle);
             nemesis.heal(cycle.number());
             clients.cluster().checkPeers();
             if (nemesis.hasHostsWithoutNodes()) {
-                quietly(clients, () -> awaitEqual(clients, history.now(), cycle.number()));
+                withWritersPaused(
+                        clients, () -> awaitConvergence(clients, history.now(), cycle.number()));
                 nemesis.restartNodes();
             }
             converge(clients, history.now(), cycle.number());
@@ -129,7 +130,8 @@ final class ChaosRun {
     }
 
     /// Starts the faults of a cycle, each after its delay, and waits for the cycle to end.
-    private void hurt(Clients clients, Nemesis nemesis, Schedule.Cycle cycle) throws Exception {
+    private void injectFaults(Clients clients, Nemesis nemesis, Schedule.Cycle cycle)
+            throws Exception {
         long start = System.nanoTime();
         List<Fault> faults =
                 cycle.faults().stream().sorted((a, b) -> a.delay().compareTo(b.delay())).toList();
@@ -159,10 +161,10 @@ final class ChaosRun {
     /// Stops all writers until the dumps of all peers are equal and name exactly the living nodes,
     /// and the workload has made its own observations.
     private void converge(Clients clients, long since, int cycle) throws Exception {
-        quietly(
+        withWritersPaused(
                 clients,
                 () -> {
-                    awaitEqual(clients, since, cycle);
+                    awaitConvergence(clients, since, cycle);
                     options.workload().settled(clients, since, cycle);
                 });
     }
@@ -172,7 +174,7 @@ final class ChaosRun {
         void act() throws Exception;
     }
 
-    private static void quietly(Clients clients, Quiet quiet) throws Exception {
+    private static void withWritersPaused(Clients clients, Quiet quiet) throws Exception {
         Lock writing = clients.writing().writeLock();
         writing.lock();
         try {
@@ -182,7 +184,7 @@ final class ChaosRun {
         }
     }
 
-    private void awaitEqual(Clients clients, long since, int cycle) {
+    private void awaitConvergence(Clients clients, long since, int cycle) {
         History history = clients.history();
         long end = since + Polling.HANG.toNanos() / 1_000;
         while (true) {
@@ -226,7 +228,7 @@ final class ChaosRun {
                         "differences",
                         String.join(
                                 "\n", differences.subList(0, Math.min(50, differences.size())))));
-        says.accept(
+        progress.accept(
                 "cycle %d: %s %d ms after the heal"
                         .formatted(
                                 cycle,

@@ -104,11 +104,11 @@ final class LogWatch {
     /// Returns when a log line was written, in microseconds since the start of the history. The
     /// line is recent, so the right clock offset is the one that gives the time closest to `now`.
     ///
-    /// @param said the line's timestamp, according to the host's clock
+    /// @param loggedAt the line's timestamp, according to the host's clock
     /// @param possible the offsets in seconds that this clock has had since the last poll
-    static long writtenAt(long said, List<Long> possible, long now) {
+    static long writtenAt(long loggedAt, List<Long> possible, long now) {
         return possible.stream()
-                .map(offset -> said - TimeUnit.SECONDS.toMicros(offset))
+                .map(offset -> loggedAt - TimeUnit.SECONDS.toMicros(offset))
                 .min(Comparator.comparingLong(at -> Math.abs(now - at)))
                 .map(at -> Math.max(0, at)) // peers start before the history
                 .orElseThrow();
@@ -122,8 +122,8 @@ final class LogWatch {
             }
             return;
         }
-        long said = history.at(Instant.parse(parts.group(1)).toEpochMilli());
-        long at = writtenAt(said, possible, history.now());
+        long loggedAt = history.at(Instant.parse(parts.group(1)).toEpochMilli());
+        long at = writtenAt(loggedAt, possible, history.now());
         Matcher peer = PEER.matcher(parts.group(3));
         if (peer.matches()) {
             String heard = peer.group(1).equals("orphaned") ? "orphaned" : "up";

@@ -3,24 +3,16 @@ package io.epmesh.checks;
 import static io.epmesh.checks.SourceTree.ROOT;
 import static io.epmesh.checks.SourceTree.files;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.abort;
+
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.regex.MatchResult;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The rules for Java sources that neither the compiler nor the formatter enforces.
@@ -31,7 +23,8 @@ final class JavaStyleTest {
 
     private static final Pattern LITERAL = Pattern.compile("\"(?:[^\"\\\\]|\\\\.)*\"[,;)]*");
 
-    /// Git and Docker ignore directories such as `target`, so they would omit a package of that name.
+    /// Git and Docker ignore directories such as `target`, so they would omit a package of that
+    /// name.
     @Test
     void source_isInNoDirectoryThatIsNamedLikeOutput() throws IOException {
         try (Stream<Path> sources = Files.list(ROOT).map(module -> module.resolve("src"))) {
@@ -46,7 +39,8 @@ final class JavaStyleTest {
 
     @Test
     void javaLine_fitsTheScreen() throws IOException {
-        assertClean(".java", text -> lines(JavaStyleTest::isTooLong).apply(withoutTextBlocks(text)));
+        assertClean(
+                ".java", text -> lines(JavaStyleTest::isTooLong).apply(withoutTextBlocks(text)));
     }
 
     @Test
@@ -104,5 +98,4 @@ final class JavaStyleTest {
         assertThat(files).hasSizeGreaterThan(10);
         assertThat(found).isEmpty();
     }
-
 }

@@ -3,9 +3,8 @@ package io.epmesh.checks;
 import static io.epmesh.checks.SourceTree.ROOT;
 import static io.epmesh.checks.SourceTree.files;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.abort;
+
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,14 +12,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Checks the links, class names and line lengths of the Markdown pages.
@@ -51,7 +47,8 @@ final class MarkdownTest {
     void prose_isWrapped() throws IOException {
         List<String> tooLong = new ArrayList<>();
         for (Path page : files(".md")) {
-            withoutBlocks(Files.readString(page)).lines()
+            withoutBlocks(Files.readString(page))
+                    .lines()
                     .filter(line -> line.length() > MAX_COLUMNS && !line.matches("( *\\|| {4}).*"))
                     .forEach(line -> tooLong.add(ROOT.relativize(page) + ": " + line));
         }

@@ -124,7 +124,7 @@ public final class Epmesh {
     public static int run(Terminal terminal, Starter starter, String... arguments) {
         try {
             return new Epmesh(terminal, starter).run(List.of(arguments));
-        // Uncaught, this would give exit code 1, which scripts read as a negative result.
+            // Uncaught, this would give exit code 1, which scripts read as a negative result.
         } catch (Exception | Error bug) {
             terminal.error("internal error. Please report it with the following lines");
             bug.printStackTrace(terminal.err());

@@ -15,7 +15,7 @@ record Suggestions(Set<String> commands) {
     ///
     /// @param rest the words after it
     Optional<String> forCommand(String word, List<String> rest) {
-        return forHabit(word)
+        return forFamiliarWord(word)
                 .or(() -> word.startsWith("-") ? forOption(word) : forTypo(word, rest));
     }
 
@@ -26,19 +26,19 @@ record Suggestions(Set<String> commands) {
         }
         // The advice for words such as "ls" and "rm" is about nodes and mappings, so it would
         // mislead after "config" or "keys".
-        return Spelling.question(subcommands(group, word))
-                .or(() -> group.equals("mappings") ? forHabit(word) : Optional.empty());
+        return Spelling.didYouMean(subcommands(group, word))
+                .or(() -> group.equals("mappings") ? forFamiliarWord(word) : Optional.empty());
     }
 
     private static Optional<String> forOption(String word) {
-        return Spelling.question(Spelling.nearest(word, List.of("--help", "--version")))
+        return Spelling.didYouMean(Spelling.nearest(word, List.of("--help", "--version")))
                 .or(() -> Optional.of("Put the command first, and its options after it."));
     }
 
     private Optional<String> forTypo(String word, List<String> rest) {
         List<String> firstWords =
                 commands.stream().map(it -> it.split(" ", -1)[0]).distinct().toList();
-        return Spelling.question(
+        return Spelling.didYouMean(
                 Spelling.nearest(word, firstWords).stream()
                         .flatMap(first -> completed(first, rest).stream())
                         .toList());
@@ -64,7 +64,7 @@ record Suggestions(Set<String> commands) {
     }
 
     /// Advice for command words that people know from other programs, such as `stop` or `ls`.
-    private static Optional<String> forHabit(String word) {
+    private static Optional<String> forFamiliarWord(String word) {
         String typed = word.toLowerCase(Locale.ROOT);
         return switch (typed) {
             case "stop", "kill", "quit", "exit", "shutdown", "down" ->

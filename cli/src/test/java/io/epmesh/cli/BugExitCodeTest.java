@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 
 /// A bug must not end a command with 1, which scripts read as the answer "no".
 class BugExitCodeTest {
-    private final ByteArrayOutputStream said = new ByteArrayOutputStream();
-    private final PrintStream stream = new PrintStream(said, true, UTF_8);
+    private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    private final PrintStream stream = new PrintStream(printed, true, UTF_8);
 
     @Test
     void exceptionInTheCommand_exitsWith70() {
@@ -26,7 +26,7 @@ class BugExitCodeTest {
                     throw new IllegalStateException("broken");
                 };
         assertThat(run(Map.of(), starter, "start")).isEqualTo(70);
-        assertThat(said.toString(UTF_8)).startsWith("epmesh: internal error").contains("broken");
+        assertThat(printed.toString(UTF_8)).startsWith("epmesh: internal error").contains("broken");
     }
 
     @Test
@@ -36,7 +36,7 @@ class BugExitCodeTest {
                     throw new NoClassDefFoundError("Missing");
                 };
         assertThat(run(Map.of(), starter, "start")).isEqualTo(70);
-        assertThat(said.toString(UTF_8)).contains("Missing");
+        assertThat(printed.toString(UTF_8)).contains("Missing");
     }
 
     @Test
@@ -47,7 +47,7 @@ class BugExitCodeTest {
             Map<String, String> peer = Map.of("EPMESH_PEER", "127.0.0.1:" + server.port());
             assertThat(run(peer, _ -> 0, "status")).isEqualTo(70);
         }
-        assertThat(said.toString(UTF_8)).contains("internal error in the peer");
+        assertThat(printed.toString(UTF_8)).contains("internal error in the peer");
     }
 
     private int run(Map<String, String> environment, Starter starter, String command) {

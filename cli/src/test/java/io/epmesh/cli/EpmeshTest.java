@@ -474,7 +474,7 @@ class EpmeshTest {
                         new PrintStream(out, true, StandardCharsets.UTF_8),
                         new PrintStream(err, true, StandardCharsets.UTF_8),
                         environment,
-                        Timings.PATIENT),
+                        Timings.LONG_TIMEOUTS),
                 configuration -> {
                     started.add(configuration);
                     return 7;

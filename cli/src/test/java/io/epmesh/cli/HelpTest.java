@@ -36,7 +36,7 @@ class HelpTest {
 
     /// Commands whose examples are parsed but not run, because they wait, use files, examine this
     /// host or start programs.
-    private static final Set<String> ONLY_READ =
+    private static final Set<String> ONLY_PARSED =
             Set.of(
                     "run",
                     "demo",
@@ -167,7 +167,7 @@ class HelpTest {
             assertThat(call.name()).isEqualTo(command);
             call.command().usage().read(call.words());
             // Only the launcher knows where the client is.
-            if (!ONLY_READ.contains(command) && !example.equals("env --client")) {
+            if (!ONLY_PARSED.contains(command) && !example.equals("env --client")) {
                 assertThat(runWithoutPeer(data, words))
                         .as("%s: %s", example, text(err))
                         .isIn(ExitCode.OK, ExitCode.NO_PEER, STARTED);

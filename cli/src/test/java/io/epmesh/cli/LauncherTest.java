@@ -47,7 +47,7 @@ class LauncherTest {
     private String port;
 
     /// The stand-in for the virtual machine, and the sockets that it was given.
-    private record Machine(Process process, Set<InetSocketAddress> sockets)
+    private record FakeJvm(Process process, Set<InetSocketAddress> sockets)
             implements AutoCloseable {
         @Override
         public void close() {
@@ -110,8 +110,8 @@ class LauncherTest {
                 "FILE:epmd-port=1;takeover=false --epmd-port=PORT",
             })
     void start_plainConfiguration_prebindsSockets(String given) throws Exception {
-        try (Machine machine = start(given)) {
-            assertThat(machine.sockets()).isEqualTo(wanted(given)).isNotEmpty();
+        try (FakeJvm jvm = start(given)) {
+            assertThat(jvm.sockets()).isEqualTo(wanted(given)).isNotEmpty();
         }
     }
 
@@ -146,8 +146,8 @@ class LauncherTest {
                 "--config=/nonexistent --epmd-port=PORT",
             })
     void start_unusualConfiguration_prebindsNothing(String given) throws Exception {
-        try (Machine machine = start(given)) {
-            assertThat(machine.sockets()).isEmpty();
+        try (FakeJvm jvm = start(given)) {
+            assertThat(jvm.sockets()).isEmpty();
         }
     }
 
@@ -155,10 +155,10 @@ class LauncherTest {
     void start_preboundPort_staysOpenUntilTheJvmExits() throws Exception {
         InetAddress loopback = InetAddress.ofLiteral("127.0.0.1");
         int number = Integer.parseInt(port);
-        try (Machine machine = start("--epmd-port=PORT")) {
+        try (FakeJvm jvm = start("--epmd-port=PORT")) {
             new Socket(loopback, number).close();
-            machine.process().getOutputStream().close();
-            assertThat(machine.process().waitFor()).isEqualTo(EXIT_CODE);
+            jvm.process().getOutputStream().close();
+            assertThat(jvm.process().waitFor()).isEqualTo(EXIT_CODE);
         }
         assertThatThrownBy(() -> new Socket(loopback, number).close())
                 .isInstanceOf(ConnectException.class);
@@ -167,8 +167,8 @@ class LauncherTest {
     @Test
     void start_portInUse_isLeftToThePeer() throws Exception {
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"));
-                Machine machine = start("--epmd-port=" + other.getLocalPort())) {
-            assertThat(machine.sockets()).isEmpty();
+                FakeJvm jvm = start("--epmd-port=" + other.getLocalPort())) {
+            assertThat(jvm.sockets()).isEmpty();
         }
     }
 
@@ -192,7 +192,7 @@ class LauncherTest {
         return flags;
     }
 
-    private Machine start(String given) throws Exception {
+    private FakeJvm start(String given) throws Exception {
         List<String> command = new ArrayList<>(List.of("../bin/epmesh", "start"));
         command.addAll(words(given));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
@@ -200,14 +200,14 @@ class LauncherTest {
         builder.environment().putAll(own);
         builder.environment().putAll(environment);
         Process process = builder.start();
-        BufferedReader said =
+        BufferedReader printed =
                 new BufferedReader(new InputStreamReader(process.getInputStream(), UTF_8));
         Set<InetSocketAddress> sockets = new HashSet<>();
-        for (String line = said.readLine(); !"ready".equals(line); line = said.readLine()) {
+        for (String line = printed.readLine(); !"ready".equals(line); line = printed.readLine()) {
             String[] place = String.valueOf(line).split(" ", -1);
             sockets.add(socket(place[0], Integer.parseInt(place[1])));
         }
-        return new Machine(process, sockets);
+        return new FakeJvm(process, sockets);
     }
 
     /// The sockets that the peer itself would open.

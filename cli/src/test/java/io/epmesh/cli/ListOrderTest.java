@@ -15,7 +15,7 @@ import io.epmesh.names.PeerEntry;
 import io.epmesh.names.rules.NodePair;
 import io.epmesh.names.rules.RuleEntry;
 import io.epmesh.names.rules.RuleResult;
-import io.epmesh.names.rules.RuleResult.Remark;
+import io.epmesh.names.rules.RuleResult.RuleWarning;
 import io.epmesh.node.Samples;
 import io.epmesh.node.mesh.FakeMesh;
 import io.epmesh.node.report.CableEntry;
@@ -109,7 +109,8 @@ class ListOrderTest {
     void cut_warnings_useNaturalOrder() {
         mesh.ruleResult =
                 completedFuture(
-                        RuleResult.done(ofHosts(it -> new Remark(Remark.Kind.SILENT, it, ""))));
+                        RuleResult.done(
+                                ofHosts(it -> new RuleWarning(RuleWarning.Kind.SILENT, it, ""))));
         assertThat(output("cut", "h1", "h2")).contains("silent: h2\nsilent: h10");
     }
 
@@ -131,7 +132,7 @@ class ListOrderTest {
                 it.creation(),
                 it.since(),
                 it.protocol(),
-                it.standing());
+                it.rank());
     }
 
     private static PeerEntry orphanedPeer(String host) {
@@ -176,7 +177,7 @@ class ListOrderTest {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         PrintStream both = new PrintStream(out, true, UTF_8);
         Map<String, String> environment = Map.of("EPMESH_EPMD_PORT", "" + server.port());
-        Epmesh.run(new Terminal(both, both, environment, Timings.PATIENT), _ -> 0, arguments);
+        Epmesh.run(new Terminal(both, both, environment, Timings.LONG_TIMEOUTS), _ -> 0, arguments);
         return out.toString(UTF_8);
     }
 }

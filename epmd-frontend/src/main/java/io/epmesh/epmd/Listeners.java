@@ -57,8 +57,8 @@ final class Listeners {
         List<Channel> channels = new ArrayList<>();
         int port = settings.port();
         for (ListenPlan.Binding binding :
-                ListenPlan.of(settings.addresses(), transport.familiesPart())) {
-            if (binding.need() == Need.INSTEAD && !channels.isEmpty()) {
+                ListenPlan.of(settings.addresses(), transport.supportsIpv6Only())) {
+            if (binding.need() == Need.FALLBACK && !channels.isEmpty()) {
                 continue;
             }
             InetSocketAddress address = new InetSocketAddress(binding.address(), port);

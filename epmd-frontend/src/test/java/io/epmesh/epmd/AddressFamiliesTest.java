@@ -97,8 +97,8 @@ class AddressFamiliesTest {
                 "IPv6 only | all | ::1 2001:db8::1 2001:db8::2",
                 "IPv6 only | 2001:db8::1 | ::1 2001:db8::1",
             })
-    void server_configuredAddresses_answersOnlyThereAndOnLoopback(String host, String addresses, String answered)
-            throws Exception {
+    void server_configuredAddresses_answersOnlyThereAndOnLoopback(
+            String host, String addresses, String answered) throws Exception {
         for (Transport transport : Transport.values()) {
             checkAnswered(host, addresses, transport, answered);
         }

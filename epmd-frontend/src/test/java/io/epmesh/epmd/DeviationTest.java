@@ -25,8 +25,8 @@ class DeviationTest {
 
     private RealEpmd theirs;
     private EpmdServer ours;
-    private Contender them;
-    private Contender us;
+    private ComparedServer them;
+    private ComparedServer us;
 
     @BeforeAll
     static void assumeEpmd() {
@@ -37,8 +37,8 @@ class DeviationTest {
     void start() throws Exception {
         theirs = DifferentialTest.theirs(true);
         ours = DifferentialTest.ours(true);
-        them = new Contender("C epmd", theirs.port());
-        us = new Contender("epmesh", ours.port());
+        them = new ComparedServer("C epmd", theirs.port());
+        us = new ComparedServer("epmesh", ours.port());
     }
 
     @AfterEach
@@ -47,18 +47,18 @@ class DeviationTest {
         ours.close();
     }
 
-    private static Wire open(Contender contender) throws IOException {
+    private static Wire open(ComparedServer contender) throws IOException {
         return contender.connect(Exchange.of(new byte[0]));
     }
 
-    private static String ask(Contender contender, byte[] bytes) throws IOException {
+    private static String ask(ComparedServer contender, byte[] bytes) throws IOException {
         try (Wire wire = open(contender)) {
             wire.send(bytes);
-            return Contender.read(wire, End.HOLD).hex();
+            return ComparedServer.read(wire, End.HOLD).hex();
         }
     }
 
-    private static String ask(Contender contender, String hex) throws IOException {
+    private static String ask(ComparedServer contender, String hex) throws IOException {
         return ask(contender, Golden.hex(hex));
     }
 

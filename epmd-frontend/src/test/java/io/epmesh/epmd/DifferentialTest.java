@@ -27,7 +27,7 @@ class DifferentialTest {
     /// freed names, and beyond that their creations could not be compared.
     private static final int REQUESTS_A_SERVER = 500;
 
-    private static final int MOST_KEPT = 20;
+    private static final int MAX_KEPT = 20;
     private static final List<HangUp> HANG_UPS = List.of(HangUp.values());
     private static final String GUARD = "00 12 78 1111 4d 00 0006 0005 0005 6775617264 0000";
 
@@ -64,10 +64,11 @@ class DifferentialTest {
             long seed = SEED + done;
             try (RealEpmd theirs = theirs(relaxed);
                     EpmdServer ours = ours(relaxed);
-                    Duel duel = new Duel(theirs.port(), ours.port())) {
-                round(duel, seed, relaxed);
-                met.addAll(duel.deviations().keySet());
-                compared += duel.comparisons();
+                    ServerComparison comparison =
+                            new ServerComparison(theirs.port(), ours.port())) {
+                round(comparison, seed, relaxed);
+                met.addAll(comparison.deviations().keySet());
+                compared += comparison.comparisons();
                 assertThat(theirs.isAlive()).isTrue();
             }
         }
@@ -75,27 +76,29 @@ class DifferentialTest {
         assertThat(met).contains(Deviation.LONGEST_NAME_IS_FOUND, Deviation.FULL_NAME_IS_REFUSED);
     }
 
-    private static void round(Duel duel, long seed, boolean relaxed) throws IOException {
+    private static void round(ServerComparison comparison, long seed, boolean relaxed)
+            throws IOException {
         Random random = new Random(seed);
         RandomExchanges exchanges = new RandomExchanges(random, relaxed);
         // While this node is registered, KILL_REQ is refused.
-        Duel.Pair guard = duel.open(Exchange.of(GUARD));
+        ServerComparison.Pair guard = comparison.open(Exchange.of(GUARD));
         guard.step();
         guard.finish();
         for (int step = 0; step < REQUESTS_A_SERVER; step++) {
             try {
-                if (duel.keptCount() > 1 && random.nextInt(MOST_KEPT) < duel.keptCount()) {
-                    HangUp way = HANG_UPS.get(random.nextInt(HANG_UPS.size()));
-                    duel.endKept(random.nextInt(1, duel.keptCount()), way);
+                if (comparison.keptCount() > 1
+                        && random.nextInt(MAX_KEPT) < comparison.keptCount()) {
+                    HangUp hangUp = HANG_UPS.get(random.nextInt(HANG_UPS.size()));
+                    comparison.endKept(random.nextInt(1, comparison.keptCount()), hangUp);
                 }
                 if (random.nextInt(20) == 0) {
-                    interleave(duel, exchanges, random);
+                    interleave(comparison, exchanges, random);
                 } else {
-                    duel.play(exchanges.next());
+                    comparison.play(exchanges.next());
                 }
                 if (step % 50 == 0) {
-                    duel.settle();
-                    duel.compareDump();
+                    comparison.settle();
+                    comparison.compareDump();
                 }
             } catch (IOException | AssertionError e) {
                 throw new AssertionError("seed %d, step %d: %s".formatted(seed, step, e), e);
@@ -104,22 +107,23 @@ class DifferentialTest {
     }
 
     /// Plays several exchanges at a time, with their chunks in random order.
-    private static void interleave(Duel duel, RandomExchanges exchanges, Random random)
+    private static void interleave(
+            ServerComparison comparison, RandomExchanges exchanges, Random random)
             throws IOException {
-        List<Duel.Pair> pairs = new ArrayList<>();
+        List<ServerComparison.Pair> pairs = new ArrayList<>();
         for (int i = random.nextInt(2, 5); i > 0; i--) {
-            pairs.add(duel.open(exchanges.next()));
+            pairs.add(comparison.open(exchanges.next()));
         }
-        List<Duel.Pair> unfinished = new ArrayList<>(pairs);
+        List<ServerComparison.Pair> unfinished = new ArrayList<>(pairs);
         while (!unfinished.isEmpty()) {
             Collections.shuffle(unfinished, random);
-            Duel.Pair pair = unfinished.getFirst();
+            ServerComparison.Pair pair = unfinished.getFirst();
             if (!pair.step()) {
                 unfinished.remove(pair);
                 pair.finish();
             }
-            duel.settle();
+            comparison.settle();
         }
-        duel.compareNames();
+        comparison.compareNames();
     }
 }

@@ -40,7 +40,7 @@ class EpmdCommandTest {
         assertThat(Files.isExecutable(CommandLine.bin().resolve("epmd"))).isTrue();
         epmd = CommandLine.ours(directory, HANG);
         server = RealEpmd.start();
-        node = new Contender("C epmd", server.port()).connect(Exchange.of(new byte[0]));
+        node = new ComparedServer("C epmd", server.port()).connect(Exchange.of(new byte[0]));
         node.send(ALIVE_X).read(6);
     }
 
@@ -143,7 +143,8 @@ class EpmdCommandTest {
     @Test
     void stop_relaxedServer_matchesOtpEpmd() throws Exception {
         try (RealEpmd relaxed = RealEpmd.start("-relaxed_command_check");
-                Wire one = new Contender("", relaxed.port()).connect(Exchange.of(new byte[0]))) {
+                Wire one =
+                        new ComparedServer("", relaxed.port()).connect(Exchange.of(new byte[0]))) {
             String port = Integer.toString(relaxed.port());
             one.send(ALIVE_X).read(6);
             assertThat(epmd.run("-port", port, "-stop", "x"))

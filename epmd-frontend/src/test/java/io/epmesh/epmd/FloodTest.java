@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 class FloodTest {
     private static final InetAddress HERE = InetAddress.ofLiteral("127.0.0.1");
-    private static final InetAddress STRANGER = InetAddress.ofLiteral("198.51.100.1");
+    private static final InetAddress REMOTE_CLIENT = InetAddress.ofLiteral("198.51.100.1");
     private static final String FAR = "ip route add local 198.51.100.0/24 dev lo";
 
     private interface Client {
@@ -127,10 +127,12 @@ class FloodTest {
         Namespace.run(
                 FAR,
                 () -> {
-                    assertThat(getsPipeline(STRANGER, _ -> {})).isTrue();
-                    assertThat(pending.enter(new EmbeddedChannel(), STRANGER, false)).isPresent();
-                    assertThat(getsPipeline(STRANGER, _ -> {})).isFalse();
-                    assertThat(getsPipeline(STRANGER, wire -> wire.send("0002 7a78"))).isFalse();
+                    assertThat(getsPipeline(REMOTE_CLIENT, _ -> {})).isTrue();
+                    assertThat(pending.enter(new EmbeddedChannel(), REMOTE_CLIENT, false))
+                            .isPresent();
+                    assertThat(getsPipeline(REMOTE_CLIENT, _ -> {})).isFalse();
+                    assertThat(getsPipeline(REMOTE_CLIENT, wire -> wire.send("0002 7a78")))
+                            .isFalse();
                     assertThat(getsPipeline(HERE, _ -> {})).isTrue();
                     assertThat(counters.statistics().turnedAway()).isEqualTo(1);
                     assertThat(counters.statistics().replies()).isEqualTo(1);

@@ -80,11 +80,11 @@ final class RandomExchanges {
         for (int mutations = random.nextInt(8); mutations > 5; mutations--) {
             frame = mutated(frame);
         }
-        return delivered(excused(frame));
+        return delivered(withSafeOpcode(frame));
     }
 
     /// Replaces requests that would end the servers: relaxed ones obey any KILL_REQ.
-    private byte[] excused(byte[] frame) {
+    private byte[] withSafeOpcode(byte[] frame) {
         if (relaxed && frame.length > 2 && frame[2] == RequestCodec.KILL) {
             frame[2] = RequestCodec.NAMES;
         }

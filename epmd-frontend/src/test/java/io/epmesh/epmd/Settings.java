@@ -67,19 +67,19 @@ public record Settings(EpmdSettings value) {
                         limits));
     }
 
-    public static EpmdLimits registrations(int most, int perSource) {
+    public static EpmdLimits registrations(int max, int perSource) {
         EpmdLimits usual = EpmdLimits.DEFAULTS;
         return new EpmdLimits(
                 usual.packetTimeout(),
                 usual.requestDeadline(),
                 Duration.ZERO,
-                most,
+                max,
                 perSource,
                 usual.unidentified(),
                 usual.unidentifiedPerSource());
     }
 
-    public static EpmdLimits unidentified(int inAll, int perSource) {
+    public static EpmdLimits unidentified(int maxTotal, int perSource) {
         EpmdLimits usual = EpmdLimits.DEFAULTS;
         return new EpmdLimits(
                 usual.packetTimeout(),
@@ -87,7 +87,7 @@ public record Settings(EpmdSettings value) {
                 usual.takenNameGrace(),
                 usual.registrations(),
                 usual.registrationsPerSource(),
-                inAll,
+                maxTotal,
                 perSource);
     }
 }

@@ -48,7 +48,7 @@ class TimeoutsTest {
                 Wire node = Wire.to(server)) {
             node.send("000e 78 9999 4d 00 0006 0005 0001 78 0000").read(6);
             try (Wire silent = Wire.to(server).send("00")) {
-                new Contender("epmesh", server.port()).settle();
+                new ComparedServer("epmesh", server.port()).settle();
 
                 letTimeOut(silent);
             }

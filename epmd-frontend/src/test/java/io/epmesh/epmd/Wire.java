@@ -117,10 +117,10 @@ public final class Wire implements AutoCloseable {
     }
 
     /// Reads at most this many bytes, as hex; fewer if the connection ends or is reset.
-    public String readUntilEnd(int most) throws IOException {
+    public String readUntilEnd(int max) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
-            while (bytes.size() < most) {
+            while (bytes.size() < max) {
                 int next = socket.getInputStream().read();
                 if (next < 0) {
                     break;

@@ -28,21 +28,21 @@ public record Snapshot(PeerId self, PMap<PeerId, OwnerView> owners, PMap<Key, Ma
 
     /// One peer and the entries that it owns.
     ///
-    /// @param stamp the version of the entries
-    /// @param beat the owner's last known heartbeat
+    /// @param stateVersion the version of the entries
+    /// @param heartbeat the owner's last known heartbeat
     /// @param quarantined whether the owner published more than the limits allow, so that its
     ///   entries are ignored
     /// @param entries what the owner published; none while it is quarantined
-    /// @param findings the results of checking the entries; empty while the owner is living
+    /// @param checkResults the results of checking the entries; empty while the owner is living
     /// @param description the owner's last value under [Key#DESCRIPTION], also after it left; may
     ///   be empty
     public record OwnerView(
             PeerId id,
-            Stamp stamp,
-            Beat beat,
+            StateVersion stateVersion,
+            Heartbeat heartbeat,
             Phase phase,
             boolean quarantined,
             PMap<Key, Bytes> entries,
-            PMap<Key, Finding> findings,
+            PMap<Key, EntryCheckResult> checkResults,
             Bytes description) {}
 }

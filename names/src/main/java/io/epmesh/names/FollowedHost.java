@@ -17,17 +17,17 @@ import java.util.Optional;
 /// @param peer the id of the host's peer; empty if the host ran no peer when the mapping was added
 /// @param loopback the loopback address, if any, that the user's host name resolved to on that
 ///   host. Only that host uses this address, so that a local tunnel keeps working
-/// @param kept a pinned address, used instead of the peer's advertised address for as long as the
+/// @param pinned a pinned address, used instead of the peer's advertised address for as long as the
 ///   host has it. Its JSON field is `second`
 public record FollowedHost(
-        String name, Optional<PeerId> peer, Optional<String> loopback, Optional<String> kept) {
+        String name, Optional<PeerId> peer, Optional<String> loopback, Optional<String> pinned) {
     public FollowedHost {
         if (name.isEmpty()
                 || loopback.filter(String::isEmpty).isPresent()
-                || kept.filter(String::isEmpty).isPresent()) {
+                || pinned.filter(String::isEmpty).isPresent()) {
             throw new IllegalArgumentException(
                     "followed host: '%s' at %s (expected: no empty text)"
-                            .formatted(name, loopback.or(() -> kept)));
+                            .formatted(name, loopback.or(() -> pinned)));
         }
     }
 
@@ -37,8 +37,8 @@ public record FollowedHost(
     }
 
     /// Returns a copy with `address` pinned, or this object if an address is already pinned.
-    FollowedHost keeping(String address) {
-        return kept.isPresent()
+    FollowedHost pinning(String address) {
+        return pinned.isPresent()
                 ? this
                 : new FollowedHost(name, peer, loopback, Optional.of(address));
     }
@@ -47,7 +47,7 @@ public record FollowedHost(
         out.string(name)
                 .optional(peer, FieldWriter::put)
                 .optional(loopback, FieldWriter::string)
-                .optional(kept, FieldWriter::string);
+                .optional(pinned, FieldWriter::string);
     }
 
     static FollowedHost read(FieldReader in) {

@@ -26,7 +26,7 @@ public record MappingEntry(
         int port,
         Optional<String> writer,
         Instant when,
-        List<Rival> conflicts,
+        List<LosingWrite> conflicts,
         boolean override,
         Optional<MappingTarget> target) {
 
@@ -43,7 +43,7 @@ public record MappingEntry(
             int port,
             Optional<String> writer,
             Instant when,
-            List<Rival> conflicts,
+            List<LosingWrite> conflicts,
             boolean override) {
         this(node, host, address, port, writer, when, conflicts, override, Optional.empty());
     }
@@ -60,21 +60,22 @@ public record MappingEntry(
                                 winner.port(),
                                 writer(winner),
                                 Instant.ofEpochMilli(mapping.winner().wallMillis()),
-                                rivals(mapping, winner, hosts),
+                                losingWrites(mapping, winner, hosts),
                                 winner.override(),
                                 Optional.of(winner.target().among(hosts))));
     }
 
-    private static List<Rival> rivals(Mapping mapping, NodeMapping winner, PeerHosts hosts) {
-        List<Rival> rivals = new ArrayList<>();
+    private static List<LosingWrite> losingWrites(
+            Mapping mapping, NodeMapping winner, PeerHosts hosts) {
+        List<LosingWrite> losingWrites = new ArrayList<>();
         for (Mapping.Candidate put : mapping.candidates().subList(1, mapping.candidates().size())) {
             Instant when = Instant.ofEpochMilli(put.wallMillis());
             NodeMapping.decode(mapping.key(), put.value())
                     .filter(it -> !it.agreesWith(winner, hosts))
-                    .map(it -> new Rival(it.addressAmong(hosts), it.port(), writer(it), when))
-                    .ifPresent(rivals::add);
+                    .map(it -> new LosingWrite(it.addressAmong(hosts), it.port(), writer(it), when))
+                    .ifPresent(losingWrites::add);
         }
-        return rivals;
+        return losingWrites;
     }
 
     private static Optional<String> writer(NodeMapping mapping) {
@@ -86,8 +87,8 @@ public record MappingEntry(
     /// @param port distribution port, 1..65535
     /// @param writer canonical host name of the peer where it was added; empty if no longer known
     /// @param when when it was added, by that peer's clock
-    public record Rival(String address, int port, Optional<String> writer, Instant when) {
-        public Rival {
+    public record LosingWrite(String address, int port, Optional<String> writer, Instant when) {
+        public LosingWrite {
             Ranges.check("port", port, 1, 0xffff);
         }
     }

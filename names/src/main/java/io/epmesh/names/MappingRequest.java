@@ -94,7 +94,7 @@ public record MappingRequest(
                 new FullName("x", host.name()).host(),
                 host.peer(),
                 host.loopback().map(MappingRequest::canonical),
-                host.kept().map(MappingRequest::canonical));
+                host.pinned().map(MappingRequest::canonical));
     }
 
     private static String canonical(String address) {

@@ -28,14 +28,14 @@ public record MappingTarget(String address, Optional<FollowedHost> follows) {
     ///
     /// @param resolver the system resolver, which returns an address literal for a host and may
     ///   block
-    /// @param briefly the same resolver with a short timeout, used for names that have a fallback
-    ///   address
+    /// @param quickResolver the same resolver with a short timeout, used for names that have a
+    ///   fallback address
     /// @return empty if the host is not known
     public static Optional<MappingTarget> of(
             MappingRequest request,
             PeerHosts hosts,
             Function<String, Optional<String>> resolver,
-            Function<String, Optional<String>> briefly) {
+            Function<String, Optional<String>> quickResolver) {
         String name = request.hostName();
         // Do not look for a peer by a loopback name or an IP address: any peer may list those among
         // its host names.
@@ -51,11 +51,11 @@ public record MappingTarget(String address, Optional<FollowedHost> follows) {
         return request.target()
                 .or(() ->
                         request.address()
-                                .or(() -> named.map(host -> addressOf(host, name, briefly)))
-                                .or(() -> ownLoopback(request, briefly))
+                                .or(() -> named.map(host -> addressOf(host, name, quickResolver)))
+                                .or(() -> ownLoopback(request, quickResolver))
                                 .or(() -> resolve(name, resolver))
                                 .map(ofFound))
-                .map(it -> it.asGiven(request.node(), name).among(hosts));
+                .map(it -> it.pinGivenAddress(request.node(), name).among(hosts));
     }
 
     /// Pins the address if the user specified it as a literal, either in the node's name or as
@@ -63,7 +63,7 @@ public record MappingTarget(String address, Optional<FollowedHost> follows) {
     /// from a journal, a backup or another peer.
     ///
     /// @param host the name or address that the user specified
-    MappingTarget asGiven(FullName node, String host) {
+    MappingTarget pinGivenAddress(FullName node, String host) {
         if (follows.isEmpty()) {
             return this;
         }
@@ -71,11 +71,11 @@ public record MappingTarget(String address, Optional<FollowedHost> follows) {
         if (inName.isPresent() && inName.equals(Addresses.parseRemote(address))) {
             return new MappingTarget(address, Optional.empty());
         }
-        return Hosts.isLiteral(host) ? keeping() : this;
+        return Hosts.isLiteral(host) ? pinning() : this;
     }
 
-    private MappingTarget keeping() {
-        return new MappingTarget(address, follows.map(it -> it.keeping(address)));
+    private MappingTarget pinning() {
+        return new MappingTarget(address, follows.map(it -> it.pinning(address)));
     }
 
     /// {@return the address that the local host should currently use for this target}
@@ -93,7 +93,7 @@ public record MappingTarget(String address, Optional<FollowedHost> follows) {
     MappingTarget among(PeerHosts hosts) {
         return follows.flatMap(it -> hosts.followed(it, address))
                 .map(host ->
-                        follows.flatMap(FollowedHost::kept)
+                        follows.flatMap(FollowedHost::pinned)
                                 .filter(host::has)
                                 .orElseGet(() -> host.successorOf(address)))
                 .map(now -> new MappingTarget(now, follows))
@@ -113,19 +113,22 @@ public record MappingTarget(String address, Optional<FollowedHost> follows) {
     /// only if it is one of the secondary addresses that the peer has published. For a dead peer
     /// any answer is used, because the host may have moved. The fallback is the advertised address.
     private static String addressOf(
-            Host host, String name, Function<String, Optional<String>> briefly) {
+            Host host, String name, Function<String, Optional<String>> quickResolver) {
         Optional<String> resolved =
-                host.isLiving() && !host.hasAnySecond() ? Optional.empty() : resolve(name, briefly);
-        return resolved.filter(it -> !host.isLiving() || host.hasSecond(it))
+                host.isLiving() && !host.hasAnySecondaryAddress()
+                        ? Optional.empty()
+                        : resolve(name, quickResolver);
+        return resolved.filter(it -> !host.isLiving() || host.hasSecondaryAddress(it))
                 .orElse(host.advertise().getFirst());
     }
 
     /// The address of a node such as `x@localhost`, if no other host is given.
     private static Optional<String> ownLoopback(
-            MappingRequest request, Function<String, Optional<String>> briefly) {
+            MappingRequest request, Function<String, Optional<String>> quickResolver) {
         String name = request.hostName();
         return request.host().isEmpty() && Hosts.isLocalhost(name)
-                ? briefly.apply(name)
+                ? quickResolver
+                        .apply(name)
                         .filter(Hosts::isLoopbackAddress)
                         .or(() -> Optional.of("127.0.0.1"))
                 : Optional.empty();
@@ -136,8 +139,8 @@ public record MappingTarget(String address, Optional<FollowedHost> follows) {
     /// both a name and an address, and the address may be out of date.
     private static Optional<MappingTarget> ofNamed(
             Host host, String address, MappingRequest request) {
-        if (request.address().isEmpty() && host.hasSecond(address)) {
-            return Optional.of(following(host, address, Optional.empty()).keeping());
+        if (request.address().isEmpty() && host.hasSecondaryAddress(address)) {
+            return Optional.of(following(host, address, Optional.empty()).pinning());
         }
         boolean nameCounts =
                 Hosts.isLoopbackAddress(address)
@@ -163,7 +166,7 @@ public record MappingTarget(String address, Optional<FollowedHost> follows) {
         }
         Optional<Host> host = hosts.advertising(address);
         if (host.isPresent()) {
-            return following(host.get(), address, Optional.empty()).keeping();
+            return following(host.get(), address, Optional.empty()).pinning();
         }
         return isPeersName || Hosts.isLiteral(name) || Hosts.isLoopback(name)
                 ? fixed

@@ -17,9 +17,9 @@ import java.util.OptionalLong;
 ///   (mappings, static ports)
 /// @param since when the entry was created, by the clock of the peer that created it
 /// @param protocol the protocol fields that a client needs to connect
-/// @param standing the entry's rank among entries with the same full name
-/// @param mayAsk whether peers and diagnostics may connect to the node to probe for its name. False
-///   if the node is known not to be an Erlang VM, or `ask-nodes` is off on its host
+/// @param rank the entry's rank among entries with the same full name
+/// @param mayProbe whether peers and diagnostics may connect to the node to probe for its name.
+///   False if the node is known not to be an Erlang VM, or `ask-nodes` is off on its host
 /// @param localAddress the address for nodes on the same host, if it differs from `address`
 /// @param hasExplicitHost whether this is a mapping whose specified host differs from the host part
 ///   of the node's name
@@ -35,8 +35,8 @@ public record NodeEntry(
         OptionalLong creation,
         Instant since,
         Protocol protocol,
-        Standing standing,
-        boolean mayAsk,
+        EntryRank rank,
+        boolean mayProbe,
         Optional<String> localAddress,
         boolean hasExplicitHost) {
 
@@ -62,7 +62,7 @@ public record NodeEntry(
             OptionalLong creation,
             Instant since,
             Protocol protocol,
-            Standing standing) {
+            EntryRank rank) {
         this(
                 node,
                 hostIs,
@@ -75,15 +75,15 @@ public record NodeEntry(
                 creation,
                 since,
                 protocol,
-                standing,
+                rank,
                 type == Type.NORMAL,
                 Optional.empty(),
                 false);
     }
 
     /// {@return a copy of this entry with the given rank}
-    public NodeEntry as(Standing other) {
-        return standing == other
+    public NodeEntry as(EntryRank other) {
+        return rank == other
                 ? this
                 : new NodeEntry(
                         node,
@@ -98,13 +98,13 @@ public record NodeEntry(
                         since,
                         protocol,
                         other,
-                        mayAsk,
+                        mayProbe,
                         localAddress,
                         hasExplicitHost);
     }
 
     /// {@return a copy of this entry with the given node type and permission to probe}
-    public NodeEntry withKind(Type otherType, boolean otherMayAsk) {
+    public NodeEntry withKind(Type otherType, boolean otherMayProbe) {
         return new NodeEntry(
                 node,
                 hostIs,
@@ -117,8 +117,8 @@ public record NodeEntry(
                 creation,
                 since,
                 protocol,
-                standing,
-                otherMayAsk,
+                rank,
+                otherMayProbe,
                 localAddress,
                 hasExplicitHost);
     }
@@ -140,20 +140,20 @@ public record NodeEntry(
                         creation,
                         Instant.EPOCH,
                         protocol,
-                        standing,
-                        mayAsk,
+                        rank,
+                        mayProbe,
                         localAddress,
                         hasExplicitHost);
     }
 
     /// {@return whether another entry of the same full name exists}
     public boolean conflicting() {
-        return standing != Standing.SOLE;
+        return rank != EntryRank.SOLE;
     }
 
     /// {@return whether lookups of the full name return this entry}
     public boolean winner() {
-        return standing != Standing.LOSER;
+        return rank != EntryRank.LOSER;
     }
 
     /// How the host part of a name is known.
@@ -195,7 +195,7 @@ public record NodeEntry(
     }
 
     /// An entry's rank among those with its full name.
-    public enum Standing {
+    public enum EntryRank {
         /// No other entry has this name.
         SOLE,
         /// Several entries have this name, and lookups return this entry. All peers that know the

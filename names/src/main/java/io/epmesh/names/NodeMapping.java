@@ -77,7 +77,8 @@ public record NodeMapping(
     }
 
     public MappingTarget target() {
-        return new MappingTarget(address, followed()).asGiven(node, host.orElse(node.host()));
+        return new MappingTarget(address, followed())
+                .pinGivenAddress(node, host.orElse(node.host()));
     }
 
     /// The host whose address this mapping tracks. Older peers store no such host, so their

@@ -121,7 +121,7 @@ public record NodeRegistration(
     /// Whether peers may open a connection to the node to probe it.
     ///
     /// @param owner the description of the node's peer
-    public boolean mayAsk(PeerDescription owner) {
+    public boolean mayProbe(PeerDescription owner) {
         return nodeType == 'M' && owner.asksNodes();
     }
 
@@ -164,8 +164,8 @@ public record NodeRegistration(
                             OptionalLong.of(creation),
                             since,
                             protocol,
-                            NodeEntry.Standing.SOLE,
-                            mayAsk(description),
+                            NodeEntry.EntryRank.SOLE,
+                            mayProbe(description),
                             localAddress,
                             false));
         } catch (IllegalArgumentException e) {

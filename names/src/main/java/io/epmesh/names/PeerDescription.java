@@ -29,10 +29,10 @@ import java.util.stream.Stream;
 /// @param advertise where its nodes are reached: address literals, at least one
 /// @param relayPort the relay's tunnel port, on the host of `gossipAddress`; 0 without a relay
 /// @param asksNodes whether peers may connect to its Erlang nodes to probe them
-/// @param addsRules whether its relay combines all fault rules for a pair of nodes; older relays
-///   apply only the newest rule
+/// @param combinesRules whether its relay combines all fault rules for a pair of nodes; older
+///   relays apply only the newest rule
 /// @param addresses the host's IP addresses, if `hosts` was configured and so may lack them
-/// @param namesakes the peers on other hosts that have the same canonical host name. They have
+/// @param sameNamePeers the peers on other hosts that have the same canonical host name. They have
 ///   coexisted with this peer, so none of them may later be treated as its replacement
 public record PeerDescription(
         int epmdPort,
@@ -42,20 +42,20 @@ public record PeerDescription(
         List<String> advertise,
         int relayPort,
         boolean asksNodes,
-        boolean addsRules,
+        boolean combinesRules,
         List<String> addresses,
-        List<PeerId> namesakes) {
+        List<PeerId> sameNamePeers) {
     public static final Key KEY = Key.DESCRIPTION;
 
     private static final int DO_NOT_ASK = 1;
-    private static final int ADDS_RULES = 2;
+    private static final int COMBINES_RULES = 2;
     private static final int HAS_LISTS = 4;
 
     public PeerDescription {
         hosts = List.copyOf(hosts);
         advertise = List.copyOf(advertise);
         addresses = List.copyOf(addresses);
-        namesakes = List.copyOf(namesakes);
+        sameNamePeers = List.copyOf(sameNamePeers);
         if (hosts.isEmpty() || advertise.isEmpty()) {
             throw new IllegalArgumentException(
                     "hosts: %s, advertise: %s (expected: at least one of each)"
@@ -72,7 +72,7 @@ public record PeerDescription(
             List<String> advertise,
             int relayPort,
             boolean asksNodes,
-            boolean addsRules) {
+            boolean combinesRules) {
         this(
                 epmdPort,
                 version,
@@ -81,7 +81,7 @@ public record PeerDescription(
                 advertise,
                 relayPort,
                 asksNodes,
-                addsRules,
+                combinesRules,
                 List.of(),
                 List.of());
     }
@@ -108,9 +108,9 @@ public record PeerDescription(
                 advertise,
                 relayPort,
                 asksNodes,
-                addsRules,
+                combinesRules,
                 addresses,
-                namesakes);
+                sameNamePeers);
     }
 
     /// {@return a copy with a relay}
@@ -125,13 +125,13 @@ public record PeerDescription(
                 advertise,
                 port,
                 asksNodes,
-                addsRules,
+                combinesRules,
                 addresses,
-                namesakes);
+                sameNamePeers);
     }
 
     /// {@return a copy that says that the relay combines all rules for a pair of nodes}
-    public PeerDescription withAddsRules() {
+    public PeerDescription withCombinesRules() {
         return new PeerDescription(
                 epmdPort,
                 version,
@@ -142,7 +142,7 @@ public record PeerDescription(
                 asksNodes,
                 true,
                 addresses,
-                namesakes);
+                sameNamePeers);
     }
 
     /// {@return a copy that allows or forbids probing the peer's nodes}
@@ -155,9 +155,9 @@ public record PeerDescription(
                 advertise,
                 relayPort,
                 asks,
-                addsRules,
+                combinesRules,
                 addresses,
-                namesakes);
+                sameNamePeers);
     }
 
     /// {@return the address literal at which other peers reach this one}
@@ -170,8 +170,16 @@ public record PeerDescription(
     /// @param address `host:port`
     public PeerDescription withGossipAddress(String address) {
         return new PeerDescription(
-                epmdPort, version, address, hosts, advertise, relayPort, asksNodes, addsRules,
-                addresses, namesakes);
+                epmdPort,
+                version,
+                address,
+                hosts,
+                advertise,
+                relayPort,
+                asksNodes,
+                combinesRules,
+                addresses,
+                sameNamePeers);
     }
 
     /// {@return a copy with other names or addresses of the host}
@@ -187,9 +195,9 @@ public record PeerDescription(
                 advertised,
                 relayPort,
                 asksNodes,
-                addsRules,
+                combinesRules,
                 addresses,
-                namesakes);
+                sameNamePeers);
     }
 
     /// {@return a copy with other [#addresses]}
@@ -202,13 +210,13 @@ public record PeerDescription(
                 advertise,
                 relayPort,
                 asksNodes,
-                addsRules,
+                combinesRules,
                 own,
-                namesakes);
+                sameNamePeers);
     }
 
-    /// {@return a copy with other [#namesakes]}
-    public PeerDescription withNamesakes(List<PeerId> others) {
+    /// {@return a copy with other [#sameNamePeers]}
+    public PeerDescription withSameNamePeers(List<PeerId> others) {
         return new PeerDescription(
                 epmdPort,
                 version,
@@ -217,15 +225,15 @@ public record PeerDescription(
                 advertise,
                 relayPort,
                 asksNodes,
-                addsRules,
+                combinesRules,
                 addresses,
                 others);
     }
 
-    /// Encodes the description. [#addresses] and [#namesakes] are omitted if the result would
+    /// Encodes the description. [#addresses] and [#sameNamePeers] are omitted if the result would
     /// exceed the size limit of a gossip value.
     public Bytes encode() {
-        Bytes all = encode(addresses.isEmpty() && namesakes.isEmpty() ? 0 : HAS_LISTS);
+        Bytes all = encode(addresses.isEmpty() && sameNamePeers.isEmpty() ? 0 : HAS_LISTS);
         return all.length() <= Limits.VALUE_BYTES ? all : encode(0);
     }
 
@@ -233,14 +241,14 @@ public record PeerDescription(
         FieldWriter out = new FieldWriter().u16(epmdPort).string(version).string(gossipAddress);
         write(out, hosts);
         write(out, advertise);
-        int flags = (asksNodes ? 0 : DO_NOT_ASK) | (addsRules ? ADDS_RULES : 0) | lists;
+        int flags = (asksNodes ? 0 : DO_NOT_ASK) | (combinesRules ? COMBINES_RULES : 0) | lists;
         if (flags == 0) {
             return (relayPort == 0 ? out : out.u16(relayPort)).toBytes();
         }
         out.u16(relayPort).u8(flags);
         if (lists != 0) {
             write(out, addresses);
-            out.list(namesakes, FieldWriter::put);
+            out.list(sameNamePeers, FieldWriter::put);
         }
         return out.toBytes();
     }
@@ -268,7 +276,7 @@ public record PeerDescription(
                 advertise,
                 relayPort,
                 (flags & DO_NOT_ASK) == 0,
-                (flags & ADDS_RULES) != 0,
+                (flags & COMBINES_RULES) != 0,
                 (flags & HAS_LISTS) == 0 ? List.of() : read(in, "addresses"),
                 (flags & HAS_LISTS) == 0 ? List.of() : in.list("namesakes", PeerId::read));
     }

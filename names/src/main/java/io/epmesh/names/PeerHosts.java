@@ -17,7 +17,7 @@ import org.pcollections.PMap;
 public final class PeerHosts {
     /// The maximum number of same-named peers that a peer publishes. This bounds the gossip traffic
     /// when many cloned machines share a host name.
-    private static final int MAX_NAMESAKES = 16;
+    private static final int MAX_SAME_NAME_PEERS = 16;
 
     private static final Comparator<Host> LIVING_FIRST =
             Comparator.comparing((Host host) -> !host.isLiving()).thenComparing(Host::peer);
@@ -29,8 +29,8 @@ public final class PeerHosts {
     private final PMap<String, List<Host>> byName;
 
     /// For each peer, the other peers that it has seen with its own host name: see
-    /// [PeerDescription#namesakes]. Peers that have left are included. No list is empty.
-    private final PMap<PeerId, List<PeerId>> namesakes;
+    /// [PeerDescription#sameNamePeers]. Peers that have left are included. No list is empty.
+    private final PMap<PeerId, List<PeerId>> sameNamePeers;
 
     /// One peer's host.
     ///
@@ -53,15 +53,15 @@ public final class PeerHosts {
 
         /// Whether `address` is a secondary address of this host: a non-loopback IP address that is
         /// listed in `names` but not advertised.
-        boolean hasSecond(String address) {
+        boolean hasSecondaryAddress(String address) {
             return (names.contains(address) || names.contains(Addresses.compress(address)))
                     && Hosts.isLiteral(address)
                     && !Hosts.isLoopbackAddress(address)
                     && !advertise.contains(address);
         }
 
-        boolean hasAnySecond() {
-            return names.stream().anyMatch(this::hasSecond);
+        boolean hasAnySecondaryAddress() {
+            return names.stream().anyMatch(this::hasSecondaryAddress);
         }
 
         /// The advertised address that replaces an outdated `address`, preferably of the same IP
@@ -78,11 +78,11 @@ public final class PeerHosts {
             PeerId self,
             PMap<PeerId, Host> byPeer,
             PMap<String, List<Host>> byName,
-            PMap<PeerId, List<PeerId>> namesakes) {
+            PMap<PeerId, List<PeerId>> sameNamePeers) {
         this.self = self;
         this.byPeer = byPeer;
         this.byName = byName;
-        this.namesakes = namesakes;
+        this.sameNamePeers = sameNamePeers;
     }
 
     public static PeerHosts empty(PeerId self) {
@@ -135,11 +135,11 @@ public final class PeerHosts {
                 next = is.map(next::plus).orElse(next);
             }
             next =
-                    next.withNamesakes(
+                    next.withSameNamePeers(
                             id,
                             Optional.ofNullable(owner)
                                     .flatMap(it -> PeerDescription.decode(it.description()))
-                                    .map(PeerDescription::namesakes)
+                                    .map(PeerDescription::sameNamePeers)
                                     .orElse(List.of()));
         }
         return next;
@@ -162,8 +162,9 @@ public final class PeerHosts {
     }
 
     /// Lists the peers on other hosts that have this host's canonical name, for publishing as
-    /// [PeerDescription#namesakes]. Peers that share an advertised address count as the same host.
-    public List<PeerId> namesakesHere() {
+    /// [PeerDescription#sameNamePeers]. Peers that share an advertised address count as the same
+    /// host.
+    public List<PeerId> sameNamePeersHere() {
         return here().stream()
                 .flatMap(here ->
                         withName(here.names().getFirst()).stream()
@@ -171,7 +172,7 @@ public final class PeerHosts {
                                         Collections.disjoint(it.advertise(), here.advertise())))
                 .map(Host::peer)
                 .sorted()
-                .limit(MAX_NAMESAKES)
+                .limit(MAX_SAME_NAME_PEERS)
                 .toList();
     }
 
@@ -203,7 +204,7 @@ public final class PeerHosts {
     /// Finds the replacement for a peer that is gone: the only host that has the peer's host name
     /// now, not counting hosts that already had that name while the peer existed.
     private Optional<Host> successor(FollowedHost followed) {
-        List<PeerId> others = followed.peer().map(namesakes::get).orElse(List.of());
+        List<PeerId> others = followed.peer().map(sameNamePeers::get).orElse(List.of());
         List<Host> hosts =
                 withName(followed.name()).stream()
                         .filter(it -> !others.contains(it.peer()))
@@ -211,15 +212,15 @@ public final class PeerHosts {
         return hosts.size() == 1 ? Optional.of(hosts.getFirst()) : Optional.empty();
     }
 
-    private PeerHosts withNamesakes(PeerId peer, List<PeerId> others) {
-        if (others.equals(namesakes.getOrDefault(peer, List.of()))) {
+    private PeerHosts withSameNamePeers(PeerId peer, List<PeerId> others) {
+        if (others.equals(sameNamePeers.getOrDefault(peer, List.of()))) {
             return this;
         }
         return new PeerHosts(
                 self,
                 byPeer,
                 byName,
-                others.isEmpty() ? namesakes.minus(peer) : namesakes.plus(peer, others));
+                others.isEmpty() ? sameNamePeers.minus(peer) : sameNamePeers.plus(peer, others));
     }
 
     private List<Host> withName(String name) {
@@ -232,7 +233,7 @@ public final class PeerHosts {
             List<Host> hosts = Stream.concat(withName(name).stream(), Stream.of(host)).toList();
             names = names.plus(name, hosts);
         }
-        return new PeerHosts(self, byPeer.plus(host.peer(), host), names, namesakes);
+        return new PeerHosts(self, byPeer.plus(host.peer(), host), names, sameNamePeers);
     }
 
     private PeerHosts minus(Host host) {
@@ -241,6 +242,6 @@ public final class PeerHosts {
             List<Host> rest = withName(name).stream().filter(it -> !it.equals(host)).toList();
             names = rest.isEmpty() ? names.minus(name) : names.plus(name, rest);
         }
-        return new PeerHosts(self, byPeer.minus(host.peer()), names, namesakes);
+        return new PeerHosts(self, byPeer.minus(host.peer()), names, sameNamePeers);
     }
 }

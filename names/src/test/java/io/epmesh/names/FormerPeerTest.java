@@ -7,7 +7,7 @@ import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.names.events.Event;
 import io.epmesh.names.table.NameEvents;
 import io.epmesh.names.table.NameTable;
-import io.epmesh.names.table.PeerRuns;
+import io.epmesh.names.table.PeerIncarnations;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -47,7 +47,7 @@ class FormerPeerTest {
                                 table,
                                 table.next(mesh.snapshot(1), changes),
                                 changes,
-                                new PeerRuns()))
+                                new PeerIncarnations()))
                 .extracting(Event.Draft::kind)
                 .containsExactly(Event.Kind.PEER_LEFT);
     }

@@ -10,7 +10,7 @@ import io.epmesh.gossip.WriterId;
 import io.epmesh.names.table.MappingChanges;
 import io.epmesh.names.table.NameEvents;
 import io.epmesh.names.table.NameTable;
-import io.epmesh.names.table.PeerRuns;
+import io.epmesh.names.table.PeerIncarnations;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,7 +66,7 @@ class MappingRulesTest {
                                         mesh.table(1).peerHosts())
                                 .orElseThrow()
                                 .conflicts())
-                .extracting(MappingEntry.Rival::port)
+                .extracting(MappingEntry.LosingWrite::port)
                 .containsExactly(9001);
     }
 
@@ -78,7 +78,7 @@ class MappingRulesTest {
         NameTable after = mesh.publish(before, 1);
         assertThat(after.entries(B)).extracting(NodeEntry::port).containsExactly(19000);
         assertThat(after.overriddenHere()).isEmpty();
-        assertThat(NameEvents.between(before, after, changes, new PeerRuns())).hasSize(1);
+        assertThat(NameEvents.between(before, after, changes, new PeerIncarnations())).hasSize(1);
         assertThat(mesh.table(2).entries(B)).extracting(NodeEntry::port).containsExactly(9000);
         assertThat(mesh.table(2).overriddenHere()).isEqualTo(Map.of(B, 19000));
     }

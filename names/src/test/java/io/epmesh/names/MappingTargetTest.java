@@ -75,11 +75,11 @@ class MappingTargetTest {
             String then) {
         NodeMapping stored = add(node, host, address);
         assertThat(stored.address()).as("for older peers").isEqualTo(first);
-        assertLeads(stored.node(), first);
+        assertAddress(stored.node(), first);
 
         mesh.describe(2, "10.0.0.22", "h2");
 
-        assertLeads(stored.node(), then);
+        assertAddress(stored.node(), then);
         assertThat(table.changed()).as("for watchers").hasSize(first.equals(then) ? 0 : 1);
     }
 
@@ -95,9 +95,9 @@ class MappingTargetTest {
     void peerAdvertisesAnotherAddress_onlyAMappingByItsNameMoves(
             String node, @Nullable String host, String expected) {
         NodeMapping stored = add(node, host, null);
-        assertLeads(stored.node(), "10.0.0.2");
+        assertAddress(stored.node(), "10.0.0.2");
         mesh.describe(2, "10.1.0.2", "h2", "10.0.0.2", "10.1.0.2");
-        assertLeads(stored.node(), expected);
+        assertAddress(stored.node(), expected);
     }
 
     @ParameterizedTest
@@ -122,9 +122,9 @@ class MappingTargetTest {
                         Optional.of(new FollowedHost("h2", Optional.of(id(2)), Optional.empty())));
         mesh.put(stored.key(), stored.encode());
         mesh.describe(2, "10.1.0.2", "h2", "10.0.0.2", "10.1.0.2");
-        assertLeads(stored.node(), advertised);
+        assertAddress(stored.node(), advertised);
         mesh.describe(2, "10.1.0.2", "h2", "10.1.0.2");
-        assertLeads(stored.node(), lost);
+        assertAddress(stored.node(), lost);
     }
 
     @Test
@@ -132,16 +132,16 @@ class MappingTargetTest {
         add("app@web", "db", null);
         mesh.describe(4, "10.0.0.44", "db");
         mesh.describe(5, "10.0.0.55", "db");
-        assertLeads(APP, "10.0.0.9");
+        assertAddress(APP, "10.0.0.9");
         mesh.phase(4, Phase.ORPHANED);
-        assertLeads(APP, "10.0.0.9");
+        assertAddress(APP, "10.0.0.9");
     }
 
     @Test
     void nameOfLoopback_staysLoopbackOnItsOwnHost() {
         add("app@web", "tunnel", null);
         assertThat(mesh.table(2).lookup(APP).map(NodeEntry::address)).hasValue("127.0.0.7");
-        assertLeads(APP, "10.0.0.2");
+        assertAddress(APP, "10.0.0.2");
     }
 
     @ParameterizedTest
@@ -151,30 +151,30 @@ class MappingTargetTest {
         resolver.put("h2", "10.1.0.2");
         NodeMapping stored = add(name, host, null);
         assertThat(stored.address()).as("for older peers").isEqualTo("10.1.0.2");
-        assertLeads(stored.node(), "10.1.0.2");
+        assertAddress(stored.node(), "10.1.0.2");
 
         mesh.describe(2, "10.0.0.22", "h2", "10.0.0.22", "10.1.0.2");
-        assertLeads(stored.node(), "10.1.0.2");
+        assertAddress(stored.node(), "10.1.0.2");
 
         mesh.describe(2, "10.0.0.22", "h2", "10.0.0.22");
-        assertLeads(stored.node(), "10.0.0.22");
+        assertAddress(stored.node(), "10.0.0.22");
 
         mesh.describe(2, "10.0.0.22", "h2", "10.0.0.22", "10.1.0.2");
-        assertLeads(stored.node(), "10.1.0.2");
+        assertAddress(stored.node(), "10.1.0.2");
     }
 
     @Test
     void nameOfAPeer_resolverHangs_leadsToThePeer() {
         resolverHangs = true;
         mesh.phase(3, Phase.ORPHANED);
-        assertLeads(add("app@h2", null, null).node(), "10.0.0.2");
-        assertLeads(add("app@h3", null, null).node(), "10.0.0.3");
+        assertAddress(add("app@h2", null, null).node(), "10.0.0.2");
+        assertAddress(add("app@h3", null, null).node(), "10.0.0.3");
     }
 
     @Test
     void nameOfAPeer_resolvesToAnAddressThatItsHostLacks_leadsToThePeer() {
         resolver.put("h2", "10.0.0.77");
-        assertLeads(add("app@h2", null, null).node(), "10.0.0.2");
+        assertAddress(add("app@h2", null, null).node(), "10.0.0.2");
     }
 
     @ParameterizedTest
@@ -197,18 +197,18 @@ class MappingTargetTest {
         resolver.put("h3", "127.0.1.1");
         mesh.phase(3, Phase.ORPHANED);
         add("app@web", "h3", null);
-        assertLeads(APP, "10.0.0.3");
+        assertAddress(APP, "10.0.0.3");
     }
 
     @Test
     void nameOfADeadPeer_isResolved_orOtherwiseFollowed() {
         mesh.phase(3, Phase.ORPHANED);
         add("app@web", "h3", null);
-        assertLeads(APP, "10.0.0.3");
+        assertAddress(APP, "10.0.0.3");
 
         resolver.put("h3", "10.0.0.33");
         add("app@web", "h3", null);
-        assertLeads(APP, "10.0.0.33");
+        assertAddress(APP, "10.0.0.33");
     }
 
     @Test
@@ -222,9 +222,9 @@ class MappingTargetTest {
     @Test
     void dnsName_hostStartsAPeer_mappingFollowsPeer() {
         add("app@web", "db", null);
-        assertLeads(APP, "10.0.0.9");
+        assertAddress(APP, "10.0.0.9");
         mesh.describe(4, "10.0.0.44", "db");
-        assertLeads(APP, "10.0.0.44");
+        assertAddress(APP, "10.0.0.44");
     }
 
     @Test
@@ -232,18 +232,18 @@ class MappingTargetTest {
         add("app@web", "10.0.0.2", null);
         mesh.describe(2, "10.0.0.3", "h2");
         mesh.describe(3, "10.0.0.2", "h3");
-        assertLeads(APP, "10.0.0.3");
+        assertAddress(APP, "10.0.0.3");
     }
 
     @Test
     void host_withDuplicateName_isFollowedThroughMoveAndRename() {
         mesh.describe(3, "10.0.0.3", "h2");
         add("app@web", "10.0.0.3", null);
-        assertLeads(APP, "10.0.0.3");
+        assertAddress(APP, "10.0.0.3");
         mesh.describe(3, "10.0.0.33", "h2");
-        assertLeads(APP, "10.0.0.33");
+        assertAddress(APP, "10.0.0.33");
         mesh.describe(3, "10.0.0.34", "renamed");
-        assertLeads(APP, "10.0.0.34");
+        assertAddress(APP, "10.0.0.34");
     }
 
     @ParameterizedTest
@@ -256,23 +256,23 @@ class MappingTargetTest {
                 2,
                 own.description(id(2))
                         .orElseThrow()
-                        .withNamesakes(own.peerHosts().namesakesHere()));
+                        .withSameNamePeers(own.peerHosts().sameNamePeersHere()));
 
         mesh.phase(2, Phase.ORPHANED);
-        assertLeads(APP, "10.0.0.2");
+        assertAddress(APP, "10.0.0.2");
         mesh.phase(2, Phase.LEFT);
-        assertLeads(APP, "10.0.0.2");
+        assertAddress(APP, "10.0.0.2");
         mesh.describe(5, "10.0.0.55", "h2");
-        assertLeads(APP, "10.0.0.55");
+        assertAddress(APP, "10.0.0.55");
     }
 
     @Test
     void host_returnsUnderANewId_isFollowed() {
         add("app@web", "10.0.0.2", null);
-        assertLeads(APP, "10.0.0.2");
+        assertAddress(APP, "10.0.0.2");
         mesh.phase(2, Phase.LEFT);
         mesh.describe(4, "10.0.0.44", "h2");
-        assertLeads(APP, "10.0.0.44");
+        assertAddress(APP, "10.0.0.44");
     }
 
     @Test
@@ -280,9 +280,9 @@ class MappingTargetTest {
         add("app@web", "h2", null);
         mesh.describe(2, "10.0.0.22", "h2");
         mesh.phase(2, Phase.ORPHANED);
-        assertLeads(APP, "10.0.0.22");
+        assertAddress(APP, "10.0.0.22");
         mesh.phase(2, Phase.LEFT);
-        assertLeads(APP, "10.0.0.2");
+        assertAddress(APP, "10.0.0.2");
     }
 
     @Test
@@ -290,7 +290,7 @@ class MappingTargetTest {
         mesh.describe(3, bothFamilies("10.0.0.3", "fd00:0:0:0:0:0:0:3"));
         add("app@web", "fd00:0:0:0:0:0:0:3", null);
         mesh.describe(3, bothFamilies("10.0.0.33", "fd00:0:0:0:0:0:0:33"));
-        assertLeads(APP, "fd00:0:0:0:0:0:0:33");
+        assertAddress(APP, "fd00:0:0:0:0:0:0:33");
     }
 
     @Test
@@ -324,7 +324,7 @@ class MappingTargetTest {
         mesh.put(
                 NodeMapping.key(APP),
                 new NodeMapping(APP, 9100, stored, Optional.of(host), "h2").encode());
-        assertLeads(APP, expected);
+        assertAddress(APP, expected);
     }
 
     private NodeMapping add(String node, @Nullable String host, @Nullable String address) {
@@ -356,7 +356,7 @@ class MappingTargetTest {
         return Hosts.isLiteral(host) ? Optional.of(host) : Optional.ofNullable(resolver.get(host));
     }
 
-    private void assertLeads(FullName node, String address) {
+    private void assertAddress(FullName node, String address) {
         table = mesh.publish(table, 1);
         assertThat(table.lookup(node).map(NodeEntry::address)).hasValue(address);
         assertThat(table.mappingsOf(node).values())

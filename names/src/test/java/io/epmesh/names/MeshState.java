@@ -1,17 +1,17 @@
 package io.epmesh.names;
 
 import io.epmesh.base.bytes.Bytes;
-import io.epmesh.gossip.Beat;
 import io.epmesh.gossip.Changes;
 import io.epmesh.gossip.Dot;
-import io.epmesh.gossip.Finding;
+import io.epmesh.gossip.EntryCheckResult;
+import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Mapping;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Snapshot.Phase;
-import io.epmesh.gossip.Stamp;
+import io.epmesh.gossip.StateVersion;
 import io.epmesh.gossip.WriterId;
 import io.epmesh.names.NodeEntry.HostIs;
 import io.epmesh.names.table.NameLookup;
@@ -191,12 +191,12 @@ public final class MeshState {
                         id(peer),
                         new OwnerView(
                                 empty.id(),
-                                empty.stamp(),
-                                empty.beat(),
+                                empty.stateVersion(),
+                                empty.heartbeat(),
                                 empty.phase(),
                                 true,
                                 empty.entries(),
-                                empty.findings(),
+                                empty.checkResults(),
                                 was.description()));
     }
 
@@ -241,11 +241,11 @@ public final class MeshState {
     /// Sets the results of checking whether a peer's nodes are still running.
     ///
     /// @param peer the peer's number
-    /// @param findings the check results, by short name
-    public void judge(int peer, Map<String, Finding> findings) {
+    /// @param checkResults the check results, by short name
+    public void setCheckResults(int peer, Map<String, EntryCheckResult> checkResults) {
         OwnerView was = owner(peer);
-        PMap<Key, Finding> byKey = HashTreePMap.empty();
-        for (Map.Entry<String, Finding> each : findings.entrySet()) {
+        PMap<Key, EntryCheckResult> byKey = HashTreePMap.empty();
+        for (Map.Entry<String, EntryCheckResult> each : checkResults.entrySet()) {
             byKey = byKey.plus(NodeRegistration.key(each.getKey()), each.getValue());
         }
         owners = owners.plus(id(peer), view(peer, was.phase(), was.entries(), byKey));
@@ -344,21 +344,24 @@ public final class MeshState {
     }
 
     private void entries(int peer, OwnerView was, PMap<Key, Bytes> entries, Key changed) {
-        owners = owners.plus(id(peer), view(peer, was.phase(), entries, was.findings()));
+        owners = owners.plus(id(peer), view(peer, was.phase(), entries, was.checkResults()));
         entriesChanged.computeIfAbsent(id(peer), _ -> new HashSet<>()).add(changed);
     }
 
     private OwnerView view(
-            int peer, Phase phase, PMap<Key, Bytes> entries, PMap<Key, Finding> findings) {
+            int peer,
+            Phase phase,
+            PMap<Key, Bytes> entries,
+            PMap<Key, EntryCheckResult> checkResults) {
         Bytes last = owners.containsKey(id(peer)) ? owner(peer).description() : Bytes.EMPTY;
         return new OwnerView(
                 id(peer),
-                new Stamp(1, ++counter),
-                new Beat(1 + incarnations.getOrDefault(peer, 0L), 1),
+                new StateVersion(1, ++counter),
+                new Heartbeat(1 + incarnations.getOrDefault(peer, 0L), 1),
                 phase,
                 false,
                 entries,
-                findings,
+                checkResults,
                 entries.getOrDefault(Key.DESCRIPTION, last));
     }
 }

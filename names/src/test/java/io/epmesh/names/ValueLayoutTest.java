@@ -47,7 +47,7 @@ class ValueLayoutTest {
             new NodeMapping(
                     FullName.parse("d@elsewhere"), 8001, "10.0.0.9", Optional.of("db"), "h1");
 
-    private static final PairValue ORDER =
+    private static final PairValue RULE =
             new PairValue(
                     new Effect.Slow(Duration.ofMillis(50), Duration.ofMillis(5)),
                     Effect.stall(),
@@ -71,7 +71,7 @@ class ValueLayoutTest {
     @Test
     void description_addressesAndSameNamePeers_areAppendedIfTheyFit() {
         PeerDescription more =
-                PEER.withAddresses(List.of("::2")).withNamesakes(List.of(MeshState.id(2)));
+                PEER.withAddresses(List.of("::2")).withSameNamePeers(List.of(MeshState.id(2)));
 
         assertThat(more.encode())
                 .hasToString(
@@ -132,8 +132,8 @@ class ValueLayoutTest {
                                         .map(Object.class::cast)),
                 new Layout(
                         "order",
-                        ORDER.encode(),
-                        ORDER,
+                        RULE.encode(),
+                        RULE,
                         """
                         01 00000032 00000005
                         02 00000000 00000000

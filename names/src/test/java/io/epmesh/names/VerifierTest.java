@@ -3,12 +3,12 @@ package io.epmesh.names;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.bytes.Bytes;
-import io.epmesh.gossip.Beat;
+import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Snapshot.Phase;
-import io.epmesh.gossip.Stamp;
+import io.epmesh.gossip.StateVersion;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -89,8 +89,8 @@ class VerifierTest {
     private static OwnerView view(PeerId peer, Phase phase) {
         return new OwnerView(
                 peer,
-                new Stamp(1, 1),
-                new Beat(1, 1),
+                new StateVersion(1, 1),
+                new Heartbeat(1, 1),
                 phase,
                 false,
                 HashTreePMap.empty(),

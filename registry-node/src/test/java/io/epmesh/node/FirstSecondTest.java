@@ -110,7 +110,7 @@ class FirstSecondTest {
     @ParameterizedTest
     @EnumSource
     void newNode_withTheUsualDeadlines_isFound(Caller caller) throws Exception {
-        deadlines = Deadlines.USUAL;
+        deadlines = Deadlines.DEFAULT;
         checkFound(caller, peers.getFirst(), "soonNear" + caller, Nodes.LOOPBACK);
         checkFound(caller, peers.getLast(), "soonFar" + caller, Nodes.LOOPBACK);
     }

@@ -74,7 +74,7 @@ class MetricsTest {
         String guide = Files.readString(ROOT.resolve("docs/reference/metrics.md"));
         String section = guide.substring(guide.indexOf("## Metrics"));
         section = section.substring(0, section.indexOf("\n## ", 5));
-        assertThat(names(section)).isEqualTo(told());
+        assertThat(names(section)).isEqualTo(exportedMetrics());
     }
 
     @ParameterizedTest
@@ -84,7 +84,7 @@ class MetricsTest {
         assertThat(asked)
                 .isNotEmpty()
                 .map(name -> name.replaceFirst("_bucket$", ""))
-                .isSubsetOf(told());
+                .isSubsetOf(exportedMetrics());
     }
 
     @Tag("integration")
@@ -97,7 +97,7 @@ class MetricsTest {
         assertThat(run(List.of(promtool(), "check", "metrics"), metrics)).isZero();
     }
 
-    private static Set<String> told() {
+    private static Set<String> exportedMetrics() {
         return text.lines()
                 .filter(line -> line.startsWith("# TYPE "))
                 .map(line -> line.split(" ", -1)[2])

@@ -52,7 +52,7 @@ public final class Samples {
                     OptionalLong.of(0xfedcba98L),
                     Instant.ofEpochMilli(1_763_637_188_123L),
                     NodeEntry.Protocol.MODERN,
-                    NodeEntry.Standing.SOLE);
+                    NodeEntry.EntryRank.SOLE);
 
     /// A node entry that comes from a mapping.
     public static final NodeEntry MAPPED =
@@ -68,7 +68,7 @@ public final class Samples {
                     OptionalLong.empty(),
                     Instant.ofEpochMilli(0),
                     new NodeEntry.Protocol(6, 5, 1),
-                    NodeEntry.Standing.LOSER);
+                    NodeEntry.EntryRank.LOSER);
 
     /// The time of the sample events.
     public static final Instant AT = Instant.ofEpochMilli(1_763_637_188_123L);
@@ -78,12 +78,14 @@ public final class Samples {
             Event.Draft.of(Event.Kind.REGISTERED).with("node", "a@h1").with("port", 40001);
 
     /// Warnings about the connections that a new rule does not affect yet.
-    public static final List<RuleResult.Remark> REMARKS =
+    public static final List<RuleResult.RuleWarning> WARNINGS =
             List.of(
-                    new RuleResult.Remark(RuleResult.Remark.Kind.NO_CABLE, "a@h1", "b@h2"),
-                    new RuleResult.Remark(
-                            RuleResult.Remark.Kind.UNATTRIBUTED, "unknown@h1", "c@h2"),
-                    new RuleResult.Remark(RuleResult.Remark.Kind.SILENT, "h3 (" + ID_2 + ")", ""));
+                    new RuleResult.RuleWarning(
+                            RuleResult.RuleWarning.Kind.NO_CABLE, "a@h1", "b@h2"),
+                    new RuleResult.RuleWarning(
+                            RuleResult.RuleWarning.Kind.UNATTRIBUTED, "unknown@h1", "c@h2"),
+                    new RuleResult.RuleWarning(
+                            RuleResult.RuleWarning.Kind.SILENT, "h3 (" + ID_2 + ")", ""));
 
     /// The id of a rule.
     public static final RuleId RULE = new RuleId(0xfedcba9876543210L);
@@ -183,7 +185,7 @@ public final class Samples {
                     Optional.of("h1"),
                     Instant.ofEpochMilli(1_763_637_188_000L),
                     List.of(
-                            new MappingEntry.Rival(
+                            new MappingEntry.LosingWrite(
                                     "10.0.0.3", 8003, Optional.empty(), Instant.ofEpochMilli(1))),
                     false);
 
@@ -254,6 +256,6 @@ public final class Samples {
                 it.creation(),
                 it.since(),
                 it.protocol(),
-                it.standing());
+                it.rank());
     }
 }

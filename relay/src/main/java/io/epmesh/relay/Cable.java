@@ -64,7 +64,7 @@ final class Cable {
     private final String target;
     private final Policy.Span span;
     private final long since = System.nanoTime();
-    private final Consumer<Cable> seek;
+    private final Consumer<Cable> startConnect;
     private final Owner owner;
     private final Channel sourceEnd;
     private final HeldBytes held;
@@ -78,14 +78,14 @@ final class Cable {
     private @Nullable Supplier<CompletionStage<Boolean>> allowsTls;
     private boolean wantsTls;
     private Treatment treatment;
-    private boolean seeking;
+    private boolean connectStarted;
     private boolean isStream;
-    private NotResumableReason obstacle = NotResumableReason.UNKNOWN;
+    private NotResumableReason notResumableReason = NotResumableReason.UNKNOWN;
     private boolean isOver;
 
     /// Creates a cable whose target is not connected yet.
     ///
-    /// @param seek called at most once, to start connecting to the target
+    /// @param startConnect called at most once, to start connecting to the target
     Cable(
             long id,
             String source,
@@ -94,7 +94,7 @@ final class Cable {
             Channel sourceEnd,
             Treatment treatment,
             HeldBytes held,
-            Consumer<Cable> seek,
+            Consumer<Cable> startConnect,
             Owner owner) {
         this.id = id;
         this.source = source;
@@ -103,7 +103,7 @@ final class Cable {
         this.sourceEnd = sourceEnd;
         this.treatment = treatment;
         this.held = held;
-        this.seek = seek;
+        this.startConnect = startConnect;
         this.owner = owner;
         this.toTarget = new Direction(sourceEnd, treatment.toTarget(), held, this::endIfFinished);
     }
@@ -150,18 +150,18 @@ final class Cable {
     }
 
     /// Records why the cable is not resumable, unless a reason is already recorded.
-    void explain(NotResumableReason found) {
-        if (obstacle == NotResumableReason.UNKNOWN) {
-            obstacle = found;
+    void recordNotResumable(NotResumableReason found) {
+        if (notResumableReason == NotResumableReason.UNKNOWN) {
+            notResumableReason = found;
         }
     }
 
     /// Starts connecting to the target, unless the direction towards the target is stalled. A real
     /// network outage would block new connections too.
-    void seekTarget() {
-        if (!isOver && !seeking && !toTarget.isStalled()) {
-            seeking = true;
-            seek.accept(this);
+    void connectTarget() {
+        if (!isOver && !connectStarted && !toTarget.isStalled()) {
+            connectStarted = true;
+            startConnect.accept(this);
         }
     }
 
@@ -183,28 +183,28 @@ final class Cable {
     }
 
     /// Applies the effects that the fault rules now require for this cable.
-    void govern(Treatment fresh) {
+    void applyTreatment(Treatment fresh) {
         if (fresh.equals(Treatment.RESET)) {
-            resetForGood();
+            resetPermanently();
         } else if (!fresh.equals(treatment)) {
-            carry(fresh);
+            applyEffects(fresh);
         }
     }
 
-    private void carry(Treatment fresh) {
+    private void applyEffects(Treatment fresh) {
         treatment = fresh;
         boolean healed =
                 heals(toTarget, fresh.toTarget())
                         || (toSource != null && heals(toSource, fresh.toSource()));
         if (healed) {
-            resetForGood();
+            resetPermanently();
             return;
         }
         toTarget.effect(fresh.toTarget());
         if (toSource != null) {
             toSource.effect(fresh.toSource());
         }
-        seekTarget();
+        connectTarget();
     }
 
     private static boolean heals(Direction direction, Effect fresh) {
@@ -214,19 +214,20 @@ final class Cable {
     void received(Channel end, ByteBuf bytes) {
         Direction direction = from(end);
         if (check != null && direction != null && !isOver && bytes.isReadable()) {
-            judge(end, direction, check, bytes);
+            checkHandshake(end, direction, check, bytes);
         }
         if (isOver || direction == null || !bytes.isReadable()) {
             bytes.release();
             return;
         }
         direction.received(bytes);
-        if (held.isOverdrawn()) {
+        if (held.isOverHardLimit()) {
             owner.makeRoom();
         }
     }
 
-    private void judge(Channel end, Direction direction, HandshakeCheck pending, ByteBuf bytes) {
+    private void checkHandshake(
+            Channel end, Direction direction, HandshakeCheck pending, ByteBuf bytes) {
         boolean isSource = end.equals(sourceEnd);
         switch (isSource ? pending.fromSource(bytes) : pending.fromTarget(bytes)) {
             case INCOMPLETE -> {}
@@ -305,7 +306,7 @@ final class Cable {
         } else if (incoming == null || outgoing == null) {
             reset(); // the source gave up before there was a target
         } else if (why == CloseReason.RESET) {
-            resetForGood();
+            resetPermanently();
         } else if (outgoing.discards()) {
             // This end of input is really a connection reset. The kernel reports the error only
             // once, and an earlier failed write has consumed it.
@@ -368,7 +369,7 @@ final class Cable {
     }
 
     /// Resets the cable, and tells the nodes of a stream not to resume it.
-    void resetForGood() {
+    void resetPermanently() {
         end(isStream ? Cable::sendReset : Cable::abort);
     }
 
@@ -384,7 +385,7 @@ final class Cable {
 
     /// Whether the cable is only waiting to finish closing: one sender has closed, and no delay or
     /// stall is hiding that from the other node. During a stall, both senders must have closed.
-    boolean awaitsSecondEnd() {
+    boolean awaitsFullClose() {
         if (toSource == null || toTarget.isDelaying() || toSource.isDelaying()) {
             return false;
         }
@@ -479,6 +480,6 @@ final class Cable {
                 toTarget.passedBytes(),
                 toSource == null ? 0 : toSource.passedBytes(),
                 isStream,
-                isStream ? NotResumableReason.UNKNOWN : obstacle);
+                isStream ? NotResumableReason.UNKNOWN : notResumableReason);
     }
 }

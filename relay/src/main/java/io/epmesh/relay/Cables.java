@@ -51,7 +51,7 @@ final class Cables implements Cable.Owner {
 
     /// Creates a cable for an admitted connection, and applies the current policy to it.
     ///
-    /// @param seek called at most once, to start connecting to the target
+    /// @param startConnect called at most once, to start connecting to the target
     /// @return empty if the policy requires a reset or the relay is closing; the connection is then
     ///   reset
     Optional<Cable> add(
@@ -59,14 +59,23 @@ final class Cables implements Cable.Owner {
             String source,
             String target,
             Policy.Span span,
-            Consumer<Cable> seek) {
+            Consumer<Cable> startConnect) {
         Treatment treatment = policy.between(source, target, span);
         if (isClosed || treatment.equals(Treatment.RESET)) {
             Cable.abort(sourceEnd);
             return Optional.empty();
         }
         Cable cable =
-                new Cable(++lastId, source, target, span, sourceEnd, treatment, held, seek, this);
+                new Cable(
+                        ++lastId,
+                        source,
+                        target,
+                        span,
+                        sourceEnd,
+                        treatment,
+                        held,
+                        startConnect,
+                        this);
         cables.put(cable.id(), cable);
         sourceEnd.pipeline().addLast(new CableEnd(cable));
         return Optional.of(cable);
@@ -100,17 +109,17 @@ final class Cables implements Cable.Owner {
         return policy;
     }
 
-    void govern(Policy fresh) {
+    void applyPolicy(Policy fresh) {
         policy = fresh;
         for (Cable cable : List.copyOf(cables.values())) {
-            cable.govern(fresh.between(cable.source(), cable.target(), cable.span()));
+            cable.applyTreatment(fresh.between(cable.source(), cable.target(), cable.span()));
         }
     }
 
     void resetTunnels(Set<InetAddress> hosts) {
         for (Cable cable : List.copyOf(cables.values())) {
             if (cable.span() == Policy.Span.HALF && cable.hasEndAt(hosts)) {
-                cable.resetForGood();
+                cable.resetPermanently();
             }
         }
     }
@@ -127,7 +136,7 @@ final class Cables implements Cable.Owner {
             if (!cable.isCut()
                     && (nodes.contains(cable.source()) || nodes.contains(cable.target()))) {
                 cable.ends().forEach(end -> ends.add(end.closeFuture()));
-                cable.resetForGood();
+                cable.resetPermanently();
             }
         }
         ends.finish(closed);

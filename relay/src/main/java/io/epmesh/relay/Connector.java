@@ -38,17 +38,17 @@ final class Connector {
 
     /// The timeout for a stream port's answer. It is long enough for a busy node, but shorter than
     /// the timeout of a remote relay that is waiting for this relay.
-    private static final Duration CALL_PATIENCE = Duration.ofMillis(3_500);
+    private static final Duration CALL_TIMEOUT = Duration.ofMillis(3_500);
 
     /// The timeout for checking whether a node is still running after its connection broke. It is
     /// short, because the other node is notified only after the check.
-    private static final Duration PROBE_PATIENCE = Duration.ofMillis(500);
+    private static final Duration PROBE_TIMEOUT = Duration.ofMillis(500);
 
     /// How long to wait for the target node to register again after its peer has restarted. Nodes
     /// do so within 2 s. A remote relay that is waiting for this relay has a longer timeout.
-    private static final Duration RETURN_PATIENCE = Duration.ofMillis(2_500);
+    private static final Duration REREGISTER_TIMEOUT = Duration.ofMillis(2_500);
 
-    private static final Duration RETURN_POLL = Duration.ofMillis(50);
+    private static final Duration REREGISTER_POLL = Duration.ofMillis(50);
 
     private final Bootstrap bootstrap;
     private final TunnelClient tunnels;
@@ -70,58 +70,59 @@ final class Connector {
     }
 
     /// How long a stream port may take to answer.
-    Duration callPatience() {
-        return deadlines.of(CALL_PATIENCE);
+    Duration callTimeout() {
+        return deadlines.of(CALL_TIMEOUT);
     }
 
-    void connect(Cable cable, Target place, ConnectMode purpose, Listener listener) {
-        switch (place) {
-            case Target.Direct near
-                    when purpose != ConnectMode.PLAIN && near.streams().isPresent() ->
-                    stream(cable, near, purpose, listener);
-            case Target.Direct near
-                    when purpose == ConnectMode.OPEN_STREAM && near.later().isPresent() ->
-                    awaitReturn(cable, near, deadlines.of(RETURN_PATIENCE), listener);
-            case Target.Direct near -> withoutStream(cable, near, purpose, listener);
+    void connect(Cable cable, Target destination, ConnectMode mode, Listener listener) {
+        switch (destination) {
+            case Target.Direct direct
+                    when mode != ConnectMode.PLAIN && direct.streams().isPresent() ->
+                    stream(cable, direct, mode, listener);
+            case Target.Direct direct
+                    when mode == ConnectMode.OPEN_STREAM && direct.later().isPresent() ->
+                    awaitReregistration(cable, direct, deadlines.of(REREGISTER_TIMEOUT), listener);
+            case Target.Direct direct -> withoutStream(cable, direct, mode, listener);
             case Target.Tunnelled(InetSocketAddress tunnel) ->
-                    far(cable, tunnel, purpose, listener);
+                    viaTunnel(cable, tunnel, mode, listener);
         }
     }
 
     /// Polls for up to `left` until the target has registered with its restarted peer, so that a
     /// stream can be opened. Connecting at once would give a plain cable, which would not survive
     /// the peer's next restart.
-    private void awaitReturn(Cable cable, Target.Direct before, Duration left, Listener listener) {
-        Target.Direct place = before.later().orElseThrow().get();
-        if (place.later().isEmpty()) {
-            connect(cable, place, ConnectMode.OPEN_STREAM, listener);
+    private void awaitReregistration(
+            Cable cable, Target.Direct before, Duration left, Listener listener) {
+        Target.Direct destination = before.later().orElseThrow().get();
+        if (destination.later().isEmpty()) {
+            connect(cable, destination, ConnectMode.OPEN_STREAM, listener);
         } else if (!left.isPositive() || cable.isOver()) {
-            cable.explain(NotResumableReason.TARGET_PEER_AWAY);
-            withoutStream(cable, place, ConnectMode.OPEN_STREAM, listener);
+            cable.recordNotResumable(NotResumableReason.TARGET_PEER_AWAY);
+            withoutStream(cable, destination, ConnectMode.OPEN_STREAM, listener);
         } else {
             var _ =
                     cable.sourceEnd()
                             .eventLoop()
                             .schedule(
                                     () ->
-                                            awaitReturn(
+                                            awaitReregistration(
                                                     cable,
-                                                    place,
-                                                    left.minus(RETURN_POLL),
+                                                    destination,
+                                                    left.minus(REREGISTER_POLL),
                                                     listener),
-                                    RETURN_POLL.toNanos(),
+                                    REREGISTER_POLL.toNanos(),
                                     TimeUnit.NANOSECONDS);
         }
     }
 
     /// Creates a probe that checks whether the node's client still answers at its stream port.
-    StreamEnd.Probe probe(StreamPort port, Duration patience) {
+    StreamEnd.Probe probe(StreamPort port, Duration timeout) {
         return asker ->
                 StreamCall.start(
                         bootstrap,
                         port,
                         StreamCall.Greeting.ALIVE,
-                        patience,
+                        timeout,
                         (result, channel) -> {
                             if (result == StreamCall.Result.ACCEPTED) {
                                 var _ = channel.close();
@@ -132,31 +133,31 @@ final class Connector {
 
     /// The handler for the connection of a node with a stream.
     StreamEnd endOf(Optional<StreamPort> node) {
-        return new StreamEnd(
-                node.map(it -> probe(it, PROBE_PATIENCE)).orElse(StreamEnd.Probe.NONE));
+        return new StreamEnd(node.map(it -> probe(it, PROBE_TIMEOUT)).orElse(StreamEnd.Probe.NONE));
     }
 
-    private void stream(Cable cable, Target.Direct place, ConnectMode purpose, Listener listener) {
+    private void stream(
+            Cable cable, Target.Direct destination, ConnectMode mode, Listener listener) {
         StreamCall.start(
                 bootstrap,
-                place.streams().orElseThrow(),
-                purpose == ConnectMode.OPEN_STREAM
+                destination.streams().orElseThrow(),
+                mode == ConnectMode.OPEN_STREAM
                         ? StreamCall.Greeting.OPEN
                         : StreamCall.Greeting.RESUME,
-                callPatience(),
+                callTimeout(),
                 (result, channel) -> {
                     if (result == StreamCall.Result.ACCEPTED) {
                         cable.carryStream();
-                        channel.pipeline().addLast(endOf(place.streams()));
-                        join(cable, channel, listener, Connector::decidedThere);
+                        channel.pipeline().addLast(endOf(destination.streams()));
+                        join(cable, channel, listener, Connector::alwaysAllowTls);
                     } else {
-                        cable.explain(obstacle(result));
-                        withoutStream(cable, place, purpose, listener);
+                        cable.recordNotResumable(notResumableReason(result));
+                        withoutStream(cable, destination, mode, listener);
                     }
                 });
     }
 
-    private static NotResumableReason obstacle(StreamCall.Result result) {
+    private static NotResumableReason notResumableReason(StreamCall.Result result) {
         return switch (result) {
             case ACCEPTED -> NotResumableReason.UNKNOWN;
             case DECLINED -> NotResumableReason.TARGET_DECLINED;
@@ -166,18 +167,18 @@ final class Connector {
     }
 
     private void withoutStream(
-            Cable cable, Target.Direct place, ConnectMode purpose, Listener listener) {
-        if (purpose == ConnectMode.RESUME_STREAM) {
+            Cable cable, Target.Direct destination, ConnectMode mode, Listener listener) {
+        if (mode == ConnectMode.RESUME_STREAM) {
             fail(cable, TunnelAnswer.NOT_REACHED, listener);
         } else if (!cable.isOver()) {
-            if (purpose == ConnectMode.OPEN_STREAM) {
-                cable.explain(NotResumableReason.TARGET_WITHOUT_PORT);
+            if (mode == ConnectMode.OPEN_STREAM) {
+                cable.recordNotResumable(NotResumableReason.TARGET_WITHOUT_PORT);
             }
-            near(cable, place.addresses().iterator(), listener);
+            direct(cable, destination.addresses().iterator(), listener);
         }
     }
 
-    private void near(Cable cable, Iterator<InetSocketAddress> addresses, Listener listener) {
+    private void direct(Cable cable, Iterator<InetSocketAddress> addresses, Listener listener) {
         InetSocketAddress address = addresses.next();
         ChannelFuture connecting =
                 bootstrap.clone().handler(new ChannelInboundHandlerAdapter()).connect(address);
@@ -191,22 +192,21 @@ final class Connector {
                                         listener,
                                         () -> keeper.allowsTls(cable.target(), address));
                             } else if (addresses.hasNext() && !cable.isOver()) {
-                                near(cable, addresses, listener);
+                                direct(cable, addresses, listener);
                             } else {
                                 fail(cable, TunnelAnswer.NOT_REACHED, listener);
                             }
                         });
     }
 
-    private void far(
-            Cable cable, InetSocketAddress tunnel, ConnectMode purpose, Listener listener) {
-        TunnelRequest.Join request =
-                new TunnelRequest.Join(cable.source(), cable.target(), purpose);
-        Supplier<ChannelHandler> answer = () -> new Answered(cable, tunnel, purpose, listener);
+    private void viaTunnel(
+            Cable cable, InetSocketAddress tunnel, ConnectMode mode, Listener listener) {
+        TunnelRequest.Join request = new TunnelRequest.Join(cable.source(), cable.target(), mode);
+        Supplier<ChannelHandler> answer = () -> new Answered(cable, tunnel, mode, listener);
         Runnable refuse = () -> fail(cable, TunnelAnswer.NOT_REACHED, listener);
         Supplier<CompletionStage<Boolean>> call =
                 () -> tunnels.call(tunnel, request, deadlineNanos, answer, refuse);
-        if (purpose == ConnectMode.RESUME_STREAM) {
+        if (mode == ConnectMode.RESUME_STREAM) {
             resumptions.add(tunnel, request, new ResumeQueue.Attempt(call, refuse));
         } else {
             var _ = call.get();
@@ -229,7 +229,7 @@ final class Connector {
 
     /// Allows TLS without a local check. For a tunnel, the remote relay does the check. For a
     /// stream none is needed, because a stream port leads only to its own node.
-    private static CompletionStage<Boolean> decidedThere() {
+    private static CompletionStage<Boolean> alwaysAllowTls() {
         return CompletableFuture.completedFuture(true);
     }
 
@@ -243,23 +243,23 @@ final class Connector {
     private final class Answered extends ChannelInboundHandlerAdapter {
         private final Cable cable;
         private final InetSocketAddress tunnel;
-        private final ConnectMode purpose;
+        private final ConnectMode mode;
         private final Listener listener;
         private boolean isRefused;
 
-        Answered(Cable cable, InetSocketAddress tunnel, ConnectMode purpose, Listener listener) {
+        Answered(Cable cable, InetSocketAddress tunnel, ConnectMode mode, Listener listener) {
             this.cable = cable;
             this.tunnel = tunnel;
-            this.purpose = purpose;
+            this.mode = mode;
             this.listener = listener;
         }
 
         private void refused(byte code) {
             boolean isOlder = code == TunnelAnswer.MALFORMED.code();
-            if (isOlder && purpose == ConnectMode.OPEN_STREAM) {
-                cable.explain(NotResumableReason.OLD_RELAY);
-                far(cable, tunnel, ConnectMode.PLAIN, listener);
-            } else if (purpose == ConnectMode.RESUME_STREAM
+            if (isOlder && mode == ConnectMode.OPEN_STREAM) {
+                cable.recordNotResumable(NotResumableReason.OLD_RELAY);
+                viaTunnel(cable, tunnel, ConnectMode.PLAIN, listener);
+            } else if (mode == ConnectMode.RESUME_STREAM
                     && (isOlder || code == TunnelAnswer.ENDED.code())) {
                 fail(cable, TunnelAnswer.ENDED, listener);
             } else {
@@ -275,7 +275,7 @@ final class Connector {
                 return;
             }
             byte code = bytes.readByte();
-            if (code == TunnelAnswer.STREAM.code() && purpose != ConnectMode.PLAIN) {
+            if (code == TunnelAnswer.STREAM.code() && mode != ConnectMode.PLAIN) {
                 cable.carryStream();
             } else if (code != TunnelAnswer.JOINED.code()) {
                 isRefused = true;
@@ -287,7 +287,7 @@ final class Connector {
             Channel channel = context.channel();
             channel.pipeline().remove(Deadline.class);
             channel.pipeline().addLast(TunnelFrames.of(cable));
-            join(cable, channel, listener, Connector::decidedThere);
+            join(cable, channel, listener, Connector::alwaysAllowTls);
             if (bytes.isReadable()) {
                 context.fireChannelRead(bytes); // the target sent data at once
             } else {

@@ -17,7 +17,7 @@ final class DeadCables {
 
     /// How many sweeps a cable may stay half-closed and idle. They add up to a minute, Erlang's
     /// default `net_ticktime`.
-    static final int STILL_SWEEPS = 6;
+    static final int MAX_IDLE_SWEEPS = 6;
 
     /// TCP keepalive detects remote hosts that vanished without closing. With these settings it
     /// gives up after 15 minutes, as Linux does with unacknowledged data on a direct connection.
@@ -27,9 +27,9 @@ final class DeadCables {
 
     /// A cable's state at the previous sweep.
     ///
-    /// @param stillSweeps how many consecutive sweeps found the cable half-closed, with
+    /// @param idleSweeps how many consecutive sweeps found the cable half-closed, with
     ///   `passedBytes` unchanged
-    private record Seen(long passedBytes, int stillSweeps) {}
+    private record Seen(long passedBytes, int idleSweeps) {}
 
     private static final Seen NEW = new Seen(-1, 0);
 
@@ -39,7 +39,7 @@ final class DeadCables {
         Map<Long, Seen> next = new HashMap<>();
         for (Cable cable : cables) {
             Seen seen = look(cable, byId.getOrDefault(cable.id(), NEW));
-            if (seen.stillSweeps() > STILL_SWEEPS) {
+            if (seen.idleSweeps() > MAX_IDLE_SWEEPS) {
                 cable.abandon();
             } else {
                 next.put(cable.id(), seen);
@@ -54,6 +54,6 @@ final class DeadCables {
             return new Seen(passed, 0);
         }
         cable.ends().forEach(end -> IoThread.keepAlive(end, PROBE_INTERVAL, PROBES));
-        return new Seen(passed, cable.awaitsSecondEnd() ? before.stillSweeps() + 1 : 0);
+        return new Seen(passed, cable.awaitsFullClose() ? before.idleSweeps() + 1 : 0);
     }
 }

@@ -19,16 +19,16 @@ import java.util.function.Function;
 ///   the relay does
 /// @param source name of the client's node, 1 to 1,500 bytes of UTF-8
 /// @param target name of the node to reach, with the same limits
-/// @param obstacle why the cable will not be resumable, if that is already known
+/// @param notResumableReason why the cable will not be resumable, if that is already known
 /// @param sourcePort the stream port of the client's node, if it has registered one with this peer
 /// @param reply encodes the reply; called on the relay's thread
 public record Handover(
         Channel channel,
         String source,
         String target,
-        Target place,
-        ConnectMode purpose,
-        NotResumableReason obstacle,
+        Target destination,
+        ConnectMode mode,
+        NotResumableReason notResumableReason,
         Optional<StreamPort> sourcePort,
         Function<Outcome, byte[]> reply) {
     /// The result that the reply reports. A connection that is reset by a policy or a limit gets no
@@ -55,13 +55,13 @@ public record Handover(
                             channel,
                             source,
                             target,
-                            Route.span(place),
+                            Route.span(destination),
                             cable ->
                                     connector.connect(
-                                            cable, place, purpose, new Replying(connector)))
+                                            cable, destination, mode, new Replying(connector)))
                     .ifPresent(cable -> {
-                        cable.explain(obstacle);
-                        cable.seekTarget();
+                        cable.recordNotResumable(notResumableReason);
+                        cable.connectTarget();
                     });
         }
     }

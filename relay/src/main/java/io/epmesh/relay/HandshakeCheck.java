@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /// TLS.
 final class HandshakeCheck {
     /// The result of checking the bytes received so far.
-    enum Verdict {
+    enum HandshakeState {
         /// More bytes are needed before anything further may be forwarded.
         INCOMPLETE,
         /// The source sent a valid `send_name` message, which may be forwarded.
@@ -59,71 +59,78 @@ final class HandshakeCheck {
     private final ByteBuf opening = Unpooled.buffer(0, SendName.MAX_BYTES + 1);
     private final ByteBuf answer = Unpooled.buffer(0, ANSWER_BYTES);
     private long openingBytes;
-    private Verdict opened = Verdict.INCOMPLETE;
+    private HandshakeState opened = HandshakeState.INCOMPLETE;
 
     /// Checks the next bytes from the source, without consuming them.
-    Verdict fromSource(ByteBuf bytes) {
-        if (opened != Verdict.INCOMPLETE) {
-            return Verdict.FOREIGN;
+    HandshakeState fromSource(ByteBuf bytes) {
+        if (opened != HandshakeState.INCOMPLETE) {
+            return HandshakeState.FOREIGN;
         }
         openingBytes += bytes.readableBytes();
         append(bytes, opening);
         if (opening.getByte(0) == HANDSHAKE_RECORD) {
             opened = clientHello();
         } else if (!SendName.isIncomplete(opening)) {
-            opened = SendName.name(opening).isPresent() ? Verdict.NAME : Verdict.FOREIGN;
+            opened =
+                    SendName.name(opening).isPresent()
+                            ? HandshakeState.NAME
+                            : HandshakeState.FOREIGN;
         }
         return opened;
     }
 
-    private Verdict clientHello() {
+    private HandshakeState clientHello() {
         if (openingBytes <= RECORD_HEADER_BYTES) {
-            return Verdict.INCOMPLETE;
+            return HandshakeState.INCOMPLETE;
         }
         int size = RECORD_HEADER_BYTES + opening.getUnsignedShort(3);
         if (opening.getByte(1) != TLS_MAJOR
                 || opening.getByte(RECORD_HEADER_BYTES) != CLIENT_HELLO_TYPE
                 || size > MAX_RECORD_BYTES
                 || openingBytes > size) {
-            return Verdict.FOREIGN;
+            return HandshakeState.FOREIGN;
         }
-        return openingBytes == size ? Verdict.CLIENT_HELLO : Verdict.INCOMPLETE;
+        return openingBytes == size ? HandshakeState.CLIENT_HELLO : HandshakeState.INCOMPLETE;
     }
 
     /// Checks the next bytes from the target, without consuming them.
-    Verdict fromTarget(ByteBuf bytes) {
-        if (opened != Verdict.NAME && opened != Verdict.CLIENT_HELLO) {
-            return Verdict.FOREIGN;
+    HandshakeState fromTarget(ByteBuf bytes) {
+        if (opened != HandshakeState.NAME && opened != HandshakeState.CLIENT_HELLO) {
+            return HandshakeState.FOREIGN;
         }
         append(bytes, answer);
         if (answer.readableBytes() < 2) {
-            return Verdict.INCOMPLETE;
+            return HandshakeState.INCOMPLETE;
         }
         boolean isTls = answer.getByte(1) == TLS_MAJOR;
         if (isTls && answer.getByte(0) == ALERT_RECORD) {
             return alert();
         }
-        if (opened == Verdict.NAME) {
+        if (opened == HandshakeState.NAME) {
             return status(answer.toString(StandardCharsets.ISO_8859_1));
         }
-        return isTls && answer.getByte(0) == HANDSHAKE_RECORD ? Verdict.ANSWER : Verdict.FOREIGN;
+        return isTls && answer.getByte(0) == HANDSHAKE_RECORD
+                ? HandshakeState.ANSWER
+                : HandshakeState.FOREIGN;
     }
 
-    private Verdict alert() {
+    private HandshakeState alert() {
         if (answer.readableBytes() < ALERT_BYTES) {
-            return Verdict.INCOMPLETE;
+            return HandshakeState.INCOMPLETE;
         }
-        return answer.readableBytes() == ALERT_BYTES ? Verdict.ALERT : Verdict.FOREIGN;
+        return answer.readableBytes() == ALERT_BYTES
+                ? HandshakeState.ALERT
+                : HandshakeState.FOREIGN;
     }
 
-    private static Verdict status(String start) {
+    private static HandshakeState status(String start) {
         String message = start.substring(2);
         if (STATUSES.stream().anyMatch(start::startsWith) || message.startsWith(NAMED)) {
-            return Verdict.ANSWER;
+            return HandshakeState.ANSWER;
         }
         return STATUSES.stream().anyMatch(it -> it.startsWith(start)) || NAMED.startsWith(message)
-                ? Verdict.INCOMPLETE
-                : Verdict.FOREIGN;
+                ? HandshakeState.INCOMPLETE
+                : HandshakeState.FOREIGN;
     }
 
     private static void append(ByteBuf bytes, ByteBuf start) {

@@ -36,7 +36,7 @@ final class HeldBytes {
     }
 
     /// Whether a cable must be reset to make room.
-    boolean isOverdrawn() {
+    boolean isOverHardLimit() {
         return bytes > 2 * limit;
     }
 }

@@ -71,8 +71,8 @@ final class ListingCodec {
                 .writeLong(cable.bytesToSource());
         if (cable.resumable()) {
             out.writeBoolean(true);
-        } else if (cable.obstacle() != NotResumableReason.UNKNOWN) {
-            out.writeBoolean(false).writeByte(cable.obstacle().code());
+        } else if (cable.notResumableReason() != NotResumableReason.UNKNOWN) {
+            out.writeBoolean(false).writeByte(cable.notResumableReason().code());
         }
         out.setShort(start, out.writerIndex() - start - 2);
     }

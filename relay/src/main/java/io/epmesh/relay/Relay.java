@@ -63,8 +63,8 @@ public final class Relay implements AutoCloseable {
                         .scheduleWithFixedDelay(cables::sweep, pause, pause, TimeUnit.NANOSECONDS);
     }
 
-    /// Starts a relay and opens its tunnel port. All data passes unhindered until [#govern] sets a
-    /// policy.
+    /// Starts a relay and opens its tunnel port. All data passes unhindered until [#applyPolicy]
+    /// sets a policy.
     ///
     /// @param tunnelSettings how relays reach each other; if empty, this relay has no tunnel port,
     ///   and connects to other relays in clear text
@@ -137,7 +137,7 @@ public final class Relay implements AutoCloseable {
         ServerBootstrap accepting = loop.accepting();
         Bootstrap connecting = loop.connecting(limits.connect());
         TunnelClient tunnels =
-                new TunnelClient(connecting, tls, versions, loop.computing(), limits.deadlines());
+                new TunnelClient(connecting, tls, versions, loop.tlsExecutor(), limits.deadlines());
         Cables cables = new Cables(limits.cables(), held, keeper);
         Connector connector = new Connector(connecting, tunnels, keeper, limits);
         RouteListeners listeners =
@@ -152,7 +152,7 @@ public final class Relay implements AutoCloseable {
                                 cables,
                                 connector,
                                 sources,
-                                loop.computing(),
+                                loop.tlsExecutor(),
                                 limits.deadlines());
                 tunnel =
                         Optional.of(
@@ -207,7 +207,7 @@ public final class Relay implements AutoCloseable {
     public CompletionStage<Boolean> answers(StreamPort port) {
         CompletableFuture<StreamCall.Result> result = new CompletableFuture<>();
         loop.run(
-                () -> connector.probe(port, connector.callPatience()).ask(result::complete),
+                () -> connector.probe(port, connector.callTimeout()).ask(result::complete),
                 () -> result.complete(StreamCall.Result.SILENT));
         return result.thenApply(
                 it -> it == StreamCall.Result.ACCEPTED || it == StreamCall.Result.DECLINED);
@@ -217,11 +217,11 @@ public final class Relay implements AutoCloseable {
     ///
     /// @param policy called on the relay's thread from now on
     /// @return completes when every cable follows it
-    public CompletionStage<Void> govern(Policy policy) {
+    public CompletionStage<Void> applyPolicy(Policy policy) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         loop.run(
                 () -> {
-                    cables.govern(policy);
+                    cables.applyPolicy(policy);
                     done.complete(null);
                 },
                 () -> done.complete(null)); // the relay and all its cables are closed

@@ -25,7 +25,7 @@ public record RelayLimits(
     /// The production limits, whose values are in `of`. Buffers get a quarter of the maximum heap
     /// size, which is also the JVM's default limit for direct memory. The connect timeout is below
     /// the 7 s after which an Erlang node gives up.
-    public static final RelayLimits DEFAULTS = of(Deadlines.USUAL);
+    public static final RelayLimits DEFAULTS = of(Deadlines.DEFAULT);
 
     /// Creates limits with the default timeouts for calls to other relays and to nodes.
     public RelayLimits(
@@ -35,7 +35,7 @@ public record RelayLimits(
             Duration listenerIdle,
             Duration firstMessage,
             Duration connect) {
-        this(cables, heldBytes, listeners, listenerIdle, firstMessage, connect, Deadlines.USUAL);
+        this(cables, heldBytes, listeners, listenerIdle, firstMessage, connect, Deadlines.DEFAULT);
     }
 
     /// {@return the [#DEFAULTS], with any timeout overrides from `deadlines` applied}

@@ -20,16 +20,16 @@ import java.util.concurrent.TimeUnit;
 /// delay the cables. Both threads start with their first task. Thread-safe.
 final class RelayLoop {
     /// How long to wait for a loop to end.
-    private static final Duration CLOSE = Duration.ofSeconds(2);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
-    private static final int COMPUTING_SECONDS = 30;
+    private static final int TLS_THREAD_IDLE_SECONDS = 30;
 
     private static final WriteBufferWaterMark WATER_MARK =
             new WriteBufferWaterMark(32 << 10, 64 << 10);
 
     private final IoThread group;
 
-    private final ExecutorService computing = computingThread();
+    private final ExecutorService tlsExecutor = newTlsExecutor();
 
     private final ReadSizes reads;
 
@@ -39,12 +39,12 @@ final class RelayLoop {
     }
 
     /// Creates the executor for TLS handshakes. Its thread exits when idle.
-    private static ExecutorService computingThread() {
+    private static ExecutorService newTlsExecutor() {
         ThreadPoolExecutor made =
                 new ThreadPoolExecutor(
                         1,
                         1,
-                        COMPUTING_SECONDS,
+                        TLS_THREAD_IDLE_SECONDS,
                         TimeUnit.SECONDS,
                         new LinkedBlockingQueue<>(),
                         new DefaultThreadFactory("relay-tls", true));
@@ -54,8 +54,8 @@ final class RelayLoop {
 
     /// The executor for the CPU-heavy part of TLS handshakes. They are kept off the event loop
     /// because unauthenticated clients can start many.
-    Executor computing() {
-        return computing;
+    Executor tlsExecutor() {
+        return tlsExecutor;
     }
 
     EventLoop loop() {
@@ -113,10 +113,10 @@ final class RelayLoop {
     /// on the loop.
     void shutDown(Runnable last) {
         try {
-            group.stop(last, CLOSE);
+            group.stop(last, CLOSE_TIMEOUT);
         } catch (RejectedExecutionException e) {
             return; // stopped already
         }
-        computing.shutdown();
+        tlsExecutor.shutdown();
     }
 }

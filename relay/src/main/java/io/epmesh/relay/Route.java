@@ -14,24 +14,24 @@ import java.util.Optional;
 /// @param source name of the node that will connect; if empty, it is read from the handshake
 /// @param fallback the name to use if the connecting node cannot be identified
 /// @param ports the listener binds the first free port in this range
-/// @param obstacle why the node uses this route instead of a resumable connection
+/// @param notResumableReason why the node uses this route instead of a resumable connection
 public record Route(
         InetAddress listenOn,
         String target,
-        Target place,
+        Target destination,
         Optional<String> source,
         String fallback,
         PortRange ports,
-        NotResumableReason obstacle) {
+        NotResumableReason notResumableReason) {
     /// Creates a route with no known reason why its connections are not resumable.
     public Route(
             InetAddress listenOn,
             String target,
-            Target place,
+            Target destination,
             Optional<String> source,
             String fallback,
             PortRange ports) {
-        this(listenOn, target, place, source, fallback, ports, NotResumableReason.UNKNOWN);
+        this(listenOn, target, destination, source, fallback, ports, NotResumableReason.UNKNOWN);
     }
 
     public Route {
@@ -40,8 +40,8 @@ public record Route(
         TunnelCodec.checkName("fallback", fallback);
     }
 
-    static Policy.Span span(Target place) {
-        return switch (place) {
+    static Policy.Span span(Target destination) {
+        return switch (destination) {
             case Target.Direct _ -> Policy.Span.WHOLE;
             case Target.Tunnelled _ -> Policy.Span.HALF;
         };

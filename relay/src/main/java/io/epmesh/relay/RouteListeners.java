@@ -230,15 +230,18 @@ final class RouteListeners {
                             channel,
                             source,
                             route.target(),
-                            Route.span(route.place()),
+                            Route.span(route.destination()),
                             cable ->
                                     connector.connect(
-                                            cable, route.place(), ConnectMode.PLAIN, new Silent()))
+                                            cable,
+                                            route.destination(),
+                                            ConnectMode.PLAIN,
+                                            new Silent()))
                     .ifPresentOrElse(
                             cable -> {
-                                cable.explain(route.obstacle());
+                                cable.recordNotResumable(route.notResumableReason());
                                 cable.received(channel, bytes);
-                                cable.seekTarget();
+                                cable.connectTarget();
                             },
                             bytes::release);
         }

@@ -73,10 +73,10 @@ final class StreamCall extends ByteToMessageDecoder {
     static void start(
             Bootstrap bootstrap,
             StreamPort port,
-            Greeting question,
-            Duration patience,
+            Greeting requestType,
+            Duration timeout,
             BiConsumer<Result, Channel> done) {
-        StreamCall call = new StreamCall(GREETING + (char) question.code + port.ticket(), done);
+        StreamCall call = new StreamCall(GREETING + (char) requestType.code + port.ticket(), done);
         ChannelFuture connecting =
                 bootstrap
                         .clone()
@@ -92,7 +92,7 @@ final class StreamCall extends ByteToMessageDecoder {
                 channel.eventLoop()
                         .schedule(
                                 () -> call.end(channel, Result.SILENT),
-                                patience.toNanos(),
+                                timeout.toNanos(),
                                 TimeUnit.NANOSECONDS);
         connecting.addListener(future -> {
             if (!future.isSuccess()) {

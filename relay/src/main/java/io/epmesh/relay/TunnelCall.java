@@ -20,7 +20,7 @@ final class TunnelCall extends ByteToMessageDecoder {
 
         /// The remote relay does not support the request's version, only `theirs`. The connection
         /// is closed.
-        void spokenThere(TunnelVersions theirs);
+        void versionMismatch(TunnelVersions theirs);
 
         /// The connection ended before there was an answer.
         void unanswered();
@@ -78,7 +78,7 @@ final class TunnelCall extends ByteToMessageDecoder {
         over = true;
         in.skipBytes(in.readableBytes());
         var _ = context.close();
-        caller.spokenThere(theirs);
+        caller.versionMismatch(theirs);
     }
 
     @Override

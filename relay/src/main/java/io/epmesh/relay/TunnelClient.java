@@ -25,12 +25,12 @@ import java.util.function.Supplier;
 /// the event loop.
 final class TunnelClient {
     private static final Logger LOG = System.getLogger(TunnelClient.class.getName());
-    private static final Duration QUERY = Duration.ofSeconds(1);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
 
     /// The timeout for asking a remote relay which node opened a connection. It is generous because
     /// the remote peer must scan its host's processes, and after a timeout the node stays
     /// unidentified. It must stay below the seven seconds that Erlang allows for connection setup.
-    private static final Duration SOURCE = Duration.ofSeconds(3);
+    private static final Duration SOURCE_TIMEOUT = Duration.ofSeconds(3);
 
     /// Limits the size of `warned`, the set of relays whose version mismatch has been logged.
     private static final int MAX_WARNED = 256;
@@ -38,7 +38,7 @@ final class TunnelClient {
     private final Bootstrap bootstrap;
     private final Supplier<Optional<TunnelSettings.Tls>> tls;
     private final TunnelVersions versions;
-    private final Executor computing;
+    private final Executor tlsExecutor;
     private final Deadlines deadlines;
     private final Set<InetSocketAddress> warned = new HashSet<>();
 
@@ -46,17 +46,17 @@ final class TunnelClient {
     ///
     /// @param bootstrap has its event loop group, channel type and options set
     /// @param tls supplies the TLS settings for each new connection; clear text if empty
-    /// @param computing runs the expensive part of TLS handshakes
+    /// @param tlsExecutor runs the expensive part of TLS handshakes
     TunnelClient(
             Bootstrap bootstrap,
             Supplier<Optional<TunnelSettings.Tls>> tls,
             TunnelVersions versions,
-            Executor computing,
+            Executor tlsExecutor,
             Deadlines deadlines) {
         this.bootstrap = bootstrap;
         this.tls = tls;
         this.versions = versions;
-        this.computing = computing;
+        this.tlsExecutor = tlsExecutor;
         this.deadlines = deadlines;
     }
 
@@ -85,14 +85,14 @@ final class TunnelClient {
         call(
                 tunnel,
                 new TunnelRequest.ListCables(),
-                deadlines.of(QUERY).toNanos(),
+                deadlines.of(QUERY_TIMEOUT).toNanos(),
                 () -> new AnswerReader<>(ListingCodec::decode, answer),
                 () -> answer.complete(Optional.empty()));
     }
 
     /// Asks the relay of another host which of its nodes opened a connection to this one.
     ///
-    /// @param answer gets the answer within [#SOURCE], or empty
+    /// @param answer gets the answer within [#SOURCE_TIMEOUT], or empty
     void findSource(
             InetSocketAddress tunnel,
             TunnelRequest.FindSource request,
@@ -100,7 +100,7 @@ final class TunnelClient {
         call(
                 tunnel,
                 request,
-                deadlines.of("source", SOURCE).toNanos(),
+                deadlines.of("source", SOURCE_TIMEOUT).toNanos(),
                 () -> new AnswerReader<>(TunnelCodec::decodeSource, answer),
                 () -> answer.complete(Optional.empty()));
     }
@@ -137,7 +137,7 @@ final class TunnelClient {
                             new ChannelInitializer<>() {
                                 @Override
                                 protected void initChannel(Channel channel) {
-                                    lay(channel);
+                                    initPipeline(channel);
                                 }
                             })
                     .connect(tunnel)
@@ -148,11 +148,12 @@ final class TunnelClient {
                     });
         }
 
-        private void lay(Channel channel) {
+        private void initPipeline(Channel channel) {
             tls.get()
                     .ifPresent(now ->
                             channel.pipeline()
-                                    .addLast(now.client().newHandler(channel.alloc(), computing)));
+                                    .addLast(
+                                            now.client().newHandler(channel.alloc(), tlsExecutor)));
             channel.pipeline()
                     .addLast(new Deadline(deadlineNanos), new TunnelCall(request, version, this));
         }
@@ -169,7 +170,7 @@ final class TunnelClient {
         }
 
         @Override
-        public void spokenThere(TunnelVersions theirs) {
+        public void versionMismatch(TunnelVersions theirs) {
             OptionalInt common = versions.common(theirs);
             if (common.isPresent() && common.getAsInt() < version) {
                 connect(common.getAsInt());

@@ -66,9 +66,9 @@ final class TunnelCodec {
     static void encode(TunnelRequest request, int version, ByteBuf out) {
         out.writeShort(MAGIC).writeByte(version);
         switch (request) {
-            case TunnelRequest.Join(String source, String target, ConnectMode purpose) -> {
+            case TunnelRequest.Join(String source, String target, ConnectMode mode) -> {
                 out.writeByte(
-                        switch (purpose) {
+                        switch (mode) {
                             case PLAIN -> JOIN;
                             case OPEN_STREAM -> OPEN_STREAM;
                             case RESUME_STREAM -> RESUME_STREAM;
@@ -120,10 +120,10 @@ final class TunnelCodec {
         return request;
     }
 
-    private static Optional<TunnelRequest> join(ByteBuf in, ConnectMode purpose) {
+    private static Optional<TunnelRequest> join(ByteBuf in, ConnectMode mode) {
         Optional<String> source = name(in);
         Optional<String> target = source.isEmpty() ? Optional.empty() : name(in);
-        return target.map(name -> new TunnelRequest.Join(source.orElseThrow(), name, purpose));
+        return target.map(name -> new TunnelRequest.Join(source.orElseThrow(), name, mode));
     }
 
     private static Optional<TunnelRequest> findSource(ByteBuf in) {

@@ -29,18 +29,18 @@ import java.util.concurrent.Executor;
 final class TunnelPort extends ChannelInitializer<Channel> {
     /// The maximum number of connections that have not yet sent a complete request. At the limit,
     /// each new connection closes the oldest.
-    static final int MAX_STRANGERS = 256;
+    static final int MAX_PENDING_CONNECTIONS = 256;
 
-    private static final Duration REQUEST = Duration.ofSeconds(5);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
     private final TunnelSettings settings;
     private final TunnelVersions versions;
     private final Cables cables;
     private final Connector connector;
     private final SourceFinder sources;
-    private final Executor computing;
+    private final Executor tlsExecutor;
     private final long requestNanos;
-    private final SequencedSet<Channel> strangers = new LinkedHashSet<>();
+    private final SequencedSet<Channel> pendingConnections = new LinkedHashSet<>();
 
     TunnelPort(
             TunnelSettings settings,
@@ -48,28 +48,28 @@ final class TunnelPort extends ChannelInitializer<Channel> {
             Cables cables,
             Connector connector,
             SourceFinder sources,
-            Executor computing,
+            Executor tlsExecutor,
             Deadlines deadlines) {
         this.settings = settings;
         this.versions = versions;
         this.cables = cables;
         this.connector = connector;
         this.sources = sources;
-        this.computing = computing;
-        this.requestNanos = deadlines.of(REQUEST).toNanos();
+        this.tlsExecutor = tlsExecutor;
+        this.requestNanos = deadlines.of(REQUEST_TIMEOUT).toNanos();
     }
 
     @Override
     protected void initChannel(Channel channel) {
-        if (strangers.size() >= MAX_STRANGERS) {
-            var _ = strangers.removeFirst().close();
+        if (pendingConnections.size() >= MAX_PENDING_CONNECTIONS) {
+            var _ = pendingConnections.removeFirst().close();
         }
-        strangers.add(channel);
+        pendingConnections.add(channel);
         settings.tls()
                 .get()
                 .ifPresent(tls ->
                         channel.pipeline()
-                                .addLast(tls.server().newHandler(channel.alloc(), computing)));
+                                .addLast(tls.server().newHandler(channel.alloc(), tlsExecutor)));
         channel.pipeline().addLast(new Deadline(requestNanos), new RequestReader());
     }
 
@@ -78,7 +78,7 @@ final class TunnelPort extends ChannelInitializer<Channel> {
             return;
         }
         channel.config().setAutoRead(false);
-        if (request.purpose() == ConnectMode.RESUME_STREAM) {
+        if (request.mode() == ConnectMode.RESUME_STREAM) {
             Treatment now =
                     cables.policy().between(request.source(), request.target(), Policy.Span.HALF);
             if (now.stalls() || now.equals(Treatment.RESET)) {
@@ -86,8 +86,8 @@ final class TunnelPort extends ChannelInitializer<Channel> {
                 return;
             }
         }
-        Optional<Target.Direct> place = settings.targets().find(request.target());
-        if (place.isEmpty()) {
+        Optional<Target.Direct> destination = settings.targets().find(request.target());
+        if (destination.isEmpty()) {
             answer(channel, TunnelAnswer.NO_SUCH_NODE);
             return;
         }
@@ -98,8 +98,8 @@ final class TunnelPort extends ChannelInitializer<Channel> {
                         Policy.Span.HALF,
                         cable ->
                                 connector.connect(
-                                        cable, place.get(), request.purpose(), new Answering()))
-                .ifPresent(Cable::seekTarget);
+                                        cable, destination.get(), request.mode(), new Answering()))
+                .ifPresent(Cable::connectTarget);
     }
 
     /// Sends the list of cables, after pending policy changes have been applied. The caller treats
@@ -118,7 +118,7 @@ final class TunnelPort extends ChannelInitializer<Channel> {
     }
 
     /// Says which node of this host opened a connection to the relay that asks.
-    private void tellSource(Channel channel, TunnelRequest.FindSource request) {
+    private void sendSource(Channel channel, TunnelRequest.FindSource request) {
         channel.pipeline().addLast(new Deadline(requestNanos));
         sources.find(request.client(), request.server())
                 .exceptionally(RouteListeners::bug)
@@ -165,7 +165,7 @@ final class TunnelPort extends ChannelInitializer<Channel> {
     private final class RequestReader extends ByteToMessageDecoder {
         @Override
         protected void handlerRemoved0(ChannelHandlerContext context) {
-            strangers.remove(context.channel());
+            pendingConnections.remove(context.channel());
         }
 
         @Override
@@ -181,7 +181,7 @@ final class TunnelPort extends ChannelInitializer<Channel> {
                 switch (request.get()) {
                     case TunnelRequest.Join join -> join(context.channel(), join);
                     case TunnelRequest.ListCables() -> list(context.channel());
-                    case TunnelRequest.FindSource find -> tellSource(context.channel(), find);
+                    case TunnelRequest.FindSource find -> sendSource(context.channel(), find);
                 }
             }
         }
@@ -201,7 +201,7 @@ final class TunnelPort extends ChannelInitializer<Channel> {
                                 context.channel(),
                                 new byte[] {
                                     TunnelAnswer.VERSION.code(),
-                                    (byte) versions.least(),
+                                    (byte) versions.lowest(),
                                     (byte) versions.highest()
                                 });
                 case DecoderException malformed when malformed.getCause() == null ->

@@ -6,7 +6,7 @@ import java.net.InetSocketAddress;
 /// A request from one relay to another. [TunnelCodec] defines its bytes.
 sealed interface TunnelRequest {
     /// Asks for a cable between two nodes.
-    record Join(String source, String target, ConnectMode purpose) implements TunnelRequest {}
+    record Join(String source, String target, ConnectMode mode) implements TunnelRequest {}
 
     /// Asks for the list of cables.
     record ListCables() implements TunnelRequest {}

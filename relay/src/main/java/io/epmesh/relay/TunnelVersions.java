@@ -4,14 +4,14 @@ import java.util.OptionalInt;
 
 /// Versions of the tunnel protocol that a relay speaks. Immutable.
 ///
-/// @param least 1..255
-/// @param highest from `least` to 255
-record TunnelVersions(int least, int highest) {
+/// @param lowest 1..255
+/// @param highest from `lowest` to 255
+record TunnelVersions(int lowest, int highest) {
     /// The protocol versions that this release supports.
     static final TunnelVersions OURS = new TunnelVersions(1, 1);
 
     boolean contain(int version) {
-        return least <= version && version <= highest;
+        return lowest <= version && version <= highest;
     }
 
     /// The highest version that both relays speak.
@@ -22,6 +22,6 @@ record TunnelVersions(int least, int highest) {
 
     @Override
     public String toString() {
-        return least + ".." + highest;
+        return lowest + ".." + highest;
     }
 }

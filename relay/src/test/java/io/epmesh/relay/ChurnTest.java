@@ -91,7 +91,7 @@ class ChurnTest {
                     IntStream.range(first, first + CUT)
                             .mapToObj(i -> name(i % CABLES))
                             .collect(Collectors.toSet());
-            govern((source, _, _) -> cut.contains(source) ? STALLED : Treatment.OPEN);
+            applyPolicy((source, _, _) -> cut.contains(source) ? STALLED : Treatment.OPEN);
             assertThat(cables())
                     .hasSize(CABLES)
                     .allSatisfy(cable ->
@@ -107,7 +107,7 @@ class ChurnTest {
             send(open.source(), "free");
             assertThat(read(open.target(), 4)).isEqualTo("free");
             assertThat(stalled.target().getInputStream().available()).isZero();
-            govern((_, _, _) -> Treatment.OPEN);
+            applyPolicy((_, _, _) -> Treatment.OPEN);
             assertThat(read(stalled.target(), 4)).isEqualTo("held");
         }
         assertThat(openSockets()).isLessThanOrEqualTo(sockets);
@@ -122,8 +122,8 @@ class ChurnTest {
         return "a%d@h1".formatted(number);
     }
 
-    private void govern(Policy policy) throws Exception {
-        get(relay.govern(policy));
+    private void applyPolicy(Policy policy) throws Exception {
+        get(relay.applyPolicy(policy));
     }
 
     private List<CableView> cables() throws Exception {

@@ -39,7 +39,7 @@ class DeadCablesTest {
         ends.source().close();
         assertThat(ends.target().getInputStream().read()).isEqualTo(-1);
 
-        sweep(DeadCables.STILL_SWEEPS + 2);
+        sweep(DeadCables.MAX_IDLE_SWEEPS + 2);
 
         assertThat(get(relays.here.cables())).isEmpty();
         await("no cable").until(() -> get(relays.there.cables()).isEmpty());
@@ -47,11 +47,11 @@ class DeadCablesTest {
 
     @Test
     void sweep_idleOpenOrActiveHalfClosedCable_isKept() throws Exception {
-        sweep(2 * DeadCables.STILL_SWEEPS);
+        sweep(2 * DeadCables.MAX_IDLE_SWEEPS);
         ends.source().shutdownOutput();
 
         for (int i = 0; i < 3; i++) {
-            sweep(DeadCables.STILL_SWEEPS);
+            sweep(DeadCables.MAX_IDLE_SWEEPS);
             send(ends.target(), "x");
             assertThat(read(ends.source(), 1)).isEqualTo("x");
         }
@@ -59,10 +59,10 @@ class DeadCablesTest {
 
     @Test
     void sweep_oneEndClosedDuringCut_cableIsKept() throws Exception {
-        get(relays.here.govern((_, _, _) -> new Treatment(Effect.stall(), Effect.stall())));
+        get(relays.here.applyPolicy((_, _, _) -> new Treatment(Effect.stall(), Effect.stall())));
         ends.source().close();
 
-        sweep(2 * DeadCables.STILL_SWEEPS);
+        sweep(2 * DeadCables.MAX_IDLE_SWEEPS);
 
         assertThat(get(relays.here.cables())).hasSize(1);
     }

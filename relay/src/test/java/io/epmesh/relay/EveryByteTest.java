@@ -43,8 +43,8 @@ class EveryByteTest {
             throws Exception {
         // The manual clock runs much faster than real time, so default timeouts would treat a slow
         // reader as dead.
-        RelayLimits patient = RelayLimits.of(_ -> Duration.ofDays(1));
-        try (Relays relays = new Relays(key, patient, Nodes.ANY_TLS)) {
+        RelayLimits longTimeouts = RelayLimits.of(_ -> Duration.ofDays(1));
+        try (Relays relays = new Relays(key, longTimeouts, Nodes.ANY_TLS)) {
             for (int seed = 1; seed <= SEEDS; seed++) {
                 SplittableRandom random = new SplittableRandom(seed);
                 assertThatCode(() -> run(relays, span, random))
@@ -70,12 +70,12 @@ class EveryByteTest {
                 new SeededStream(ends.source(), relays.here, ends.target(), random.split(), mayEnd);
         SeededStream back =
                 new SeededStream(ends.target(), last, ends.source(), random.split(), mayEnd);
-        for (int orders = random.nextInt(2, 12); orders > 0; orders--) {
+        for (int ruleChanges = random.nextInt(2, 12); ruleChanges > 0; ruleChanges--) {
             Treatment treatment =
                     mayReset && random.nextInt(20) == 0
                             ? Treatment.RESET
                             : new Treatment(effect(random, hasCuts), effect(random, hasCuts));
-            govern(random.nextBoolean() ? relays.here : last, treatment);
+            applyPolicy(random.nextBoolean() ? relays.here : last, treatment);
             // The senders write about one piece in each turn of the relay's loop.
             for (int turns = random.nextInt(200); turns > 0; turns--) {
                 get(relays.here.cables());
@@ -84,8 +84,8 @@ class EveryByteTest {
                 }
             }
         }
-        govern(relays.here, new Treatment(effect(random, false), effect(random, false)));
-        govern(relays.there, new Treatment(effect(random, false), effect(random, false)));
+        applyPolicy(relays.here, new Treatment(effect(random, false), effect(random, false)));
+        applyPolicy(relays.there, new Treatment(effect(random, false), effect(random, false)));
         mayEnd.complete(null);
 
         boolean isWholeForth = relays.advanceDuring(forth::arrivedWhole);
@@ -114,7 +114,7 @@ class EveryByteTest {
         };
     }
 
-    private static void govern(Relay relay, Treatment treatment) throws Exception {
-        get(relay.govern((_, _, _) -> treatment));
+    private static void applyPolicy(Relay relay, Treatment treatment) throws Exception {
+        get(relay.applyPolicy((_, _, _) -> treatment));
     }
 }

@@ -122,11 +122,11 @@ class HandoverTest {
     @Test
     void handover_whileCut_waitsForTheFix() throws Exception {
         Treatment cut = new Treatment(Effect.stall(), Effect.stall());
-        get(relay.govern((_, _, _) -> cut));
+        get(relay.applyPolicy((_, _, _) -> cut));
 
         try (Socket source = Nodes.connect(port)) {
             assertSilent(source);
-            get(relay.govern((_, _, _) -> Treatment.OPEN));
+            get(relay.applyPolicy((_, _, _) -> Treatment.OPEN));
             assertThat(read(source, 6)).isEqualTo("JOINED");
         }
     }
@@ -162,10 +162,10 @@ class HandoverTest {
 
     @Sharable
     private final class HandingOver extends ChannelInboundHandlerAdapter {
-        private final Target place;
+        private final Target destination;
 
-        HandingOver(Target place) {
-            this.place = place;
+        HandingOver(Target destination) {
+            this.destination = destination;
         }
 
         @Override
@@ -176,7 +176,7 @@ class HandoverTest {
                             context.channel(),
                             "me@laptop",
                             "x@h2",
-                            place,
+                            destination,
                             ConnectMode.PLAIN,
                             NotResumableReason.UNKNOWN,
                             Optional.empty(),

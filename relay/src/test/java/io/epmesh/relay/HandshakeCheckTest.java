@@ -1,10 +1,10 @@
 package io.epmesh.relay;
 
-import static io.epmesh.relay.HandshakeCheck.Verdict.FOREIGN;
-import static io.epmesh.relay.HandshakeCheck.Verdict.INCOMPLETE;
+import static io.epmesh.relay.HandshakeCheck.HandshakeState.FOREIGN;
+import static io.epmesh.relay.HandshakeCheck.HandshakeState.INCOMPLETE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.relay.HandshakeCheck.Verdict;
+import io.epmesh.relay.HandshakeCheck.HandshakeState;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.HexFormat;
@@ -34,7 +34,7 @@ class HandshakeCheckTest {
         "TLS without a ClientHello, 16 0301 0002 02 00, FOREIGN",
         "a record that is too long, 16 0301 4001 01, FOREIGN"
     })
-    void fromSource_wholeOrByteByByte(String what, String hex, Verdict expected) {
+    void fromSource_wholeOrByteByByte(String what, String hex, HandshakeState expected) {
         assertThat(new HandshakeCheck().fromSource(bytes(hex))).as(what).isEqualTo(expected);
         assertThat(byteByByte(hex, new HandshakeCheck()::fromSource)).as(what).isEqualTo(expected);
     }
@@ -56,7 +56,8 @@ class HandshakeCheckTest {
         "clear text to TLS, " + HELLO + ", 0003 73 6f6b, FOREIGN",
         "before the name is whole, 000a 6e, 0003 73 6f6b, FOREIGN"
     })
-    void fromTarget_wholeOrByteByByte(String what, String opening, String hex, Verdict expected) {
+    void fromTarget_wholeOrByteByByte(
+            String what, String opening, String hex, HandshakeState expected) {
         assertThat(after(opening).fromTarget(bytes(hex))).as(what).isEqualTo(expected);
         assertThat(byteByByte(hex, after(opening)::fromTarget)).as(what).isEqualTo(expected);
     }
@@ -72,7 +73,7 @@ class HandshakeCheckTest {
     @Test
     void fromTarget_moreThanAnAlert_isForeign() {
         HandshakeCheck check = after(NAME);
-        assertThat(check.fromTarget(bytes("15 0303 0002 020a"))).isEqualTo(Verdict.ALERT);
+        assertThat(check.fromTarget(bytes("15 0303 0002 020a"))).isEqualTo(HandshakeState.ALERT);
         assertThat(check.fromTarget(bytes("00"))).isEqualTo(FOREIGN);
     }
 
@@ -83,14 +84,14 @@ class HandshakeCheckTest {
     }
 
     /// Feeds the bytes one at a time, and returns the first result that is not
-    /// [Verdict#INCOMPLETE].
-    private static Verdict byteByByte(String hex, Function<ByteBuf, Verdict> check) {
+    /// [HandshakeState#INCOMPLETE].
+    private static HandshakeState byteByByte(String hex, Function<ByteBuf, HandshakeState> check) {
         ByteBuf all = bytes(hex);
-        Verdict verdict = INCOMPLETE;
-        while (verdict == INCOMPLETE && all.isReadable()) {
-            verdict = check.apply(all.readSlice(1));
+        HandshakeState state = INCOMPLETE;
+        while (state == INCOMPLETE && all.isReadable()) {
+            state = check.apply(all.readSlice(1));
         }
-        return verdict;
+        return state;
     }
 
     private static ByteBuf bytes(String hex) {

@@ -22,7 +22,7 @@ class LimitsTest {
     private static final Treatment SLOW =
             new Treatment(new Effect.Slow(Duration.ofMinutes(1), Duration.ZERO), Effect.open());
 
-    private final NotingGatekeeper keeper = new NotingGatekeeper(new CompletableFuture<>());
+    private final RecordingGatekeeper keeper = new RecordingGatekeeper(new CompletableFuture<>());
 
     private Relays relays(long heldBytes) throws Exception {
         Duration minute = Duration.ofMinutes(1);
@@ -34,7 +34,7 @@ class LimitsTest {
     void sender_thatClosesWithMoreThanTheBudget_losesNothing() throws Exception {
         try (Relays relays = relays(1 << 11)) {
             Relays.Ends ends = relays.join(Policy.Span.WHOLE);
-            get(relays.here.govern((_, _, _) -> SLOW));
+            get(relays.here.applyPolicy((_, _, _) -> SLOW));
             // Single bytes fill the budget without making the reads larger.
             for (int i = 0; i < 16; i++) {
                 send(ends.source(), new byte[1]);
@@ -43,7 +43,7 @@ class LimitsTest {
             send(ends.source(), new byte[SENT_BYTES]);
             ends.source().close();
             assertSilent(ends.target());
-            get(relays.here.govern((_, _, _) -> Treatment.OPEN));
+            get(relays.here.applyPolicy((_, _, _) -> Treatment.OPEN));
             assertThat(ends.target().getInputStream().readAllBytes()).hasSize(16 + SENT_BYTES);
             assertThat(keeper.limits()).isEmpty();
         }
@@ -53,7 +53,7 @@ class LimitsTest {
     void cable_thatOverdrawsTheBudget_isReported() throws Exception {
         try (Relays relays = relays(100)) {
             Relays.Ends ends = relays.join(Policy.Span.WHOLE);
-            get(relays.here.govern((_, _, _) -> SLOW));
+            get(relays.here.applyPolicy((_, _, _) -> SLOW));
             send(ends.source(), new byte[500]);
             assertReset(ends.target());
             assertThat(keeper.limits()).containsExactly(Gatekeeper.Limit.MEMORY);

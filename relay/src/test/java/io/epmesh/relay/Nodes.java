@@ -31,7 +31,8 @@ final class Nodes {
     /// A node's answer to a greeting.
     static final String STATUS_OK = "\0\3sok";
 
-    static final Gatekeeper ANY_TLS = new NotingGatekeeper(CompletableFuture.completedFuture(true));
+    static final Gatekeeper ANY_TLS =
+            new RecordingGatekeeper(CompletableFuture.completedFuture(true));
 
     private Nodes() {}
 

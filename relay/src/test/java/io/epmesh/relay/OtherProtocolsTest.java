@@ -40,7 +40,7 @@ class OtherProtocolsTest {
     @Parameter boolean isInOtherNamespace;
 
     private final CompletableFuture<Boolean> tlsIsAllowed = new CompletableFuture<>();
-    private final NotingGatekeeper keeper = new NotingGatekeeper(tlsIsAllowed);
+    private final RecordingGatekeeper keeper = new RecordingGatekeeper(tlsIsAllowed);
     private ServerSocket service;
     private Relay here;
     private Relay there;
@@ -61,12 +61,13 @@ class OtherProtocolsTest {
         there =
                 Relays.start(
                         new ManualIoThread(), Optional.of(tunnel), RelayLimits.DEFAULTS, keeper);
-        Target place =
+        Target destination =
                 isInOtherNamespace
                         ? new Target.Tunnelled(there.tunnelAddress().orElseThrow())
                         : near;
         Route route =
-                new Route(LOOPBACK, "b@h2", place, Optional.of("a@h1"), "?@h1", PortRange.ANY);
+                new Route(
+                        LOOPBACK, "b@h2", destination, Optional.of("a@h1"), "?@h1", PortRange.ANY);
         source = Nodes.connect(((OpenResult.Opened) get(here.open(route))).port());
         target = accept(service);
         await("joined")

@@ -152,12 +152,12 @@ class RelayTest {
     @Test
     void cut_ofAnOpenCable_withholdsBytesUntilTheFix() throws Exception {
         Pair pair = join();
-        govern(CUT);
+        applyPolicy(CUT);
         send(pair.source(), "withheld");
         send(pair.target(), "as well");
         assertSilent(pair.target());
         assertSilent(pair.source());
-        govern(Treatment.OPEN);
+        applyPolicy(Treatment.OPEN);
         assertThat(read(pair.target(), 8)).isEqualTo("withheld");
         assertThat(read(pair.source(), 7)).isEqualTo("as well");
     }
@@ -165,12 +165,12 @@ class RelayTest {
     @Test
     void cut_andOneEndCloses_resetsTheOtherAtTheFixAndReplaysNothing() throws Exception {
         Pair pair = join();
-        govern(CUT);
+        applyPolicy(CUT);
         send(pair.source(), "never");
         pair.source().close();
         await("seen").until(() -> cables().getFirst().state() == CableView.State.BROKEN);
         assertSilent(pair.target());
-        govern(Treatment.OPEN);
+        applyPolicy(Treatment.OPEN);
         assertThatThrownBy(() -> pair.target().getInputStream().read())
                 .isInstanceOf(SocketException.class);
         await("no cable").until(() -> cables().isEmpty());
@@ -179,12 +179,12 @@ class RelayTest {
     @Test
     void cut_andOneEndIsReset_hidesItUntilTheFix() throws Exception {
         Pair pair = join();
-        govern(CUT);
+        applyPolicy(CUT);
         pair.target().setSoLinger(true, 0);
         pair.target().close();
         await("seen").until(() -> cables().getFirst().state() == CableView.State.BROKEN);
         assertSilent(pair.source());
-        govern(Treatment.OPEN);
+        applyPolicy(Treatment.OPEN);
         assertThatThrownBy(() -> pair.source().getInputStream().read())
                 .isInstanceOf(SocketException.class);
     }
@@ -192,7 +192,7 @@ class RelayTest {
     @Test
     void cut_oneWay_forwardsOppositeDirection() throws Exception {
         Pair pair = join();
-        govern(new Treatment(STALLED, OPEN));
+        applyPolicy(new Treatment(STALLED, OPEN));
         send(pair.source(), "no");
         send(pair.target(), "yes");
         assertThat(read(pair.source(), 3)).isEqualTo("yes");
@@ -203,12 +203,12 @@ class RelayTest {
 
     @Test
     void cut_newConnection_waitsUntilTheFix() throws Exception {
-        govern(CUT);
+        applyPolicy(CUT);
         try (Socket source = connect(open("b@h1"))) {
             send(source, greeting("a@h1"));
             await("waits").until(() -> state().equals(List.of(CableView.State.WAITING)));
             assertSilent(target);
-            govern(Treatment.OPEN);
+            applyPolicy(Treatment.OPEN);
             try (Socket reached = accept(target)) {
                 assertThat(reached.getInputStream().readNBytes(greeting("a@h1").length))
                         .isEqualTo(greeting("a@h1"));
@@ -218,7 +218,7 @@ class RelayTest {
 
     @Test
     void cut_andAWaitingSourceGivesUp_leavesNothing() throws Exception {
-        govern(CUT);
+        applyPolicy(CUT);
         try (Socket source = connect(open("b@h1"))) {
             send(source, greeting("a@h1"));
             await("waits").until(() -> state().equals(List.of(CableView.State.WAITING)));
@@ -229,7 +229,7 @@ class RelayTest {
     @Test
     void policyOfReset_resetsOldAndNewCables() throws Exception {
         Pair pair = join();
-        govern(Treatment.RESET);
+        applyPolicy(Treatment.RESET);
         assertThatThrownBy(() -> pair.target().getInputStream().read())
                 .isInstanceOf(SocketException.class);
         assertThatThrownBy(() -> pair.source().getInputStream().read())
@@ -245,7 +245,7 @@ class RelayTest {
     void policy_ofOnePair_leavesOthersAlone() throws Exception {
         Pair one = join("a@h1", "b@h1");
         Pair other = join("c@h1", "b@h1");
-        get(relay.govern((source, _, _) -> source.equals("a@h1") ? CUT : Treatment.OPEN));
+        get(relay.applyPolicy((source, _, _) -> source.equals("a@h1") ? CUT : Treatment.OPEN));
         send(one.source(), "no");
         send(other.source(), "yes");
         assertThat(read(other.target(), 3)).isEqualTo("yes");
@@ -255,7 +255,8 @@ class RelayTest {
     @Test
     void delay_oneWay_addsLatencyAndKeepsOrder() throws Exception {
         Pair pair = join();
-        govern(new Treatment(new Effect.Slow(Duration.ofMillis(80), Duration.ofMillis(40)), OPEN));
+        applyPolicy(
+                new Treatment(new Effect.Slow(Duration.ofMillis(80), Duration.ofMillis(40)), OPEN));
         StringBuilder sent = new StringBuilder();
         for (int i = 0; i < 50; i++) {
             send(pair.source(), i + ",");
@@ -273,10 +274,10 @@ class RelayTest {
     @Test
     void delay_removed_forwardsQueuedData() throws Exception {
         Pair pair = join();
-        govern(new Treatment(new Effect.Slow(Duration.ofMinutes(1), Duration.ZERO), OPEN));
+        applyPolicy(new Treatment(new Effect.Slow(Duration.ofMinutes(1), Duration.ZERO), OPEN));
         send(pair.source(), "soon");
         assertSilent(pair.target());
-        govern(Treatment.OPEN);
+        applyPolicy(Treatment.OPEN);
         assertThat(read(pair.target(), 4)).isEqualTo("soon");
     }
 
@@ -390,8 +391,8 @@ class RelayTest {
         return get(relay.open(route));
     }
 
-    private void govern(Treatment treatment) throws Exception {
-        get(relay.govern((_, _, _) -> treatment));
+    private void applyPolicy(Treatment treatment) throws Exception {
+        get(relay.applyPolicy((_, _, _) -> treatment));
     }
 
     private List<CableView> cables() throws Exception {

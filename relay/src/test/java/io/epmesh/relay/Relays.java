@@ -92,12 +92,13 @@ final class Relays implements AutoCloseable {
     }
 
     Socket connect(Policy.Span span) throws Exception {
-        Target place =
+        Target destination =
                 span == Policy.Span.WHOLE
                         ? near
                         : new Target.Tunnelled(there.tunnelAddress().orElseThrow());
         Route route =
-                new Route(LOOPBACK, "b@h2", place, Optional.of("a@h1"), "?@h1", PortRange.ANY);
+                new Route(
+                        LOOPBACK, "b@h2", destination, Optional.of("a@h1"), "?@h1", PortRange.ANY);
         sockets.add(Nodes.connect(((OpenResult.Opened) get(here.open(route))).port()));
         return sockets.getLast();
     }

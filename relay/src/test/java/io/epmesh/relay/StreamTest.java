@@ -60,7 +60,7 @@ class StreamTest {
     private final ManualIoThread lastLoop = new ManualIoThread();
     private final Relay first;
     private final Relay last;
-    private Target place;
+    private Target destination;
 
     StreamTest(Policy.Span span) throws IOException {
         Target.Direct node =
@@ -77,7 +77,7 @@ class StreamTest {
                 span == Policy.Span.WHOLE
                         ? last
                         : Relays.start(Optional.empty(), SourceFinder.NONE);
-        place =
+        destination =
                 span == Policy.Span.WHOLE
                         ? node
                         : new Target.Tunnelled(last.tunnelAddress().orElseThrow());
@@ -113,7 +113,7 @@ class StreamTest {
     @Test
     void nodeEndsWhileItIsWrittenTo_itsDelayedDataStillArrives() throws Exception {
         Relays.Ends ends = stream();
-        govern(
+        applyPolicy(
                 first,
                 new Treatment(
                         new Effect.Slow(Duration.ofMinutes(1), Duration.ZERO), Effect.open()));
@@ -121,7 +121,7 @@ class StreamTest {
         ends.source().close();
         ends.target().getOutputStream().write(new byte[32 << 20]); // more than all buffers hold
 
-        govern(first, Treatment.OPEN);
+        applyPolicy(first, Treatment.OPEN);
 
         assertThat(rest(ends.target())).isIn("last words CLOSED", "last words LOST");
         ends.target().close();
@@ -151,11 +151,11 @@ class StreamTest {
     @Test
     void relayStops_givesNoNotice_evenDuringACut() throws Exception {
         Relays.Ends ends = stream();
-        govern(first, CUT);
+        applyPolicy(first, CUT);
         last.close();
 
         assertReset(ends.target());
-        govern(first, Treatment.OPEN);
+        applyPolicy(first, Treatment.OPEN);
         assertReset(ends.source());
     }
 
@@ -163,8 +163,8 @@ class StreamTest {
     @ValueSource(booleans = {true, false})
     void resetAtOneRelay_fixedAtOnce_reachesBothNodes(boolean isAtFirst) throws Exception {
         Relays.Ends ends = stream();
-        govern(isAtFirst ? first : last, Treatment.RESET);
-        govern(isAtFirst ? first : last, Treatment.OPEN);
+        applyPolicy(isAtFirst ? first : last, Treatment.RESET);
+        applyPolicy(isAtFirst ? first : last, Treatment.OPEN);
 
         assertThat(rest(ends.source())).isEqualTo(" RESET");
         assertThat(rest(ends.target())).isEqualTo(" RESET");
@@ -175,9 +175,9 @@ class StreamTest {
     void endCablesOf_aNode_tellsBothEnds_unlessTheyAreCut() throws Exception {
         Relays.Ends ends = stream();
         get(first.endCablesOf(Set.of("other@h1")));
-        govern(first, CUT);
+        applyPolicy(first, CUT);
         get(first.endCablesOf(Set.of("a@h1")));
-        govern(first, Treatment.OPEN);
+        applyPolicy(first, Treatment.OPEN);
         assertThat(get(first.cables())).hasSize(1);
 
         var closed = first.endCablesOf(Set.of("a@h1"));
@@ -192,11 +192,11 @@ class StreamTest {
     @Test
     void nodeClosesDuringACut_theOtherLearnsItAtTheFix() throws Exception {
         Relays.Ends ends = stream();
-        govern(first, CUT);
+        applyPolicy(first, CUT);
         ends.source().close();
         assertSilent(ends.target());
 
-        govern(first, Treatment.OPEN);
+        applyPolicy(first, Treatment.OPEN);
 
         assertThat(rest(ends.target())).isIn(" RESET", " CLOSED");
     }
@@ -217,13 +217,13 @@ class StreamTest {
 
     @Test
     void resume_followsTheRulesOfTheOtherRelay() throws Exception {
-        place = new Target.Tunnelled(last.tunnelAddress().orElseThrow());
+        destination = new Target.Tunnelled(last.tunnelAddress().orElseThrow());
         try (Relay other = Relays.start(Optional.empty(), SourceFinder.NONE)) {
-            govern(last, new Treatment(Effect.open(), Effect.stall()));
+            applyPolicy(last, new Treatment(Effect.open(), Effect.stall()));
             assertThat(read(connect(other, ConnectMode.RESUME_STREAM), 100))
                     .isEqualTo("NOT_REACHED");
             assertSilent(streams);
-            govern(last, Treatment.RESET);
+            applyPolicy(last, Treatment.RESET);
             assertThat(read(connect(other, ConnectMode.RESUME_STREAM), 100)).isEqualTo("ENDED");
         }
     }
@@ -232,7 +232,7 @@ class StreamTest {
     @Tag("integration")
     void resume_manyAtASlowRelay_beginsOnlyAFewHandshakes(@TempDir Path keys) throws Exception {
         Optional<TunnelSettings.Tls> tls = Optional.of(TunnelKeys.make(keys, "mesh"));
-        place = new Target.Tunnelled(Nodes.address(distribution));
+        destination = new Target.Tunnelled(Nodes.address(distribution));
         try (Relay other =
                 Relays.startWithoutTunnel(
                         new ManualIoThread(), tls, RelayLimits.DEFAULTS, Nodes.ANY_TLS)) {
@@ -263,7 +263,7 @@ class StreamTest {
 
     @Test
     void olderRelay_isAskedForAPlainCable() throws Exception {
-        place = new Target.Tunnelled(Nodes.address(distribution));
+        destination = new Target.Tunnelled(Nodes.address(distribution));
         Socket source = connect(ConnectMode.OPEN_STREAM);
 
         answerAsRelay("er\1\4", "\3");
@@ -271,7 +271,7 @@ class StreamTest {
 
         assertThat(read(source, 6)).isEqualTo("JOINED");
         assertThat(get(first.cables()))
-                .map(CableView::obstacle)
+                .map(CableView::notResumableReason)
                 .containsExactly(NotResumableReason.OLD_RELAY);
     }
 
@@ -284,7 +284,7 @@ class StreamTest {
         }
 
         assertThat(get(first.cablesOf(last.tunnelAddress().orElseThrow())).orElseThrow().cables())
-                .map(CableView::obstacle)
+                .map(CableView::notResumableReason)
                 .containsExactly(
                         NotResumableReason.TARGET_DECLINED,
                         NotResumableReason.TARGET_FULL,
@@ -296,7 +296,7 @@ class StreamTest {
     @ParameterizedTest
     @ValueSource(ints = {3, 1_000})
     void open_beforeTheNodeHasRegisteredAgain_waitsForItAWhile(int looks) throws Exception {
-        place = registeredAfter(looks);
+        destination = registeredAfter(looks);
         Socket source = connect(last, ConnectMode.OPEN_STREAM);
         await("the cable waits").until(() -> !get(last.cables()).isEmpty());
 
@@ -332,9 +332,9 @@ class StreamTest {
         return new Relays.Ends(source, target);
     }
 
-    private Socket answer(int question, String answer) throws IOException {
+    private Socket answer(int requestType, String answer) throws IOException {
         Socket call = accept(streams);
-        assertThat(read(call, 47)).isEqualTo("epmesh-stream?" + (char) question + TICKET);
+        assertThat(read(call, 47)).isEqualTo("epmesh-stream?" + (char) requestType + TICKET);
         send(call, answer);
         return call;
     }
@@ -344,11 +344,11 @@ class StreamTest {
         return sockets.getLast();
     }
 
-    private Socket connect(ConnectMode purpose) throws IOException {
-        return connect(first, purpose);
+    private Socket connect(ConnectMode mode) throws IOException {
+        return connect(first, mode);
     }
 
-    private Socket connect(Relay relay, ConnectMode purpose) throws IOException {
+    private Socket connect(Relay relay, ConnectMode mode) throws IOException {
         ChannelHandler handingOver =
                 new ChannelInboundHandlerAdapter() {
                     @Override
@@ -359,8 +359,8 @@ class StreamTest {
                                         context.channel(),
                                         "a@h1",
                                         "b@h2",
-                                        place,
-                                        purpose,
+                                        destination,
+                                        mode,
                                         NotResumableReason.UNKNOWN,
                                         Optional.empty(),
                                         it -> it.name().getBytes(StandardCharsets.UTF_8)));
@@ -393,8 +393,8 @@ class StreamTest {
         socket.close();
     }
 
-    private static void govern(Relay relay, Treatment treatment) throws Exception {
-        get(relay.govern((_, _, _) -> treatment));
+    private static void applyPolicy(Relay relay, Treatment treatment) throws Exception {
+        get(relay.applyPolicy((_, _, _) -> treatment));
     }
 
     private void awaitNoCables() throws Exception {

@@ -58,7 +58,8 @@ final class TunnelKeys {
         TrustManagerFactory trust =
                 TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trust.init(trusted);
-        NotingTrust noting = new NotingTrust((X509TrustManager) trust.getTrustManagers()[0]);
+        RecordingTrustManager noting =
+                new RecordingTrustManager((X509TrustManager) trust.getTrustManagers()[0]);
         return new TunnelSettings.Tls(
                 SslContextBuilder.forServer(own)
                         .trustManager(noting)

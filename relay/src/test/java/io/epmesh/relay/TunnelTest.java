@@ -124,7 +124,7 @@ class TunnelTest {
     @Test
     void tlsHandshakes_runOffTheEventLoop() throws Exception {
         join();
-        assertThat(NotingTrust.threads())
+        assertThat(RecordingTrustManager.threads())
                 .isNotEmpty()
                 .allMatch(thread -> thread.startsWith("relay-tls"));
     }
@@ -133,10 +133,10 @@ class TunnelTest {
     void cut_atEitherRelay_withholdsBytes() throws Exception {
         for (Relay relay : List.of(here, there)) {
             Pair pair = join();
-            govern(relay, CUT);
+            applyPolicy(relay, CUT);
             send(pair.source(), "held");
             assertSilent(pair.target());
-            govern(relay, Treatment.OPEN);
+            applyPolicy(relay, Treatment.OPEN);
             assertThat(read(pair.target(), 4)).isEqualTo("held");
         }
     }
@@ -177,18 +177,18 @@ class TunnelTest {
     @Test
     void garbage_atAPortWithoutKey_isAnsweredAsMalformed() throws Exception {
         try (Relay plain = Relays.start(Optional.of(plainSettings()), SourceFinder.NONE);
-                Socket stranger = connect(plain.tunnelAddress().orElseThrow().getPort())) {
-            send(stranger, "GET / HTTP/1.1\r\n");
-            assertThat(stranger.getInputStream().read()).isEqualTo(TunnelAnswer.MALFORMED.code());
+                Socket rawClient = connect(plain.tunnelAddress().orElseThrow().getPort())) {
+            send(rawClient, "GET / HTTP/1.1\r\n");
+            assertThat(rawClient.getInputStream().read()).isEqualTo(TunnelAnswer.MALFORMED.code());
         }
     }
 
     @Test
     void request_unsupportedVersion_isAnsweredWithSupportedRange() throws Exception {
         try (Relay plain = plain(new TunnelVersions(2, 5));
-                Socket stranger = connect(plain.tunnelAddress().orElseThrow().getPort())) {
-            send(stranger, HexFormat.of().parseHex("65720602"));
-            assertThat(stranger.getInputStream().readAllBytes()).containsExactly(4, 2, 5);
+                Socket rawClient = connect(plain.tunnelAddress().orElseThrow().getPort())) {
+            send(rawClient, HexFormat.of().parseHex("65720602"));
+            assertThat(rawClient.getInputStream().readAllBytes()).containsExactly(4, 2, 5);
         }
     }
 
@@ -265,7 +265,7 @@ class TunnelTest {
             // Lets the relay read the byte. Closing with unread data would send a reset.
             loop.advance(Duration.ZERO);
             List<Socket> others = new ArrayList<>();
-            for (int i = 0; i < TunnelPort.MAX_STRANGERS; i++) {
+            for (int i = 0; i < TunnelPort.MAX_PENDING_CONNECTIONS; i++) {
                 others.add(connect(plain.tunnelAddress().orElseThrow().getPort()));
             }
             assertThat(oldest.getInputStream().read()).isEqualTo(-1);
@@ -353,7 +353,7 @@ class TunnelTest {
             }
         }
         Outdated policy = new Outdated(new CompletableFuture<>());
-        get(there.govern(policy));
+        get(there.applyPolicy(policy));
         var listing = here.cablesOf(tunnel(there)).toCompletableFuture();
         await("asked").until(() -> policy.changesApplied().getNumberOfDependents() > 0);
         assertThat(listing).isNotDone();
@@ -425,8 +425,8 @@ class TunnelTest {
         return cablesOf(asking, asked).orElseThrow();
     }
 
-    private static void govern(Relay relay, Treatment treatment) throws Exception {
-        get(relay.govern((_, _, _) -> treatment));
+    private static void applyPolicy(Relay relay, Treatment treatment) throws Exception {
+        get(relay.applyPolicy((_, _, _) -> treatment));
     }
 
     private static List<CableView> cables(Relay relay) throws Exception {

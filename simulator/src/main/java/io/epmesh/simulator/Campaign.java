@@ -97,16 +97,16 @@ final class Campaign {
 
     private Outcome again(Recipe recipe, Outcome once) {
         Outcome again = seedRun.apply(recipe);
-        if (again.print() == once.print()) {
+        if (again.fingerprint() == once.fingerprint()) {
             return once;
         }
         Violation violation =
                 new Violation(
                         Invariant.NO_BUG,
                         "two runs delivered different messages: %016x and %016x",
-                        once.print(),
-                        again.print());
-        return new Outcome(again.print(), again.hits(), 0, Optional.of(violation));
+                        once.fingerprint(),
+                        again.fingerprint());
+        return new Outcome(again.fingerprint(), again.hits(), 0, Optional.of(violation));
     }
 
     private synchronized boolean isEnough() {

@@ -55,7 +55,7 @@ final class LivenessOracle {
     private static final long SHOWN_WITHIN = 2 * (LONGEST_DIAL_PAUSE + PERIOD);
 
     /// A link that loses more than this does not count as working.
-    private static final double BEARABLE_LOSS = 0.3;
+    private static final double TOLERATED_LOSS = 0.3;
 
     private final SimulatedMesh mesh;
 
@@ -84,7 +84,7 @@ final class LivenessOracle {
     void start() {
         for (SimulatedPeer peer : mesh.peers) {
             Since since = hearing.get(peer);
-            if (peer.awake().isEmpty() || mesh.network.loss > BEARABLE_LOSS) {
+            if (peer.awake().isEmpty() || mesh.network.loss > TOLERATED_LOSS) {
                 hearing.remove(peer);
             } else if (since == null
                     || since.run() != peer.run()

@@ -2,10 +2,10 @@ package io.epmesh.simulator;
 
 import static java.util.Objects.requireNonNull;
 
-import io.epmesh.gossip.Beat;
+import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
-import io.epmesh.gossip.Stamp;
+import io.epmesh.gossip.StateVersion;
 import io.epmesh.gossip.entries.Owner;
 import io.epmesh.gossip.entries.Owners;
 import io.epmesh.gossip.journal.Identity;
@@ -13,9 +13,9 @@ import io.epmesh.gossip.mappings.Mappings;
 import io.epmesh.gossip.membership.MemberState.Alive;
 import io.epmesh.gossip.replica.Replica;
 import io.epmesh.gossip.survey.Vitals;
-import io.epmesh.gossip.wire.Message.OwnerLine;
+import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Message.OwnerState;
-import io.epmesh.gossip.wire.Verdict;
+import io.epmesh.gossip.wire.VerificationResult;
 import java.util.AbstractMap;
 import java.util.Collection;
 import java.util.Map;
@@ -55,14 +55,14 @@ public final class MeshAtRest {
 
     private Owner meet(Identity peer) {
 
-        Stamp stamp = new Stamp(peer.incarnation(), 1);
-        Beat beat = new Beat(peer.incarnation(), 1);
-        all.members().admit(peer.peer(), new Alive(beat), now, now);
-        all.announce(peer.peer(), stamp);
-        all.members().merge(peer.peer(), new Alive(beat), now);
+        StateVersion stateVersion = new StateVersion(peer.incarnation(), 1);
+        Heartbeat heartbeat = new Heartbeat(peer.incarnation(), 1);
+        all.members().admit(peer.peer(), new Alive(heartbeat), now, now);
+        all.announce(peer.peer(), stateVersion);
+        all.members().merge(peer.peer(), new Alive(heartbeat), now);
         Owner owner = all.find(peer.peer()).orElseThrow();
-        OwnerLine line = new OwnerLine(owner.id(), stamp, beat);
-        all.take(owner, new OwnerState(line, Map.of(), Verdict.NONE), now);
+        MemberSummary line = new MemberSummary(owner.id(), stateVersion, heartbeat);
+        all.take(owner, new OwnerState(line, Map.of(), VerificationResult.NONE), now);
         return owner;
     }
 

@@ -46,7 +46,7 @@ final class Observer {
     private Map<WriterId, Long> counters = Map.of();
 
     /// By key, the known puts that no known write supersedes.
-    private final Map<Key, Set<Put>> standing = new HashMap<>();
+    private final Map<Key, Set<Put>> livePuts = new HashMap<>();
 
     private final Set<Dot> superseded = new HashSet<>();
     private final Set<Key> touched = new HashSet<>();
@@ -112,7 +112,7 @@ final class Observer {
             }
         }
         touched.addAll(changes.mappings());
-        rules.take(shown, changes.mappings(), clock.get());
+        rules.update(shown, changes.mappings(), clock.get());
         table = table.next(shown, changes);
         if (++published % TABLE_EVERY == 0) {
             checkTable();
@@ -133,18 +133,18 @@ final class Observer {
 
     void checkTable() {
         Changes all = new Changes(Map.of(), shown.owners().keySet(), shown.mappings().keySet());
-        NameTable anew = NameTable.empty(shown.self()).next(shown, all);
-        if (!anew.entries().equals(table.entries())
-                || !anew.entriesHere().equals(table.entriesHere())) {
+        NameTable rebuilt = NameTable.empty(shown.self()).next(shown, all);
+        if (!rebuilt.entries().equals(table.entries())
+                || !rebuilt.entriesHere().equals(table.entriesHere())) {
             throw new Violation(
                     Invariant.LOOKUPS_PURE,
                     "names at %s differ from a rebuilt table: extra %s, missing %s;"
                             + " of its own host: extra %s, missing %s",
                     name,
-                    less(table.entries(), anew.entries()),
-                    less(anew.entries(), table.entries()),
-                    less(table.entriesHere(), anew.entriesHere()),
-                    less(anew.entriesHere(), table.entriesHere()));
+                    less(table.entries(), rebuilt.entries()),
+                    less(rebuilt.entries(), table.entries()),
+                    less(table.entriesHere(), rebuilt.entriesHere()),
+                    less(rebuilt.entriesHere(), table.entriesHere()));
         }
     }
 
@@ -155,18 +155,18 @@ final class Observer {
     private void compare(@Nullable OwnerView before, OwnerView now) {
         boolean wasLiving = before != null && before.phase() == Phase.LIVING;
         if (before != null
-                && (now.stamp().compareTo(before.stamp()) < 0
+                && (now.stateVersion().compareTo(before.stateVersion()) < 0
                         || (!now.id().equals(shown.self())
-                                && now.beat().compareTo(before.beat()) < 0))) {
+                                && now.heartbeat().compareTo(before.heartbeat()) < 0))) {
             throw new Violation(
                     Invariant.MONOTONIC,
                     "%s shows %s at %s, %s, but showed %s, %s before",
                     name,
                     now.id(),
-                    now.stamp(),
-                    now.beat(),
-                    before.stamp(),
-                    before.beat());
+                    now.stateVersion(),
+                    now.heartbeat(),
+                    before.stateVersion(),
+                    before.heartbeat());
         }
         if (now.id().equals(shown.self())) {
             owners.published(now);
@@ -201,7 +201,7 @@ final class Observer {
     private void learn(MappingWrite write) {
         touched.add(write.key());
         superseded.addAll(write.superseded());
-        Set<Put> puts = standing.computeIfAbsent(write.key(), _ -> new HashSet<>());
+        Set<Put> puts = livePuts.computeIfAbsent(write.key(), _ -> new HashSet<>());
         puts.removeIf(put -> superseded.contains(put.dot()));
         if (write instanceof Put put && !superseded.contains(put.dot())) {
             puts.add(put);
@@ -210,7 +210,7 @@ final class Observer {
 
     private void check(Key key) {
         List<Candidate> expected =
-                standing.getOrDefault(key, Set.of()).stream()
+                livePuts.getOrDefault(key, Set.of()).stream()
                         .sorted(WINNER_FIRST)
                         .map(put -> new Candidate(put.dot(), put.wallMillis(), put.value()))
                         .toList();

@@ -1,11 +1,11 @@
 package io.epmesh.simulator;
 
 import io.epmesh.base.bytes.Bytes;
-import io.epmesh.gossip.Beat;
+import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot.OwnerView;
-import io.epmesh.gossip.Stamp;
+import io.epmesh.gossip.StateVersion;
 import java.util.HashMap;
 import java.util.Map;
 import org.pcollections.HashTreePMap;
@@ -14,41 +14,42 @@ import org.pcollections.PMap;
 /// Records the entries that each owner has published with each state version, and its state version
 /// at each heartbeat.
 final class OwnerOracle {
-    private record State(PeerId owner, Stamp stamp) {}
+    private record State(PeerId owner, StateVersion stateVersion) {}
 
-    private record Sign(PeerId owner, Beat beat) {}
+    private record OwnerHeartbeat(PeerId owner, Heartbeat heartbeat) {}
 
     private final Map<State, PMap<Key, Bytes>> entries = new HashMap<>();
 
     /// For each heartbeat of an owner, the state version in the first message that carried it.
-    private final Map<Sign, Stamp> stampAt = new HashMap<>();
+    private final Map<OwnerHeartbeat, StateVersion> stateVersionAt = new HashMap<>();
 
-    private final Map<PeerId, Beat> newestHeard = new HashMap<>();
+    private final Map<PeerId, Heartbeat> newestHeard = new HashMap<>();
     private final Map<PeerId, Long> heardAt = new HashMap<>();
 
     void published(OwnerView own) {
         PMap<Key, Bytes> before =
-                entries.putIfAbsent(new State(own.id(), own.stamp()), own.entries());
+                entries.putIfAbsent(new State(own.id(), own.stateVersion()), own.entries());
         if (before != null && !before.equals(own.entries())) {
             throw new Violation(
                     Invariant.UNIQUE,
                     "%s published different entries at %s: %s and %s",
                     own.id(),
-                    own.stamp(),
+                    own.stateVersion(),
                     before,
                     own.entries());
         }
     }
 
     void sent(WireHeader header) {
-        stampAt.putIfAbsent(new Sign(header.sender(), header.beat()), header.stamp());
+        stateVersionAt.putIfAbsent(
+                new OwnerHeartbeat(header.sender(), header.heartbeat()), header.stateVersion());
     }
 
     /// Called when a peer receives a message with that header.
     void heard(WireHeader header, long now) {
-        Beat newest = newestHeard.get(header.sender());
-        if (newest == null || header.beat().compareTo(newest) > 0) {
-            newestHeard.put(header.sender(), header.beat());
+        Heartbeat newest = newestHeard.get(header.sender());
+        if (newest == null || header.heartbeat().compareTo(newest) > 0) {
+            newestHeard.put(header.sender(), header.heartbeat());
         }
         heardAt.put(header.sender(), now);
     }
@@ -60,16 +61,16 @@ final class OwnerOracle {
 
     void checkEntries(OwnerView view, Object observer) {
         PMap<Key, Bytes> expected =
-                view.stamp().version() == Stamp.LEFT
+                view.stateVersion().version() == StateVersion.LEFT
                         ? HashTreePMap.empty()
-                        : entries.get(new State(view.id(), view.stamp()));
+                        : entries.get(new State(view.id(), view.stateVersion()));
         if (!view.entries().equals(expected)) {
             throw new Violation(
                     Invariant.ENTRIES_EXACT,
                     "%s shows %s at %s: %s (expected: %s)",
                     observer,
                     view.id(),
-                    view.stamp(),
+                    view.stateVersion(),
                     view.entries(),
                     expected);
         }
@@ -77,16 +78,16 @@ final class OwnerOracle {
 
     /// Called when an owner has just become living.
     void checkRevived(OwnerView view, Object observer) {
-        Stamp least = stampAt.get(new Sign(view.id(), view.beat()));
-        if (least != null && view.stamp().compareTo(least) < 0) {
+        StateVersion min = stateVersionAt.get(new OwnerHeartbeat(view.id(), view.heartbeat()));
+        if (min != null && view.stateVersion().compareTo(min) < 0) {
             throw new Violation(
                     Invariant.NO_STALE_REVIVAL,
                     "%s shows %s as living at %s, older than %s at %s",
                     observer,
                     view.id(),
-                    view.stamp(),
-                    least,
-                    view.beat());
+                    view.stateVersion(),
+                    min,
+                    view.heartbeat());
         }
     }
 }

@@ -126,16 +126,16 @@ final class Plot {
     /// @param high the exponent at its end
     private record Scale(int low, int high, double from, double to) {
         static Scale over(List<Line> lines, int coordinate, double from, double to) {
-            double least = Double.MAX_VALUE;
-            double most = Double.MIN_VALUE;
+            double min = Double.MAX_VALUE;
+            double max = Double.MIN_VALUE;
             for (Line line : lines) {
                 for (double[] point : line.points()) {
-                    least = Math.min(least, point[coordinate]);
-                    most = Math.max(most, point[coordinate]);
+                    min = Math.min(min, point[coordinate]);
+                    max = Math.max(max, point[coordinate]);
                 }
             }
-            int low = (int) Math.floor(Math.log10(least));
-            return new Scale(low, Math.max(low + 1, (int) Math.ceil(Math.log10(most))), from, to);
+            int low = (int) Math.floor(Math.log10(min));
+            return new Scale(low, Math.max(low + 1, (int) Math.ceil(Math.log10(max))), from, to);
         }
 
         double at(double value) {

@@ -173,8 +173,8 @@ final class RuleOracle {
         return all.stream().map(Given::write).filter(Put.class::isInstance).map(Put.class::cast);
     }
 
-    private static List<Put> inForce(List<Put> standing) {
-        return standing.stream().anyMatch(put -> value(put).isFix()) ? List.of() : standing;
+    private static List<Put> inForce(List<Put> livePuts) {
+        return livePuts.stream().anyMatch(put -> value(put).isFix()) ? List.of() : livePuts;
     }
 
     private static boolean names(MappingChange change, Put put) {

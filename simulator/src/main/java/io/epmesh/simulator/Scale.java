@@ -17,7 +17,7 @@ final class Scale {
             "peers,event,seconds,rounds,messages,bytes,messages_per_peer,bytes_per_peer,"
                     + "idle_messages_per_peer_second,idle_bytes_per_peer_second,"
                     + "false_alarms";
-    private static final int MOST_PEERS = 10_000;
+    private static final int MAX_PEERS = 10_000;
 
     private final List<Row> rows = new ArrayList<>();
 
@@ -91,9 +91,9 @@ final class Scale {
         System.out.println("|--:|---|--:|--:|--:|--:|--:|--:|--:|");
         for (String size : sizes.split(",", -1)) {
             int peers = size.matches("[0-9]{1,5}") ? Integer.parseInt(size) : 0;
-            if (peers < 2 || peers > MOST_PEERS) {
+            if (peers < 2 || peers > MAX_PEERS) {
                 throw new IllegalArgumentException(
-                        "--peers: '%s' (expected: 2..%d)".formatted(size, MOST_PEERS));
+                        "--peers: '%s' (expected: 2..%d)".formatted(size, MAX_PEERS));
             }
             for (Event event : events) {
                 Row row = ScaleRun.of(event, peers, 1);

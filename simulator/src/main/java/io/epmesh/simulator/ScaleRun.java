@@ -148,12 +148,12 @@ final class ScaleRun {
         for (int i = 0; i < replaced; i++) {
             SimulatedPeer host = mesh.peers.get((int) ((long) i * peers / replaced));
             mesh.time.after(i * MINUTE / replaced, host::end);
-            mesh.time.after(i * MINUTE / replaced + SECOND, () -> startAnew(host));
+            mesh.time.after(i * MINUTE / replaced + SECOND, () -> startWithEmptyDisk(host));
         }
         mesh.run(MINUTE + SECOND);
     }
 
-    private void startAnew(SimulatedPeer host) {
+    private void startWithEmptyDisk(SimulatedPeer host) {
         host.disk = new SimulatedDisk();
         mesh.start(host);
     }

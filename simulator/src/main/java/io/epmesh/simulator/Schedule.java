@@ -25,12 +25,12 @@ import java.util.stream.Stream;
 /// @param peers how many hosts
 /// @param length nanoseconds within which all events begin
 record Schedule(int peers, long length, List<Fault> faults, List<Operation> operations) {
-    private static final int LEAST_FAULTS = 10;
-    private static final int LEAST_OPERATIONS = 200;
-    private static final int LEAST_RULE_OPERATIONS = 40;
+    private static final int MIN_FAULTS = 10;
+    private static final int MIN_OPERATIONS = 200;
+    private static final int MIN_RULE_OPERATIONS = 40;
 
     /// Index of the first operation on rules, higher than those of all other operations.
-    private static final int FIRST_ORDER = 1_000;
+    private static final int FIRST_RULE_INDEX = 1_000;
 
     private static final List<Act> RULE_ACTS =
             List.of(Act.CUT, Act.CUT, Act.CUT, Act.SLOW, Act.FIX, Act.FIX, Act.SWEEP);
@@ -68,7 +68,7 @@ record Schedule(int peers, long length, List<Fault> faults, List<Operation> oper
             }
         }
         List<Fault> faults = new ArrayList<>();
-        int count = LEAST_FAULTS + random.nextInt(20);
+        int count = MIN_FAULTS + random.nextInt(20);
         for (int i = 0; i < count; i++) {
             List<Integer> hosts = new ArrayList<>();
             for (int host = 1; host <= peers; host++) {
@@ -103,7 +103,7 @@ record Schedule(int peers, long length, List<Fault> faults, List<Operation> oper
 
     private static List<Operation> operations(Streams streams, int peers, long length) {
         SplittableRandom random = streams.of("operations");
-        int count = LEAST_OPERATIONS + random.nextInt(100);
+        int count = MIN_OPERATIONS + random.nextInt(100);
         List<Operation> operations = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             Act act = act(random);
@@ -124,12 +124,12 @@ record Schedule(int peers, long length, List<Fault> faults, List<Operation> oper
     /// Rules and fixes, for few pairs so that they collide.
     private static List<Operation> ruleOperations(Streams streams, int peers, long length) {
         SplittableRandom random = streams.of("orders");
-        int count = LEAST_RULE_OPERATIONS + random.nextInt(40);
+        int count = MIN_RULE_OPERATIONS + random.nextInt(40);
         List<Operation> ruleOperations = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             ruleOperations.add(
                     new Operation(
-                            FIRST_ORDER + i,
+                            FIRST_RULE_INDEX + i,
                             random.nextLong(length),
                             RULE_ACTS.get(random.nextInt(RULE_ACTS.size())),
                             1 + random.nextInt(peers),

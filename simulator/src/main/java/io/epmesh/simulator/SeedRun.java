@@ -64,11 +64,14 @@ final class SeedRun {
 
     /// The result of a run.
     ///
-    /// @param print fingerprint of all delivered messages
+    /// @param fingerprint fingerprint of all delivered messages
     /// @param hits how often each fault, operation and message occurred
     /// @param settledNanos from the end of the faults until the mesh settled
     record Outcome(
-            long print, Map<String, Long> hits, long settledNanos, Optional<Violation> violation) {}
+            long fingerprint,
+            Map<String, Long> hits,
+            long settledNanos,
+            Optional<Violation> violation) {}
 
     private final Recipe recipe;
     private final SimulatedMesh mesh;
@@ -98,7 +101,10 @@ final class SeedRun {
 
     private Outcome outcome(long settled, Optional<Violation> violation) {
         return new Outcome(
-                mesh.network.traffic.print(), mesh.network.traffic.hits(), settled, violation);
+                mesh.network.traffic.fingerprint(),
+                mesh.network.traffic.hits(),
+                settled,
+                violation);
     }
 
     private long run() {

@@ -29,14 +29,14 @@ final class Shrinker {
         Schedule all = recipe.schedule();
         List<String> faults = all.faults().stream().map(Event::label).toList();
         List<String> acts = all.operations().stream().map(Event::label).toList();
-        List<String> fewFaults = least(faults, acts);
-        List<String> fewActs = least(acts, fewFaults);
+        List<String> fewFaults = minimize(faults, acts);
+        List<String> fewActs = minimize(acts, fewFaults);
         Set<String> left = new HashSet<>(fewFaults);
         left.addAll(fewActs);
         return all.only(left);
     }
 
-    private List<String> least(List<String> labels, List<String> besides) {
+    private List<String> minimize(List<String> labels, List<String> besides) {
         List<String> kept = labels;
         int pieces = 2;
         while (!kept.isEmpty() && runs < RUNS) {

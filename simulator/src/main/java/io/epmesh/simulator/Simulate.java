@@ -14,8 +14,8 @@ import java.util.concurrent.ExecutionException;
 /// The command behind `bin/simulate`. Exit code 0: all seeds passed; 1: a seed failed; 2: bad
 /// usage.
 final class Simulate {
-    private static final int LEAST_PEERS = 5;
-    private static final int MOST_PEERS = 1_000;
+    private static final int MIN_PEERS = 5;
+    private static final int MAX_PEERS = 1_000;
     private static final int DAY_SECONDS = 86_400;
     private static final List<String> OPTIONS =
             List.of("--peers", "--seeds", "--mode", "--replay", "--threads", "--seconds");
@@ -32,7 +32,7 @@ final class Simulate {
     private static int run(String[] args) throws InterruptedException, ExecutionException {
         try {
             Map<String, String> options = options(args);
-            int peers = number(options, "--peers", 0, LEAST_PEERS, MOST_PEERS);
+            int peers = number(options, "--peers", 0, MIN_PEERS, MAX_PEERS);
             int cores = Runtime.getRuntime().availableProcessors();
             int threads = number(options, "--threads", cores, 1, 1_024);
             Optional<Mode> mode = Optional.ofNullable(options.get("--mode")).map(Simulate::mode);
@@ -54,7 +54,7 @@ final class Simulate {
         Optional<Set<String>> only =
                 parts.length < 2 ? Optional.empty() : Optional.of(Set.of(parts[1].split(",", -1)));
         Outcome outcome = SeedRun.of(new Recipe(seed(parts[0]), peers, mode, only));
-        System.out.printf("delivered: %016x%n", outcome.print());
+        System.out.printf("delivered: %016x%n", outcome.fingerprint());
         outcome.violation().ifPresent(violation -> System.out.println(Failure.brief(violation)));
         System.out.println(outcome.violation().isPresent() ? "failed" : "held");
         return outcome.violation().isPresent() ? 1 : 0;
@@ -73,19 +73,19 @@ final class Simulate {
     }
 
     private static int number(
-            Map<String, String> options, String option, int usual, int least, int most) {
+            Map<String, String> options, String option, int usual, int min, int max) {
         String text = options.get(option);
         if (text == null) {
             return usual;
         }
         if (text.matches("[0-9]{1,6}")) {
             int number = Integer.parseInt(text);
-            if (number >= least && number <= most) {
+            if (number >= min && number <= max) {
                 return number;
             }
         }
         throw new IllegalArgumentException(
-                "%s: %s (expected: %d..%d)".formatted(option, text, least, most));
+                "%s: %s (expected: %d..%d)".formatted(option, text, min, max));
     }
 
     private static Mode mode(String text) {

@@ -22,7 +22,7 @@ final class SimulatedDisk {
     Set<InetSocketAddress> met = Set.of();
 
     /// Creates and stores the identity of the next incarnation, as [Identity#load] does with files.
-    Identity nextRun(RandomGenerator random, long micros) {
+    Identity nextIncarnation(RandomGenerator random, long micros) {
         identity = Optional.of(Identity.next(identity, random, micros));
         return identity.get();
     }

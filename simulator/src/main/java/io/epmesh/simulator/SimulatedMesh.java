@@ -4,8 +4,8 @@ import static io.epmesh.simulator.VirtualTime.MILLI;
 import static io.epmesh.simulator.VirtualTime.SECOND;
 
 import io.epmesh.base.bytes.Bytes;
-import io.epmesh.gossip.Beat;
-import io.epmesh.gossip.Finding;
+import io.epmesh.gossip.EntryCheckResult;
+import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.MappingChange;
 import io.epmesh.gossip.PeerId;
@@ -104,7 +104,7 @@ final class SimulatedMesh {
     static SimulatedMesh toMeasure(long seed, int count) {
         SimulatedMesh mesh = new SimulatedMesh(seed, count, false, false);
         Map<SimulatedPeer, Identity> identities = new LinkedHashMap<>();
-        mesh.peers.forEach(peer -> identities.put(peer, mesh.nextRun(peer)));
+        mesh.peers.forEach(peer -> identities.put(peer, mesh.nextIncarnation(peer)));
         MeshAtRest rest = new MeshAtRest(identities.values(), mesh.now());
         identities.forEach((peer, identity) -> {
             Replica replica =
@@ -135,7 +135,7 @@ final class SimulatedMesh {
         if (peer.isRunning() || peer.isLost()) {
             return;
         }
-        Identity identity = nextRun(peer);
+        Identity identity = nextIncarnation(peer);
         Mappings restored = peer.disk.restored();
         writes.restored(restored);
         writes.checkKept(peer.disk, restored);
@@ -149,9 +149,9 @@ final class SimulatedMesh {
         begin(peer, identity, replica, entries);
     }
 
-    private Identity nextRun(SimulatedPeer peer) {
+    private Identity nextIncarnation(SimulatedPeer peer) {
         long micros = EPOCH_MICROS + now() / 1_000 + peer.wallSkewMillis * 1_000;
-        return peer.disk.nextRun(cores, micros);
+        return peer.disk.nextIncarnation(cores, micros);
     }
 
     private void begin(
@@ -177,7 +177,7 @@ final class SimulatedMesh {
         if (peer.isRunning()) {
             peer.end();
             peer.disk.tear(disks);
-            writes.excuse(this::holders);
+            writes.dropUnrecoverable(this::holders);
             connectionsEnd();
             for (SimulatedPeer other : peers) {
                 if (hints.nextBoolean()) {
@@ -272,7 +272,7 @@ final class SimulatedMesh {
         step(
                 peer,
                 core ->
-                        core.survey()
+                        core.statusQueries()
                                 .barrier()
                                 .await(() -> !core.hasCaughtUp(), result, peer.gossipClock(now())));
     }
@@ -301,8 +301,12 @@ final class SimulatedMesh {
         }
     }
 
-    void judge(SimulatedPeer judge, PeerId owner, Beat seen, PMap<Key, Finding> findings) {
-        step(judge, replica -> replica.judge(owner, seen, findings));
+    void verify(
+            SimulatedPeer verify,
+            PeerId owner,
+            Heartbeat seen,
+            PMap<Key, EntryCheckResult> checkResults) {
+        step(verify, replica -> replica.publishVerification(owner, seen, checkResults));
     }
 
     void block(SimulatedPeer from, SimulatedPeer to) {
@@ -387,7 +391,7 @@ final class SimulatedMesh {
             renew(peer);
             return;
         }
-        replica.survey().completeFinished(clock);
+        replica.statusQueries().completeFinished(clock);
         while (!afterStep.isEmpty()) {
             afterStep.remove().run();
         }

@@ -9,7 +9,7 @@ import java.util.SplittableRandom;
 /// Carries messages between hosts. Each copy has its own delay, so messages overtake each other.
 /// Some are lost, some arrive twice, and none crosses a link that is blocked when it arrives.
 final class SimulatedNetwork {
-    private static final long LEAST_DELAY = MILLI / 10;
+    private static final long MIN_DELAY = MILLI / 10;
     static final long USUAL_DELAY = 5 * MILLI;
 
     private final VirtualTime time;
@@ -60,9 +60,9 @@ final class SimulatedNetwork {
                 && (blocked.isEmpty() || !blocked.containsKey(new Link(from, to)));
     }
 
-    void delay(long most) {
-        maxDelay = most;
-        worstDelay = Math.max(worstDelay, most);
+    void delay(long max) {
+        maxDelay = max;
+        worstDelay = Math.max(worstDelay, max);
     }
 
     /// Includes the one-way latency of a distant host in `worstDelay`.
@@ -98,7 +98,7 @@ final class SimulatedNetwork {
             } else {
                 inFlight++;
                 time.after(
-                        distance + LEAST_DELAY + random.nextLong(maxDelay),
+                        distance + MIN_DELAY + random.nextLong(maxDelay),
                         () -> {
                             inFlight--;
                             if (carries(from, to)) {

@@ -139,7 +139,7 @@ final class SimulatedPeer {
     }
 
     /// The identity of the previous incarnation.
-    Optional<Identity> ghost() {
+    Optional<Identity> previousIdentity() {
         return Optional.ofNullable(before);
     }
 
@@ -205,10 +205,10 @@ final class SimulatedPeer {
         new TreeMap<>(shown().owners())
                 .forEach((owner, view) -> {
                     out.append(owner).append(' ').append(view.phase()).append(' ');
-                    out.append(view.stamp()).append('\n');
+                    out.append(view.stateVersion()).append('\n');
                     new TreeMap<>(view.entries())
                             .forEach((k, v) -> line(out, owner + "  ", k, v.toString()));
-                    new TreeMap<>(view.findings())
+                    new TreeMap<>(view.checkResults())
                             .forEach((k, v) -> line(out, owner + "  ? ", k, v.name()));
                 });
         new TreeMap<>(shown().mappings())

@@ -87,7 +87,7 @@ final class SimulatedTransport {
         for (OwnerView owner : publication.snapshot().owners().minus(peer.id()).values()) {
             if (owner.phase() != Phase.LEFT
                     && publication.changes().entries().containsKey(owner.id())) {
-                learn(book, new Run(owner.id(), owner.stamp().incarnation()));
+                learn(book, new Run(owner.id(), owner.stateVersion().incarnation()));
             }
             if (owner.phase() == Phase.LIVING) {
                 living.add(owner.id());
@@ -101,7 +101,7 @@ final class SimulatedTransport {
         AddressBook book = books.get(peer);
         if (book != null) {
             WireHeader header = WireHeader.of(message);
-            learn(book, new Run(header.sender(), header.beat().incarnation()));
+            learn(book, new Run(header.sender(), header.heartbeat().incarnation()));
         }
     }
 
@@ -114,7 +114,7 @@ final class SimulatedTransport {
         AddressBook book = books.get(from);
         int bytes = packet.bytes().length();
         switch (packet) {
-            case Packet.ToRun to -> {
+            case Packet.ToIncarnation to -> {
                 Optional<Destination> run =
                         Optional.ofNullable(book)
                                 .flatMap(it -> it.find(to.peer(), to.incarnation()));

@@ -20,8 +20,8 @@ final class Traffic {
         "MappingsPull",
         "MappingsState",
         "Part",
-        "Judgement",
-        "News",
+        "VerificationReport",
+        "BroadcastUpdate",
         "Bundle"
     };
 
@@ -30,7 +30,7 @@ final class Traffic {
     private final long[] messages = new long[256];
     private final long[] bytes = new long[256];
     private final Map<String, Long> hits = new TreeMap<>();
-    private long print = 1;
+    private long fingerprint = 1;
 
     void sent(byte[] message) {
         int type = message[TYPE_AT] & 0xff;
@@ -44,12 +44,12 @@ final class Traffic {
 
     /// Adds a message that arrived to the fingerprint.
     void arrived(long now, int from, int to, byte[] message) {
-        print = (print * 0x9e3779b97f4a7c15L + now) * 31 + from * 1_009L + to;
-        print = (print ^ (print >>> 29)) + Arrays.hashCode(message);
+        fingerprint = (fingerprint * 0x9e3779b97f4a7c15L + now) * 31 + from * 1_009L + to;
+        fingerprint = (fingerprint ^ (fingerprint >>> 29)) + Arrays.hashCode(message);
     }
 
-    long print() {
-        return print;
+    long fingerprint() {
+        return fingerprint;
     }
 
     long messages() {

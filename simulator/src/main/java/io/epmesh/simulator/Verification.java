@@ -3,7 +3,7 @@ package io.epmesh.simulator;
 import static io.epmesh.simulator.VirtualTime.MILLI;
 import static io.epmesh.simulator.VirtualTime.SECOND;
 
-import io.epmesh.gossip.Finding;
+import io.epmesh.gossip.EntryCheckResult;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.Snapshot.OwnerView;
@@ -20,7 +20,7 @@ import org.pcollections.HashTreePMap;
 /// which peer verifies; the check results are made up.
 final class Verification {
     private static final long EVERY = SECOND;
-    private static final List<Finding> FINDINGS = List.of(Finding.values());
+    private static final List<EntryCheckResult> CHECK_RESULTS = List.of(EntryCheckResult.values());
 
     private final SimulatedMesh mesh;
     private final SplittableRandom random;
@@ -47,23 +47,24 @@ final class Verification {
                 mesh.time.after(
                         random.nextLong(500 * MILLI),
                         () ->
-                                mesh.judge(
+                                mesh.verify(
                                         peer,
                                         owner.id(),
-                                        owner.beat(),
-                                        HashTreePMap.from(findings(owner))));
+                                        owner.heartbeat(),
+                                        HashTreePMap.from(checkResults(owner))));
             }
         }
     }
 
     /// Derives check results from the entries' hashes, so that every peer gets the same results.
-    private static Map<Key, Finding> findings(OwnerView owner) {
-        Map<Key, Finding> findings = new HashMap<>();
+    private static Map<Key, EntryCheckResult> checkResults(OwnerView owner) {
+        Map<Key, EntryCheckResult> checkResults = new HashMap<>();
         owner.entries()
                 .forEach((key, value) ->
-                        findings.put(
+                        checkResults.put(
                                 key,
-                                FINDINGS.get(Math.floorMod(value.hashCode(), FINDINGS.size()))));
-        return findings;
+                                CHECK_RESULTS.get(
+                                        Math.floorMod(value.hashCode(), CHECK_RESULTS.size()))));
+        return checkResults;
     }
 }

@@ -29,7 +29,7 @@ final class WarningOracle {
     void check(SimulatedPeer asked, Set<PeerId> warned) {
         for (Copy copy : copies) {
             SimulatedPeer holder = copy.holder();
-            long lacking = mappings(asked).difference(copy.mappings().lines()).ahead();
+            long lacking = mappings(asked).difference(copy.mappings().versionVector()).ahead();
             if (lacking > 0
                     && holder.run() == copy.run()
                     && isMember(holder, asked)
@@ -55,7 +55,7 @@ final class WarningOracle {
                         .flatMap(it ->
                                 Stream.concat(
                                         Stream.of(it.id()),
-                                        it.ghost().stream().map(run -> run.peer())))
+                                        it.previousIdentity().stream().map(run -> run.peer())))
                         .noneMatch(holder.id()::equals);
     }
 

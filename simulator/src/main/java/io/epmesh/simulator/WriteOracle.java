@@ -26,7 +26,7 @@ final class WriteOracle {
 
     /// Promised writes whose directory was rolled back or lost. They must last while any other peer
     /// holds them.
-    private final Set<Dot> homeless = new HashSet<>();
+    private final Set<Dot> writerDiskLost = new HashSet<>();
 
     int acknowledged;
 
@@ -93,20 +93,20 @@ final class WriteOracle {
     void lost(SimulatedDisk directory, Holders holders) {
         promised.forEach((dot, home) -> {
             if (home == directory) {
-                homeless.add(dot);
+                writerDiskLost.add(dot);
             }
         });
-        excuse(holders);
+        dropUnrecoverable(holders);
     }
 
     /// Stops expecting acknowledged writes whose writer's disk is gone and of which no copy
     /// remains. Called after each fault that may have destroyed the last copy.
-    void excuse(Holders holders) {
-        if (homeless.isEmpty()) {
+    void dropUnrecoverable(Holders holders) {
+        if (writerDiskLost.isEmpty()) {
             return;
         }
         List<Mappings> all = holders.all();
-        for (Iterator<Dot> dots = homeless.iterator(); dots.hasNext(); ) {
+        for (Iterator<Dot> dots = writerDiskLost.iterator(); dots.hasNext(); ) {
             Dot dot = dots.next();
             if (all.stream().noneMatch(held -> knows(held, dot))) {
                 promised.remove(dot);
@@ -118,7 +118,7 @@ final class WriteOracle {
     /// Checks that a data directory has restored every write that was acknowledged from it.
     void checkKept(SimulatedDisk directory, Mappings restored) {
         promised.forEach((dot, home) -> {
-            if (home == directory && !homeless.contains(dot) && !knows(restored, dot)) {
+            if (home == directory && !writerDiskLost.contains(dot) && !knows(restored, dot)) {
                 throw new Violation(Invariant.ACKNOWLEDGED, "the data directory lost %s", dot);
             }
         });

@@ -3,12 +3,12 @@ package io.epmesh.simulator;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.epmesh.base.bytes.Bytes;
-import io.epmesh.gossip.Finding;
+import io.epmesh.gossip.EntryCheckResult;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Mapping;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot.OwnerView;
-import io.epmesh.gossip.replica.Survey;
+import io.epmesh.gossip.replica.StatusQueryProtocol;
 import io.epmesh.gossip.survey.PeerReport;
 import io.epmesh.gossip.survey.Reach;
 import java.io.IOException;
@@ -123,7 +123,7 @@ final class Scenario {
             case "thaw" -> each(words.get(1), mesh::thaw);
             case "leave" -> each(words.get(1), mesh::leave);
             case "forget" -> mesh.forget(peer(words.get(1)), peer(words.get(2)).id());
-            case "judge" -> judge(peer(words.get(1)), peer(words.get(2)));
+            case "judge" -> verify(peer(words.get(1)), peer(words.get(2)));
             case "skew" -> peer(words.get(1)).wallSkewMillis = nanos(words.get(2)) / 1_000_000;
             case "expect" -> expect(words.subList(1, words.size()), true);
             case "never" -> expect(words.subList(1, words.size()), false);
@@ -163,14 +163,14 @@ final class Scenario {
         mesh.connectionsEnd();
     }
 
-    private void judge(SimulatedPeer judge, SimulatedPeer judged) {
-        OwnerView view = judge.shown().owners().get(judged.id());
+    private void verify(SimulatedPeer verify, SimulatedPeer owner) {
+        OwnerView view = verify.shown().owners().get(owner.id());
         if (view == null) {
             throw new AssertionError("not known");
         }
-        Map<Key, Finding> findings = new HashMap<>();
-        view.entries().keySet().forEach(key -> findings.put(key, Finding.GONE));
-        mesh.judge(judge, judged.id(), view.beat(), HashTreePMap.from(findings));
+        Map<Key, EntryCheckResult> checkResults = new HashMap<>();
+        view.entries().keySet().forEach(key -> checkResults.put(key, EntryCheckResult.GONE));
+        mesh.verify(verify, owner.id(), view.heartbeat(), HashTreePMap.from(checkResults));
     }
 
     private void expect(List<String> words, boolean wanted) {
@@ -209,12 +209,15 @@ final class Scenario {
     private String status(SimulatedPeer peer) {
         var result = new CompletableFuture<Map<PeerId, Optional<PeerReport>>>();
         long start = peer.gossipClock(mesh.now());
-        mesh.step(peer, core -> core.survey().start(Reach.MESH, result, start));
-        mesh.run(Survey.TIMEOUT_NANOS);
-        peer.running().orElseThrow().survey().completeFinished(start + Survey.TIMEOUT_NANOS);
-        var standings = result.join().values();
-        long digests = standings.stream().map(it -> it.map(PeerReport::digest)).distinct().count();
-        return digests == 1 ? "converged" : standings.toString();
+        mesh.step(peer, core -> core.statusQueries().start(Reach.MESH, result, start));
+        mesh.run(StatusQueryProtocol.TIMEOUT_NANOS);
+        peer.running()
+                .orElseThrow()
+                .statusQueries()
+                .completeFinished(start + StatusQueryProtocol.TIMEOUT_NANOS);
+        var reports = result.join().values();
+        long digests = reports.stream().map(it -> it.map(PeerReport::digest)).distinct().count();
+        return digests == 1 ? "converged" : reports.toString();
     }
 
     private static void check(boolean holds, String what, String shown) {
@@ -251,7 +254,7 @@ final class Scenario {
                             view(observer, peer(words.get(2)))
                                     .flatMap(view ->
                                             Optional.ofNullable(
-                                                    view.findings().get(name(words.get(3)))))
+                                                    view.checkResults().get(name(words.get(3)))))
                                     .map(Scenario::lower)
                                     .orElse("none"));
             case "status" -> List.of(status(observer));

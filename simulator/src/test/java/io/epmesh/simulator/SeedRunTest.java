@@ -48,15 +48,16 @@ class SeedRunTest {
             Recipe recipe = new Recipe(7, 6, mode, Optional.empty());
             Outcome once = SeedRun.of(recipe);
             Outcome again = SeedRun.of(recipe);
-            assertThat(again.print()).isEqualTo(once.print());
+            assertThat(again.fingerprint()).isEqualTo(once.fingerprint());
             assertThat(again.hits()).isEqualTo(once.hits());
         }
     }
 
     @Test
     void run_differentSeeds_deliverDifferentMessages() {
-        assertThat(SeedRun.of(new Recipe(8, 5, Mode.SAFETY, Optional.empty())).print())
-                .isNotEqualTo(SeedRun.of(new Recipe(9, 5, Mode.SAFETY, Optional.empty())).print());
+        assertThat(SeedRun.of(new Recipe(8, 5, Mode.SAFETY, Optional.empty())).fingerprint())
+                .isNotEqualTo(
+                        SeedRun.of(new Recipe(9, 5, Mode.SAFETY, Optional.empty())).fingerprint());
     }
 
     @Test

@@ -131,11 +131,11 @@ public final class FieldReader {
     public <T> List<T> list(
             String field, int limit, int elementBytes, Function<FieldReader, T> element) {
         long count = u32(field);
-        int most = Math.min(limit, in.remaining() / elementBytes);
-        if (count > most) {
+        int maxCount = Math.min(limit, in.remaining() / elementBytes);
+        if (count > maxCount) {
             throw new MalformedException(
                     "%s: %d elements (expected: at most %d in the %d bytes that are left)"
-                            .formatted(field, count, most, in.remaining()));
+                            .formatted(field, count, maxCount, in.remaining()));
         }
         List<T> elements = new ArrayList<>((int) count);
         for (long i = 0; i < count; i++) {

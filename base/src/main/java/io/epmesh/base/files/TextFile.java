@@ -17,7 +17,7 @@ import java.nio.file.Path;
 /// copied from web pages. All files of this kind are read here.
 public final class TextFile {
     private static final String NO_BREAK_SPACES = "[\u00a0\u2007\u202f]";
-    private static final String WITHOUT_WIDTH = "[\u200b\u2060\ufeff]";
+    private static final String ZERO_WIDTH = "[\u200b\u2060\ufeff]";
 
     private TextFile() {}
 
@@ -49,7 +49,7 @@ public final class TextFile {
     /// Replaces no-break spaces with spaces, and removes byte order marks and other zero-width
     /// characters.
     public static String plain(String text) {
-        return text.replaceAll(NO_BREAK_SPACES, " ").replaceAll(WITHOUT_WIDTH, "");
+        return text.replaceAll(NO_BREAK_SPACES, " ").replaceAll(ZERO_WIDTH, "");
     }
 
     private static String decode(byte[] bytes, Charset charset) throws NotTextException {

@@ -17,14 +17,12 @@ public final class Addresses {
     /// Parses an address; empty for any other text, also for short forms such as `127.1`.
     public static Optional<InetAddress> parse(String text) {
         // Check the syntax first, so that a host name does not incur the cost of an exception.
-        return text.indexOf(':') >= 0 || isDottedQuad(text)
-                ? parseAsResolvers(text)
-                : Optional.empty();
+        return text.indexOf(':') >= 0 || isDottedQuad(text) ? parseLenient(text) : Optional.empty();
     }
 
     /// Parses an address as resolvers do in `/etc/hosts` and `resolv.conf`, where short forms such
     /// as `127.1` are valid too. Returns empty for any other text.
-    public static Optional<InetAddress> parseAsResolvers(String text) {
+    public static Optional<InetAddress> parseLenient(String text) {
         try {
             return Optional.of(InetAddress.ofLiteral(text));
         } catch (IllegalArgumentException _) {

@@ -67,11 +67,11 @@ public sealed interface Effect extends Comparable<Effect>, FieldWriter.Fields {
 
     /// The data passes later, in the same order.
     ///
-    /// @param latency 0..[#LONGEST]
-    /// @param jitter the longest random addition, 0..[#LONGEST]
+    /// @param latency 0..[#MAX_DELAY]
+    /// @param jitter the longest random addition, 0..[#MAX_DELAY]
     record Slow(Duration latency, Duration jitter) implements Effect {
         /// The upper limit for both the latency and the jitter.
-        public static final Duration LONGEST = Duration.ofSeconds(60);
+        public static final Duration MAX_DELAY = Duration.ofSeconds(60);
 
         public Slow {
             check("latency", latency);
@@ -79,10 +79,10 @@ public sealed interface Effect extends Comparable<Effect>, FieldWriter.Fields {
         }
 
         private static void check(String what, Duration value) {
-            if (value.isNegative() || value.compareTo(LONGEST) > 0) {
+            if (value.isNegative() || value.compareTo(MAX_DELAY) > 0) {
                 throw new IllegalArgumentException(
                         "%s in ms: %d (expected: 0..%d)"
-                                .formatted(what, value.toMillis(), LONGEST.toMillis()));
+                                .formatted(what, value.toMillis(), MAX_DELAY.toMillis()));
             }
         }
 

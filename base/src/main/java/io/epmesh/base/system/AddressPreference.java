@@ -43,7 +43,7 @@ public record AddressPreference(
     private static final int TEMPORARY_OR_DEPRECATED = 0x01 | 0x20;
 
     /// The default names of the interfaces for containers and virtual machines.
-    private static final Pattern FOR_GUESTS =
+    private static final Pattern GUEST_INTERFACES =
             Pattern.compile(
                     "(docker|podman|cni|flannel|cilium|kube-|virbr|lx[cd]br|incusbr).*|br-\\p{XDigit}{12}");
 
@@ -72,7 +72,8 @@ public record AddressPreference(
                                 .thenComparing(it -> !listed.contains(it))
                                 .thenComparing(it -> !isAmong(it, toSeeds))
                                 .thenComparing(it -> !isAmong(it, toOthers))
-                                .thenComparing(it -> FOR_GUESTS.matcher(device(it, own)).matches())
+                                .thenComparing(
+                                        it -> GUEST_INTERFACES.matcher(device(it, own)).matches())
                                 .thenComparing(it -> !inUse.contains(it))
                                 .thenComparing(it -> !byDefault.contains(it))
                                 .thenComparingInt(
@@ -83,7 +84,7 @@ public record AddressPreference(
 
     /// {@return the interface of an address, if it is one for containers or virtual machines}
     public static Optional<String> guestInterface(InetAddress address) {
-        return OwnAddresses.interfaceOf(address).filter(FOR_GUESTS.asMatchPredicate());
+        return OwnAddresses.interfaceOf(address).filter(GUEST_INTERFACES.asMatchPredicate());
     }
 
     /// Selects the candidates whose interface carries the route to any of `hosts`. Returns all
@@ -159,9 +160,9 @@ public record AddressPreference(
                     Files.readAllLines(
                             Path.of("/proc/self/net/if_inet6"), StandardCharsets.ISO_8859_1)) {
                 String[] fields = line.split(" +", -1); // address, index, prefix, scope, flags
-                boolean isPassing =
+                boolean isTransient =
                         (Integer.parseInt(fields[4], 16) & TEMPORARY_OR_DEPRECATED) != 0;
-                ranks.put(fields[0], (isPassing ? 2 : 0) + (fields[2].equals("80") ? 1 : 0));
+                ranks.put(fields[0], (isTransient ? 2 : 0) + (fields[2].equals("80") ? 1 : 0));
             }
         } catch (IOException _) {
             // this system is not Linux, or has no IPv6

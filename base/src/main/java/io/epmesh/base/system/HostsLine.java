@@ -41,7 +41,7 @@ public record HostsLine(InetAddress address, List<String> names) {
         if (words.size() < 2) {
             return Optional.empty();
         }
-        return Addresses.parseAsResolvers(words.getFirst())
+        return Addresses.parseLenient(words.getFirst())
                 .map(address -> new HostsLine(address, words.subList(1, words.size())));
     }
 }

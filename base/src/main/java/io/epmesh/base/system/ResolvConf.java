@@ -64,7 +64,7 @@ public record ResolvConf(List<String> nameservers, List<String> search, Optional
     /// addresses.
     public List<InetSocketAddress> servers() {
         return nameservers.stream()
-                .flatMap(it -> Addresses.parseAsResolvers(it).stream())
+                .flatMap(it -> Addresses.parseLenient(it).stream())
                 .map(it -> new InetSocketAddress(it, DNS_PORT))
                 .toList();
     }

@@ -7,21 +7,21 @@ import java.time.Duration;
 @FunctionalInterface
 public interface Deadlines {
     /// Leaves every timeout at its default, as in production.
-    Deadlines USUAL = usual -> usual;
+    Deadlines DEFAULT = defaultTimeout -> defaultTimeout;
 
     /// {@return the default timeouts, unless a test overrides them with a system property} See
-    /// [GivenDeadlines].
+    /// [DeadlineOverrides].
     static Deadlines ofThisProcess() {
-        String given = System.getProperty(GivenDeadlines.PROPERTY);
-        return given == null ? USUAL : GivenDeadlines.parse(given);
+        String given = System.getProperty(DeadlineOverrides.PROPERTY);
+        return given == null ? DEFAULT : DeadlineOverrides.parse(given);
     }
 
     /// {@return the timeout to use, given the caller's default}
-    Duration of(Duration usual);
+    Duration of(Duration defaultTimeout);
 
     /// Returns the timeout to use, given the caller's default and a name by which a test can
     /// override this particular timeout.
-    default Duration of(String name, Duration usual) {
-        return of(usual);
+    default Duration of(String name, Duration defaultTimeout) {
+        return of(defaultTimeout);
     }
 }

@@ -5,7 +5,8 @@ import io.epmesh.chaos.manual.Recipe;
 import java.util.Optional;
 
 /// A row of the table in `applications.md`: a program that runs as a cluster on `h1` and `h2`,
-/// configured as the manual describes. Each instance tests one table cell, and so one [Way].
+/// configured as the manual describes. Each instance tests one table cell, and so one
+/// [DirectedLink].
 interface Application {
     String PAGE = "docs/applications.md";
     String CLIENT_PAGE = "docs/erlang-client.md";

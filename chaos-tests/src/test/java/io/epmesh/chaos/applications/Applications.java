@@ -25,7 +25,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// How each [Application] is set up for each [Way].
+/// How each [Application] is set up for each [IntegrationMode].
 final class Applications {
     private static final String FLAGS = "-start_epmd false -epmd_module epmesh_epmd";
     private static final String VM_ARGS = "-start_epmd false\n -epmd_module epmesh_epmd\n";
@@ -39,15 +39,17 @@ final class Applications {
     }
 
     /// The shell commands before `erl` or `elixir`.
-    static String shell(Host host, Way way) throws IOException {
-        return way == Way.CLIENT ? withClient(host, "export ERL_LIBS=…\n") : way.line() + "\n";
+    static String shell(Host host, IntegrationMode mode) throws IOException {
+        return mode == IntegrationMode.CLIENT
+                ? withClient(host, "export ERL_LIBS=…\n")
+                : mode.line() + "\n";
     }
 
-    static String flags(Way way) {
-        return way == Way.CLIENT ? quote(Application.CLIENT_PAGE, FLAGS) : "";
+    static String flags(IntegrationMode mode) {
+        return mode == IntegrationMode.CLIENT ? quote(Application.CLIENT_PAGE, FLAGS) : "";
     }
 
-    record Erl(Way way) implements Application {
+    record Erl(IntegrationMode mode) implements Application {
         @Override
         public void install(Host host) {}
 
@@ -55,8 +57,8 @@ final class Applications {
         public void start(Host host) throws IOException {
             String erl =
                     "erl -sname my_app %s %s -noinput -eval 'io:write(net_adm:ping(my_app@h1))'"
-                            .formatted(flags(way), ErlangNode.SETUP_TIME);
-            launch(host, selectOtp(host) + shell(host, way) + erl);
+                            .formatted(flags(mode), ErlangNode.SETUP_TIME);
+            launch(host, selectOtp(host) + shell(host, mode) + erl);
             awaitText(host, "output", "p[ao]ng");
         }
 
@@ -73,7 +75,7 @@ final class Applications {
 
     /// A new project, which lists neither `ssl` nor the client. The newest mix prunes both from the
     /// code path.
-    record Mix(Way way) implements Application {
+    record Mix(IntegrationMode mode) implements Application {
         @Override
         public void install(Host host) throws IOException {
             assumeInstalled("mix");
@@ -87,8 +89,8 @@ final class Applications {
                     cd my_app; elixir --sname my_app --erl '%s' -S mix run --no-halt \
                     -e 'IO.inspect Node.connect(:my_app@h1), label: :connected'
                     """
-                            .formatted(flags(way) + " " + ErlangNode.SETUP_TIME);
-            launch(host, selectOtp(host) + shell(host, way) + elixir);
+                            .formatted(flags(mode) + " " + ErlangNode.SETUP_TIME);
+            launch(host, selectOtp(host) + shell(host, mode) + elixir);
             awaitText(host, "output", "connected: \\w+\n");
         }
 
@@ -104,7 +106,7 @@ final class Applications {
     }
 
     /// An Elixir release built with Mix. On `h2` it is started while the local peer is down.
-    record MixRelease(ApplicationHosts hosts, Way way) implements Application {
+    record MixRelease(ApplicationHosts hosts, IntegrationMode mode) implements Application {
         /// An application that polls DNS like the `dns_cluster` library, which tests cannot
         /// download.
         private static final String DISCOVERY =
@@ -133,14 +135,14 @@ final class Applications {
         @Override
         public void install(Host host) throws IOException {
             assumeInstalled("mix");
-            if (way == Way.EPMD) {
+            if (mode == IntegrationMode.EPMD) {
                 return; // the recipe from asEpmd() creates the project
             }
             String env = "my_app/rel/env.sh.eex";
             String recipe = Recipe.read(PAGE, "Phoenix without a list of hosts").file(env);
-            write(host, env, way.adapt(recipe).replace("10.0.0.", "10.213.77."));
+            write(host, env, mode.adapt(recipe).replace("10.0.0.", "10.213.77."));
             String dependency = "";
-            if (way == Way.CLIENT) {
+            if (mode == IntegrationMode.CLIENT) {
                 dependency = withRepository(host, quote(CLIENT_PAGE, DEPENDENCY));
                 write(host, "my_app/rel/vm.args.eex", quote(CLIENT_PAGE, VM_ARGS));
                 write(host, "my_app/rel/remote.vm.args.eex", VM_ARGS);
@@ -155,7 +157,7 @@ final class Applications {
                       def application, do: [mod: {MyApp, []}, extra_applications: [%s]]
                     end
                     """
-                            .formatted(dependency, way.isTls() ? ":ssl" : ""));
+                            .formatted(dependency, mode.isTls() ? ":ssl" : ""));
             write(host, "my_app/lib/my_app.ex", DISCOVERY);
             run(host, selectOtp(host) + "cd my_app; MIX_ENV=prod mix do deps.get + release");
         }
@@ -192,7 +194,7 @@ final class Applications {
             String other = node(hosts.servers().getFirst());
             String list = script(host) + "rpc 'IO.inspect Node.list()'";
             eventually().untilAsserted(() -> assertThat(run(host, list)).contains(other));
-            if (way.isTls()) {
+            if (mode.isTls()) {
                 assertThat(host.epmesh("doctor").out()).doesNotContain("lacks", "clear text");
             }
         }
@@ -201,7 +203,7 @@ final class Applications {
         /// tested.
         @Override
         public boolean stop(Host host) throws IOException {
-            if (way.isTls() && host.name().equals("h2")) {
+            if (mode.isTls() && host.name().equals("h2")) {
                 String remote =
                         "TERM=xterm script -qc '%s remote' /dev/null".formatted(script(host));
                 Process terminal = Workplace.of(host).shell(remote + " >screen 2>&1").start();
@@ -224,7 +226,7 @@ final class Applications {
         }
     }
 
-    record Rebar3Release(Way way) implements Application {
+    record Rebar3Release(IntegrationMode mode) implements Application {
         private static final String WITH_CLIENT =
                 """
                 {deps, [{epmesh, {git_subdir, "REPOSITORY", {branch, "main"}, "erlang-client/apps/epmesh"}}]}.
@@ -236,11 +238,11 @@ final class Applications {
             assumeInstalled("rebar3");
             run(host, "rebar3 new release my_app");
             String vmArgs = "-sname my_app\n-setcookie chaos\n";
-            if (way == Way.CLIENT) {
+            if (mode == IntegrationMode.CLIENT) {
                 vmArgs += quote(CLIENT_PAGE, VM_ARGS);
                 String config = withRepository(host, quote(CLIENT_PAGE, WITH_CLIENT));
                 write(host, "my_app/rebar.config", config);
-            } else if (way.isTls()) {
+            } else if (mode.isTls()) {
                 run(host, "sed -i 's/stdlib/stdlib, ssl/' my_app/apps/my_app/src/my_app.app.src");
             }
             write(host, "my_app/config/vm.args", vmArgs);
@@ -248,11 +250,14 @@ final class Applications {
         }
 
         private String script(Host host, String arguments) throws IOException {
-            String nodetool = way == Way.TLS ? quote("docs/tls.md", "export USE_NODETOOL=1") : "";
+            String nodetool =
+                    mode == IntegrationMode.TLS
+                            ? quote("docs/tls.md", "export USE_NODETOOL=1")
+                            : "";
             return run(
                     host,
                     "%s\n%s\nmy_app/_build/prod/rel/my_app/bin/my_app %s"
-                            .formatted(way.line(), nodetool, arguments));
+                            .formatted(mode.line(), nodetool, arguments));
         }
 
         @Override
@@ -278,24 +283,25 @@ final class Applications {
         }
     }
 
-    record Broker(int version, ApplicationHosts hosts, Way way) implements Application {
+    record Broker(int version, ApplicationHosts hosts, IntegrationMode mode)
+            implements Application {
         private static final String UNLESS_KNOWN =
                 "test -d /var/lib/rabbitmq/mnesia/orders_prod@%l || epmesh wait";
 
         @Override
         public void install(Host host) throws IOException {
             if (version == 3) {
-                RabbitMq.assumeThere();
+                RabbitMq.assumeInstalled();
                 RabbitMq.install(host);
             } else {
                 RabbitMq.installVersion4(host);
             }
-            if (way == Way.EPMD) {
+            if (mode == IntegrationMode.EPMD) {
                 return; // the recipe from asEpmd() needs no settings
             }
             Recipe recipe = Recipe.read(PAGE, "RabbitMQ without a list of hosts");
-            String env = way.adapt(recipe.file("rabbitmq-env.conf"));
-            if (way == Way.CLIENT) {
+            String env = mode.adapt(recipe.file("rabbitmq-env.conf"));
+            if (mode == IntegrationMode.CLIENT) {
                 String line =
                         "export ERL_AFLAGS=\"-pa …/epmesh/ebin %s $ERL_AFLAGS\"\n".formatted(FLAGS);
                 env += withClient(host, quote(CLIENT_PAGE, line));
@@ -326,7 +332,7 @@ final class Applications {
         @Override
         public void checkCluster(Host host) throws Exception {
             checkRunningNodes(host);
-            if (way == Way.ENV) {
+            if (mode == IntegrationMode.ENV) {
                 run(host, "rabbitmqctl shutdown");
                 hosts.withoutPeer(
                         host,
@@ -374,22 +380,22 @@ final class Applications {
         }
     }
 
-    record ChatServer(Way way) implements Application {
+    record ChatServer(IntegrationMode mode) implements Application {
         private static final String EXTEND = "epmesh env --extend /etc/ejabberd/inetrc";
         private static final String WITH_CLIENT =
                 "ERL_OPTIONS=\"$ERL_OPTIONS -pa …/epmesh/ebin " + FLAGS + "\"";
 
         @Override
         public void install(Host host) throws IOException {
-            Ejabberd.assumeThere();
+            Ejabberd.assumeInstalled();
             Ejabberd.install(host);
-            if (way == Way.ENV || way == Way.ENV_TLS) {
+            if (mode == IntegrationMode.ENV || mode == IntegrationMode.ENV_TLS) {
                 run(host, quote("docs/mappings.md", EXTEND).replace("/etc/ejabberd/", ""));
             }
             String line =
-                    switch (way) {
+                    switch (mode) {
                         case EPMD, ENV, FORWARDED -> "";
-                        case TLS, ENV_TLS -> way.line();
+                        case TLS, ENV_TLS -> mode.line();
                         case CLIENT -> withClient(host, quote(CLIENT_PAGE, WITH_CLIENT));
                     };
             String file = "ejabberdctl.cfg";

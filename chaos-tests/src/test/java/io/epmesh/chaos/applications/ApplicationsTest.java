@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Except in the mode "as epmd", a host's `/etc/hosts` lists no other host. `-Depmesh.cells=REGEX`
 /// selects cells by `ROW, COLUMN`.
 final class ApplicationsTest {
-    private static final Set<Way> NONE = Set.of();
+    private static final Set<IntegrationMode> NONE = Set.of();
 
     /// A command that starts a child node with the application's `ERL_AFLAGS`. It uses the system's
     /// `erl`, because a release's own `erl` may lack a boot file.
@@ -50,34 +50,38 @@ final class ApplicationsTest {
                     new Row(
                             "`erl`",
                             false,
-                            Set.of(Way.values()),
-                            (_, way) -> new Applications.Erl(way)),
+                            Set.of(IntegrationMode.values()),
+                            (_, mode) -> new Applications.Erl(mode)),
                     new Row(
                             "`-S mix`",
                             false,
-                            Set.of(Way.TLS, Way.CLIENT),
-                            (_, way) -> new Applications.Mix(way)),
+                            Set.of(IntegrationMode.TLS, IntegrationMode.CLIENT),
+                            (_, mode) -> new Applications.Mix(mode)),
                     new Row(
                             "a mix release with discovery",
                             true,
-                            Set.of(Way.EPMD, Way.ENV),
+                            Set.of(IntegrationMode.EPMD, IntegrationMode.ENV),
                             Applications.MixRelease::new),
                     new Row(
                             "a rebar3 release",
                             false,
                             NONE,
-                            (_, way) -> new Applications.Rebar3Release(way)),
+                            (_, mode) -> new Applications.Rebar3Release(mode)),
                     new Row(
                             "RabbitMQ 3 with discovery",
                             true,
                             NONE,
-                            (on, way) -> new Applications.Broker(3, on, way)),
+                            (on, mode) -> new Applications.Broker(3, on, mode)),
                     new Row(
                             "RabbitMQ 4 with discovery",
                             true,
                             NONE,
-                            (on, way) -> new Applications.Broker(4, on, way)),
-                    new Row("ejabberd", false, NONE, (_, way) -> new Applications.ChatServer(way)));
+                            (on, mode) -> new Applications.Broker(4, on, mode)),
+                    new Row(
+                            "ejabberd",
+                            false,
+                            NONE,
+                            (_, mode) -> new Applications.ChatServer(mode)));
 
     @TempDir private static Path sshFiles;
     private static @Nullable ApplicationHosts shared;
@@ -88,14 +92,14 @@ final class ApplicationsTest {
     record Row(
             String heading,
             boolean discovers,
-            Set<Way> quick,
-            BiFunction<ApplicationHosts, Way, Application> application) {}
+            Set<IntegrationMode> quick,
+            BiFunction<ApplicationHosts, IntegrationMode, Application> application) {}
 
-    record Cell(Row row, Way way) {
+    record Cell(Row row, IntegrationMode mode) {
         /// The expected text of this cell in the manual. DNS discovery needs the resolver settings
         /// from `epmesh env`, which a node gets neither in epmd mode nor from the Erlang client.
         String text() {
-            return switch (way) {
+            return switch (mode) {
                 case EPMD -> row.discovers() ? "no discovery" : "yes";
                 case CLIENT -> row.discovers() ? "with `env`" : "yes";
                 case ENV, TLS, ENV_TLS, FORWARDED -> "yes";
@@ -104,7 +108,7 @@ final class ApplicationsTest {
 
         @Override
         public String toString() {
-            return (row.heading() + ", " + way.heading).replace("`", "");
+            return (row.heading() + ", " + mode.heading).replace("`", "");
         }
     }
 
@@ -118,12 +122,14 @@ final class ApplicationsTest {
     @Test
     void manualTable_listsExactlyTheTestedCombinations() throws IOException {
         List<String> expected = new ArrayList<>();
-        expected.add(line("application", Stream.of(Way.values()).map(way -> way.heading)));
+        expected.add(
+                line("application", Stream.of(IntegrationMode.values()).map(mode -> mode.heading)));
         for (Row row : ROWS) {
             expected.add(
                     line(
                             row.heading(),
-                            Stream.of(Way.values()).map(way -> new Cell(row, way).text())));
+                            Stream.of(IntegrationMode.values())
+                                    .map(mode -> new Cell(row, mode).text())));
         }
 
         assertThat(
@@ -143,17 +149,17 @@ final class ApplicationsTest {
     /// takes seconds to notice each such change.
     private static Stream<Cell> cells() {
         String selected = ".*(%s).*".formatted(System.getProperty("epmesh.cells", ""));
-        return Stream.of(Way.values())
-                .flatMap(way -> ROWS.stream().map(row -> new Cell(row, way)))
+        return Stream.of(IntegrationMode.values())
+                .flatMap(mode -> ROWS.stream().map(row -> new Cell(row, mode)))
                 .filter(cell -> cell.toString().matches(selected));
     }
 
     static Stream<Cell> quickCells() {
-        return cells().filter(cell -> cell.row().quick().contains(cell.way()));
+        return cells().filter(cell -> cell.row().quick().contains(cell.mode()));
     }
 
     static Stream<Cell> slowCells() {
-        return cells().filter(cell -> !cell.row().quick().contains(cell.way()));
+        return cells().filter(cell -> !cell.row().quick().contains(cell.mode()));
     }
 
     @ParameterizedTest(allowZeroInvocations = true)
@@ -181,12 +187,12 @@ final class ApplicationsTest {
         ApplicationHosts hosts = shared;
         long start = System.nanoTime();
         try {
-            hosts.reset(cell.way() == Way.EPMD);
-            Application application = cell.row().application().apply(hosts, cell.way());
-            if (cell.way() == Way.FORWARDED) {
+            hosts.reset(cell.mode() == IntegrationMode.EPMD);
+            Application application = cell.row().application().apply(hosts, cell.mode());
+            if (cell.mode() == IntegrationMode.FORWARDED) {
                 reachFromLaptop(hosts, application);
             } else {
-                formCluster(hosts, application, cell.way());
+                formCluster(hosts, application, cell.mode());
             }
         } catch (AssertionError | ConditionTimeoutException failed) {
             throw new AssertionError(cell + ": " + failed.getMessage(), failed);
@@ -194,14 +200,16 @@ final class ApplicationsTest {
         System.out.printf("%s: works, %.0f s%n", cell, (System.nanoTime() - start) / 1e9);
     }
 
-    private static void formCluster(ApplicationHosts hosts, Application application, Way way)
+    private static void formCluster(
+            ApplicationHosts hosts, Application application, IntegrationMode mode)
             throws Exception {
         Host first = hosts.servers().getFirst();
         Host second = hosts.servers().getLast();
         for (Host host : hosts.servers()) {
             application.install(host);
         }
-        Optional<Recipe> section = way == Way.EPMD ? application.asEpmd() : Optional.empty();
+        Optional<Recipe> section =
+                mode == IntegrationMode.EPMD ? application.asEpmd() : Optional.empty();
         if (section.isPresent()) {
             hosts.follow(section.get());
             return;
@@ -214,12 +222,12 @@ final class ApplicationsTest {
         String one = application.node(first);
         String other = application.node(second);
         try (ErlangNode visitor =
-                visitor(first, Applications.shell(first, way), one, Applications.flags(way))) {
+                visitor(first, Applications.shell(first, mode), one, Applications.flags(mode))) {
             assertThat(visitor.eval(call(one, "node_info", "'%s', address".formatted(other))))
-                    .endsWith(way.isTls() ? ",tls,inet}}" : ",tcp,inet}}");
+                    .endsWith(mode.isTls() ? ",tls,inet}}" : ",tcp,inet}}");
             assertThat(visitor.eval(call(one, "epmd_module", "")))
-                    .isEqualTo(way == Way.CLIENT ? "epmesh_epmd" : "erl_epmd");
-            if (way.isTls()) {
+                    .isEqualTo(mode == IntegrationMode.CLIENT ? "epmesh_epmd" : "erl_epmd");
+            if (mode.isTls()) {
                 assertThat(visitor.eval("rpc:call('%s', os, cmd, [\"%s\"]).".formatted(one, CHILD)))
                         .as("the protocol and the port of a node that the application starts")
                         .containsAnyOf("inet_tls", "noport");
@@ -257,7 +265,9 @@ final class ApplicationsTest {
 
         String page = "docs/remote-access.md";
         String via = Recipe.quote(page, "export EPMESH_VIA=" + SshForward.VIA + "\n");
-        String flags = Recipe.quote(page, "-dist_listen false " + Applications.flags(Way.CLIENT));
+        String flags =
+                Recipe.quote(
+                        page, "-dist_listen false " + Applications.flags(IntegrationMode.CLIENT));
         try (ErlangNode visitor = visitor(hosts.laptop(), via, node, flags)) {
             assertThat(visitor.eval("rpc:call('%s', inet, gethostname, []).".formatted(node)))
                     .isEqualTo("{ok,\"h2\"}");

@@ -162,7 +162,8 @@ final class UnmodifiedImagesTest {
 
     @ParameterizedTest
     @CsvSource({"3, another node at the peer", "2, a node on another host"})
-    void duplicateName_staysDisconnectedUntilTheNameIsFree(int container, String holder) throws Exception {
+    void duplicateName_staysDisconnectedUntilTheNameIsFree(int container, String holder)
+            throws Exception {
         ErlangNode old = node(host(1), "my_app@web");
         ErlangNode other = node(host(5 - container), "my_app@other");
         awaitListed("my_app@web", "my_app@other");
@@ -170,19 +171,19 @@ final class UnmodifiedImagesTest {
         assertThat(run(host(5 - container), RPC)).isEqualTo("\"h1\"[]");
 
         flags = "-env EPMESH_WAIT_SECONDS 1";
-        ErlangNode namesake = node(host(container), "my_app@web");
+        ErlangNode duplicate = node(host(container), "my_app@web");
         assertThat(run(host(container), RPC)).isEqualTo("\"h%d\"[]", container);
         String warning = "is taken by " + holder;
         eventually()
-                .untilAsserted(() -> assertThat(namesake.logged().toString()).contains(warning));
-        assertThat(namesake.eval("nodes().")).isEqualTo("[]");
+                .untilAsserted(() -> assertThat(duplicate.logged().toString()).contains(warning));
+        assertThat(duplicate.eval("nodes().")).isEqualTo("[]");
         assertThat(other.eval("rpc:call(my_app@web, net_adm, localhost, []).")).isEqualTo("\"h1\"");
 
         old.kill();
         eventually()
                 .untilAsserted(
-                        () -> assertThat(namesake.eval("nodes().")).isEqualTo("[my_app@other]"));
-        assertThat(namesake.logged().toString()).containsOnlyOnce(warning);
+                        () -> assertThat(duplicate.eval("nodes().")).isEqualTo("[my_app@other]"));
+        assertThat(duplicate.logged().toString()).containsOnlyOnce(warning);
     }
 
     @Test
@@ -277,7 +278,7 @@ final class UnmodifiedImagesTest {
     @CsvSource({"3, ''", "4, ''", "4, " + NO_EPMD})
     void rabbitMq_formsAClusterFromItsList(int version, String more) throws Exception {
         assumeLong();
-        RabbitMq.assumeThere();
+        RabbitMq.assumeInstalled();
         flags = more + " -env EPMESH_AUTO_CONNECT rabbit@*";
         for (Host container : pair()) {
             if (version == 3) {
@@ -307,7 +308,7 @@ final class UnmodifiedImagesTest {
     @Test
     void ejabberd_formsAClusterByItsCommands() throws Exception {
         assumeLong();
-        Ejabberd.assumeThere();
+        Ejabberd.assumeInstalled();
         for (Host container : pair()) {
             Ejabberd.install(container);
             write(container, "ejabberdctl.cfg", "ERLANG_NODE=ejabberd@" + container);

@@ -31,7 +31,7 @@ public record ConvergenceChecker(Duration bound, Duration started) implements Ch
         for (Operation heal : heals) {
             boolean hasStarted = hasStarted(history, heal);
             (hasStarted ? restarted : running).add(heal.micros());
-            long most = (hasStarted ? started : bound).toNanos() / 1_000;
+            long max = (hasStarted ? started : bound).toNanos() / 1_000;
             if (heal.outcome() != Outcome.OK) {
                 violations.add(
                         "cycle %s: not equal %s after the heal: %s"
@@ -39,13 +39,13 @@ public record ConvergenceChecker(Duration bound, Duration started) implements Ch
                                         heal.field("cycle"),
                                         Times.millis(heal.micros()),
                                         heal.field("differences")));
-            } else if (heal.micros() > most) {
+            } else if (heal.micros() > max) {
                 late.add(
                         "cycle %s: equal only %s after the heal (bound: %s)"
                                 .formatted(
                                         heal.field("cycle"),
                                         Times.millis(heal.micros()),
-                                        Times.millis(most)));
+                                        Times.millis(max)));
             }
         }
         Map<String, String> figures = new LinkedHashMap<>();

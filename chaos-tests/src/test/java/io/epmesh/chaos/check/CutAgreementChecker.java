@@ -27,7 +27,7 @@ public record CutAgreementChecker(Duration bound) implements Checker {
                 history.stream()
                         .filter(op -> op.function().equals("cuts"))
                         .filter(op ->
-                                !orders.isWrong(
+                                !orders.hadWrongClock(
                                         op.process()::equals, op.start() - counted, op.end()))
                         .collect(
                                 Collectors.groupingBy(
@@ -35,7 +35,7 @@ public record CutAgreementChecker(Duration bound) implements Checker {
                                         TreeMap::new,
                                         Collectors.toList()));
         List<String> violations = new ArrayList<>();
-        int most = 0;
+        int max = 0;
         for (Map.Entry<String, List<Operation>> cycle : byCycle.entrySet()) {
             long first = cycle.getValue().stream().mapToLong(Operation::start).min().orElseThrow();
             Map<Operation, Map<String, Long>> held = new LinkedHashMap<>();
@@ -43,7 +43,7 @@ public record CutAgreementChecker(Duration bound) implements Checker {
             for (Map.Entry<Operation, Map<String, Long>> here : held.entrySet()) {
                 Operation one = here.getKey();
                 Map<String, Long> cuts = here.getValue();
-                most = Math.max(most, cuts.size());
+                max = Math.max(max, cuts.size());
                 for (Map.Entry<Operation, Map<String, Long>> there : held.entrySet()) {
                     Operation other = there.getKey();
                     Map<String, Long> others = there.getValue();
@@ -65,13 +65,13 @@ public record CutAgreementChecker(Duration bound) implements Checker {
         }
         return Result.of(
                 "cuts alike",
-                most,
+                max,
                 new TreeMap<>(
                         Map.of(
                                 "heals compared",
                                 "" + byCycle.size(),
                                 "most cuts at one",
-                                "" + most)),
+                                "" + max)),
                 violations);
     }
 
@@ -83,7 +83,7 @@ public record CutAgreementChecker(Duration bound) implements Checker {
                     int last = line.lastIndexOf(' ');
                     String millis = line.substring(last + 1);
                     String[] pair = line.split(" ", 3);
-                    if (orders.isAlike(pair[0], pair[1], first)) {
+                    if (orders.peersMustAgree(pair[0], pair[1], first)) {
                         cuts.merge(
                                 line.substring(0, last),
                                 millis.isEmpty() ? Long.MAX_VALUE : Long.parseLong(millis),

@@ -77,10 +77,10 @@ public record CutChecker(Duration bound) implements Checker {
                                 .filter(it -> it.field("what").equals("slow"))
                                 .toList()
                                 .getLast();
-                long least = 2_000 * Long.parseLong(slow.field("latency"));
+                long min = 2_000 * Long.parseLong(slow.field("latency"));
                 yield !isReached
                         ? "slow, but not reached"
-                        : reach.micros() < least ? "slow, but reached at once" : "";
+                        : reach.micros() < min ? "slow, but reached at once" : "";
             }
             case UNKNOWN -> "";
         };

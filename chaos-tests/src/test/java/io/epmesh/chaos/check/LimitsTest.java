@@ -58,15 +58,15 @@ class LimitsTest {
     @Test
     void watcher_lagsOnAllUpdates_isOnlyLate() {
         Checker checker = new SpreadChecker(LIMIT);
-        assertLate(seesX(35_001, seesNewsAt(35_000)), checker);
-        assertLate(seesNewsAt(51_000), checker);
+        assertLate(seesX(35_001, seesUpdateAt(35_000)), checker);
+        assertLate(seesUpdateAt(51_000), checker);
     }
 
     @Test
     void watcher_seesALaterUpdateButNotTheElement_isWrong() {
         Checker checker = new SpreadChecker(LIMIT);
-        assertWrong(seesNewsAt(35_000), checker);
-        assertWrong(seesX(45_000, seesNewsAt(31_000)), checker);
+        assertWrong(seesUpdateAt(35_000), checker);
+        assertWrong(seesX(45_000, seesUpdateAt(31_000)), checker);
     }
 
     private static Script alarmAt20(Script script) {
@@ -80,7 +80,7 @@ class LimitsTest {
     }
 
     /// After a heal at 30 s, a mapping is written, which the watcher sees at this time.
-    private static Script seesNewsAt(long at) {
+    private static Script seesUpdateAt(long at) {
         return healedAt(30_000, living())
                 .did("h1/writer", "put", Outcome.OK, 30_100, 30_110, "key", "m@h", "value", "a:1")
                 .saw("h2/watcher", "see", at, at, "node", "m@h", "value", "a:1");

@@ -15,16 +15,16 @@ public record LogChecker() implements Checker {
         List<String> violations =
                 history.stream()
                         .filter(op -> op.function().equals("error"))
-                        .filter(op -> !isToldOfAFullDisk(op, history))
-                        .filter(op -> !isToldOfADamagedJournal(op, history))
+                        .filter(op -> !isExplainedByFullDisk(op, history))
+                        .filter(op -> !isExplainedByTruncation(op, history))
                         .map(op -> op.process() + " logged an error: " + op.toJson())
                         .toList();
         return Result.of("logs", hosts, Map.of("errors", "" + violations.size()), violations);
     }
 
-    private static boolean isToldOfAFullDisk(Operation error, List<Operation> history) {
+    private static boolean isExplainedByFullDisk(Operation error, List<Operation> history) {
         return error.field("line").contains("No space left on device")
-                && isAmid(
+                && isDuring(
                         error,
                         history,
                         op ->
@@ -32,9 +32,9 @@ public record LogChecker() implements Checker {
                                         && op.field("host").equals(error.process()));
     }
 
-    private static boolean isToldOfADamagedJournal(Operation error, List<Operation> history) {
+    private static boolean isExplainedByTruncation(Operation error, List<Operation> history) {
         return error.field("line").contains("journal: damaged")
-                && isAmid(error, history, op -> isTruncationOn(error.process(), op));
+                && isDuring(error, history, op -> isTruncationOn(error.process(), op));
     }
 
     /// Whether an operation is the fault that cuts off a host's journal.
@@ -43,7 +43,7 @@ public record LogChecker() implements Checker {
                 && op.field("what").startsWith("TRUNCATE [" + host + "] ");
     }
 
-    private static boolean isAmid(
+    private static boolean isDuring(
             Operation error, List<Operation> history, Predicate<Operation> excuse) {
         return history.stream()
                 .filter(excuse)

@@ -116,7 +116,7 @@ public record MappingChecker() implements Checker {
             Long gone = goneAt.get(line(find));
             if (gone == null) {
                 violations.add("never written: " + find.toJson());
-            } else if (gone < find.start() && !isFromACutJournal(find, history)) {
+            } else if (gone < find.start() && !isFromTruncatedJournal(find, history)) {
                 violations.add("came back: " + find.toJson());
             }
         }
@@ -126,7 +126,7 @@ public record MappingChecker() implements Checker {
     /// Whether `find` ran between a truncation of its peer's journal and the next convergence. A
     /// restarted peer answers from its journal before it has synchronized with another peer, and
     /// the truncation may have dropped a removal.
-    static boolean isFromACutJournal(Operation find, List<Operation> history) {
+    static boolean isFromTruncatedJournal(Operation find, List<Operation> history) {
         return history.stream()
                 .filter(op -> LogChecker.isTruncationOn(find.field("at"), op))
                 .filter(fault -> fault.start() <= find.start())

@@ -18,7 +18,7 @@ public record NamesChecker() implements Checker {
                 history.stream().filter(op -> op.function().equals("live")).toList();
         List<String> violations = new ArrayList<>();
         long dumps = 0;
-        int most = 0;
+        int max = 0;
         for (Operation dump : history) {
             if (!dump.function().equals("dump")) {
                 continue;
@@ -30,7 +30,7 @@ public record NamesChecker() implements Checker {
                     .filter(life -> life.start() <= dump.start() && dump.end() <= life.end())
                     .forEach(life ->
                             expected.add(life.field("node") + " " + life.field("port") + " up"));
-            most = Math.max(most, expected.size());
+            max = Math.max(max, expected.size());
             String where = " on " + dump.process() + " in cycle " + dump.field("cycle");
             expected.stream()
                     .filter(node -> !named.contains(node))
@@ -42,7 +42,7 @@ public record NamesChecker() implements Checker {
         return Result.of(
                 "names",
                 dumps,
-                new TreeMap<>(Map.of("dumps", "" + dumps, "names in the largest dump", "" + most)),
+                new TreeMap<>(Map.of("dumps", "" + dumps, "names in the largest dump", "" + max)),
                 violations);
     }
 }

@@ -84,11 +84,11 @@ final class Orders {
         Operation last = orders.getLast();
         if (last.outcome() != Outcome.OK
                 || orders.stream().anyMatch(order -> isOpenEnded(order, from))
-                || (!isFix(last) && standing(one, other, to).size() > 1)) {
+                || (!isFix(last) && notSuperseded(one, other, to).size() > 1)) {
             return Expected.UNKNOWN;
         }
         List<Expected> effects = new ArrayList<>(List.of(effect(last, from, to, _ -> true)));
-        for (Operation rule : underneath(orders)) {
+        for (Operation rule : earlierActiveRules(orders)) {
             Expected effect = effect(rule, from, to, _ -> true);
             effects.add(
                     effect == Expected.OPEN || surelyStands(rule, orders)
@@ -103,7 +103,7 @@ final class Orders {
 
     /// The earlier rules that may still apply: the last order does not replace them, and no other
     /// order is certain to have ended them.
-    private List<Operation> underneath(List<Operation> orders) {
+    private List<Operation> earlierActiveRules(List<Operation> orders) {
         return orders.stream()
                 .filter(rule -> !isFix(rule) && !replaces(orders.getLast(), rule))
                 .filter(rule -> orders.stream().noneMatch(it -> surelyEnds(it, rule)))
@@ -134,7 +134,7 @@ final class Orders {
     }
 
     /// The last order for a pair before a moment, and those that it may not have superseded.
-    private List<Operation> standing(String one, String other, long at) {
+    private List<Operation> notSuperseded(String one, String other, long at) {
         List<Operation> orders = before(one, other, at);
         return orders.stream()
                 .filter(order -> order.equals(orders.getLast()) || !knew(orders.getLast(), order))
@@ -143,12 +143,12 @@ final class Orders {
 
     /// Whether all connected peers with correct clocks must agree, at time `at`, on the rules
     /// between two nodes and on when they expire.
-    boolean isAlike(String one, String other, long at) {
+    boolean peersMustAgree(String one, String other, long at) {
         return before(one, other, Long.MAX_VALUE).stream()
                         .noneMatch(order -> order.start() <= at + bound && at < order.end() + bound)
                 && Stream.concat(
-                                standing(one, other, at).stream(),
-                                underneath(before(one, other, at)).stream())
+                                notSuperseded(one, other, at).stream(),
+                                earlierActiveRules(before(one, other, at)).stream())
                         .noneMatch(this::isGivenByAWrongClock);
     }
 
@@ -162,8 +162,8 @@ final class Orders {
         Operation last = orders.getLast();
         boolean isKnown =
                 last.outcome() == Outcome.OK
-                        && standing(one, other, to).size() == 1
-                        && hears(host, last, from);
+                        && notSuperseded(one, other, to).size() == 1
+                        && knows(host, last, from);
         return isKnown && effect(last, from, to, host::equals) == Expected.CUT;
     }
 
@@ -173,7 +173,7 @@ final class Orders {
         if (isFix(order)) {
             return Expected.OPEN;
         }
-        if (isGivenByAWrongClock(order) || isWrong(counting, from - bound, to)) {
+        if (isGivenByAWrongClock(order) || hadWrongClock(counting, from - bound, to)) {
             return Expected.UNKNOWN;
         }
         if (from > order.end() + lasts + bound) {
@@ -186,11 +186,11 @@ final class Orders {
     }
 
     private boolean isGivenByAWrongClock(Operation order) {
-        return isWrong(order.field("at")::equals, order.start(), order.end());
+        return hadWrongClock(order.field("at")::equals, order.start(), order.end());
     }
 
     /// Whether any of the hosts had a stepped wall clock at any point in the interval.
-    boolean isWrong(Predicate<String> hosts, long from, long to) {
+    boolean hadWrongClock(Predicate<String> hosts, long from, long to) {
         return stepped.stream()
                 .filter(step -> hosts.test(step.field("host")))
                 .anyMatch(step -> step.start() <= to && from <= step.end());
@@ -207,11 +207,11 @@ final class Orders {
     }
 
     private boolean knew(Operation later, Operation earlier) {
-        return hears(later.field("at"), earlier, later.start());
+        return knows(later.field("at"), earlier, later.start());
     }
 
     /// Whether the peer of a host surely knows an order at a moment.
-    private boolean hears(String host, Operation order, long at) {
+    private boolean knows(String host, Operation order, long at) {
         if (order.outcome() == Outcome.OK && host.equals(order.field("at"))) {
             return order.end() <= at;
         }

@@ -12,7 +12,7 @@ import java.util.Map;
 public record ReachChecker() implements Checker {
     @Override
     public Result check(List<Operation> history) {
-        Lives lives = new Lives(history);
+        NodeLifetimes lives = new NodeLifetimes(history);
         List<String> violations = new ArrayList<>();
         Times answered = new Times();
         long failed = 0;

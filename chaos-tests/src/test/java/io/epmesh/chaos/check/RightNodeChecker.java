@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 public record RightNodeChecker() implements Checker {
     @Override
     public Result check(List<Operation> history) {
-        Lives lives = new Lives(history);
+        NodeLifetimes lives = new NodeLifetimes(history);
         Map<String, List<Operation>> puts = groupBy("key", Operation.select(history, "put"));
         Map<String, List<Operation>> firstCalls =
                 groupBy("at", Operation.select(history, "first-call"));
@@ -46,7 +46,7 @@ public record RightNodeChecker() implements Checker {
             if (put.isEmpty()) {
                 violations.add("answered by a node that is not listed: " + call.toJson());
             } else if (isOutdated(put.get(), dumps, informedAt)
-                    && !MappingChecker.isFromACutJournal(call, history)) {
+                    && !MappingChecker.isFromTruncatedJournal(call, history)) {
                 violations.add("answered by the node of an outdated mapping: " + call.toJson());
             }
         }

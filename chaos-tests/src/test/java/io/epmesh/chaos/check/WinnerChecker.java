@@ -16,7 +16,7 @@ import java.util.TreeSet;
 public record WinnerChecker() implements Checker {
     @Override
     public Result check(List<Operation> history) {
-        Lives lives = new Lives(history);
+        NodeLifetimes lives = new NodeLifetimes(history);
         Map<String, Set<String>> answers = new TreeMap<>();
         List<String> violations = new ArrayList<>();
         Set<String> contended = new TreeSet<>();

@@ -36,7 +36,7 @@ import org.testcontainers.utility.DockerImageName;
 public final class Containers implements AutoCloseable {
     /// The request timeout for the clients of a chaos run. It is short because a fault may silence
     /// a peer, and the client must carry on.
-    public static final Duration PATIENCE = Duration.ofSeconds(5);
+    public static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
     private static final String LABEL = "io.epmesh.chaos";
     private static final int RUNS = 9;
@@ -130,7 +130,7 @@ public final class Containers implements AutoCloseable {
                                     // This init process reaps zombies, and runs until it is killed.
                                     .withCommand("sh", "-c", "while :; do sleep 3600 & wait; done")
                                     .withCreateContainerCmdModifier(
-                                            command -> shape(command, name, address, names)));
+                                            command -> configure(command, name, address, names)));
             Host host = new Host(container, name, address, files);
             containers.put(host, container);
             if (Clock.canBeStepped()) {
@@ -141,10 +141,10 @@ public final class Containers implements AutoCloseable {
         containers.values().forEach(Container::create);
     }
 
-    private void shape(
+    private void configure(
             CreateContainerCmd command, String name, String address, List<String> names) {
         List<Bind> binds = new ArrayList<>();
-        Stream.concat(MOUNTED.stream(), elsewhere().stream())
+        Stream.concat(MOUNTED.stream(), extraMounts().stream())
                 .distinct()
                 .forEach(path -> binds.add(bind(path, AccessMode.ro)));
         binds.add(bind(directory, AccessMode.ro));
@@ -162,7 +162,7 @@ public final class Containers implements AutoCloseable {
 
     /// What else must be mounted: directories outside the JDK that it links to, as Debian's does,
     /// and the library for clocks.
-    private static List<Path> elsewhere() {
+    private static List<Path> extraMounts() {
         Path jdk = MOUNTED.getFirst();
         try (Stream<Path> files = Files.walk(jdk)) {
             List<Path> directories = new ArrayList<>();

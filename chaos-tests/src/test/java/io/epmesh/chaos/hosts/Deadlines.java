@@ -23,7 +23,7 @@ public final class Deadlines {
                     || System.getProperties().stringPropertyNames().stream()
                             .anyMatch(it -> it.matches("epmesh\\..*\\.long"));
 
-    private static final Map<String, String> PATIENT =
+    private static final Map<String, String> LONG_TIMEOUTS =
             Map.of(
                     "EPMESH_JAVA_OPTIONS",
                     "-Depmesh.test.deadlines="
@@ -47,7 +47,7 @@ public final class Deadlines {
     /// The environment variables for each process of a host. A container gets none, because
     /// containers are used only by chaos runs, which keep the production timeouts.
     static Map<String, String> variables(Entry entry) {
-        return ARE_USUAL || entry instanceof Container ? Map.of() : PATIENT;
+        return ARE_USUAL || entry instanceof Container ? Map.of() : LONG_TIMEOUTS;
     }
 
     private static String entries(String format, String... names) {

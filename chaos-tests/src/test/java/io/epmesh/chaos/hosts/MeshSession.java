@@ -223,7 +223,7 @@ public final class MeshSession implements AutoCloseable {
     }
 
     /// A position from which a watch can resume. It is valid only at the peer that issued it.
-    public record Version(long run, long number) {}
+    public record Version(long incarnation, long number) {}
 
     /// One message of a watch.
     ///
@@ -248,7 +248,7 @@ public final class MeshSession implements AutoCloseable {
         out.writeByte(0);
         out.writeBoolean(since != null);
         if (since != null) {
-            out.writeLong(since.run());
+            out.writeLong(since.incarnation());
             out.writeLong(since.number());
         }
         send(WATCH, body.toByteArray());

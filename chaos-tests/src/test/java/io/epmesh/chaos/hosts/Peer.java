@@ -227,7 +227,7 @@ public final class Peer implements AutoCloseable {
     }
 
     /// Makes the next [#restart] run the other version of the program.
-    public void exchange() {
+    public void switchVersion() {
         program = program.equals(APP) ? NEXT : APP;
     }
 

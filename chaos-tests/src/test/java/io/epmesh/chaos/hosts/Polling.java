@@ -17,7 +17,7 @@ public final class Polling {
     public static final Duration HANG = Duration.ofMillis(HANG_MILLIS);
 
     private static final Duration PAUSE = Duration.ofMillis(20);
-    private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
+    private static final Duration MAX_PAUSE = Duration.ofMillis(500);
 
     private Polling() {}
 
@@ -57,6 +57,6 @@ public final class Polling {
 
     private static Duration longer(Duration pause) {
         return Duration.ofMillis(
-                Math.clamp(pause.toMillis() * 9 / 8, PAUSE.toMillis(), LONGEST_PAUSE.toMillis()));
+                Math.clamp(pause.toMillis() * 9 / 8, PAUSE.toMillis(), MAX_PAUSE.toMillis()));
     }
 }

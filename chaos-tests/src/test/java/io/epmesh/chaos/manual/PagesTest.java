@@ -115,7 +115,7 @@ final class PagesTest {
 
     @Test
     void rabbitMq3_findsItsCluster() throws Exception {
-        RabbitMq.assumeThere();
+        RabbitMq.assumeInstalled();
         for (Host host : hosts.all()) {
             RabbitMq.install(host);
         }
@@ -188,7 +188,7 @@ final class PagesTest {
 
     @Test
     void couchDb() throws Exception {
-        CouchDb.assumeThere();
+        CouchDb.assumeInstalled();
         for (Host host : hosts.all()) {
             CouchDb.install(host);
         }

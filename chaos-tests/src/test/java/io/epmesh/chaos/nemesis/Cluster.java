@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// Owned by the nemesis' thread.
 public final class Cluster {
     private static final int FIRST_PORT = 10_000;
-    private static final int PORTS_A_HOST = 2_000;
+    private static final int PORTS_PER_HOST = 2_000;
 
     private final Containers hosts;
     private final History history;
@@ -133,7 +133,7 @@ public final class Cluster {
         downSince.putIfAbsent(host, history.now());
         peer(host).stop();
         if (exchanged) {
-            peer(host).exchange();
+            peer(host).switchVersion();
         }
         startPeer(host);
         awaitStarted(host);
@@ -271,7 +271,7 @@ public final class Cluster {
     /// The next port for a node of a host. No other host uses the same numbers.
     public int port(Host host) {
         int number = nextPort.merge(host, 1, Integer::sum);
-        return FIRST_PORT + hosts.all().indexOf(host) * PORTS_A_HOST + number % PORTS_A_HOST;
+        return FIRST_PORT + hosts.all().indexOf(host) * PORTS_PER_HOST + number % PORTS_PER_HOST;
     }
 
     private CompletableFuture<Void> awaitUp(Host host) {
@@ -284,7 +284,9 @@ public final class Cluster {
                                 eventually()
                                         .untilAsserted(() ->
                                                 EpmdClient.lookup(
-                                                        "127.0.0.1", "x", Containers.PATIENCE));
+                                                        "127.0.0.1",
+                                                        "x",
+                                                        Containers.REQUEST_TIMEOUT));
                                 ended(host, "down", downSince.remove(host));
                             } catch (ConditionTimeoutException e) {
                                 error(host, "the peer does not start: " + e.getCause());

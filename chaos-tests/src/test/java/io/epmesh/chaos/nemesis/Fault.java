@@ -42,10 +42,10 @@ public record Fault(Kind kind, List<Integer> hosts, Duration delay, int amount) 
         CLONE(Group.PROCESSES),
         ROLLING_RESTART(Group.PROCESSES),
         ROLLING_UPGRADE(Group.PROCESSES),
-        PAUSE(Group.STANDSTILL),
-        FREEZE(Group.STANDSTILL),
-        DISK_FULL(Group.SURROUNDINGS),
-        CLOCK(Group.SURROUNDINGS);
+        PAUSE(Group.PAUSES),
+        FREEZE(Group.PAUSES),
+        DISK_FULL(Group.ENVIRONMENT),
+        CLOCK(Group.ENVIRONMENT);
 
         private static final Map<String, Kind> FORMER_NAMES =
                 Map.of("one", ISOLATE, "storm", CRASH_LOOP, "desert", KILL_PEERS_AND_NODES);
@@ -104,8 +104,8 @@ public record Fault(Kind kind, List<Integer> hosts, Duration delay, int amount) 
     enum Group {
         NETWORK,
         PROCESSES,
-        STANDSTILL,
-        SURROUNDINGS
+        PAUSES,
+        ENVIRONMENT
     }
 
     @Override

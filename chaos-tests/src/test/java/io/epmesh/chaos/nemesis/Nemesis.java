@@ -48,7 +48,7 @@ public final class Nemesis {
     private final Map<Fault, Long> faults = new LinkedHashMap<>();
     private final Map<String, Long> cuts = new LinkedHashMap<>();
     private final Map<Host, Long> lossy = new LinkedHashMap<>();
-    private final Surroundings surroundings;
+    private final EnvironmentFaults environment;
     private @Nullable DelayLine delayLine;
 
     /// Hosts whose nodes stay down after the heal, until [#restartNodes].
@@ -61,7 +61,7 @@ public final class Nemesis {
         this.quiet = quiet;
         this.cluster = cluster;
         this.history = history;
-        this.surroundings = new Surroundings(cluster, history);
+        this.environment = new EnvironmentFaults(cluster, history);
     }
 
     public void begin(Fault fault) throws Exception {
@@ -135,7 +135,7 @@ public final class Nemesis {
             }
             case PAUSE -> hosts.forEach(cluster::pause);
             case FREEZE -> hosts.forEach(cluster::freeze);
-            case DISK_FULL, CLOCK -> surroundings.begin(fault.kind(), hosts, fault.amount());
+            case DISK_FULL, CLOCK -> environment.begin(fault.kind(), hosts, fault.amount());
         }
     }
 
@@ -166,7 +166,7 @@ public final class Nemesis {
         cuts.clear();
         lossy.clear();
         cluster.resume();
-        surroundings.heal();
+        environment.heal();
         cluster.startPeers();
         for (Host host : cluster.hosts().all()) {
             if (!withoutNodes.contains(host)) {
@@ -306,7 +306,7 @@ public final class Nemesis {
         try {
             List<Host> healthy =
                     cluster.hosts().all().stream()
-                            .filter(it -> !cluster.isPaused(it) && !surroundings.isFull(it))
+                            .filter(it -> !cluster.isPaused(it) && !environment.isFull(it))
                             .toList();
             if (hosts.containsAll(healthy)) {
                 LockSupport.parkNanos(PROPAGATED.toNanos());

@@ -136,7 +136,7 @@ final class RawNode {
         }
 
         private Socket register(long asked) throws IOException {
-            EpmdClient.Held held = EpmdClient.register(name, port, Containers.PATIENCE);
+            EpmdClient.Held held = EpmdClient.register(name, port, Containers.REQUEST_TIMEOUT);
             registered(Outcome.OK, asked, "" + held.creation());
             creation.complete(held.creation());
             return held.socket();

@@ -18,8 +18,8 @@ public final class Schedule {
             Map.of(
                     Fault.Group.NETWORK, 7,
                     Fault.Group.PROCESSES, 5,
-                    Fault.Group.STANDSTILL, 3,
-                    Fault.Group.SURROUNDINGS, 4);
+                    Fault.Group.PAUSES, 3,
+                    Fault.Group.ENVIRONMENT, 4);
 
     private final Random random;
     private final int hosts;
@@ -62,7 +62,7 @@ public final class Schedule {
         // If all peers are restarted, none may be frozen or have a full disk.
         if (faults.stream().anyMatch(fault -> fault.kind().restartsAll())) {
             faults.removeIf(fault ->
-                    fault.kind().group() == Fault.Group.STANDSTILL
+                    fault.kind().group() == Fault.Group.PAUSES
                             || fault.kind() == Fault.Kind.DISK_FULL);
         }
         // A peer may lose its journal only if other peers have received its writes, which a network
@@ -73,7 +73,7 @@ public final class Schedule {
         // With fewer than six hosts, fault() would pick the source of the clone for the disk or
         // clock fault too.
         if (hosts < 6 && faults.stream().anyMatch(fault -> fault.kind() == Fault.Kind.CLONE)) {
-            faults.removeIf(fault -> fault.kind().group() == Fault.Group.SURROUNDINGS);
+            faults.removeIf(fault -> fault.kind().group() == Fault.Group.ENVIRONMENT);
         }
         Duration calm = Duration.ofMillis(random.nextInt(3_000, 7_000));
         return new Cycle(++number, List.copyOf(faults), hold, calm);
@@ -83,8 +83,8 @@ public final class Schedule {
     /// freezes from its end, and disk and clock faults from the middle, so that no host gets two of
     /// these.
     private Fault fault(Fault.Kind kind, List<Integer> order, Duration hold) {
-        int most = Math.max(1, hosts / 3);
-        int count = random.nextInt(1, most + 1);
+        int maxHosts = Math.max(1, hosts / 3);
+        int count = random.nextInt(1, maxHosts + 1);
         Duration delay = Duration.ofMillis(random.nextInt((int) hold.toMillis() / 3));
         List<Integer> hit =
                 switch (kind) {
@@ -98,7 +98,7 @@ public final class Schedule {
                     case TRUNCATE, REPLACE -> order.subList(0, 1);
                     case CLONE -> order.subList(0, 2);
                     case PAUSE, FREEZE -> order.subList(hosts - count, hosts);
-                    case DISK_FULL, CLOCK -> order.subList(most, most + count);
+                    case DISK_FULL, CLOCK -> order.subList(maxHosts, maxHosts + count);
                     case HALVES,
                             ISOLATE,
                             BRIDGE,

@@ -16,7 +16,7 @@ public final class CouchDb {
     private CouchDb() {}
 
     /// Skips the calling test if CouchDB has not been fetched.
-    public static void assumeThere() {
+    public static void assumeInstalled() {
         assumeTrue(
                 Files.exists(FETCHED.resolve("fetched")),
                 "CouchDB: fetched by bin/verify --long, with micromamba");

@@ -18,7 +18,7 @@ public final class Ejabberd {
     private Ejabberd() {}
 
     /// Skips the calling test if ejabberd has not been fetched.
-    public static void assumeThere() {
+    public static void assumeInstalled() {
         assumeTrue(Files.isDirectory(UNPACKED), "ejabberd: fetched by bin/verify --long");
     }
 
@@ -38,7 +38,7 @@ public final class Ejabberd {
                 modules:
                   mod_roster: {}
                 """);
-        String surroundings =
+        String environment =
                 """
                 #!/bin/bash
                 export CONFIG_DIR='%s' LOGS_DIR='%s/logs' SPOOL_DIR='%s/spool'
@@ -51,6 +51,6 @@ public final class Ejabberd {
                                 "(?m)^ERL_LIBS=.*$",
                                 "ERL_LIBS=%s/usr/lib/x86_64-linux-gnu:%s/usr/lib/erlang/lib"
                                         .formatted(UNPACKED, UNPACKED));
-        Workplace.of(host).install("ejabberdctl", surroundings + script);
+        Workplace.of(host).install("ejabberdctl", environment + script);
     }
 }

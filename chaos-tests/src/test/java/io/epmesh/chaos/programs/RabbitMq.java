@@ -62,7 +62,7 @@ public record RabbitMq(Host host, Process process) {
         Workplace workplace = Workplace.of(host);
         for (String program : List.of("rabbitmqctl", "rabbitmq-server", "rabbitmq-diagnostics")) {
             StringBuilder script = new StringBuilder("#!/bin/sh\n" + preamble);
-            surroundings(home)
+            environment(home)
                     .forEach((name, value) ->
                             script.append("export %s='%s'\n".formatted(name, value)));
             script.append(
@@ -82,7 +82,7 @@ public record RabbitMq(Host host, Process process) {
     }
 
     /// Skips the calling test if there is no RabbitMQ.
-    public static void assumeThere() {
+    public static void assumeInstalled() {
         assumeTrue(Files.isDirectory(UNPACKED), "RabbitMQ: fetched by bin/verify --long");
     }
 
@@ -107,12 +107,12 @@ public record RabbitMq(Host host, Process process) {
         command.add(UNPACKED.resolve("sbin").resolve(script).toString());
         command.addAll(List.of(arguments));
         ProcessBuilder builder = host.process(command.toArray(String[]::new));
-        builder.environment().putAll(surroundings(home));
+        builder.environment().putAll(environment(home));
         builder.environment().put("RABBITMQ_NODENAME", "rabbit@" + host.name());
         return builder;
     }
 
-    private static Map<String, String> surroundings(Path home) {
+    private static Map<String, String> environment(Path home) {
         return Map.of(
                 "HOME", home.toString(),
                 "LC_ALL", "C.UTF-8",

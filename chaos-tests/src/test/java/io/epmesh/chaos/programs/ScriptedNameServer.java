@@ -42,7 +42,7 @@ public final class ScriptedNameServer implements AutoCloseable {
     }
 
     private final DatagramSocket socket;
-    private final Queue<String> questions = new ConcurrentLinkedQueue<>();
+    private final Queue<String> queries = new ConcurrentLinkedQueue<>();
     private volatile Behaviour behaviour;
 
     /// Gives a host one more address, 10.213.77.`last`, and serves there.
@@ -64,12 +64,12 @@ public final class ScriptedNameServer implements AutoCloseable {
 
     public void behave(Behaviour next) {
         behaviour = next;
-        questions.clear();
+        queries.clear();
     }
 
     /// The queries received since the last call of [#behave], as `name/type`.
-    public List<String> questions() {
-        return List.copyOf(questions);
+    public List<String> queries() {
+        return List.copyOf(queries);
     }
 
     private void serve() {
@@ -108,7 +108,7 @@ public final class ScriptedNameServer implements AutoCloseable {
         }
         String name = String.join(".", labels);
         int type = query.getShort();
-        questions.add(name + "/" + type);
+        queries.add(name + "/" + type);
         boolean exists =
                 name.matches("(www[^.]*|db)\\.corp\\.test|[1-9].*\\.arpa")
                         || (now == Behaviour.WILDCARD && name.endsWith(".corp.test"));

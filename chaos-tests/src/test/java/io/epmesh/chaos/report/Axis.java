@@ -10,7 +10,7 @@ import java.util.Locale;
 /// @param low the lowest value, above 0 if the axis is logarithmic
 /// @param high the highest value, above `low`
 record Axis(Kind kind, double low, double high) {
-    private static final int MOST_TICKS = 10;
+    private static final int MAX_TICKS = 10;
 
     /// Possible times between two ticks, in seconds.
     private static final int[] STEPS = {
@@ -69,7 +69,7 @@ record Axis(Kind kind, double low, double high) {
             }
             case TIME -> {
                 int step = STEPS[STEPS.length - 1];
-                for (int i = STEPS.length - 1; i >= 0 && high / STEPS[i] <= MOST_TICKS; i--) {
+                for (int i = STEPS.length - 1; i >= 0 && high / STEPS[i] <= MAX_TICKS; i--) {
                     step = STEPS[i];
                 }
                 for (double tick = 0; tick <= high; tick += step) {

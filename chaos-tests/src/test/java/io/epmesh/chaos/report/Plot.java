@@ -16,11 +16,11 @@ final class Plot {
     static final int LEFT = 80;
 
     /// The length of the time axis, in pixels.
-    static final int ACROSS = 860;
+    static final int PANEL_WIDTH = 860;
 
-    private static final int WIDTH = LEFT + ACROSS + 160;
+    private static final int WIDTH = LEFT + PANEL_WIDTH + 160;
     private static final int TOP = 36;
-    private static final int HIGH = 130;
+    private static final int PANEL_HEIGHT = 130;
     private static final int GAP = 40;
     private static final String STYLE =
             """
@@ -65,13 +65,13 @@ final class Plot {
 
     /// Converts seconds since the start of the run to an x coordinate in pixels.
     double x(double seconds) {
-        return LEFT + ACROSS * time.at(seconds);
+        return LEFT + PANEL_WIDTH * time.at(seconds);
     }
 
     String svg() {
         FaultLabels labels = new FaultLabels(bands, this::x);
         int top = TOP + labels.height() + 8;
-        int height = top + panels.size() * (HIGH + GAP) + 16;
+        int height = top + panels.size() * (PANEL_HEIGHT + GAP) + 16;
         Markup out = new Markup();
         out.add(
                 "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\" width=\"%d\">",
@@ -81,7 +81,7 @@ final class Plot {
         label(out, LEFT, 16, "class=\"title\"", title);
         labels.draw(out, TOP);
         for (int i = 0; i < panels.size(); i++) {
-            draw(out, panels.get(i), top + i * (HIGH + GAP), labels);
+            draw(out, panels.get(i), top + i * (PANEL_HEIGHT + GAP), labels);
         }
         if (panels.isEmpty()) {
             label(out, LEFT, top + 12, "", "nothing of this kind happened");
@@ -99,17 +99,17 @@ final class Plot {
                     from,
                     top,
                     Math.max(0.5, x(band.to() / 1e6) - from),
-                    HIGH,
+                    PANEL_HEIGHT,
                     labels.colour(band),
                     Markup.escape(band.label()));
         }
         for (double tick : time.ticks()) {
-            rule(out, x(tick), top, x(tick), top + HIGH);
-            label(out, x(tick), top + HIGH + 15, "text-anchor=\"middle\"", time.name(tick));
+            rule(out, x(tick), top, x(tick), top + PANEL_HEIGHT);
+            label(out, x(tick), top + PANEL_HEIGHT + 15, "text-anchor=\"middle\"", time.name(tick));
         }
         for (double tick : panel.axis().ticks()) {
             double y = y(panel, top, tick);
-            rule(out, LEFT, y, LEFT + ACROSS, y);
+            rule(out, LEFT, y, LEFT + PANEL_WIDTH, y);
             label(out, LEFT - 6, y + 4, "text-anchor=\"end\"", panel.axis().name(tick));
         }
         label(out, LEFT, top - 5, "", panel.name());
@@ -117,8 +117,8 @@ final class Plot {
         for (Series series : panel.series()) {
             out.add(
                     "<path class=\"%s\" d=\"M%d,%dh14\"/>",
-                    series.colour(), LEFT + ACROSS + 12, under - 4);
-            label(out, LEFT + ACROSS + 32, under, "", series.name());
+                    series.colour(), LEFT + PANEL_WIDTH + 12, under - 4);
+            label(out, LEFT + PANEL_WIDTH + 32, under, "", series.name());
             String path =
                     series.kind() == Kind.POINTS
                             ? dots(panel, series, top)
@@ -134,7 +134,7 @@ final class Plot {
 
     private static double y(Panel panel, int top, double value) {
         double part = Math.clamp(panel.axis().at(value), 0, 1);
-        return top + HIGH * (1 - part);
+        return top + PANEL_HEIGHT * (1 - part);
     }
 
     private String dots(Panel panel, Series series, int top) {

@@ -71,7 +71,7 @@ final class Plots {
             }
             Series median = new Series("median", "blue", Series.Kind.LINE);
             Series high = new Series("p99", "orange", Series.Kind.LINE);
-            Series most = new Series("max", "red", Series.Kind.LINE);
+            Series max = new Series("max", "red", Series.Kind.LINE);
             byWindow(ok, window)
                     .forEach((at, lengths) -> {
                         Arrays.sort(lengths);
@@ -81,9 +81,9 @@ final class Plots {
                                 lengths.length < Times.MIN_SAMPLES_FOR_P99
                                         ? Double.NaN
                                         : quantile(lengths, 0.99));
-                        most.add(at, quantile(lengths, 1));
+                        max.add(at, quantile(lengths, 1));
                     });
-            plot.panel(function + ", ms", lengths(ok), List.of(median, high, most));
+            plot.panel(function + ", ms", lengths(ok), List.of(median, high, max));
         });
         return plot.svg();
     }
@@ -106,8 +106,8 @@ final class Plots {
                 }
                 all.add(series);
             }
-            double most = all.stream().mapToDouble(Plots::highest).max().orElse(1);
-            plot.panel(function + " per second", Axis.even(most), all);
+            double max = all.stream().mapToDouble(Plots::highest).max().orElse(1);
+            plot.panel(function + " per second", Axis.even(max), all);
         });
         return plot.svg();
     }
@@ -118,16 +118,16 @@ final class Plots {
         Plot plot = new Plot("Convergence", end, bands);
         Series equal = new Series("converged", "ok", Series.Kind.POINTS);
         Series not = new Series("not converged", "fail", Series.Kind.POINTS);
-        double most = 0;
+        double max = 0;
         for (Operation op : history) {
             if (op.function().equals("converge")) {
                 (op.outcome() == Outcome.OK ? equal : not).add(op.start(), op.micros() / 1e6);
-                most = Math.max(most, op.micros() / 1e6);
+                max = Math.max(max, op.micros() / 1e6);
             }
         }
         plot.panel(
                 "time from the heal until all peers have converged, s",
-                Axis.even(most),
+                Axis.even(max),
                 List.of(equal, not));
         Series gone = gone();
         plot.panel(
@@ -221,9 +221,9 @@ final class Plots {
     }
 
     private static Axis lengths(List<Operation> ops) {
-        double least = ops.stream().mapToLong(Operation::micros).min().orElse(1);
-        double most = ops.stream().mapToLong(Operation::micros).max().orElse(1);
-        return Axis.logarithmic(Math.max(10, least) / 1e3, Math.max(100, most) / 1e3);
+        double min = ops.stream().mapToLong(Operation::micros).min().orElse(1);
+        double max = ops.stream().mapToLong(Operation::micros).max().orElse(1);
+        return Axis.logarithmic(Math.max(10, min) / 1e3, Math.max(100, max) / 1e3);
     }
 
     private static double millis(long micros) {

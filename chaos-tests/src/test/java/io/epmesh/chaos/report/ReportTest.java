@@ -166,13 +166,13 @@ class ReportTest {
     @Test
     void timeline_ofALongRun_isCutAndBeginsWhereAsked() throws Exception {
         Script script = script();
-        for (int i = 0; i < Timeline.MOST + 5; i++) {
+        for (int i = 0; i < Timeline.MAX_OPERATIONS + 5; i++) {
             script.did("h2/reader", "lookup", Outcome.OK, 50_000 + i, 50_000 + i, "node", "x@h2");
         }
         String whole = new Timeline(script.history(), 0).html();
         String late = new Timeline(script.history(), 60_000_000).html();
 
-        assertThat(whole.split("class=\"op ", -1)).hasSize(Timeline.MOST + 1);
+        assertThat(whole.split("class=\"op ", -1)).hasSize(Timeline.MAX_OPERATIONS + 1);
         assertThat(late).doesNotContain("0:00:05.000").contains("0:01:00.000");
         assertThat(late.split("class=\"op ", -1).length).isBetween(2, 20);
     }
@@ -231,7 +231,7 @@ class ReportTest {
                                 "x@h2",
                                 "port",
                                 "666");
-        for (int i = 0; i < Timeline.MOST; i++) {
+        for (int i = 0; i < Timeline.MAX_OPERATIONS; i++) {
             script.did("h2/reader", "find", Outcome.OK, i, i);
         }
         report(script.history()).write(directory, 0);

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 ///
 /// @param report what they are made from
 record Results(Report report) {
-    private static final int MOST_VIOLATIONS = 100;
+    private static final int MAX_VIOLATIONS = 100;
 
     void write(Path file) throws IOException {
         try (JsonGenerator json =
@@ -78,7 +78,7 @@ record Results(Report report) {
 
     /// The violations that are shown; the others are only counted.
     static List<String> first(Result result) {
-        return result.violations().stream().limit(MOST_VIOLATIONS).toList();
+        return result.violations().stream().limit(MAX_VIOLATIONS).toList();
     }
 
     /// How many operations there are of each function and outcome.

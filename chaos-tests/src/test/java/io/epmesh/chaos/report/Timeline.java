@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// @param marked an operation that is highlighted, at the anchor `#violation`
 record Timeline(List<Operation> history, long from, @Nullable Operation marked) {
     /// The maximum number of operations on one page.
-    static final int MOST = 10_000;
+    static final int MAX_OPERATIONS = 10_000;
 
-    private static final int MOST_COLUMNS = 48;
+    private static final int MAX_COLUMNS = 48;
     private static final int COLUMN = 112;
     private static final int LEFT = 64;
     private static final int TOP = 30;
@@ -57,7 +57,10 @@ record Timeline(List<Operation> history, long from, @Nullable Operation marked) 
                         .toList();
         Map<String, Integer> columns = columns(all);
         List<Operation> shown =
-                all.stream().filter(op -> columns.containsKey(op.process())).limit(MOST).toList();
+                all.stream()
+                        .filter(op -> columns.containsKey(op.process()))
+                        .limit(MAX_OPERATIONS)
+                        .toList();
         long to = shown.isEmpty() ? from + 1 : shown.getLast().start() + 1_000_000;
         Markup body = new Markup();
         body.add("<h1>Timeline</h1>");
@@ -125,7 +128,7 @@ record Timeline(List<Operation> history, long from, @Nullable Operation marked) 
                         .thenComparingInt(String::length)
                         .thenComparing(Comparator.naturalOrder()));
         Map<String, Integer> columns = new LinkedHashMap<>();
-        order.stream().limit(MOST_COLUMNS).forEach(process -> columns.put(process, columns.size()));
+        order.stream().limit(MAX_COLUMNS).forEach(process -> columns.put(process, columns.size()));
         return columns;
     }
 

@@ -46,7 +46,7 @@ final class ClusterMoveTest {
 
     @Test
     void rabbitMq_movesHostByHost_noLookupFails() throws Exception {
-        RabbitMq.assumeThere();
+        RabbitMq.assumeInstalled();
         try (Hosts hosts = Hosts.start(HOSTS)) {
             startEpmds(hosts);
             List<RabbitMq> brokers = new ArrayList<>();

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 final class ContainerTest {
     private static final int PORT = 9105;
 
-    private static void lead(Host container, Host host) {
+    private static void redirectEpmd(Host container, Host host) {
         container.run("sysctl", "-qw", "net.ipv4.conf.all.route_localnet=1").orFail();
         String to = "%s:4369".formatted(host.address());
         container
@@ -50,7 +50,7 @@ final class ContainerTest {
 
     /// Starts the peer of a host, and redirects a container to it.
     private static Peer startPeer(Host host, Host container, String settings) throws IOException {
-        lead(container, host);
+        redirectEpmd(container, host);
         Peer peer = Peer.start(host, settings);
         peer.awaitEpmd();
         return peer;

@@ -39,7 +39,7 @@ final class CutsTest {
     /// Long enough for a message to get through a cable that is not cut.
     private static final Duration WITHHELD = Duration.ofSeconds(2);
 
-    private static final String[] PATIENT = {
+    private static final String[] NO_TICK_FLAGS = {
         "net_ticktime", Ticks.NEVER, "net_setuptime", "" + HANG.toSeconds(), "-hidden"
     };
 
@@ -77,9 +77,9 @@ final class CutsTest {
         for (int i = 1; i <= 5; i++) {
             NODES.add(node("n" + i, (i - 1) % 3 + 1, 9100 + i, "net_ticktime", Ticks.SHORT));
         }
-        ErlangNode patient1 = node("p1", 1, 9111, PATIENT);
-        ErlangNode patient2 = node("p2", 2, 9112, PATIENT);
-        NODES.addAll(List.of(patient1, patient2));
+        ErlangNode tickless1 = node("p1", 1, 9111, NO_TICK_FLAGS);
+        ErlangNode tickless2 = node("p2", 2, 9112, NO_TICK_FLAGS);
+        NODES.addAll(List.of(tickless1, tickless2));
         for (ErlangNode node : NODES) {
             node.awaitStart();
             WATCHERS.add(Watcher.on(node));
@@ -123,7 +123,7 @@ final class CutsTest {
 
     /// Before each test nothing is cut, and no nodes are connected.
     @BeforeEach
-    void openAndPart() throws Exception {
+    void fixCutsAndDisconnect() throws Exception {
         hosts.host(1).epmesh("fix", "--all").orFail();
         for (Host host : hosts.all()) {
             eventually().untilAsserted(() -> checkNothingIsCutAt(host));
@@ -167,7 +167,7 @@ final class CutsTest {
 
     @Test
     void stall_withholdsWhatIsSent_andBreaksNothing() throws Exception {
-        connectPatientNodes();
+        connectTicklessNodes();
 
         cut("p1@mesh", "p2@mesh");
         for (Host host : List.of(hosts.host(1), hosts.host(2))) {
@@ -206,7 +206,7 @@ final class CutsTest {
     @Test
     @Timed
     void reset_closesExistingAndNewConnections() throws Exception {
-        connectPatientNodes();
+        connectTicklessNodes();
 
         cut("p1@mesh", "p2@mesh", "--reset");
         for (Watcher watcher : List.of(p1, p2)) {
@@ -255,7 +255,7 @@ final class CutsTest {
     @Test
     @Timed
     void cutForATime_endsByItselfOnAllHosts() throws Exception {
-        connectPatientNodes();
+        connectTicklessNodes();
 
         cut("p1@mesh", "p2@mesh", "--for", "1h");
         p1.send(p2, "late");
@@ -305,7 +305,7 @@ final class CutsTest {
 
     @Test
     void cableWhoseEndClosedWhileCut_isResetAtTheFix_neverReplayed() throws Exception {
-        connectPatientNodes();
+        connectTicklessNodes();
         cut("p1@mesh", "p2@mesh");
         eventually().untilAsserted(() -> checkCable(hosts.host(1), "joined", "stall"));
         p1.send(p2, "stale");
@@ -325,7 +325,7 @@ final class CutsTest {
                                         "[{down,p1@mesh,connection_closed},{up,p1@mesh},fresh]"));
     }
 
-    private static void connectPatientNodes() throws Exception {
+    private static void connectTicklessNodes() throws Exception {
         connect(p1, p2);
     }
 
@@ -402,11 +402,11 @@ final class CutsTest {
     }
 
     private static List<JsonNode> cables(Host host) {
-        Predicate<JsonNode> ofPatientNodes =
+        Predicate<JsonNode> ofTicklessNodes =
                 cable ->
                         cable.path("source").asText().equals("p1@mesh")
                                 && cable.path("target").asText().equals("p2@mesh")
                                 && cable.path("relay").asText().equals(host.name());
-        return host.api("cables").findParents("source").stream().filter(ofPatientNodes).toList();
+        return host.api("cables").findParents("source").stream().filter(ofTicklessNodes).toList();
     }
 }

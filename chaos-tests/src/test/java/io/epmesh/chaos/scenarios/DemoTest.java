@@ -91,20 +91,20 @@ final class DemoTest {
                         "failed",
                         "connected\n")
                 .doesNotContain("pong");
-        String asStranger =
+        String asOtherUser =
                 """
                 port=$(sed -n 's/.*ERL_EPMD_PORT=\\([0-9]*\\) .*/\\1/p' tmp/*/h1)
                 export EPMESH_APP=$PWD/app EPMESH_PEER=127.0.0.1:$port HOME=/nonexistent
                 exec setpriv --reuid=65533 --regid=65533 --clear-groups bin/epmesh $0
                 """;
-        Function<String, Finished> stranger =
+        Function<String, Finished> otherUser =
                 line ->
                         Commands.run(
-                                host.process("sh", "-c", asStranger, line)
+                                host.process("sh", "-c", asOtherUser, line)
                                         .directory(directory.toFile()));
 
-        assertThat(stranger.apply("remove-node c@h4").err()).contains("token");
-        assertThat(stranger.apply("config show").out())
+        assertThat(otherUser.apply("remove-node c@h4").err()).contains("token");
+        assertThat(otherUser.apply("config show").out())
                 .containsPattern("stop-on-kill\\W+false")
                 .containsPattern("remote-access\\W+false");
 

@@ -91,7 +91,7 @@ final class DropInTest {
 
         start(Column.TAKEOVER, "takeover = true").awaitHttp();
         for (Column column : Column.values()) {
-            awaitAsked(column);
+            awaitProbed(column);
             List<String> lines = new ArrayList<>(node(Kind.EMBEDDED_RELEASE, column).logged());
             lines.removeAll(Objects.requireNonNull(LOGGED_WITH_EPMD.get(Kind.EMBEDDED_RELEASE)));
             LOGGED_WHILE_BOOTING.put(new Cell(Kind.EMBEDDED_RELEASE, column), lines);
@@ -104,10 +104,10 @@ final class DropInTest {
         peer(Column.PEER_RETURNS).kill();
         peer(Column.PEER_RETURNS).restart();
         peer(Column.NEVER_ASKED).kill();
-        killPeerAndAwaitTwoVerdicts(Column.PEER_STAYS_DEAD);
+        killPeerAndAwaitTwoVerifications(Column.PEER_STAYS_DEAD);
         runChecksOnMappedOrphan();
         peer(Column.PEER_RETURNS).awaitHttp();
-        awaitAsked(Column.PEER_RETURNS);
+        awaitProbed(Column.PEER_RETURNS);
         awaitCheckOfAdopted(Column.PEER_RETURNS.host(), paused);
     }
 
@@ -162,7 +162,7 @@ final class DropInTest {
 
     /// Waits until the peer has probed the last node for its name. With `ask-nodes = false`, waits
     /// only until that node is listed.
-    private static void awaitAsked(Column column) {
+    private static void awaitProbed(Column column) {
         String expected = column == Column.NEVER_ASKED ? "assumed" : "verified";
         DropInNode last = node(Kind.EMBEDDED_RELEASE, column);
         eventually()
@@ -209,7 +209,7 @@ final class DropInTest {
 
     /// Kills the peer, and waits until the verifier has checked its orphaned nodes twice. Two extra
     /// nodes are killed one after the other. The withdrawal of each proves one round of checks.
-    private static void killPeerAndAwaitTwoVerdicts(Column column) throws Exception {
+    private static void killPeerAndAwaitTwoVerifications(Column column) throws Exception {
         List<ErlangNode> doomed =
                 List.of(
                         ErlangNode.start(column.host(), "first", 9300),

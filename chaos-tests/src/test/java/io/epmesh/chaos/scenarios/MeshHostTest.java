@@ -185,7 +185,7 @@ final class MeshHostTest {
                 .untilAsserted(() -> checkCables(h1, "h1: t1@mesh t2@mesh", "h2: t1@mesh t2@mesh"));
 
         int port = h1.epmdOf("mesh").lookup("t2").orElseThrow();
-        Process stranger = tlsClient(h1, port);
+        Process unidentifiedClient = tlsClient(h1, port);
         try {
             eventually()
                     .untilAsserted(() ->
@@ -207,7 +207,7 @@ final class MeshHostTest {
                                     + " nodes with TLS apart if each has its own user or systemd"
                                     + " unit.");
         } finally {
-            stranger.destroyForcibly();
+            unidentifiedClient.destroyForcibly();
         }
         eventually().untilAsserted(() -> assertThat(t1.eval("nodes().")).isEqualTo("[]"));
         assertThat(t1.reaches("t2@mesh")).isFalse();

@@ -265,19 +265,19 @@ final class ResolverPromiseTest {
     /// The queries that the name servers received from a run. The part of each name that identifies
     /// the run is replaced by `*`, so that runs can be compared.
     ///
-    /// @param way 1 for `inet`, 2 for `inet_res`
-    private List<String> queries(int run, int way) {
+    /// @param method 1 for `inet`, 2 for `inet_res`
+    private List<String> queries(int run, int method) {
         List<String> marks =
                 List.of(
-                        "mark%d-%d".formatted(run, way),
-                        ".%d.%d.10.in-addr".formatted(way, 100 + run),
-                        ".%d.%x.%x.a.".formatted(way, run % 16, run / 16));
+                        "mark%d-%d".formatted(run, method),
+                        ".%d.%d.10.in-addr".formatted(method, 100 + run),
+                        ".%d.%x.%x.a.".formatted(method, run % 16, run / 16));
         return servers.stream()
-                .flatMap(server -> server.questions().stream())
-                .flatMap(question ->
+                .flatMap(server -> server.queries().stream())
+                .flatMap(query ->
                         marks.stream()
-                                .filter(question::contains)
-                                .map(mark -> question.replace(mark, "*")))
+                                .filter(query::contains)
+                                .map(mark -> query.replace(mark, "*")))
                 .sorted()
                 .toList();
     }

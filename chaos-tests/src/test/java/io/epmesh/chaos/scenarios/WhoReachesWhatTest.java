@@ -75,7 +75,7 @@ final class WhoReachesWhatTest {
         CONTAINER
     }
 
-    private enum Way {
+    private enum ConnectionRoute {
         NONE,
         DIRECT,
         FORWARDED
@@ -159,12 +159,12 @@ final class WhoReachesWhatTest {
         "i@lost, epmesh env --client, true",
         "j@h3, epmesh env --client, true"
     })
-    void addNode_saysWhatIsLeftToDo(String node, @Nullable String way, boolean namesFlag) {
+    void addNode_saysWhatIsLeftToDo(String node, @Nullable String advice, boolean namesFlag) {
         Target target =
                 TARGETS.stream().filter(it -> it.node().equals(node)).findFirst().orElseThrow();
         String place = host(target.host()).address() + ":" + target.port();
         List<String> expected = new ArrayList<>(List.of("added " + node));
-        Stream.ofNullable(way).forEach(expected::add);
+        Stream.ofNullable(advice).forEach(expected::add);
         if (namesFlag) {
             expected.add("'-hidden'");
         }
@@ -176,9 +176,9 @@ final class WhoReachesWhatTest {
     }
 
     private static void check(ErlangNode caller, Target target, String cell) throws Exception {
-        Way expected = promised(cell, target);
+        ConnectionRoute expected = promised(cell, target);
         String what = "%s to %s: %s".formatted(caller.name(), target.node(), cell);
-        if (expected == Way.NONE) {
+        if (expected == ConnectionRoute.NONE) {
             assertThat(taken(caller, target)).as(what).isEqualTo(expected);
         } else {
             eventually()
@@ -187,24 +187,24 @@ final class WhoReachesWhatTest {
         }
     }
 
-    private static Way promised(String cell, Target target) {
+    private static ConnectionRoute promised(String cell, Target target) {
         boolean isResolved = !UNRESOLVED.contains(target.hostPart());
         boolean isRelayed = target.host() == 6;
         boolean holds =
                 (!cell.contains("the system resolves") || isResolved != cell.contains("unless"))
                         && (!cell.contains("`relay = all`") || isRelayed);
         if (cell.equals("not reachable") || !holds) {
-            return Way.NONE;
+            return ConnectionRoute.NONE;
         }
         assertThat(cell).matches("(directly|through).*");
-        return cell.startsWith("directly") ? Way.DIRECT : Way.FORWARDED;
+        return cell.startsWith("directly") ? ConnectionRoute.DIRECT : ConnectionRoute.FORWARDED;
     }
 
     /// Makes a new connection, and returns whether it failed, was direct or was forwarded.
-    private static Way taken(ErlangNode caller, Target target) throws Exception {
+    private static ConnectionRoute taken(ErlangNode caller, Target target) throws Exception {
         caller.eval("disconnect_node('%s').".formatted(target.node()));
         if (!caller.reaches(target.node())) {
-            return Way.NONE;
+            return ConnectionRoute.NONE;
         }
         String own =
                 "{{%s},%d}"
@@ -212,7 +212,7 @@ final class WhoReachesWhatTest {
         String dialled =
                 caller.eval("net_kernel:node_info('%s', address).".formatted(target.node()));
         assertThat(dialled).startsWith("{ok,");
-        return dialled.contains(own) ? Way.DIRECT : Way.FORWARDED;
+        return dialled.contains(own) ? ConnectionRoute.DIRECT : ConnectionRoute.FORWARDED;
     }
 
     /// The cells of both tables, without their headers.

@@ -2,7 +2,7 @@ package io.epmesh.chaos.scenes;
 
 import java.util.Locale;
 
-/// One attempt to connect, which callers of every [Way] make.
+/// One attempt to connect, which callers of every [DirectedLink] make.
 ///
 /// @param from the number of the caller's host
 record Call(Round round, int from, Target target) {

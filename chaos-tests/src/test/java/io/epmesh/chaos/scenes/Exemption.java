@@ -13,9 +13,9 @@ enum Exemption {
     /// IP address.
     CLIENT_DIALS_ADVERTISE("client-connections.md#which-address-is-dialled") {
         @Override
-        boolean applies(Scene scene, Way way, Call call) {
+        boolean applies(Scene scene, CallerMode mode, Call call) {
             Target target = call.target();
-            return way == Way.CLIENT
+            return mode == CallerMode.CLIENT
                     && !call.isLocal()
                     && !target.isMapped()
                     && !target.isNamedByAddress()
@@ -32,8 +32,8 @@ enum Exemption {
     /// does our replacement for the epmdless library (`migrating.md`).
     CLIENT_DIALS_MAPPED_ADDRESS("client-connections.md#which-address-is-dialled") {
         @Override
-        boolean applies(Scene scene, Way way, Call call) {
-            return !way.isOrdinary() && call.target().listing() instanceof MappedByAddress;
+        boolean applies(Scene scene, CallerMode mode, Call call) {
+            return !mode.isOrdinary() && call.target().listing() instanceof MappedByAddress;
         }
 
         @Override
@@ -48,8 +48,9 @@ enum Exemption {
     /// nodes do not share one port, which the original library could not handle.
     CLIENT_DIALS_MAPPED_HOST("mappings.md#the-address-of-a-mapping") {
         @Override
-        boolean applies(Scene scene, Way way, Call call) {
-            return (way == Way.CLIENT || (way == Way.LIBRARY && !scene.hasSharedPort()))
+        boolean applies(Scene scene, CallerMode mode, Call call) {
+            return (mode == CallerMode.CLIENT
+                            || (mode == CallerMode.LIBRARY && !scene.hasSharedPort()))
                     && call.target().listing() instanceof MappedByName
                     && scene.named(call).filter(Network::isLoopback).isEmpty();
         }
@@ -72,12 +73,12 @@ enum Exemption {
     /// runs on that node's host, and the host part is a name or an address of that peer.
     ORDINARY_NODE_NEEDS_THE_HOSTS_PEER("mappings.md#which-nodes-can-use-a-mapping") {
         @Override
-        boolean applies(Scene scene, Way way, Call call) {
+        boolean applies(Scene scene, CallerMode mode, Call call) {
             Target target = call.target();
             boolean isAnswered =
                     scene.hasPeer(target.host(), call.round())
                             && scene.site(target.host(), call.round()).peerHasName(target);
-            return way.isOrdinary() && target.isMapped() && !isAnswered;
+            return mode.isOrdinary() && target.isMapped() && !isAnswered;
         }
 
         @Override
@@ -92,7 +93,7 @@ enum Exemption {
         this.page = page;
     }
 
-    abstract boolean applies(Scene scene, Way way, Call call);
+    abstract boolean applies(Scene scene, CallerMode mode, Call call);
 
     /// The network in which the caller dials the target instead; empty if it does not dial.
     abstract Optional<Network> dialled(Scene scene, Call call);

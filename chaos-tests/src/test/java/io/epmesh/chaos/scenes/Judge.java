@@ -38,11 +38,11 @@ record Judge(Oracles oracles, Map<Attempt, Outcome> ours) {
             return false;
         }
         // An ordinary node asks the EPMD port at the address of the name, and dials that address.
-        return !attempt.way().isOrdinary()
+        return !attempt.mode().isOrdinary()
                 || scene.named(call)
                         .map(it ->
                                 target.listensOn(it) && scene.hasPeer(target.host(), call.round()))
-                        .orElse(attempt.way() == Way.ENV);
+                        .orElse(attempt.mode() == CallerMode.ENV);
     }
 
     /// @param older the outcomes of the [#excused] calls with the last release, if there is one

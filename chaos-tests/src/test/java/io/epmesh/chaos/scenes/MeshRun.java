@@ -18,19 +18,19 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// Plays a scene with the peers of a release, and a caller of each [Way] on each host.
+/// Plays a scene with the peers of a release, and a caller of each [CallerMode] on each host.
 final class MeshRun {
     private final Scene scene;
     private final Release release;
     private final Stage stage;
     private final List<Peer> peers = new ArrayList<>();
-    private final Map<Seat, Caller> callers = new HashMap<>();
+    private final Map<CallerKey, Caller> callers = new HashMap<>();
     private final List<Attempt> attempts;
     private final Map<Attempt, Outcome> outcomes = new LinkedHashMap<>();
 
-    private record Seat(Way way, int host) {
-        static Seat of(Attempt attempt) {
-            return new Seat(attempt.way(), attempt.call().from());
+    private record CallerKey(CallerMode mode, int host) {
+        static CallerKey of(Attempt attempt) {
+            return new CallerKey(attempt.mode(), attempt.call().from());
         }
     }
 
@@ -73,8 +73,8 @@ final class MeshRun {
         }
         peers.forEach(Peer::awaitHttp);
         stage.launchTargets(this::erl);
-        for (Seat seat : attempts.stream().map(Seat::of).distinct().toList()) {
-            callers.put(seat, launchCaller(seat.way(), seat.host()));
+        for (CallerKey callerKey : attempts.stream().map(CallerKey::of).distinct().toList()) {
+            callers.put(callerKey, launchCaller(callerKey.mode(), callerKey.host()));
         }
         stage.awaitNodes();
         awaitPeers(Round.BEFORE);
@@ -82,15 +82,19 @@ final class MeshRun {
     }
 
     private Stage.Erl erl(Target target) {
-        Way way = target.listing() instanceof Registered(Way own) ? own : Way.NO_SETTING;
-        return port -> release.erl(way, stage.host(target.host()), port);
+        CallerMode mode =
+                target.listing() instanceof Registered(CallerMode own)
+                        ? own
+                        : CallerMode.NO_SETTING;
+        return port -> release.erl(mode, stage.host(target.host()), port);
     }
 
     /// Starts a caller. An epmdless caller that is configured with the shared port must not listen,
     /// because a target already uses that port.
-    private Caller launchCaller(Way way, int host) throws IOException {
-        boolean shares = way == Way.LIBRARY && scene.hasSharedPort();
-        Stage.Erl erl = own -> release.erl(way, stage.host(host), shares ? Scene.SHARED_PORT : own);
+    private Caller launchCaller(CallerMode mode, int host) throws IOException {
+        boolean shares = mode == CallerMode.LIBRARY && scene.hasSharedPort();
+        Stage.Erl erl =
+                own -> release.erl(mode, stage.host(host), shares ? Scene.SHARED_PORT : own);
         return stage.launchCaller(host, erl, shares ? "-dist_listen false" : "");
     }
 
@@ -153,7 +157,7 @@ final class MeshRun {
     /// loopback only after DNS has failed.
     private boolean needsNoDns(Attempt attempt) {
         boolean isOwnName = attempt.call().target().hostPart().equals("h" + attempt.call().from());
-        return hasConnected(attempt.before()) && !(attempt.way().isOrdinary() && isOwnName);
+        return hasConnected(attempt.before()) && !(attempt.mode().isOrdinary() && isOwnName);
     }
 
     private boolean hasConnected(Attempt attempt) {
@@ -162,7 +166,7 @@ final class MeshRun {
     }
 
     private Caller caller(Attempt attempt) {
-        return requireNonNull(callers.get(Seat.of(attempt)));
+        return requireNonNull(callers.get(CallerKey.of(attempt)));
     }
 
     private void awaitMesh(Round round) {
@@ -229,7 +233,7 @@ final class MeshRun {
                             + " element(1, inet:getaddr(\"%s\", inet)) =:= ok.".formatted(mark);
             String isListed =
                     "epmesh_names:endpoint(<<\"mark@%s\">>) =/= undefined.".formatted(mark);
-            await(new Seat(Way.ENV, host), resolves);
+            await(new CallerKey(CallerMode.ENV, host), resolves);
             awaitClients(host, isListed);
             scene.targets().stream()
                     .filter(it -> it.host() == host && !it.isMapped() && it.isOnlyOnLoopback())
@@ -245,12 +249,12 @@ final class MeshRun {
     }
 
     private void awaitClients(int host, String condition) {
-        await(new Seat(Way.CLIENT, host), condition);
-        await(new Seat(Way.LIBRARY, host), condition);
+        await(new CallerKey(CallerMode.CLIENT, host), condition);
+        await(new CallerKey(CallerMode.LIBRARY, host), condition);
     }
 
-    private void await(Seat seat, String condition) {
-        Caller caller = callers.get(seat);
+    private void await(CallerKey callerKey, String condition) {
+        Caller caller = callers.get(callerKey);
         if (caller == null) {
             return;
         }

@@ -14,14 +14,14 @@ record Oracles(Scene scene, Map<Call, Outcome> plain) {
     Optional<Demand> demand(Attempt attempt) {
         return Optional.ofNullable(plain.get(attempt.call()))
                 .flatMap(Outcome::network)
-                .flatMap(network -> demand(attempt.way(), attempt.call(), network));
+                .flatMap(network -> demand(attempt.mode(), attempt.call(), network));
     }
 
-    private Optional<Demand> demand(Way way, Call call, Network network) {
+    private Optional<Demand> demand(CallerMode mode, Call call, Network network) {
         String reason = "plain Erlang connects over " + network;
         Optional<Exemption> exemption =
                 Stream.of(Exemption.values())
-                        .filter(it -> it.applies(scene, way, call))
+                        .filter(it -> it.applies(scene, mode, call))
                         .findFirst();
         if (exemption.isEmpty()) {
             return Optional.of(new Demand(equivalent(network, call), reason));

@@ -35,12 +35,12 @@ record Release(String name, String launcher, Path libraries) {
     }
 
     /// The command for the `erl` of a node that listens at a port. The host's peer must be running.
-    List<String> erl(Way way, Host host, int port) {
+    List<String> erl(CallerMode mode, Host host, int port) {
         String libs = "ERL_LIBS=" + libraries;
         // Without this setting, hidden nodes such as the callers do not use resumable streams
         // through a relay.
         String resume = "EPMESH_RESUME=true";
-        return switch (way) {
+        return switch (mode) {
             case NO_SETTING -> List.of("erl");
             case ENV -> List.of("sh", "-c", env(host) + "\nexec erl \"$@\"", "erl");
             case CLIENT -> List.of("env", libs, resume, "erl", "-epmd_module", "epmesh_epmd");

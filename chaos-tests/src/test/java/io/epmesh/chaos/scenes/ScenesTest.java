@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// A differential test against plain Erlang and the last release. Wherever plain Erlang connects, a
-/// node of each [Way] must connect at the first try and over the same network, unless an
+/// node of each [CallerMode] must connect at the first try and over the same network, unless an
 /// [Exemption] applies. Every call that connects with the last release must connect too. When
 /// timing is tested, no call may take more than a second longer than with plain Erlang.
 ///
@@ -28,7 +28,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// `OLDER_PACKAGE` is set, the failed calls are repeated with that release.
 @SuppressWarnings("NullAway.Init")
 final class ScenesTest {
-    /// The default seeds. [DiceTest] checks that their scenes cover the important situations.
+    /// The default seeds. [SceneGeneratorTest] checks that their scenes cover the important
+    /// situations.
     static final String USUAL_SEEDS = "191,212,692,3228";
 
     private static final String TIMING_SEEDS = USUAL_SEEDS + ",1..14";
@@ -66,7 +67,7 @@ final class ScenesTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void call_connectsWithPlainErlangOrTheLastRelease_connectsWithThisBuild(long seed) {
-        Scene scene = Dice.draw(seed);
+        Scene scene = SceneGenerator.draw(seed);
         List<String> failures;
         try {
             Oracles oracles = new Oracles(scene, PlainRun.outcomes(scene));
@@ -98,7 +99,8 @@ final class ScenesTest {
     private static List<Attempt> attempts(Scene scene) {
         return Stream.of(Round.values())
                 .flatMap(round -> scene.calls(round).stream())
-                .flatMap(call -> Stream.of(Way.values()).map(way -> new Attempt(way, call)))
+                .flatMap(
+                        call -> Stream.of(CallerMode.values()).map(mode -> new Attempt(mode, call)))
                 .toList();
     }
 

@@ -18,7 +18,7 @@ record Target(int number, int host, String hostPart, int port, Binding binding, 
     /// How the mesh learns of a target.
     sealed interface Listing {}
 
-    record Registered(Way way) implements Listing {}
+    record Registered(CallerMode mode) implements Listing {}
 
     /// The target has a fixed port and does not register. Its mapping gives only the port.
     ///
@@ -62,7 +62,7 @@ record Target(int number, int host, String hostPart, int port, Binding binding, 
                 };
         String how =
                 switch (listing) {
-                    case Registered(Way way) -> "registers, with " + way;
+                    case Registered(CallerMode mode) -> "registers, with " + mode;
                     case MappedByName(int writer) ->
                             "is mapped on h%d to %d".formatted(writer, port());
                     case MappedByAddress(int writer, Network network) ->

@@ -46,7 +46,7 @@ record Caller(Host host, ErlangNode node, History history) {
         long start = history.now();
         String answer;
         try {
-            answer = node.eval(expression(target, Containers.PATIENCE));
+            answer = node.eval(expression(target, Containers.REQUEST_TIMEOUT));
         } catch (IOException | AssertionError killed) {
             history.add(
                     process(),
@@ -75,7 +75,7 @@ record Caller(Host host, ErlangNode node, History history) {
                 "ended-call",
                 target,
                 start,
-                node.eval(expression(target, Containers.PATIENCE)),
+                node.eval(expression(target, Containers.REQUEST_TIMEOUT)),
                 Map.of());
     }
 

@@ -35,10 +35,10 @@ final class Checks {
 
     /// The time limit for real nodes to reconnect after a heal. It is long because they first wait
     /// for hanging connections and ticks to time out.
-    static final Duration WHOLE = Duration.ofSeconds(60);
+    static final Duration RECONNECT_LIMIT = Duration.ofSeconds(60);
 
     /// The time limit for a cut, slow or fix rule to reach, or to expire at, every peer.
-    static final Duration ORDERED = Duration.ofSeconds(3);
+    static final Duration RULE_PROPAGATION_LIMIT = Duration.ofSeconds(3);
 
     /// A call to a node that has ended needs only a lookup and a refused connection.
     static final Duration ENDED = Duration.ofSeconds(2);

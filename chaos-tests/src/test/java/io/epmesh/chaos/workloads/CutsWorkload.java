@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 /// go through the relays. Random peers are told to cut, slow and fix these cables. Each host keeps
 /// connecting to random other nodes, and after each heal it tries them all.
 final class CutsWorkload implements Workload {
-    private static final int ORDERERS = 3;
+    private static final int RULE_WRITERS = 3;
     private static final Duration PAUSE = Duration.ofMillis(400);
 
     @Override
@@ -30,8 +30,8 @@ final class CutsWorkload implements Workload {
 
     @Override
     public void start(Clients clients, long seed) {
-        for (int part = 0; part < ORDERERS; part++) {
-            new RuleWriter(clients, part, ORDERERS, seed).start();
+        for (int part = 0; part < RULE_WRITERS; part++) {
+            new RuleWriter(clients, part, RULE_WRITERS, seed).start();
         }
         for (Host host : clients.hosts()) {
             Random random = new Random(seed ^ host.name().hashCode() * 53L);
@@ -110,8 +110,8 @@ final class CutsWorkload implements Workload {
     @Override
     public List<Checker> checkers() {
         return Checks.with(
-                new CutChecker(Checks.ORDERED),
-                new CutAgreementChecker(Checks.ORDERED),
+                new CutChecker(Checks.RULE_PROPAGATION_LIMIT),
+                new CutAgreementChecker(Checks.RULE_PROPAGATION_LIMIT),
                 new ReachChecker(),
                 Checks.creations());
     }

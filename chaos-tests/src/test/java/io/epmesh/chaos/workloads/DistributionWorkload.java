@@ -22,7 +22,6 @@ import java.util.stream.Collectors;
 final class DistributionWorkload implements Workload {
     private static final Duration PAUSE = Duration.ofMillis(700);
 
-
     @Override
     public Plan plan(int hosts) {
         return new Plan(1, hosts);
@@ -122,6 +121,6 @@ final class DistributionWorkload implements Workload {
 
     @Override
     public List<Checker> checkers() {
-        return Checks.with(new DistributionChecker(Checks.WHOLE), Checks.creations());
+        return Checks.with(new DistributionChecker(Checks.RECONNECT_LIMIT), Checks.creations());
     }
 }

@@ -63,15 +63,15 @@ final class LookupReader {
         return some.get(random.nextInt(some.size()));
     }
 
-    private void lookup(String node, Host at, String way) {
-        String asked = way.equals("full") ? node : node.substring(0, node.indexOf('@'));
-        String address = way.equals("far") ? at.address() : HERE;
+    private void lookup(String node, Host at, String method) {
+        String asked = method.equals("full") ? node : node.substring(0, node.indexOf('@'));
+        String address = method.equals("far") ? at.address() : HERE;
         long start = clients.history().now();
         Outcome outcome = Outcome.OK;
         String port = "0";
         String error = "";
         try {
-            port = "" + EpmdClient.lookup(address, asked, Containers.PATIENCE).port();
+            port = "" + EpmdClient.lookup(address, asked, Containers.REQUEST_TIMEOUT).port();
         } catch (IOException e) {
             outcome = Outcome.FAIL;
             error = e.toString();
@@ -83,7 +83,7 @@ final class LookupReader {
                         outcome,
                         start,
                         Map.of(
-                                "node", node, "at", at.name(), "way", way, "port", port, "error",
+                                "node", node, "at", at.name(), "way", method, "port", port, "error",
                                 error));
     }
 
@@ -98,7 +98,7 @@ final class LookupReader {
         String value = "";
         String error = "";
         try {
-            Found found = EpmdClient.lookup(HERE, key, Containers.PATIENCE);
+            Found found = EpmdClient.lookup(HERE, key, Containers.REQUEST_TIMEOUT);
             value = found.port() == 0 ? "" : found.address() + ":" + found.port();
         } catch (IOException e) {
             outcome = Outcome.FAIL;

@@ -8,7 +8,7 @@ import java.util.List;
 
 /// Several readers on each host constantly look up nodes that come and go.
 final class LookupsWorkload implements Workload {
-    private static final int READERS_A_HOST = 4;
+    private static final int READERS_PER_HOST = 4;
 
     @Override
     public Plan plan(int hosts) {
@@ -18,7 +18,7 @@ final class LookupsWorkload implements Workload {
     @Override
     public void start(Clients clients, long seed) {
         for (Host host : clients.hosts()) {
-            for (int number = 1; number <= READERS_A_HOST; number++) {
+            for (int number = 1; number <= READERS_PER_HOST; number++) {
                 LookupReader.start(host, "reader" + number, clients, Duration.ofMillis(60), seed);
             }
         }

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// last of which is usually a removal, or after a write with an unknown outcome. Records `put`
 /// (`key`, `value`) and `remove` (`key`) operations, each with the peer's `warning`.
 final class MappingWriter {
-    private static final int WRITES_A_KEY = 16;
+    private static final int WRITES_PER_KEY = 16;
     private static final int SHARED_KEYS = 4;
-    private static final int CYCLES_A_SHARED_KEY = 4;
+    private static final int CYCLES_PER_SHARED_KEY = 4;
 
     private final Host host;
     private final Clients clients;
@@ -78,13 +78,13 @@ final class MappingWriter {
 
     private void write() {
         if (random.nextInt(10) < 3) {
-            int epoch = clients.cycle() / CYCLES_A_SHARED_KEY;
+            int epoch = clients.cycle() / CYCLES_PER_SHARED_KEY;
             String key = "s%dx%d@elsewhere".formatted(epoch, random.nextInt(SHARED_KEYS));
             var _ = writeTo(key, random.nextInt(10) < 3);
             return;
         }
         String key = "%s%sk%d@elsewhere".formatted(host.name(), name, keys);
-        boolean last = ++writes >= WRITES_A_KEY;
+        boolean last = ++writes >= WRITES_PER_KEY;
         boolean remove = random.nextInt(10) < (last ? 8 : 3);
         if (writeTo(key, remove) == Outcome.INFO || last) {
             keys++;
@@ -145,7 +145,7 @@ final class MappingWriter {
     private MeshSession session() throws IOException {
         MeshSession open = session;
         if (open == null) {
-            open = MeshSession.open(Containers.PATIENCE);
+            open = MeshSession.open(Containers.REQUEST_TIMEOUT);
             session = open;
         }
         return open;

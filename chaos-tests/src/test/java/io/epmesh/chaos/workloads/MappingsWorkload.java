@@ -10,7 +10,7 @@ import java.util.List;
 /// Only mappings: several writers on each host add and remove them, never the same value twice, for
 /// their own keys and for shared ones. Readers look them up, and watchers see them.
 final class MappingsWorkload implements Workload {
-    private static final int WRITERS_A_HOST = 3;
+    private static final int WRITERS_PER_HOST = 3;
 
     @Override
     public Plan plan(int hosts) {
@@ -20,7 +20,7 @@ final class MappingsWorkload implements Workload {
     @Override
     public void start(Clients clients, long seed) {
         for (Host host : clients.hosts()) {
-            for (int number = 1; number <= WRITERS_A_HOST; number++) {
+            for (int number = 1; number <= WRITERS_PER_HOST; number++) {
                 String name = "writer" + number;
                 MappingWriter.start(host, name, clients, Duration.ofMillis(250), seed);
             }

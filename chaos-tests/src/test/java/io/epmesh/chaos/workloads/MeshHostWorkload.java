@@ -68,7 +68,7 @@ final class MeshHostWorkload implements Workload {
 
     private static String lookup(String node) {
         try {
-            return "" + EpmdClient.lookup("127.0.0.1", node, Containers.PATIENCE).port();
+            return "" + EpmdClient.lookup("127.0.0.1", node, Containers.REQUEST_TIMEOUT).port();
         } catch (IOException e) {
             return e.toString();
         }

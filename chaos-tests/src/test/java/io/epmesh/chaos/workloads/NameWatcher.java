@@ -42,7 +42,7 @@ final class NameWatcher {
     private void run() {
         long blindSince = 0;
         while (!clients.hasEnded()) {
-            try (MeshSession open = MeshSession.open(Containers.PATIENCE)) {
+            try (MeshSession open = MeshSession.open(Containers.REQUEST_TIMEOUT)) {
                 session = open;
                 open.watch(version);
                 boolean isBlind = true;

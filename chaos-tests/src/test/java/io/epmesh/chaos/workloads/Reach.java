@@ -68,7 +68,7 @@ final class Reach {
 
     private static int challenge(String from, String node) throws IOException {
         String shortName = node.substring(0, node.indexOf('@'));
-        int port = EpmdClient.lookup(MESH, shortName, Containers.PATIENCE).port();
+        int port = EpmdClient.lookup(MESH, shortName, Containers.REQUEST_TIMEOUT).port();
         if (port == 0) {
             throw new IOException("not found");
         }

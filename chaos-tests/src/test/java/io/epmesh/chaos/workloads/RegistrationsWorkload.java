@@ -9,11 +9,11 @@ import java.util.List;
 /// Hundreds of names: many raw nodes on each host, and a real one on half of the hosts. Several raw
 /// nodes end and come back each second, while readers and watchers follow them.
 final class RegistrationsWorkload implements Workload {
-    private static final int NODES_A_HOST = 30;
+    private static final int NODES_PER_HOST = 30;
 
     @Override
     public Plan plan(int hosts) {
-        return new Plan(NODES_A_HOST, Math.max(1, hosts / 2));
+        return new Plan(NODES_PER_HOST, Math.max(1, hosts / 2));
     }
 
     @Override

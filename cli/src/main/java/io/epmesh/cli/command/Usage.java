@@ -203,7 +203,7 @@ public final class Usage {
             known.addAll(List.of("-h", "--help", "-V", "--version"));
             throw new UsageException(
                     "unknown option '%s'".formatted(name),
-                    Spelling.question(Spelling.nearest(name, known)));
+                    Spelling.didYouMean(Spelling.nearest(name, known)));
         }
         if (!given.add(option.names().getFirst())) {
             throw new UsageException("%s: given twice (expected: once)".formatted(name));

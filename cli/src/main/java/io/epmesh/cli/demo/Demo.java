@@ -52,7 +52,7 @@ final class Demo implements AutoCloseable {
         if (erl.isPresent()) {
             transcript.line("   your node   " + onH3 + " erl -sname me@" + network.host(3).name());
         }
-        transcript.checkRead();
+        transcript.checkOutputOpen();
         new CountDownLatch(1).await();
     }
 

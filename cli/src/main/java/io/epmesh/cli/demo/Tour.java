@@ -109,7 +109,7 @@ final class Tour {
             List.of(h1, h2).forEach(it -> transcript.command(it.name() + "$", Words.CLIENT_LINE));
         } else {
             Files.writeString(file, "");
-            transcript.remark(
+            transcript.comment(
                     "this Erlang cannot load epmesh's client, so the nodes do without it");
         }
     }
@@ -182,7 +182,7 @@ final class Tour {
         if (hasErlang) {
             return startErlang(name, host, "erl -sname " + name);
         }
-        transcript.remark(name + " registers with its peer");
+        transcript.comment(name + " registers with its peer");
         return FakeNode.registered(name, host);
     }
 
@@ -195,7 +195,7 @@ final class Tour {
                             .formatted(name, host.port());
             return startErlang(name, host, line);
         }
-        transcript.remark("%s listens at port %d".formatted(name, host.port()));
+        transcript.comment("%s listens at port %d".formatted(name, host.port()));
         return FakeNode.unregistered(name, host);
     }
 
@@ -277,7 +277,7 @@ final class Tour {
             waited = deadline.elapsed().toSeconds();
         }
         if (waited > 0) {
-            transcript.remark("repeated for %d s".formatted(waited));
+            transcript.comment("repeated for %d s".formatted(waited));
         }
         transcript.output(ping.answer());
     }
@@ -285,7 +285,7 @@ final class Tour {
     /// Runs a command, checks its exit code, and returns its output.
     private String runChecked(Host host, String line)
             throws IOException, InterruptedException, DemoException {
-        transcript.checkRead();
+        transcript.checkOutputOpen();
         Sandbox.Finished finished = sandbox.run(line, host.process(sandbox, line));
         checkPeers();
         if (finished.exit() != 0) {

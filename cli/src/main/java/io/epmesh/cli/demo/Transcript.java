@@ -28,7 +28,7 @@ record Transcript(PrintStream out, boolean styled) {
 
     /// Fails if nobody reads the output any more. The JVM ignores SIGPIPE, so a closed pipe would
     /// not end the demo otherwise.
-    void checkRead() throws DemoException {
+    void checkOutputOpen() throws DemoException {
         if (out.checkError()) {
             throw new DemoException("its output was closed");
         }
@@ -56,7 +56,7 @@ record Transcript(PrintStream out, boolean styled) {
     }
 
     /// Prints a comment from the demo itself, styled so that it does not look like output.
-    void remark(String text) {
+    void comment(String text) {
         out.println(INDENT + style(FAINT, "# " + text));
     }
 

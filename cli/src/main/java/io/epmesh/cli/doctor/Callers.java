@@ -1,6 +1,6 @@
 package io.epmesh.cli.doctor;
 
-import io.epmesh.cli.doctor.NodeWalk.Reply;
+import io.epmesh.cli.doctor.RouteProber.Reply;
 import io.epmesh.cli.doctor.report.CheckResult;
 import io.epmesh.cli.terminal.Words;
 import io.epmesh.node.handshake.HandshakeResult;
@@ -12,33 +12,33 @@ import java.util.Optional;
 /// Sums up a [NodeCheck] in one sentence: which nodes of this host can connect to the node.
 ///
 /// @param byEpmd the address from an EPMD lookup, which nodes without epmesh's Erlang client use
-record Callers(NodeWalk walk, Optional<InetSocketAddress> byEpmd, List<CheckResult> results) {
+record Callers(RouteProber prober, Optional<InetSocketAddress> byEpmd, List<CheckResult> results) {
     static final String UNKNOWN =
             "It is not known which nodes can connect: see the lines with a ?.";
 
     String sentence() {
-        List<Reply> answers = walk.replies().stream().filter(Reply::mayBeNode).toList();
+        List<Reply> answers = prober.replies().stream().filter(Reply::mayBeNode).toList();
         if (isWrong("cut")) {
             return ("Nodes on the other side of the cut cannot connect to %s through a"
                             + " peer until it ends.")
-                    .formatted(walk.node);
+                    .formatted(prober.node);
         }
         if (answers.isEmpty() || isWrong("tls")) {
             boolean isUnchecked =
-                    walk.replies().isEmpty()
+                    prober.replies().isEmpty()
                             && results.stream().anyMatch(it -> it.isOk() && !it.isChecked());
             return isUnchecked
                     ? UNKNOWN
                     : ("No node of this host can connect to %s until the lines"
                                     + " with WRONG are fixed.")
-                            .formatted(walk.node);
+                            .formatted(prober.node);
         }
         String callers =
                 "Nodes with %s can connect to %s from this host"
-                        .formatted(requirements(answers.getFirst()), walk.node);
+                        .formatted(requirements(answers.getFirst()), prober.node);
         boolean stopsClient = isWrong("distribution port") || isWrong("relay-port of");
         boolean isFoundByEpmd =
-                !walk.ordinary.hosts().isEmpty()
+                !prober.ordinary.hosts().isEmpty()
                         && answers.stream().anyMatch(it -> byEpmd.equals(Optional.of(it.at())));
         if (isFoundByEpmd) {
             return callers + (stopsClient ? ", unless they have the Erlang client." : ".");
@@ -50,10 +50,12 @@ record Callers(NodeWalk walk, Optional<InetSocketAddress> byEpmd, List<CheckResu
 
     private String requirements(Reply answer) {
         List<String> needs = new ArrayList<>();
-        if (!walk.node.host().contains(":")) { // An IPv6 address works with both -name and -sname.
-            needs.add(PortCheck.nameFlag(walk.node));
+        if (!prober.node
+                .host()
+                .contains(":")) { // An IPv6 address works with both -name and -sname.
+            needs.add(PortCheck.nameFlag(prober.node));
         }
-        if (NodeWalk.isIpv6(answer.at().getAddress())) {
+        if (RouteProber.isIpv6(answer.at().getAddress())) {
             needs.add("IPv6");
         }
         if (answer.encryption().orElseThrow() != NodeRoute.Encryption.NONE) {

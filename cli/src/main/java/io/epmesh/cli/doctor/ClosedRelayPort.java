@@ -33,7 +33,7 @@ record ClosedRelayPort(PeerEntry peer, InetSocketAddress address, String reason)
 
     /// Tries the relay port of the peer with which `node` is registered. Returns that port if it is
     /// unreachable and this host's relay needs it to reach the node.
-    static Optional<ClosedRelayPort> before(
+    static Optional<ClosedRelayPort> onRouteTo(
             NodeEntry node, List<PeerEntry> peers, Inspector inspector) {
         List<PeerEntry> owner =
                 peers.stream().filter(it -> node.peer().equals(Optional.of(it.id()))).toList();

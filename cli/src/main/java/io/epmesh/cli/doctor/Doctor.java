@@ -104,8 +104,8 @@ public final class Doctor {
             Path dataDir,
             Optional<Cookie> cookie) {
         try (SystemInspector inspector = SystemInspector.withNodeCertificate(dataDir, deadlines)) {
-            NodeWalk walk = new NodeWalk(node, entry, epmdPort, inspector);
-            return new RouteFinder(walk, cookie).find();
+            RouteProber prober = new RouteProber(node, entry, epmdPort, inspector);
+            return new RouteFinder(prober, cookie).find();
         }
     }
 }

@@ -16,13 +16,13 @@ import java.util.stream.Collectors;
 
 /// Reports the result of looking a node up at its host's epmd, as nodes without epmesh's Erlang
 /// client do.
-record EpmdLookup(NodeWalk walk, MeshKnowledge known, Inspector inspector) {
+record EpmdLookup(RouteProber prober, MeshKnowledge known, Inspector inspector) {
     private static final String STEP = "epmd";
 
     CheckResult at(InetAddress host) {
-        FullName node = walk.node;
-        InetSocketAddress epmd = new InetSocketAddress(host, walk.epmdPort);
-        return switch (walk.ordinary.lookup(host)) {
+        FullName node = prober.node;
+        InetSocketAddress epmd = new InetSocketAddress(host, prober.epmdPort);
+        return switch (prober.ordinary.lookup(host)) {
             case EpmdResult.Found(_, var info) -> {
                 String who =
                         HostAliases.isAlias(host)
@@ -82,7 +82,7 @@ record EpmdLookup(NodeWalk walk, MeshKnowledge known, Inspector inspector) {
                             "add this host to epmd-allow there");
             case EpmdResult.Unavailable(String reason) ->
                     wrong(
-                            "port %d of %s: %s".formatted(walk.epmdPort, node.host(), reason),
+                            "port %d of %s: %s".formatted(prober.epmdPort, node.host(), reason),
                             closedAdvice());
         };
     }
@@ -97,7 +97,7 @@ record EpmdLookup(NodeWalk walk, MeshKnowledge known, Inspector inspector) {
                         + " says what is wrong"
                 : ("if the node runs without epmd, add it: 'epmesh add-node %s"
                                 + " HOST:PORT'; otherwise start it, or open that port")
-                        .formatted(walk.node);
+                        .formatted(prober.node);
     }
 
     private String otherNodes(InetSocketAddress epmd) {

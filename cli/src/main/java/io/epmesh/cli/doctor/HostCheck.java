@@ -84,8 +84,8 @@ final class HostCheck {
                     "files",
                     new UnwrittenFiles(configuration.epmd().port(), inspector, results)::run);
             results.attempt(
-                    NodeMistakes.STEP,
-                    new NodeMistakes(configuration.epmd().port(), inspector, results)::run);
+                    AutoConnectCheck.STEP,
+                    new AutoConnectCheck(configuration.epmd().port(), inspector, results)::run);
             results.attempt("networks", this::namespaces);
         }
         return results.all();

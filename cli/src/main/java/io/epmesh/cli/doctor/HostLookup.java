@@ -22,16 +22,16 @@ record HostLookup(String host, Inspector inspector) {
     /// The check's result, and the address that a node without the Erlang client would connect to.
     record Resolved(CheckResult result, Optional<InetAddress> address) {}
 
-    Resolved run(EpmdResolution way, MeshKnowledge known) {
+    Resolved run(EpmdResolution resolution, MeshKnowledge known) {
         if (known.usesMeshHost()) {
-            return ofMeshHost(way.hosts());
+            return ofMeshHost(resolution.hosts());
         }
         if (DnsClient.isInMeshZone(host)) {
             return wrong(
                     "%s lists nodes for inet_res, and is not a host name".formatted(host),
                     "use the host part that 'epmesh names' shows");
         }
-        List<InetAddress> addresses = way.hosts();
+        List<InetAddress> addresses = resolution.hosts();
         if (addresses.isEmpty()) {
             return resolveInMesh(known);
         }

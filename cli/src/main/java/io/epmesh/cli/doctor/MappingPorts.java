@@ -29,13 +29,13 @@ record MappingPorts(Inspector inspector, CheckResults results) {
     /// @param names the mesh's entries, which mark the nodes that must not be probed, such as C
     ///   nodes
     void check(List<MappingEntry> all, List<NodeEntry> names) {
-        Set<FullName> leftAlone =
+        Set<FullName> excluded =
                 names.stream()
-                        .filter(it -> !it.mayAsk())
+                        .filter(it -> !it.mayProbe())
                         .map(NodeEntry::node)
                         .collect(Collectors.toSet());
         List<MappingEntry> mappings =
-                all.stream().filter(it -> !leftAlone.contains(it.node())).toList();
+                all.stream().filter(it -> !excluded.contains(it.node())).toList();
         List<CompletableFuture<Optional<String>>> dials =
                 mappings.stream()
                         .sorted(Comparator.comparing(MappingEntry::when).reversed())

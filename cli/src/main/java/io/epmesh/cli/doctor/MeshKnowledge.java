@@ -53,7 +53,7 @@ record MeshKnowledge(FullName node, Optional<PortOccupant.Peer> peer, Optional<N
     /// Whether the node registered from another address than its peer's, where no epmd is expected.
     boolean isInContainer() {
         return entry.isPresent()
-                && !isNoContainer()
+                && !isContainerRuledOut()
                 && owner().anyMatch(it ->
                         !it.advertise().contains(entry.get().address())
                                 && !it.hosts().contains(entry.get().address())
@@ -62,13 +62,14 @@ record MeshKnowledge(FullName node, Optional<PortOccupant.Peer> peer, Optional<N
 
     /// Whether the node's address is not one of its peer's, and may belong to a container.
     boolean hasContainerAddress() {
-        return entry.filter(new Owners(peers())::hasOtherAddress).isPresent() && !isNoContainer();
+        return entry.filter(new Owners(peers())::hasOtherAddress).isPresent()
+                && !isContainerRuledOut();
     }
 
     /// Rules out a container for a node whose address differs from its peer's, which also happens
     /// if the node is named by a public address. True if the node's peer is local and accepts only
     /// local registrations, or if that peer gossips at the node's address and has no relay.
-    private boolean isNoContainer() {
+    private boolean isContainerRuledOut() {
         boolean isLocalOnly =
                 peer.filter(it -> it.value("register-allow").equals("local")).isPresent();
         return (isRegisteredHere() && isLocalOnly)

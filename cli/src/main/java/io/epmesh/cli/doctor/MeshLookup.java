@@ -22,7 +22,7 @@ record MeshLookup(FullName node, int epmdPort, Inspector inspector, CheckResults
     /// OTP 25 and newer require this version.
     private static final int MIN_DISTRIBUTION_VERSION = 6;
 
-    private static final int MAX_NAMESAKES = 3;
+    private static final int MAX_SUGGESTIONS = 3;
 
     /// @param answers whether the node identified itself at the port that its host's epmd returned
     void report(MeshKnowledge known, boolean answers) {
@@ -68,14 +68,14 @@ record MeshLookup(FullName node, int epmdPort, Inspector inspector, CheckResults
                             + " the @")
                     .formatted(node.host());
         }
-        List<String> namesakes =
+        List<String> similarNames =
                 inspector.nodes(epmdPort, Scope.MESH).stream()
                         .map(it -> it.node().toString())
                         .distinct()
                         .filter(it -> it.startsWith(node.name() + "@"))
-                        .limit(MAX_NAMESAKES)
+                        .limit(MAX_SUGGESTIONS)
                         .toList();
-        String guess = Spelling.question(namesakes).map(it -> it + " Otherwise ").orElse("");
+        String guess = Spelling.didYouMean(similarNames).map(it -> it + " Otherwise ").orElse("");
         String add =
                 "if it runs without epmd, add it: 'epmesh add-node %s HOST:PORT'".formatted(node);
         return guess

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 final class NodeCheck {
     private final FullName node;
     private final MeshKnowledge known;
-    private final NodeWalk walk;
+    private final RouteProber prober;
     private final Inspector inspector;
     private final CheckResults results;
     private final HostLookup.Resolved host;
@@ -36,9 +36,9 @@ final class NodeCheck {
         this.inspector = inspector;
         this.results = results;
         known = MeshKnowledge.ask(node, epmdPort, inspector);
-        walk = new NodeWalk(node, known.entry(), epmdPort, inspector);
-        host = new HostLookup(node.host(), inspector).run(walk.ordinary, known);
-        byEpmd = host.address().flatMap(walk.ordinary::byEpmd);
+        prober = new RouteProber(node, known.entry(), epmdPort, inspector);
+        host = new HostLookup(node.host(), inspector).run(prober.ordinary, known);
+        byEpmd = host.address().flatMap(prober.ordinary::byEpmd);
     }
 
     /// @param epmdPort the EPMD port, which is the same on all hosts
@@ -47,7 +47,7 @@ final class NodeCheck {
         try {
             NodeCheck check = new NodeCheck(node, epmdPort, inspector, results);
             check.report(cookie);
-            Callers callers = new Callers(check.walk, check.byEpmd, results.all());
+            Callers callers = new Callers(check.prober, check.byEpmd, results.all());
             return new Report(results.all(), Optional.of(callers.sentence()));
         } catch (QueryException e) {
             results.unanswered("mesh", e);
@@ -56,17 +56,17 @@ final class NodeCheck {
     }
 
     private void report(Optional<Cookie> cookie) {
-        PortCheck ports = new PortCheck(walk, reportClosedRelay(), cookie, inspector, results);
+        PortCheck ports = new PortCheck(prober, reportClosedRelay(), cookie, inspector, results);
         boolean isOutsideMesh =
                 known.entry().isEmpty()
-                        && walk.isBeam()
-                        && byEpmd.flatMap(at -> walk.dial(at).identity()).isPresent();
-        new MeshLookup(node, walk.epmdPort, inspector, results).report(known, isOutsideMesh);
+                        && prober.isBeam()
+                        && byEpmd.flatMap(at -> prober.dial(at).identity()).isPresent();
+        new MeshLookup(node, prober.epmdPort, inspector, results).report(known, isOutsideMesh);
         // A node such as a@localhost need not listen at the address that its peer advertises.
         boolean isLocalOnly = !known.isMapped() && node.hasLoopbackHost() && byEpmd.isPresent();
         Optional<InetSocketAddress> byMesh =
                 onThisHost()
-                        .or(() -> walk.byMesh().findFirst())
+                        .or(() -> prober.byMesh().findFirst())
                         .filter(it -> it.getPort() != 0 && !isLocalOnly);
         if (known.hasContainerAddress() && !known.usesMeshHost() && byMesh.isPresent()) {
             reportContainer(ports, byMesh.get());
@@ -75,7 +75,9 @@ final class NodeCheck {
             reportPorts(ports, byMesh);
         }
         ports.checkRequirements(
-                known.peer().isPresent() ? inspector.nodes(walk.epmdPort, Scope.LOCAL) : List.of());
+                known.peer().isPresent()
+                        ? inspector.nodes(prober.epmdPort, Scope.LOCAL)
+                        : List.of());
     }
 
     /// The local address at which the Erlang client reaches a node of this host, if it differs from
@@ -93,8 +95,10 @@ final class NodeCheck {
     /// explain later failures. Returns the port's address if the route to the node needs it.
     private Optional<InetSocketAddress> reportClosedRelay() {
         Optional<ClosedRelayPort> closed =
-                known.entry().flatMap(it -> ClosedRelayPort.before(it, known.peers(), inspector));
-        boolean isNeeded = closed.isPresent() && (leadsToThisPeer() || walk.byRelay().isPresent());
+                known.entry()
+                        .flatMap(it -> ClosedRelayPort.onRouteTo(it, known.peers(), inspector));
+        boolean isNeeded =
+                closed.isPresent() && (leadsToThisPeer() || prober.byRelay().isPresent());
         closed.ifPresent(it -> results.add(it.result(isNeeded)));
         return closed.filter(_ -> isNeeded).map(ClosedRelayPort::address);
     }
@@ -102,7 +106,8 @@ final class NodeCheck {
     /// The results of an ordinary node's steps before it connects: host resolution and the EPMD
     /// lookup.
     private List<CheckResult> ordinarySteps() {
-        Optional<CheckResult> epmd = host.address().map(new EpmdLookup(walk, known, inspector)::at);
+        Optional<CheckResult> epmd =
+                host.address().map(new EpmdLookup(prober, known, inspector)::at);
         return Stream.concat(Stream.of(host.result()), epmd.stream()).toList();
     }
 
@@ -148,9 +153,9 @@ final class NodeCheck {
         String advice = isRelayed() ? relayAdvice() : refusedAdvice();
         byEpmd.filter(at -> !at.equals(own))
                 .ifPresent(at -> ordinary.add(ports.identify("port by epmd", at, advice)));
-        boolean isOrdinaryToo = walk.answer().isPresent();
+        boolean isOrdinaryToo = prober.answer().isPresent();
         Optional<CheckResult> relay =
-                walk.byRelay()
+                prober.byRelay()
                         .map(at ->
                                 ports.identify("relay", at, "check the log of this host's peer"));
         for (CheckResult step : ordinary) {
@@ -200,7 +205,7 @@ final class NodeCheck {
                 "start the node on this port, open it to this host, or correct the mapping:"
                         + " 'epmesh add-node %s HOST:PORT', 'epmesh remove-node %s'"
                                 .formatted(node, node);
-        return new MappingAddresses(walk.epmdPort, known.peers(), inspector, results)
+        return new MappingAddresses(prober.epmdPort, known.peers(), inspector, results)
                 .ofNode(node)
                 .orElse(usual);
     }

@@ -44,7 +44,7 @@ record NodeTransports(boolean relaysAll, Owners owners, Inspector inspector) {
     List<CheckResult> clearText(List<NodeEntry> local) {
         List<NodeEntry> open =
                 openToOtherHosts(
-                        local.stream().filter(it -> isRunning(it) && it.mayAsk()).toList());
+                        local.stream().filter(it -> isRunning(it) && it.mayProbe()).toList());
         List<Probed> probed = probe(open);
         List<NodeEntry> clear = with(Transport.CLEAR_TEXT, probed);
         List<NodeEntry> silent = with(Transport.UNKNOWN, probed);

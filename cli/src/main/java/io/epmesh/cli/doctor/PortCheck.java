@@ -1,10 +1,10 @@
 package io.epmesh.cli.doctor;
 
-import static io.epmesh.cli.doctor.NodeWalk.isIpv6;
-import static io.epmesh.cli.doctor.NodeWalk.otherLoopback;
+import static io.epmesh.cli.doctor.RouteProber.isIpv6;
+import static io.epmesh.cli.doctor.RouteProber.otherLoopback;
 
 import io.epmesh.base.network.Addresses;
-import io.epmesh.cli.doctor.NodeWalk.Reply;
+import io.epmesh.cli.doctor.RouteProber.Reply;
 import io.epmesh.cli.doctor.inspection.Inspector;
 import io.epmesh.cli.doctor.report.CheckResult;
 import io.epmesh.cli.doctor.report.CheckResults;
@@ -26,7 +26,7 @@ final class PortCheck {
     private static final String COOKIE = "cookie";
     private static final String FAMILY = "address family";
 
-    private final NodeWalk walk;
+    private final RouteProber prober;
     private final FullName node;
     private final Optional<Cookie> cookie;
     private final Inspector inspector;
@@ -40,13 +40,13 @@ final class PortCheck {
     private String obstacle = "the node did not answer";
 
     PortCheck(
-            NodeWalk walk,
+            RouteProber prober,
             Optional<InetSocketAddress> closedRelay,
             Optional<Cookie> cookie,
             Inspector inspector,
             CheckResults results) {
-        this.walk = walk;
-        this.node = walk.node;
+        this.prober = prober;
+        this.node = prober.node;
         this.closedRelay = closedRelay;
         this.cookie = cookie;
         this.inspector = inspector;
@@ -54,9 +54,11 @@ final class PortCheck {
     }
 
     /// Why `doctor` must not connect to the node; empty if it may.
-    private Optional<String> leftAlone() {
-        return walk.isBeam()
-                ? walk.entry.filter(it -> !it.mayAsk()).map(_ -> "ask-nodes is false on its host")
+    private Optional<String> reasonToSkip() {
+        return prober.isBeam()
+                ? prober.entry
+                        .filter(it -> !it.mayProbe())
+                        .map(_ -> "ask-nodes is false on its host")
                 : Optional.of("the node is not the BEAM, and may accept only one connection");
     }
 
@@ -65,12 +67,12 @@ final class PortCheck {
     /// @param refusedAdvice the advice if the port cannot be reached
     CheckResult identify(String step, InetSocketAddress at, String refusedAdvice) {
         int port = at.getPort();
-        if (leftAlone().isPresent()) {
+        if (reasonToSkip().isPresent()) {
             return new CheckResult(
                     step,
                     true,
                     false,
-                    "port %d was not checked, since %s".formatted(port, leftAlone().get()),
+                    "port %d was not checked, since %s".formatted(port, reasonToSkip().get()),
                     "doctor does not connect to such a node: try it from one of your own nodes");
         }
         if (closedRelay.isPresent() && at.getAddress().isLoopbackAddress()) {
@@ -80,8 +82,8 @@ final class PortCheck {
                     "the node was not checked, since " + obstacle,
                     "open that port, and try again");
         }
-        return switch (walk.dial(at).handshake()) {
-            case Identified _ when walk.dial(at).identity().isPresent() ->
+        return switch (prober.dial(at).handshake()) {
+            case Identified _ when prober.dial(at).identity().isPresent() ->
                     CheckResult.ok(step, node + " answers there");
             case Identified found ->
                     CheckResult.wrong(
@@ -145,7 +147,8 @@ final class PortCheck {
                 isMapped()
                         ? "map that name instead: 'epmesh add-node %s %s'"
                                 .formatted(
-                                        found, Addresses.text(walk.byMesh().findFirst().orElse(at)))
+                                        found,
+                                        Addresses.text(prober.byMesh().findFirst().orElse(at)))
                         : "use that name, which 'epmesh doctor %s' checks".formatted(found);
         return isLong(real.get()) == isLong(node)
                 ? step
@@ -153,7 +156,7 @@ final class PortCheck {
     }
 
     private boolean isMapped() {
-        return walk.entry.filter(it -> it.source() == NodeEntry.Source.MAPPING).isPresent();
+        return prober.entry.filter(it -> it.source() == NodeEntry.Source.MAPPING).isPresent();
     }
 
     static String nameFlag(FullName name) {
@@ -166,13 +169,13 @@ final class PortCheck {
                 inspector.resolve(node.host()).stream()
                         .map(it -> new InetSocketAddress(it, refused.getPort()));
         return Stream.of(
-                        walk.answer().map(Reply::at).stream(),
+                        prober.answer().map(Reply::at).stream(),
                         ofHost,
                         otherLoopback(refused).stream())
                 .flatMap(it -> it)
                 .filter(it -> isIpv6(it.getAddress()) != isIpv6(refused.getAddress()))
                 .findFirst()
-                .filter(it -> walk.probe(it).identity().isPresent())
+                .filter(it -> prober.probe(it).identity().isPresent())
                 .map(it -> isIpv6(it.getAddress()) ? "IPv6" : "IPv4")
                 .map(family ->
                         "the node answers only over %s: start all nodes with the same -proto_dist,"
@@ -185,7 +188,7 @@ final class PortCheck {
     ///
     /// @param localNodes the nodes of this host
     void checkRequirements(List<NodeEntry> localNodes) {
-        walk.answer()
+        prober.answer()
                 .flatMap(Reply::identity)
                 .ifPresent(identity -> {
                     checkNameKind(localNodes);
@@ -229,7 +232,7 @@ final class PortCheck {
 
     private void checkFamily() {
         List<InetAddress> addresses = inspector.resolve(node.host());
-        if (!addresses.isEmpty() && addresses.stream().allMatch(NodeWalk::isIpv6)) {
+        if (!addresses.isEmpty() && addresses.stream().allMatch(RouteProber::isIpv6)) {
             results.ok(
                     FAMILY,
                     "%s has only IPv6: only nodes with -proto_dist inet6_tcp or inet6_tls can"
@@ -266,7 +269,7 @@ final class PortCheck {
     }
 
     private void checkCookie(Cookie given) {
-        switch (walk.checkCookie(given)) {
+        switch (prober.checkCookie(given)) {
             case ACCEPTED -> results.ok(COOKIE, "%s has the same cookie".formatted(node));
             case REJECTED ->
                     results.wrong(
@@ -285,9 +288,9 @@ final class PortCheck {
                     results.failed(
                             COOKIE,
                             "not checked, since "
-                                    + (walk.answer().isPresent()
+                                    + (prober.answer().isPresent()
                                             ? "the node did not finish the handshake"
-                                            : leftAlone().orElse(obstacle)),
+                                            : reasonToSkip().orElse(obstacle)),
                             "correct that, or run epmesh:diagnose/1 on the node that cannot"
                                     + " connect");
         }

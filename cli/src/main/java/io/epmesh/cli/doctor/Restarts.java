@@ -68,8 +68,8 @@ record Restarts(List<CableEntry> cables, CheckResults results) {
         Map<String, NotResumableReason> known = new HashMap<>();
         cables.stream()
                 .map(CableEntry::cable)
-                .filter(it -> it.obstacle() != NotResumableReason.UNKNOWN)
-                .forEach(it -> known.merge(pair(it), it.obstacle(), Restarts::moreExact));
+                .filter(it -> it.notResumableReason() != NotResumableReason.UNKNOWN)
+                .forEach(it -> known.merge(pair(it), it.notResumableReason(), Restarts::moreExact));
         Map<NotResumableReason, List<String>> pairs = new EnumMap<>(NotResumableReason.class);
         wanted.filter(it -> it.state() == CableView.State.JOINED && !it.resumable())
                 .map(Restarts::pair)

@@ -70,13 +70,14 @@ record TlsCheck(
     }
 
     private List<Probed> probe(List<NodeEntry> all, String where) {
-        List<NodeEntry> nodes = all.stream().filter(NodeEntry::mayAsk).toList();
+        List<NodeEntry> nodes = all.stream().filter(NodeEntry::mayProbe).toList();
         if (nodes.size() < all.size()) {
             results.skipped(
                     "node-tls",
                     "not checked %s, since they are not the BEAM or ask-nodes is false: %s"
                             .formatted(
-                                    where, list(all.stream().filter(it -> !it.mayAsk()).toList())),
+                                    where,
+                                    list(all.stream().filter(it -> !it.mayProbe()).toList())),
                     "");
         }
         if (nodes.size() > MAX_NODES) {

@@ -20,7 +20,8 @@ record UnreachableContainers(
         List<NodeEntry> nodes =
                 inspector.nodes(epmdPort, Scope.LOCAL).stream()
                         .filter(owners::isBehindRelay)
-                        .filter(it -> it.mayAsk() && it.port() != 0 && !it.node().hasLoopbackHost())
+                        .filter(it ->
+                                it.mayProbe() && it.port() != 0 && !it.node().hasLoopbackHost())
                         // Skip nodes named by an IP address: their entry shows that address, not
                         // the one that the relay dials.
                         .filter(it -> Addresses.parse(it.node().host()).isEmpty())

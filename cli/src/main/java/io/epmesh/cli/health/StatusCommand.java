@@ -39,13 +39,13 @@ public final class StatusCommand implements Command {
     @Override
     public int run() throws IOException {
         return peer.query(client -> {
-            Status surveyed = client.status();
+            Status queried = client.status();
             // Older peers do not report their readiness.
             Readiness own =
                     client.readiness(Optional.empty())
                             .orElse(new Readiness(true, List.of(), false, 0));
             List<PeerEntry> peers = client.peers();
-            Status status = surveyed.withUnasked(peers);
+            Status status = queried.withUnasked(peers);
             List<PeerRef> orphaned = Status.orphaned(peers.iterator());
             switch (peer.format) {
                 case TABLE -> {
@@ -61,7 +61,7 @@ public final class StatusCommand implements Command {
                                         own.joined(),
                                         orphaned,
                                         own.unwritten(),
-                                        own.mistakes()));
+                                        own.configurationProblems()));
             }
             return status.converged() ? ExitCode.OK : ExitCode.NO;
         });
@@ -84,7 +84,7 @@ public final class StatusCommand implements Command {
             clearText().map(StatusSummary::problem).forEach(this::printLine);
         }
         printLine("");
-        printLine(summary.verdict());
+        printLine(summary.convergenceLine());
     }
 
     private Stream<String> clearText() {

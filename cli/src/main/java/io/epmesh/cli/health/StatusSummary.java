@@ -15,7 +15,7 @@ import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.config.Syntax;
 import io.epmesh.node.disk.UnwrittenFile;
-import io.epmesh.node.report.Mistake;
+import io.epmesh.node.report.ConfigurationProblem;
 import io.epmesh.node.report.Readiness;
 import io.epmesh.node.report.Status;
 import io.epmesh.node.report.Status.PeerRef;
@@ -132,7 +132,7 @@ record StatusSummary(
                                         "the peer %.8s announces too many names, and is ignored"
                                                 .formatted(it.id())),
                         own.unwritten().stream().map(UnwrittenFile::sentence),
-                        own.mistakes().stream().map(Mistake::sentence))
+                        own.configurationProblems().stream().map(ConfigurationProblem::sentence))
                 .flatMap(it -> it)
                 .map(StatusSummary::problem)
                 .toList();
@@ -143,7 +143,7 @@ record StatusSummary(
     }
 
     /// The last line, which says whether the mesh has converged. Scripts depend on its first word.
-    String verdict() {
+    String convergenceLine() {
         if (!own.joined()) {
             return "not joined: no other peer has answered yet";
         }

@@ -107,7 +107,7 @@ public final class AddNodeCommand implements Command {
     /// A note if the mapped port refuses connections. C nodes are not probed, because they may exit
     /// when a connection sends no data.
     private static String refusalNote(NodeEntry mapping) {
-        return mapping.mayAsk() && MappingProbes.refuses(mapping.address(), mapping.port())
+        return mapping.mayProbe() && MappingProbes.refuses(mapping.address(), mapping.port())
                 ? "\nnote: %s refuses connections. Start the node, or check the port"
                         .formatted(NodeRows.endpoint(mapping.address(), mapping.port()))
                 : "";

@@ -27,12 +27,12 @@ record MappingReach(List<Setting> settings, List<PeerEntry> peers, EpmdResolutio
     List<String> advice(NodeEntry mapping, boolean overrides) {
         FullName node = mapping.node();
         int epmdPort = peers.stream().filter(PeerEntry::self).findFirst().orElseThrow().epmdPort();
-        EpmdResolution way = new EpmdResolution(node, epmdPort, probes);
-        Optional<InetAddress> host = way.hosts().stream().findFirst();
+        EpmdResolution resolution = new EpmdResolution(node, epmdPort, probes);
+        Optional<InetAddress> host = resolution.hosts().stream().findFirst();
         List<String> lines = new ArrayList<>();
         if (!isMeshHost(node.host()) && host.filter(it -> hasPeerFor(mapping, it)).isEmpty()) {
             if (host.filter(it -> it.getHostAddress().equals(mapping.address()))
-                    .flatMap(way::byEpmd)
+                    .flatMap(resolution::byEpmd)
                     .filter(it -> it.getPort() == mapping.port())
                     .isPresent()) {
                 // DNS and a plain epmd already lead to the node. It can presumably find other nodes

@@ -19,7 +19,7 @@ import java.util.Optional;
 
 /// The command `lookup`.
 public final class LookupCommand implements Command {
-    private static final int MAX_NAMESAKES = 3;
+    private static final int MAX_SUGGESTIONS = 3;
 
     private final PeerOptions peer;
     private String node = "";
@@ -57,15 +57,15 @@ public final class LookupCommand implements Command {
 
     private String notFound(MeshClient client) throws MeshClientException {
         String name = node.split("@", 2)[0];
-        List<String> namesakes =
+        List<String> similarNames =
                 client.names(Scope.MESH, Optional.of(name + "@*")).stream()
                         .map(it -> it.node().toString())
                         .distinct()
                         .sorted(NaturalOrder.TEXTS)
-                        .limit(MAX_NAMESAKES)
+                        .limit(MAX_SUGGESTIONS)
                         .toList();
         String where = node.contains("@") ? "" : " on this host";
         return "node %s not found".formatted(node)
-                + Spelling.question(namesakes).map(it -> where + ". " + it).orElse("");
+                + Spelling.didYouMean(similarNames).map(it -> where + ". " + it).orElse("");
     }
 }

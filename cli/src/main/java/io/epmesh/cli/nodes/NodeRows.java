@@ -56,7 +56,7 @@ public final class NodeRows {
         if (node.hostIs() == NodeEntry.HostIs.ASSUMED) {
             remarks.add("host assumed");
         }
-        switch (node.standing()) {
+        switch (node.rank()) {
             case SOLE -> {}
             case WINNER -> remarks.add("wins a conflict");
             case LOSER -> remarks.add("loses a conflict");

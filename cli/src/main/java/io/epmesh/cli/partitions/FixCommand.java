@@ -51,8 +51,8 @@ public final class FixCommand implements Command {
     @Override
     public int run() throws IOException {
         RuleId id = rule;
-        int ways = (all ? 1 : 0) + (id != null ? 1 : 0) + (left.isEmpty() ? 0 : 1);
-        if (ways != 1 || left.isEmpty() != right.isEmpty()) {
+        int selectorCount = (all ? 1 : 0) + (id != null ? 1 : 0) + (left.isEmpty() ? 0 : 1);
+        if (selectorCount != 1 || left.isEmpty() != right.isEmpty()) {
             throw new UsageException("name two sides to fix, or use --rule or --all alone");
         }
         if (id != null) {

@@ -105,8 +105,8 @@ final class RuleOptions {
             return "cut nothing: any two of these nodes share a group";
         }
         long idle =
-                result.remarks().stream()
-                        .filter(it -> it.kind() == RuleResult.Remark.Kind.NO_CABLE)
+                result.warnings().stream()
+                        .filter(it -> it.kind() == RuleResult.RuleWarning.Kind.NO_CABLE)
                         .count();
         String time = request.lasts().isPresent() ? "for " + duration : "until fixed";
         if (idle >= pairs) {

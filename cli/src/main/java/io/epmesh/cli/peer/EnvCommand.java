@@ -218,7 +218,7 @@ public final class EnvCommand implements Command {
     /// Warns if another user controls the data directory. This is not an error, because peers
     /// commonly run as a dedicated user.
     private void checkOwner(Path dataDir) throws IOException {
-        Optional<String> doubt = DirectoryTrust.doubt(dataDir);
+        Optional<String> doubt = DirectoryTrust.untrustedReason(dataDir);
         if (doubt.isPresent()) {
             peer.terminal()
                     .error(

@@ -116,7 +116,7 @@ public final class StartCommand implements Command {
             Configuration given = Configuration.of(sources, facts);
             Secrets.refuseAsLog(given, Optional.ofNullable(config));
             DaemonLog.setUp(given.logLevel(), given.logFormat(), given.logFile());
-            configuration = PortBase.giveWay(given, sources, facts);
+            configuration = PortBase.avoidConflict(given, sources, facts);
         } catch (ConfigurationException | IOException e) {
             terminal.error(String.valueOf(e.getMessage()));
             return ExitCode.USAGE;

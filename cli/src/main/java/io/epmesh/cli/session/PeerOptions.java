@@ -162,7 +162,7 @@ public final class PeerOptions {
                                         RuleOutput.print(
                                                 done.apply(result), result, client, terminal.out());
                             }
-                            yield result.remarks().isEmpty() ? ExitCode.OK : ExitCode.NO;
+                            yield result.warnings().isEmpty() ? ExitCode.OK : ExitCode.NO;
                         }
                         case WriteOutcome.Refused(String reason) -> refused(reason);
                         case WriteOutcome.Unknown(String reason) -> unknown(reason);

@@ -4,7 +4,7 @@ import io.epmesh.cli.terminal.Table;
 import io.epmesh.names.NaturalOrder;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.rules.RuleResult;
-import io.epmesh.names.rules.RuleResult.Remark;
+import io.epmesh.names.rules.RuleResult.RuleWarning;
 import io.epmesh.node.config.ReportedSettings;
 import io.epmesh.node.session.client.MeshClient;
 import io.epmesh.node.session.client.MeshClientException;
@@ -17,10 +17,10 @@ import java.util.stream.Stream;
 
 /// Prints the result of `cut`, `slow`, `partition` or `fix` in human-readable form.
 final class RuleOutput {
-    private static final Comparator<Remark> REMARK_ORDER =
-            Comparator.comparing(Remark::kind)
-                    .thenComparing(Remark::one, NaturalOrder.TEXTS)
-                    .thenComparing(Remark::other, NaturalOrder.TEXTS);
+    private static final Comparator<RuleWarning> WARNING_ORDER =
+            Comparator.comparing(RuleWarning::kind)
+                    .thenComparing(RuleWarning::one, NaturalOrder.TEXTS)
+                    .thenComparing(RuleWarning::other, NaturalOrder.TEXTS);
 
     private RuleOutput() {}
 
@@ -33,14 +33,17 @@ final class RuleOutput {
                 .flatMap(it -> it.remaining().stream())
                 .forEach(it ->
                         out.println(Table.printable("remains: " + it.rule() + " " + it.text())));
-        result.remarks().stream().sorted(REMARK_ORDER).map(RuleOutput::text).forEach(out::println);
-        advice(result.remarks(), peer).forEach(out::println);
+        result.warnings().stream()
+                .sorted(WARNING_ORDER)
+                .map(RuleOutput::text)
+                .forEach(out::println);
+        advice(result.warnings(), peer).forEach(out::println);
     }
 
-    private static String text(Remark remark) {
-        String one = Table.printable(remark.one());
-        String other = Table.printable(remark.other());
-        return switch (remark.kind()) {
+    private static String text(RuleWarning warning) {
+        String one = Table.printable(warning.one());
+        String other = Table.printable(warning.other());
+        return switch (warning.kind()) {
             case NO_CABLE -> "no cable: " + one + " " + other;
             case UNATTRIBUTED -> "not attributed: " + one + " -> " + other;
             case SILENT -> "silent: " + one;
@@ -51,16 +54,16 @@ final class RuleOutput {
     /// The advice for the result's warnings. A pair may be reported without a cable only because
     /// the relay could not identify the calling node. Reconnecting would not help such a pair, so
     /// it is not advised.
-    private static Stream<String> advice(List<Remark> remarks, MeshClient peer) {
-        List<Remark> unknown =
-                remarks.stream()
-                        .filter(it -> it.kind() == Remark.Kind.UNATTRIBUTED)
+    private static Stream<String> advice(List<RuleWarning> warnings, MeshClient peer) {
+        List<RuleWarning> unknown =
+                warnings.stream()
+                        .filter(it -> it.kind() == RuleWarning.Kind.UNATTRIBUTED)
                         .filter(it -> it.one().startsWith("unknown@"))
                         .toList();
-        Set<String> targets = unknown.stream().map(Remark::other).collect(Collectors.toSet());
+        Set<String> targets = unknown.stream().map(RuleWarning::other).collect(Collectors.toSet());
         return Stream.concat(
-                remarks.stream()
-                        .filter(it -> it.kind() == Remark.Kind.NO_CABLE)
+                warnings.stream()
+                        .filter(it -> it.kind() == RuleWarning.Kind.NO_CABLE)
                         .filter(it -> !targets.contains(it.one()) && !targets.contains(it.other()))
                         .limit(1)
                         .flatMap(it -> Stream.of(relayAdvice(peer), reconnectAdvice(it))),
@@ -89,18 +92,18 @@ final class RuleOutput {
         }
     }
 
-    private static String attributionAdvice(Remark remark) {
+    private static String attributionAdvice(RuleWarning warning) {
         return "Name %s as a side to include such connections."
-                        .formatted(Table.printable(remark.one()))
+                        .formatted(Table.printable(warning.one()))
                 + " A peer can tell nodes with TLS apart if each has its own user or systemd unit.";
     }
 
     /// Tells the operator how to reconnect two nodes through a relay. epmesh does not force this:
     /// only the nodes can close their connection without harming others, and Mnesia treats any
     /// disconnect as a partition.
-    private static String reconnectAdvice(Remark remark) {
-        String one = Table.printable(remark.one());
-        String other = Table.printable(remark.other());
+    private static String reconnectAdvice(RuleWarning warning) {
+        String one = Table.printable(warning.one());
+        String other = Table.printable(warning.other());
         boolean isPair = !(one + other).matches(".*[*?].*");
         return "Nodes that connected before must reconnect: restart one of the two,"
                 + " or type in the shell of %s:".formatted(isPair ? one : "one")

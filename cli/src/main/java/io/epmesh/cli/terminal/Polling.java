@@ -21,8 +21,8 @@ public final class Polling {
     /// How long the next attempt may take.
     public Duration remaining() {
         long left = deadline - timing.nanoTime().getAsLong();
-        Duration least = timing.deadlines().of("session", LAST_ATTEMPT);
-        return Duration.ofNanos(Math.max(left, least.toNanos()));
+        Duration minimum = timing.deadlines().of("session", LAST_ATTEMPT);
+        return Duration.ofNanos(Math.max(left, minimum.toNanos()));
     }
 
     /// Waits for the next attempt. Returns false if the time is up.

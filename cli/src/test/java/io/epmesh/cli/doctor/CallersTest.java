@@ -69,10 +69,11 @@ class CallersTest {
 
     @Test
     void closedRelayPort_keepsOutNodesWithTheClient() {
-        NodeWalk walk = new NodeWalk(FullName.parse("b@h2"), Optional.empty(), 4369, inspector);
-        var _ = walk.dial(PORT);
+        RouteProber prober =
+                new RouteProber(FullName.parse("b@h2"), Optional.empty(), 4369, inspector);
+        var _ = prober.dial(PORT);
         List<CheckResult> results = List.of(CheckResult.wrong("relay-port of h2", "", ""));
-        assertThat(new Callers(walk, Optional.of(PORT), results).sentence())
+        assertThat(new Callers(prober, Optional.of(PORT), results).sentence())
                 .endsWith("unless they have the Erlang client.");
     }
 

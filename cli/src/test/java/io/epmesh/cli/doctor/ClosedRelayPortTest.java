@@ -79,7 +79,7 @@ final class ClosedRelayPortTest {
                         OptionalLong.empty(),
                         Instant.EPOCH,
                         NodeEntry.Protocol.MODERN,
-                        NodeEntry.Standing.SOLE));
+                        NodeEntry.EntryRank.SOLE));
         inspector.hosts.put("mesh", InetAddress.ofLiteral("127.77.0.1"));
         inspector.ports.put(
                 FakeInspector.at("127.77.0.1", 4369),

@@ -10,8 +10,8 @@ import io.epmesh.cli.doctor.report.CheckResults;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.NodeEntry;
+import io.epmesh.names.NodeEntry.EntryRank;
 import io.epmesh.names.NodeEntry.Source;
-import io.epmesh.names.NodeEntry.Standing;
 import io.epmesh.names.NodeEntry.State;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.Scope;
@@ -44,8 +44,8 @@ final class ContainersTest {
         inspector.listed.put(
                 Scope.MESH,
                 List.of(
-                        node(1, BRIDGED, 9100).as(Standing.LOSER),
-                        node(2, BRIDGED, 9100).as(Standing.WINNER)));
+                        node(1, BRIDGED, 9100).as(EntryRank.LOSER),
+                        node(2, BRIDGED, 9100).as(EntryRank.WINNER)));
 
         assertThat(results("conflict"))
                 .singleElement()
@@ -58,7 +58,7 @@ final class ContainersTest {
     @Test
     void twoMappingsOfOneName_areANote_forTheHostAndForTheNode() throws Exception {
         NodeEntry winner = node(2, BRIDGED, 9200, Source.MAPPING, State.UP);
-        var loser = new MappingEntry.Rival(BRIDGED, 9100, Optional.of("h1"), Instant.EPOCH);
+        var loser = new MappingEntry.LosingWrite(BRIDGED, 9100, Optional.of("h1"), Instant.EPOCH);
         inspector.nodes.put("app@web", winner);
         inspector.mappings.add(
                 new MappingEntry(
@@ -106,8 +106,8 @@ final class ContainersTest {
         inspector.listed.put(
                 Scope.MESH,
                 List.of(
-                        node(1, BRIDGED, 9100).as(Standing.WINNER),
-                        node(2, BRIDGED, 9101, source, state).as(Standing.LOSER)));
+                        node(1, BRIDGED, 9100).as(EntryRank.WINNER),
+                        node(2, BRIDGED, 9101, source, state).as(EntryRank.LOSER)));
 
         assertThat(results("conflict")).singleElement().returns(true, CheckResult::isOk);
     }
@@ -191,7 +191,7 @@ final class ContainersTest {
                 OptionalLong.empty(),
                 Instant.EPOCH,
                 NodeEntry.Protocol.MODERN,
-                Standing.SOLE);
+                EntryRank.SOLE);
     }
 
     private static PeerEntry peer(int host) {

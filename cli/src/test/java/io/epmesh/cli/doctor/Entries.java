@@ -55,7 +55,7 @@ final class Entries {
                 entry.creation(),
                 entry.since(),
                 protocol,
-                entry.standing());
+                entry.rank());
     }
 
     static NodeEntry entry(int port, NodeEntry.State state, Optional<String> peer) {
@@ -71,6 +71,6 @@ final class Entries {
                 OptionalLong.empty(),
                 Instant.EPOCH,
                 NodeEntry.Protocol.MODERN,
-                NodeEntry.Standing.SOLE);
+                NodeEntry.EntryRank.SOLE);
     }
 }

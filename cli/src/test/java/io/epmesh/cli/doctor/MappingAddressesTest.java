@@ -165,7 +165,7 @@ final class MappingAddressesTest {
                         OptionalLong.empty(),
                         Instant.EPOCH,
                         NodeEntry.Protocol.UNREGISTERED,
-                        NodeEntry.Standing.SOLE));
+                        NodeEntry.EntryRank.SOLE));
     }
 
     private static PeerEntry peer(int number) {

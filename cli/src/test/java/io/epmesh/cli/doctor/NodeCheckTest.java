@@ -100,7 +100,7 @@ class NodeCheckTest {
                         listed.creation(),
                         listed.since(),
                         listed.protocol(),
-                        listed.standing(),
+                        listed.rank(),
                         true,
                         Optional.of("127.0.0.1"),
                         false));
@@ -262,7 +262,7 @@ class NodeCheckTest {
 
     @Test
     void run_severalEntries_isWrong() {
-        inspector.nodes.put("b@h2", entry(9100, NodeEntry.State.UP).as(NodeEntry.Standing.WINNER));
+        inspector.nodes.put("b@h2", entry(9100, NodeEntry.State.UP).as(NodeEntry.EntryRank.WINNER));
         assertThat(wrong())
                 .containsExactly(
                         "conflict: several entries have that name; lookups return this one");

@@ -81,9 +81,10 @@ final class PortCheckTest {
     private List<CheckResult> results() throws IOException {
         Cookie cookie = Cookie.read(Files.writeString(directory.resolve("cookie"), "s3cret"));
         CheckResults results = new CheckResults();
-        NodeWalk walk = new NodeWalk(FullName.parse("b@h2"), Optional.empty(), 4369, inspector);
+        RouteProber prober =
+                new RouteProber(FullName.parse("b@h2"), Optional.empty(), 4369, inspector);
         PortCheck check =
-                new PortCheck(walk, Optional.empty(), Optional.of(cookie), inspector, results);
+                new PortCheck(prober, Optional.empty(), Optional.of(cookie), inspector, results);
         results.add(check.identify("port", PORT, "open it"));
         check.checkRequirements(List.of());
         return results.all();

@@ -163,7 +163,7 @@ class TlsCheckTest {
                         OptionalLong.empty(),
                         Instant.EPOCH,
                         NodeEntry.Protocol.MODERN,
-                        NodeEntry.Standing.SOLE);
+                        NodeEntry.EntryRank.SOLE);
         InetAddress listens = InetAddress.ofLiteral(bound);
         inspector.bound.put(port, List.of(listens));
         inspector.transports.put(

@@ -97,7 +97,7 @@ class EventsCommandTest {
                         results,
                         new PrintStream(err, true, UTF_8),
                         Map.of("EPMESH_PEER", "127.0.0.1:" + server.port()),
-                        Timings.PATIENT),
+                        Timings.LONG_TIMEOUTS),
                 _ -> 0,
                 arguments);
     }

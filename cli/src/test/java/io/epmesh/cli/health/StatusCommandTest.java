@@ -148,7 +148,7 @@ class StatusCommandTest {
                         new PrintStream(out, true, UTF_8),
                         new PrintStream(out, true, UTF_8),
                         Map.of("EPMESH_PEER", "127.0.0.1:" + server.port()),
-                        Timings.PATIENT),
+                        Timings.LONG_TIMEOUTS),
                 _ -> 0,
                 arguments);
     }

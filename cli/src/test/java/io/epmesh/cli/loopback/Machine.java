@@ -2,7 +2,7 @@ package io.epmesh.cli.loopback;
 
 import static io.epmesh.base.Waits.HANG;
 import static io.epmesh.base.Waits.HANG_MILLIS;
-import static io.epmesh.base.Waits.PATIENT_PROCESS;
+import static io.epmesh.base.Waits.LONG_TIMEOUTS_OPTION;
 import static io.epmesh.base.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -61,7 +61,8 @@ final class Machine implements AutoCloseable {
         variables.put("JAVA_HOME", System.getProperty("java.home"));
         variables.put("EPMESH_APP", APP.toString());
         // The system's resolver may know real hosts with the names that the tests use.
-        variables.put("EPMESH_JAVA_OPTIONS", "-Djdk.net.hosts.file=/dev/null " + PATIENT_PROCESS);
+        variables.put(
+                "EPMESH_JAVA_OPTIONS", "-Djdk.net.hosts.file=/dev/null " + LONG_TIMEOUTS_OPTION);
         variables.merge(
                 "ERL_ZFLAGS", " -epmesh times [{all,%d}]".formatted(HANG_MILLIS), String::concat);
         variables.merge("ERL_ZFLAGS", " -kernel net_setuptime " + HANG.toSeconds(), String::concat);

@@ -99,7 +99,7 @@ class MappingReachTest implements EpmdResolution.Probes {
                         OptionalLong.empty(),
                         Instant.EPOCH,
                         NodeEntry.Protocol.UNREGISTERED,
-                        NodeEntry.Standing.SOLE);
+                        NodeEntry.EntryRank.SOLE);
         List<Setting> settings = List.of(new Setting("mesh-host", "mesh", "flag"));
         return new MappingReach(settings, peers, this).advice(mapping, overrides);
     }

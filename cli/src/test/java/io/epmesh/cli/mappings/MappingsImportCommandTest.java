@@ -212,7 +212,10 @@ class MappingsImportCommandTest {
         PrintStream out = new PrintStream(bytes, true, UTF_8);
         Terminal terminal =
                 new Terminal(
-                        out, out, Map.of("EPMESH_EPMD_PORT", "" + at.epmdPort()), Timings.PATIENT);
+                        out,
+                        out,
+                        Map.of("EPMESH_EPMD_PORT", "" + at.epmdPort()),
+                        Timings.LONG_TIMEOUTS);
         assertThat(Epmesh.run(terminal, _ -> 1, words)).as("%s", bytes).isEqualTo(exitCode);
         return bytes.toString(UTF_8);
     }

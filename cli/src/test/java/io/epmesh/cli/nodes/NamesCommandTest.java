@@ -39,9 +39,9 @@ final class NamesCommandTest {
                                 live.creation(),
                                 live.since(),
                                 live.protocol(),
-                                live.standing()));
-        ByteArrayOutputStream said = new ByteArrayOutputStream();
-        PrintStream out = new PrintStream(said, true, UTF_8);
+                                live.rank()));
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        PrintStream out = new PrintStream(printed, true, UTF_8);
 
         try (SessionServer peer = new SessionServer(mesh, List.of())) {
             Terminal terminal =
@@ -49,11 +49,11 @@ final class NamesCommandTest {
                             out,
                             out,
                             Map.of("EPMESH_EPMD_PORT", "" + peer.port()),
-                            Timings.PATIENT);
+                            Timings.LONG_TIMEOUTS);
             assertThat(Epmesh.run(terminal, _ -> 1, command.split(" "))).isZero();
         }
 
-        assertThat(said.toString(UTF_8).lines().filter(it -> it.endsWith("  on h1")))
+        assertThat(printed.toString(UTF_8).lines().filter(it -> it.endsWith("  on h1")))
                 .singleElement()
                 .asString()
                 .startsWith("app@3f2a");

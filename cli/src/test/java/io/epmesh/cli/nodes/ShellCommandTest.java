@@ -45,7 +45,7 @@ final class ShellCommandTest {
     @TempDir private Path directory;
     private RunningPeer peer;
 
-    private final ByteArrayOutputStream said = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
     private final AtomicInteger digests = new AtomicInteger();
     private final Map<String, String> environment = new HashMap<>();
 
@@ -198,13 +198,14 @@ final class ShellCommandTest {
     }
 
     private int run(String... arguments) {
-        said.reset();
+        printed.reset();
         environment.put("EPMESH_EPMD_PORT", "" + peer.epmdPort());
-        PrintStream out = new PrintStream(said, true, UTF_8);
-        return Epmesh.run(new Terminal(out, out, environment, Timings.PATIENT), _ -> 1, arguments);
+        PrintStream out = new PrintStream(printed, true, UTF_8);
+        return Epmesh.run(
+                new Terminal(out, out, environment, Timings.LONG_TIMEOUTS), _ -> 1, arguments);
     }
 
     private String text() {
-        return said.toString(UTF_8);
+        return printed.toString(UTF_8);
     }
 }

@@ -18,8 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class CutCommandTest {
-    private static final RuleResult.Remark NO_CABLE =
-            new RuleResult.Remark(RuleResult.Remark.Kind.NO_CABLE, "a@h1", "b@h2");
+    private static final RuleResult.RuleWarning NO_CABLE =
+            new RuleResult.RuleWarning(RuleResult.RuleWarning.Kind.NO_CABLE, "a@h1", "b@h2");
 
     @Test
     void cut_ofHosts_namesThemInsteadOfCountingPairs() {
@@ -40,9 +40,9 @@ class CutCommandTest {
     }
 
     private static String cut(
-            String relay, String left, String right, RuleResult.Remark... remarks) {
+            String relay, String left, String right, RuleResult.RuleWarning... warnings) {
         FakeMesh mesh = new FakeMesh();
-        mesh.ruleResult = CompletableFuture.completedFuture(RuleResult.done(List.of(remarks)));
+        mesh.ruleResult = CompletableFuture.completedFuture(RuleResult.done(List.of(warnings)));
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(bytes, true, UTF_8);
         try (SessionServer server =
@@ -52,9 +52,9 @@ class CutCommandTest {
                             out,
                             out,
                             Map.of("EPMESH_PEER", "127.0.0.1:" + server.port()),
-                            Timings.PATIENT);
+                            Timings.LONG_TIMEOUTS);
             assertThat(Epmesh.run(terminal, _ -> 0, "cut", left, right))
-                    .isEqualTo(remarks.length == 0 ? 0 : 1);
+                    .isEqualTo(warnings.length == 0 ? 0 : 1);
         }
         return bytes.toString(UTF_8);
     }

@@ -263,7 +263,7 @@ final class RunCommandTest {
                                 "PATH", installed.resolve("bin") + ":" + System.getenv("PATH"),
                                 "JAVA_HOME", System.getProperty("java.home"),
                                 "CLASSPATH", System.getProperty("java.class.path")));
-        builder.environment().put("EPMESH_JAVA_OPTIONS", Waits.PATIENT_PROCESS);
+        builder.environment().put("EPMESH_JAVA_OPTIONS", Waits.LONG_TIMEOUTS_OPTION);
         builder.environment()
                 .merge(
                         "ERL_ZFLAGS",

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class EnvCommandTest {
-    private final ByteArrayOutputStream said = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
 
     @Tag("integration")
     @Test
@@ -130,11 +130,11 @@ class EnvCommandTest {
             if (!named.isEmpty()) {
                 variables.put("EPMESH_DATA_DIR", named);
             }
-            said.reset();
-            PrintStream out = new PrintStream(said, true, StandardCharsets.UTF_8);
+            printed.reset();
+            PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
             assertThat(
                             Epmesh.run(
-                                    new Terminal(out, out, variables, Timings.PATIENT),
+                                    new Terminal(out, out, variables, Timings.LONG_TIMEOUTS),
                                     _ -> 1,
                                     "env"))
                     .isZero();
@@ -387,21 +387,21 @@ class EnvCommandTest {
                                 it.group(2) != null
                                         ? it.group(2)
                                         : it.group(3).replaceAll("\\\\([\"\\\\$`])", "$1")));
-        said.reset();
+        printed.reset();
         return variables;
     }
 
     private String text() {
-        return said.toString(StandardCharsets.UTF_8);
+        return printed.toString(StandardCharsets.UTF_8);
     }
 
     private int env(Path home, Map<String, String> variables, String... options) {
         Map<String, String> all = new HashMap<>(variables);
         all.putAll(
                 Map.of("HOME", "" + home, "EPMESH_DATA_DIR", "" + home, "EPMESH_EPMD_PORT", "1"));
-        PrintStream out = new PrintStream(said, true, StandardCharsets.UTF_8);
+        PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
         return Epmesh.run(
-                new Terminal(out, out, all, Timings.PATIENT),
+                new Terminal(out, out, all, Timings.LONG_TIMEOUTS),
                 _ -> 1,
                 Stream.concat(Stream.of("env"), Stream.of(options)).toArray(String[]::new));
     }

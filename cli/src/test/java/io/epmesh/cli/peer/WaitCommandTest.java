@@ -88,11 +88,11 @@ class WaitCommandTest {
     }
 
     private int run(String... arguments) {
-        PrintStream said = new PrintStream(out, true, UTF_8);
+        PrintStream printed = new PrintStream(out, true, UTF_8);
         return Epmesh.run(
                 new Terminal(
-                        said,
-                        said,
+                        printed,
+                        printed,
                         Map.of("EPMESH_PEER", "127.0.0.1:" + port),
                         Timings.virtual(nanos)),
                 _ -> 0,

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /// Timings for commands in tests, with timeouts that only a hung test reaches.
 public final class Timings {
-    public static final Timing PATIENT =
+    public static final Timing LONG_TIMEOUTS =
             new Timing(_ -> HANG, Timing.REAL.nanoTime(), Timing.REAL.sleep());
 
     private Timings() {}

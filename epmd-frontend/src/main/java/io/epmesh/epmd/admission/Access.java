@@ -6,7 +6,7 @@ import java.net.InetAddress;
 /// every connection, so it must be quick and must not block.
 public interface Access {
     /// An operation that needs permission.
-    enum Wish {
+    enum AccessOperation {
         /// Connecting at all, which includes looking up and listing names, and opening a connection
         /// that an `Extension` takes over.
         ASK,
@@ -18,21 +18,21 @@ public interface Access {
     Access AS_EPMD =
             new Access() {
                 @Override
-                public boolean allows(Wish wish, InetAddress remote) {
-                    return wish == Wish.ASK;
+                public boolean allows(AccessOperation operation, InetAddress remote) {
+                    return operation == AccessOperation.ASK;
                 }
 
                 @Override
-                public void refused(Wish wish, InetAddress remote) {}
+                public void refused(AccessOperation operation, InetAddress remote) {}
             };
 
     /// Whether a client on another host may perform an operation.
     ///
-    /// @param wish the requested operation
-    boolean allows(Wish wish, InetAddress remote);
+    /// @param operation the requested operation
+    boolean allows(AccessOperation operation, InetAddress remote);
 
     /// Called when a client was refused. An EPMD connection is then closed without a reply.
     ///
-    /// @param wish the refused operation
-    void refused(Wish wish, InetAddress remote);
+    /// @param operation the refused operation
+    void refused(AccessOperation operation, InetAddress remote);
 }

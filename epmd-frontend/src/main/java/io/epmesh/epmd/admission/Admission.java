@@ -1,6 +1,6 @@
 package io.epmesh.epmd.admission;
 
-import io.epmesh.epmd.admission.Access.Wish;
+import io.epmesh.epmd.admission.Access.AccessOperation;
 import io.epmesh.epmd.sockets.Locality;
 import io.netty.channel.Channel;
 import java.net.InetAddress;
@@ -34,12 +34,12 @@ public final class Admission {
 
     /// Whether to serve a connection at all. Checked before anything is read from it or set up for
     /// it, so a refusal costs only an accept and a close.
-    public boolean mayAsk(Channel channel) {
+    public boolean mayConnect(Channel channel) {
         if (!isServed(local(channel))) {
             counters.count(RequestCounters.Event.NOT_ALLOWED);
             return false;
         }
-        return may(Wish.ASK, channel);
+        return may(AccessOperation.ASK, channel);
     }
 
     /// Whether clients are served at this local address. The check is needed because an inherited
@@ -54,26 +54,26 @@ public final class Admission {
     }
 
     public boolean mayRegister(Channel channel) {
-        return may(Wish.REGISTER, channel);
+        return may(AccessOperation.REGISTER, channel);
     }
 
     /// Like [#mayRegister], but a refusal is neither counted nor reported.
     public boolean wouldRegister(Channel channel) {
-        return allows(Wish.REGISTER, channel);
+        return allows(AccessOperation.REGISTER, channel);
     }
 
-    private boolean may(Wish wish, Channel channel) {
-        if (allows(wish, channel)) {
+    private boolean may(AccessOperation operation, Channel channel) {
+        if (allows(operation, channel)) {
             return true;
         }
         counters.count(RequestCounters.Event.NOT_ALLOWED);
-        access.refused(wish, remote(channel));
+        access.refused(operation, remote(channel));
         return false;
     }
 
-    private boolean allows(Wish wish, Channel channel) {
+    private boolean allows(AccessOperation operation, Channel channel) {
         InetAddress remote = remote(channel);
-        return access.allows(wish, remote) || locality.isLocal(remote, local(channel));
+        return access.allows(operation, remote) || locality.isLocal(remote, local(channel));
     }
 
     private static InetAddress remote(Channel channel) {

@@ -1,6 +1,6 @@
 package io.epmesh.epmd.admission;
 
-import io.epmesh.epmd.nodes.SourceShares;
+import io.epmesh.epmd.nodes.SourceQuotas;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import java.net.InetAddress;
@@ -19,13 +19,13 @@ public final class PendingConnections {
     /// One pending connection.
     public static final class Pending {
         private final Channel channel;
-        private final Optional<InetAddress> stranger;
+        private final Optional<InetAddress> remoteSource;
         private final long enteredAt;
         private long lastByteAt;
 
-        private Pending(Channel channel, Optional<InetAddress> stranger, long now) {
+        private Pending(Channel channel, Optional<InetAddress> remoteSource, long now) {
             this.channel = channel;
-            this.stranger = stranger;
+            this.remoteSource = remoteSource;
             enteredAt = now;
             lastByteAt = now;
         }
@@ -43,7 +43,7 @@ public final class PendingConnections {
     private final Set<Pending> entries = new LinkedHashSet<>();
 
     /// Counts the pending connections of other hosts against their quotas.
-    private final SourceShares strangers;
+    private final SourceQuotas remoteQuotas;
 
     private Runnable whenEmpty = () -> {};
 
@@ -51,13 +51,13 @@ public final class PendingConnections {
         this.limits = limits;
         this.counters = counters;
         this.nanoTime = nanoTime;
-        this.strangers =
-                new SourceShares(
+        this.remoteQuotas =
+                new SourceQuotas(
                         Math.max(1, limits.unidentified() / 2), limits.unidentifiedPerSource());
     }
 
     public boolean hasRoom(InetAddress remote, boolean isLocal) {
-        return entries.size() < limits.unidentified() && (isLocal || strangers.hasRoom(remote));
+        return entries.size() < limits.unidentified() && (isLocal || remoteQuotas.hasRoom(remote));
     }
 
     /// Admits a connection. Returns empty if a limit is reached, and the caller must then close the
@@ -67,10 +67,10 @@ public final class PendingConnections {
             counters.count(RequestCounters.Event.TURNED_AWAY);
             return Optional.empty();
         }
-        Optional<InetAddress> stranger = isLocal ? Optional.empty() : Optional.of(remote);
-        Pending entry = new Pending(channel, stranger, nanoTime.getAsLong());
+        Optional<InetAddress> remoteSource = isLocal ? Optional.empty() : Optional.of(remote);
+        Pending entry = new Pending(channel, remoteSource, nanoTime.getAsLong());
         entries.add(entry);
-        stranger.ifPresent(strangers::take);
+        remoteSource.ifPresent(remoteQuotas::take);
         return Optional.of(entry);
     }
 
@@ -81,7 +81,7 @@ public final class PendingConnections {
 
     void leave(Pending entry) {
         if (entries.remove(entry)) {
-            entry.stranger.ifPresent(strangers::giveBack);
+            entry.remoteSource.ifPresent(remoteQuotas::giveBack);
             if (entries.isEmpty()) {
                 whenEmpty.run();
             }
@@ -115,8 +115,8 @@ public final class PendingConnections {
     /// Closes the oldest connections, to free file descriptors.
     ///
     /// @return the number of connections closed
-    public int shed(int most) {
-        List<Pending> oldest = entries.stream().limit(most).toList();
+    public int shed(int max) {
+        List<Pending> oldest = entries.stream().limit(max).toList();
         oldest.forEach(Pending::close);
         return oldest.size();
     }

@@ -63,17 +63,17 @@ public record EpmdClient(InetSocketAddress server, Duration timeout) {
     }
 
     /// Reads until the stream ends or the given number of bytes has arrived.
-    private static ByteBuf read(Socket socket, int most, long deadline) throws IOException {
+    private static ByteBuf read(Socket socket, int max, long deadline) throws IOException {
         InputStream in = socket.getInputStream();
         ByteArrayOutputStream reply = new ByteArrayOutputStream();
-        byte[] chunk = new byte[Math.min(most, 8192)];
-        while (reply.size() < most) {
+        byte[] chunk = new byte[Math.min(max, 8192)];
+        while (reply.size() < max) {
             long left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
             if (left <= 0) {
                 throw new SocketTimeoutException("no complete reply in time");
             }
             socket.setSoTimeout(Math.toIntExact(left));
-            int n = in.read(chunk, 0, Math.min(chunk.length, most - reply.size()));
+            int n = in.read(chunk, 0, Math.min(chunk.length, max - reply.size()));
             if (n < 0) {
                 break;
             }

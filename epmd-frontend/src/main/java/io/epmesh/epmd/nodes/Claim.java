@@ -22,7 +22,7 @@ public record Claim(
     }
 
     /// Whether this claim has the same host and distribution port as the recorded node.
-    boolean isAtPlaceOf(NodeRecord node) {
+    boolean hasEndpointOf(NodeRecord node) {
         boolean isSameHost =
                 isInOtherNamespace
                         ? source.equals(node.registration().source())
@@ -33,7 +33,7 @@ public record Claim(
     /// Whether this claim comes from epmesh's Erlang client library, which sends the node's host
     /// part and a secret. Such a claim also has the node's creation, unless the node is just
     /// starting.
-    boolean describesItself() {
+    boolean isFromClientLibrary() {
         return holder.host().isPresent() && holder.secret().isPresent();
     }
 
@@ -41,7 +41,7 @@ public record Claim(
     /// and, if recorded, the host part of the name all match.
     boolean identifies(NodeRecord node) {
         Identity known = node.identity();
-        return isAtPlaceOf(node)
+        return hasEndpointOf(node)
                 && holder.creation().equals(OptionalLong.of(known.creation()))
                 && (known.host().isEmpty() || known.host().equals(holder.host()));
     }
@@ -50,7 +50,7 @@ public record Claim(
     /// is just starting, and so has no creation, or it does not match the record's verified
     /// identity.
     boolean contradicts(NodeRecord node) {
-        return describesItself()
+        return isFromClientLibrary()
                 && (holder.creation().isEmpty()
                         || (node.identity().isVerified() && !identifies(node)));
     }

@@ -1,7 +1,7 @@
 package io.epmesh.epmd.nodes;
 
 import io.epmesh.epmd.nodes.NodeRecord.Naming;
-import io.epmesh.epmd.nodes.NodeRecord.Tenure;
+import io.epmesh.epmd.nodes.NodeRecord.RegistrationState;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.Registration;
 import java.net.InetSocketAddress;
@@ -49,7 +49,7 @@ final class ClaimRules {
 
     void recovered(NodeRecord node) {
         if (node.isInOtherNamespace()) {
-            lastClaims.put(node.place(), node.name());
+            lastClaims.put(node.endpoint(), node.name());
         }
     }
 
@@ -62,14 +62,14 @@ final class ClaimRules {
         } else if (slot.holder != null && claim.resumes(slot.holder)) {
             slots.emit(new Effect.Dismiss(slot.holder));
             boolean isSuccessor = slot.isInDoubt() && claim.contradicts(slot.node);
-            if (claim.isAtPlaceOf(slot.node) && !isSuccessor) {
+            if (claim.hasEndpointOf(slot.node) && !isSuccessor) {
                 handOver(slot, claim, now);
             } else {
                 replace(slot, claim, now);
             }
         } else if (!slot.isHeld() && claim.identifies(slot.node)) {
             handOver(slot, claim, now);
-        } else if (!slot.isHeld() && claim.isInOtherNamespace() && claim.isAtPlaceOf(slot.node)) {
+        } else if (!slot.isHeld() && claim.isInOtherNamespace() && claim.hasEndpointOf(slot.node)) {
             handOverInDoubt(slot, claim, now);
         } else {
             slot.waiting.add(claim, now.plus(grace));
@@ -78,9 +78,9 @@ final class ClaimRules {
 
     /// Grants a free name. Returns false if a limit on registrations forced a refusal instead.
     private boolean admit(Claim claim, WaitingClaims waiting, Now now) {
-        Optional<Refusal> obstacle = slots.obstacle(claim);
-        if (obstacle.isPresent()) {
-            slots.emit(new Effect.Refuse(claim.holder(), obstacle.get()));
+        Optional<Refusal> refusal = slots.checkLimits(claim);
+        if (refusal.isPresent()) {
+            slots.emit(new Effect.Refuse(claim.holder(), refusal.get()));
             return false;
         }
         Optional<Creations.Freed> freed = creations.recall(claim.name());
@@ -102,7 +102,7 @@ final class ClaimRules {
                 new NodeRecord(
                         registration,
                         claim.isInOtherNamespace(),
-                        Tenure.HELD,
+                        RegistrationState.HELD,
                         naming,
                         Identity.of(registration),
                         OptionalLong.empty(),
@@ -119,8 +119,8 @@ final class ClaimRules {
         Registration before = slot.node.registration();
         slot.counter = Creations.after(slot.counter);
         Registration after = claim.registration(before.id(), slot.counter, before.since());
-        NodeRecord node = slot.node.with(after).with(Tenure.HELD);
-        if (claim.describesItself()) {
+        NodeRecord node = slot.node.with(after).with(RegistrationState.HELD);
+        if (claim.isFromClientLibrary()) {
             node = node.with(Identity.of(after));
             node = node.naming() == Naming.DECLINED ? node : node.with(Naming.NAMED);
             slot.doubt = null;
@@ -137,7 +137,7 @@ final class ClaimRules {
     }
 
     private void handOverInDoubt(Slot slot, Claim claim, Now now) {
-        if (claim.contradicts(slot.node) || !slot.node.canReturn()) {
+        if (claim.contradicts(slot.node) || !slot.node.canRegisterAgain()) {
             replace(slot, claim, now);
             return;
         }
@@ -186,7 +186,7 @@ final class ClaimRules {
 
     void checkConnectionIfDue(Slot slot, Now now) {
         while (slot.holder != null && slot.waiting.nextEndOfGrace() <= now.nanos()) {
-            RegistrationHolder rival = slot.waiting.hearNext().holder();
+            RegistrationHolder rival = slot.waiting.beginNextReview().holder();
             slots.emit(new Effect.CheckConnection(slot.node.name(), slot.holder, rival));
         }
     }
@@ -201,10 +201,10 @@ final class ClaimRules {
     /// that waited for this check are refused.
     void decide(Slot slot, NodeProbe check, Now now) {
         ProbeOutcome outcome = check.outcome();
-        List<Claim> heard = slot.waiting.heard();
+        List<Claim> underReview = slot.waiting.underReview();
         Optional<Claim> own =
-                heard.reversed().stream()
-                        .filter(it -> it.isAtPlaceOf(slot.node) && !check.isAmbiguous())
+                underReview.reversed().stream()
+                        .filter(it -> it.hasEndpointOf(slot.node) && !check.isAmbiguous())
                         .findFirst();
         if (own.isPresent() && outcome == ProbeOutcome.PROVEN) {
             handOver(slot, own.get(), now);
@@ -217,21 +217,21 @@ final class ClaimRules {
             end(slot, now);
         } else {
             keep(slot, outcome, now);
-            heard.forEach(it -> refuse(slot, it.holder()));
+            underReview.forEach(it -> refuse(slot, it.holder()));
         }
     }
 
     private boolean isGone(Slot slot, NodeProbe check) {
-        boolean isContested = !slot.waiting.heard().isEmpty();
+        boolean isContested = !slot.waiting.underReview().isEmpty();
         boolean isOverdue =
                 !slot.node.isListed()
                         && check.begunAt - slot.unclearSince >= NodeTimes.RESERVED.toNanos();
         return switch (check.outcome()) {
             case PROVEN -> false;
-            case SILENT -> isContested && hasLostPlace(slot.node);
+            case SILENT -> isContested && isEndpointReused(slot.node);
             case UNCHECKED -> isOverdue;
             case PLAUSIBLE ->
-                    isOverdue || (isContested && (check.isShared || hasLostPlace(slot.node)));
+                    isOverdue || (isContested && (check.isShared || isEndpointReused(slot.node)));
             case UNKNOWN -> isOverdue || isContested;
             case GONE -> true;
         };
@@ -240,8 +240,8 @@ final class ClaimRules {
     /// Whether another name has since been claimed with this node's address and port, as happens
     /// when a new container gets the address of an old one. A listener found there is then no
     /// evidence that this node is alive.
-    private boolean hasLostPlace(NodeRecord node) {
-        return !lastClaims.getOrDefault(node.place(), node.name()).equals(node.name());
+    private boolean isEndpointReused(NodeRecord node) {
+        return !lastClaims.getOrDefault(node.endpoint(), node.name()).equals(node.name());
     }
 
     /// A container's node is recorded as `app@host` if another node has `app`. After a restart of
@@ -261,14 +261,14 @@ final class ClaimRules {
             slot.provenAt = now.nanos();
             if (!slot.node.isListed()) {
                 probes.plan(slot, now);
-                slots.update(slot, slot.node.with(Tenure.ADOPTED));
+                slots.update(slot, slot.node.with(RegistrationState.ADOPTED));
                 slots.emit(new Effect.Inspect(slot.node));
                 log(slot, "adopted late,");
             }
         } else if (slot.node.isListed()
                 && outcome != ProbeOutcome.UNCHECKED
                 && now.nanos() - slot.provenAt > NodeTimes.LISTED.toNanos()) {
-            slots.update(slot, slot.node.with(Tenure.UNDECIDED));
+            slots.update(slot, slot.node.with(RegistrationState.UNDECIDED));
             log(slot, "not listed until there is proof that");
         }
         slot.checkAt =
@@ -277,7 +277,7 @@ final class ClaimRules {
                         : NodeTimes.nextCheck(now.nanos(), slot.provenAt);
     }
 
-    private void log(Slot slot, String verdict) {
-        slots.emit(new Effect.Log(verdict + " its node is alive: " + slot.node.name()));
+    private void log(Slot slot, String prefix) {
+        slots.emit(new Effect.Log(prefix + " its node is alive: " + slot.node.name()));
     }
 }

@@ -48,7 +48,7 @@ final class NodeProbe {
     }
 
     /// Fills `addresses` with the addresses at which the node may listen, the likeliest first.
-    void aim(NodeRecord node, Optional<List<Listener>> listeners) {
+    void chooseAddresses(NodeRecord node, Optional<List<Listener>> listeners) {
         InetAddress source = node.registration().source();
         List<Listener> seen = listeners.orElse(List.of());
         LinkedHashSet<InetAddress> all = new LinkedHashSet<>();

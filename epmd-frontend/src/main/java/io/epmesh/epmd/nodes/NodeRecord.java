@@ -18,13 +18,13 @@ import java.util.OptionalLong;
 public record NodeRecord(
         Registration registration,
         boolean isInOtherNamespace,
-        Tenure tenure,
+        RegistrationState state,
         Naming naming,
         Identity identity,
         OptionalLong socket,
         Optional<InetAddress> boundTo) {
     /// The state of a node's registration.
-    public enum Tenure {
+    public enum RegistrationState {
         /// The connection on which the node registered is open.
         HELD,
         /// The node registered before this peer started. It has no connection, but a check has
@@ -56,13 +56,13 @@ public record NodeRecord(
         return registration.info().port();
     }
 
-    InetSocketAddress place() {
+    InetSocketAddress endpoint() {
         return new InetSocketAddress(registration.source(), port());
     }
 
     /// Whether lookups find the node.
     public boolean isListed() {
-        return tenure != Tenure.UNDECIDED;
+        return state != RegistrationState.UNDECIDED;
     }
 
     /// Whether the first probe for the node's full name has yet to finish, so that the name may
@@ -73,39 +73,39 @@ public record NodeRecord(
 
     /// Whether the node registers again after losing its EPMD connection. C nodes, JInterface and
     /// OTP 22 or older never do.
-    boolean canReturn() {
+    boolean canRegisterAgain() {
         return registration.info().isBeam() && registration.info().highestVersion() >= 6;
     }
 
     NodeRecord with(Registration value) {
-        return new NodeRecord(value, isInOtherNamespace, tenure, naming, identity, socket, boundTo);
+        return new NodeRecord(value, isInOtherNamespace, state, naming, identity, socket, boundTo);
     }
 
-    NodeRecord with(Tenure value) {
+    NodeRecord with(RegistrationState value) {
         return new NodeRecord(
                 registration, isInOtherNamespace, value, naming, identity, socket, boundTo);
     }
 
     NodeRecord with(Naming value) {
         return new NodeRecord(
-                registration, isInOtherNamespace, tenure, value, identity, socket, boundTo);
+                registration, isInOtherNamespace, state, value, identity, socket, boundTo);
     }
 
     NodeRecord with(Identity value) {
         return new NodeRecord(
-                registration, isInOtherNamespace, tenure, naming, value, socket, boundTo);
+                registration, isInOtherNamespace, state, naming, value, socket, boundTo);
     }
 
     NodeRecord withSocket(OptionalLong value) {
         return new NodeRecord(
-                registration, isInOtherNamespace, tenure, naming, identity, value, boundTo);
+                registration, isInOtherNamespace, state, naming, identity, value, boundTo);
     }
 
     NodeRecord at(InetAddress value) {
         return new NodeRecord(
                 registration,
                 isInOtherNamespace,
-                tenure,
+                state,
                 naming,
                 identity,
                 socket,

@@ -1,7 +1,7 @@
 package io.epmesh.epmd.nodes;
 
 import io.epmesh.base.network.Addresses;
-import io.epmesh.epmd.nodes.NodeRecord.Tenure;
+import io.epmesh.epmd.nodes.NodeRecord.RegistrationState;
 import io.epmesh.epmd.protocol.FreedName;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.Registration;
@@ -52,9 +52,9 @@ public final class NodeTable {
             case Event.Stopped _ -> slot.ifPresent(it -> stopped(it, now));
             case Event.Recovered recovered -> recovered(recovered, now);
             case Event.Missed _ -> slot.ifPresent(it -> probes.missed(it, now));
-            case Event.Needed _ -> slot.ifPresent(it -> probes.hurry(it, now));
+            case Event.Needed _ -> slot.ifPresent(it -> probes.probeNow(it, now));
             case Event.StillHeld(_, var holder, var rival) ->
-                    slot.filter(it -> holder.equals(it.holder) && it.waiting.isHeard(rival))
+                    slot.filter(it -> holder.equals(it.holder) && it.waiting.isUnderReview(rival))
                             .ifPresent(it -> claims.refuse(it, rival));
             case Event.Inspected result ->
                     slot.filter(it -> it.node.registration().id() == result.id())
@@ -138,9 +138,10 @@ public final class NodeTable {
     /// if the full name already has a record.
     public NodeName nameFor(
             NodeName name, String host, InetAddress source, boolean isInOtherNamespace) {
-        boolean isNamesake = node(name).filter(it -> isOfAnotherHost(it, host, source)).isPresent();
+        boolean isDuplicateName =
+                node(name).filter(it -> isOfAnotherHost(it, host, source)).isPresent();
         return name.at(host)
-                .filter(full -> isInOtherNamespace && (isNamesake || slots.get(full) != null))
+                .filter(full -> isInOtherNamespace && (isDuplicateName || slots.get(full) != null))
                 .orElse(name);
     }
 
@@ -153,7 +154,8 @@ public final class NodeTable {
         if (first.host().isPresent()) {
             return !first.host().get().equals(host);
         }
-        if (node.tenure() != Tenure.HELD && node.identity().host().equals(Optional.of(host))) {
+        if (node.state() != RegistrationState.HELD
+                && node.identity().host().equals(Optional.of(host))) {
             return false;
         }
         return node.isInOtherNamespace()
@@ -184,8 +186,8 @@ public final class NodeTable {
     }
 
     /// The claims for a name that wait for the result of the running check of its current node.
-    public List<Claim> heard(NodeName name) {
-        return slot(name).map(it -> it.waiting.heard()).orElse(List.of());
+    public List<Claim> underReview(NodeName name) {
+        return slot(name).map(it -> it.waiting.underReview()).orElse(List.of());
     }
 
     /// The registrations that are visible to lookups, newest first.

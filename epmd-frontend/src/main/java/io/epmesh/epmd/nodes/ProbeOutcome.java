@@ -47,8 +47,9 @@ enum ProbeOutcome {
         // process may have given the record to a restarted node, and exited before it could probe
         // that node and update the identity.
         long creation = reply.creation().orElse(0);
-        boolean isHeir = known.creation() < creation && creation <= node.registration().creation();
-        if (isKnown || isHeir) {
+        boolean isSuccessor =
+                known.creation() < creation && creation <= node.registration().creation();
+        if (isKnown || isSuccessor) {
             return PROVEN;
         }
         return known.isVerified() ? GONE : PLAUSIBLE;

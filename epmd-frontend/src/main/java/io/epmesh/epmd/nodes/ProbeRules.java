@@ -47,12 +47,12 @@ final class ProbeRules {
     void plan(Slot slot, Now now) {
         Naming naming = slot.node.naming();
         if (naming == Naming.NAMED || naming == Naming.DECLINED) {
-            slot.askAt = Now.NEVER;
+            slot.nameProbeAt = Now.NEVER;
         } else if (!mayAsk.test(slot.node.registration())) {
             slot.node = slot.node.with(Naming.UNANSWERED);
         } else if (naming != Naming.BEING_ASKED) {
             slot.node = slot.node.with(Naming.UNASKED);
-            slot.askAt = now.plus(NodeTimes.BOOT);
+            slot.nameProbeAt = now.plus(NodeTimes.BOOT);
             slot.retries = 0;
         }
     }
@@ -74,11 +74,11 @@ final class ProbeRules {
                 && node.boundTo().isEmpty()
                 && node.naming() == Naming.NAMED
                 && mayAsk.test(node.registration())) {
-            slot.askAt = now.plus(NodeTimes.BOOT);
+            slot.nameProbeAt = now.plus(NodeTimes.BOOT);
         }
         slot.firstProbe = result.when();
         if (result.when() == FirstProbe.AT_ONCE) {
-            hurry(slot, now);
+            probeNow(slot, now);
         } else if (slot.isMissed) {
             missed(slot, now);
         }
@@ -89,18 +89,18 @@ final class ProbeRules {
     void missed(Slot slot, Now now) {
         slot.isMissed = true;
         if (slot.firstProbe == FirstProbe.ON_DEMAND) {
-            hurry(slot, now);
+            probeNow(slot, now);
         }
     }
 
-    void hurry(Slot slot, Now now) {
+    void probeNow(Slot slot, Now now) {
         if (slot.node.naming() == Naming.UNASKED) {
-            slot.askAt = now.nanos();
+            slot.nameProbeAt = now.nanos();
         }
     }
 
     void beginIfDue(Slot slot, Now now) {
-        boolean isContested = !slot.isHeld() && slot.waiting.hasUnheard();
+        boolean isContested = !slot.isHeld() && slot.waiting.hasQueued();
         if (isContested) {
             cancelQueued(slot);
         }
@@ -108,11 +108,11 @@ final class ProbeRules {
             return;
         }
         if (isContested || slot.checkAt <= now.nanos()) {
-            while (slot.waiting.hasUnheard()) {
-                var _ = slot.waiting.hearNext();
+            while (slot.waiting.hasQueued()) {
+                var _ = slot.waiting.beginNextReview();
             }
             slots.emit(new Effect.Look(slot.node, open(slot, Purpose.CHECK, now)));
-        } else if (slot.node.isListed() && slot.askAt <= now.nanos()) {
+        } else if (slot.node.isListed() && slot.nameProbeAt <= now.nanos()) {
             if (slot.node.naming() == Naming.UNASKED) {
                 slots.update(slot, slot.node.with(Naming.BEING_ASKED));
             }
@@ -138,12 +138,12 @@ final class ProbeRules {
         if (probe == null) {
             return Optional.empty();
         }
-        if (probe.purpose == Purpose.CHECK ? slot.isHeld() : slot.askAt == Now.NEVER) {
+        if (probe.purpose == Purpose.CHECK ? slot.isHeld() : slot.nameProbeAt == Now.NEVER) {
             // A node has registered since the probe began, which makes the probe unnecessary.
             slot.probe = null;
             return Optional.empty();
         }
-        probe.aim(slot.node, listeners);
+        probe.chooseAddresses(slot.node, listeners);
         Optional<ProbeOutcome> found =
                 probe.purpose == Purpose.CHECK
                         ? bySockets(slot.node, probe, listeners)
@@ -153,7 +153,7 @@ final class ProbeRules {
             slot.probe = null;
             return Optional.of(probe);
         }
-        if (dials < MAX_DIALS || (!slot.isHeld() && !slot.waiting.heard().isEmpty())) {
+        if (dials < MAX_DIALS || (!slot.isHeld() && !slot.waiting.underReview().isEmpty())) {
             dial(slot, probe);
         } else {
             queue.add(slot);
@@ -171,14 +171,15 @@ final class ProbeRules {
     /// the probe should go on to connect to the node.
     private Optional<ProbeOutcome> bySockets(
             NodeRecord node, NodeProbe check, Optional<List<Listener>> listeners) {
-        boolean mayDial = mayAsk.test(node.registration()) && node.canReturn();
+        boolean mayDial = mayAsk.test(node.registration()) && node.canRegisterAgain();
         if (check.addresses.isEmpty()) {
             return Optional.of(ProbeOutcome.GONE);
         }
         if (node.socket().isEmpty()) {
             return mayDial
                     ? Optional.empty()
-                    : Optional.of(node.canReturn() ? ProbeOutcome.UNKNOWN : ProbeOutcome.GONE);
+                    : Optional.of(
+                            node.canRegisterAgain() ? ProbeOutcome.UNKNOWN : ProbeOutcome.GONE);
         }
         long inode = node.socket().getAsLong();
         if (listeners.orElse(List.of()).stream().anyMatch(it -> it.inode() == inode)) {
@@ -237,7 +238,7 @@ final class ProbeRules {
             dial(slot, probe);
             return Optional.empty();
         } else if (probe.isDeclined) {
-            slot.askAt = Now.NEVER;
+            slot.nameProbeAt = Now.NEVER;
             slots.update(slot, slot.node.with(Naming.DECLINED));
         } else if (!isCheck) {
             unanswered(slot, now);
@@ -283,7 +284,7 @@ final class ProbeRules {
             node = node.at(address);
         }
         slot.doubt = null;
-        slot.askAt = Now.NEVER;
+        slot.nameProbeAt = Now.NEVER;
         Identity identity =
                 new Identity(Optional.of(reply.host()), creation, reply.creation().isPresent());
         node = node.with(identity).with(Naming.NAMED);
@@ -305,7 +306,7 @@ final class ProbeRules {
     private void unanswered(Slot slot, Now now) {
         boolean triesAgain =
                 slot.node.naming() != Naming.NAMED && slot.retries < NodeTimes.RETRIES.size();
-        slot.askAt = triesAgain ? now.plus(NodeTimes.RETRIES.get(slot.retries++)) : Now.NEVER;
+        slot.nameProbeAt = triesAgain ? now.plus(NodeTimes.RETRIES.get(slot.retries++)) : Now.NEVER;
         if (slot.node.isPending()) {
             slots.update(slot, slot.node.with(Naming.UNANSWERED));
         }

@@ -29,7 +29,7 @@ final class Slot {
     /// Invariant: null unless a connection holds the name.
     @Nullable Doubt doubt;
 
-    long askAt = Now.NEVER;
+    long nameProbeAt = Now.NEVER;
     int retries;
     FirstProbe firstProbe = FirstProbe.AFTER_BOOT;
     boolean isMissed;
@@ -64,14 +64,14 @@ final class Slot {
     }
 
     boolean keepsInvariants() {
-        return isHeld() == (node.tenure() == NodeRecord.Tenure.HELD)
+        return isHeld() == (node.state() == NodeRecord.RegistrationState.HELD)
                 && (isHeld() ? checkAt == Now.NEVER : !isInDoubt())
                 && wakeAt == nextDeadline();
     }
 
     long nextDeadline() {
         long grace = isHeld() ? waiting.nextEndOfGrace() : Now.NEVER;
-        long ask = node.isListed() ? askAt : Now.NEVER;
+        long ask = node.isListed() ? nameProbeAt : Now.NEVER;
         return probe == null ? Math.min(grace, Math.min(ask, checkAt)) : grace;
     }
 }

@@ -14,21 +14,21 @@ final class Slots {
     /// The latest registration comes first.
     private final LinkedHashMap<NodeName, Slot> byName = new LinkedHashMap<>();
 
-    private final TreeSet<Slot> agenda =
+    private final TreeSet<Slot> byDeadline =
             new TreeSet<>((a, b) ->
                     a.wakeAt != b.wakeAt
                             ? Long.compare(a.wakeAt, b.wakeAt)
                             : a.node.name().value().compareTo(b.node.name().value()));
 
     private final int capacity;
-    private final SourceShares shares;
+    private final SourceQuotas quotas;
     private List<Effect> effects = new ArrayList<>();
     private long lastId;
     private long changes;
 
     Slots(int capacity, int perSource) {
         this.capacity = capacity;
-        this.shares = new SourceShares(Math.max(1, capacity / 2), perSource);
+        this.quotas = new SourceQuotas(Math.max(1, capacity / 2), perSource);
     }
 
     @Nullable Slot get(NodeName name) {
@@ -52,18 +52,18 @@ final class Slots {
     }
 
     /// The refusal for a claim that would exceed a limit on registrations; empty if there is room.
-    Optional<Refusal> obstacle(Claim claim) {
+    Optional<Refusal> checkLimits(Claim claim) {
         if (byName.size() >= capacity) {
             return Optional.of(Refusal.FULL);
         }
-        return claim.isInOtherNamespace() && !shares.hasRoom(claim.source())
+        return claim.isInOtherNamespace() && !quotas.hasRoom(claim.source())
                 ? Optional.of(Refusal.OVER_SHARE)
                 : Optional.empty();
     }
 
     void add(Slot slot) {
         if (slot.node.isInOtherNamespace()) {
-            shares.take(slot.node.registration().source());
+            quotas.take(slot.node.registration().source());
         }
         moveToFront(slot);
     }
@@ -83,28 +83,28 @@ final class Slots {
 
     void remove(Slot slot) {
         byName.remove(slot.node.name());
-        agenda.remove(slot);
+        byDeadline.remove(slot);
         changes++;
         if (slot.node.isInOtherNamespace()) {
-            shares.giveBack(slot.node.registration().source());
+            quotas.giveBack(slot.node.registration().source());
         }
         emit(new Effect.Remove(slot.node));
     }
 
     void schedule(Slot slot) {
-        agenda.remove(slot);
+        byDeadline.remove(slot);
         slot.wakeAt = slot.nextDeadline();
         if (slot.wakeAt != Now.NEVER) {
-            agenda.add(slot);
+            byDeadline.add(slot);
         }
     }
 
     long nextDeadline() {
-        return agenda.isEmpty() ? Now.NEVER : agenda.first().wakeAt;
+        return byDeadline.isEmpty() ? Now.NEVER : byDeadline.first().wakeAt;
     }
 
     Slot earliest() {
-        return agenda.first();
+        return byDeadline.first();
     }
 
     void emit(Effect effect) {

@@ -12,52 +12,52 @@ import java.util.Optional;
 final class WaitingClaims {
     private record Waiting(Claim claim, long endOfGrace) {}
 
-    private final LinkedHashMap<RegistrationHolder, Waiting> heard = new LinkedHashMap<>();
+    private final LinkedHashMap<RegistrationHolder, Waiting> underReview = new LinkedHashMap<>();
 
     /// The claims for which no check has begun. Invariant: they all arrived after the claims that
     /// are under review.
-    private final LinkedHashMap<RegistrationHolder, Waiting> unheard = new LinkedHashMap<>();
+    private final LinkedHashMap<RegistrationHolder, Waiting> queued = new LinkedHashMap<>();
 
     void add(Claim claim, long endOfGrace) {
-        unheard.put(claim.holder(), new Waiting(claim, endOfGrace));
+        queued.put(claim.holder(), new Waiting(claim, endOfGrace));
     }
 
     void remove(RegistrationHolder holder) {
-        heard.remove(holder);
-        unheard.remove(holder);
+        underReview.remove(holder);
+        queued.remove(holder);
     }
 
-    boolean hasUnheard() {
-        return !unheard.isEmpty();
+    boolean hasQueued() {
+        return !queued.isEmpty();
     }
 
     long nextEndOfGrace() {
-        return hasUnheard() ? unheard.firstEntry().getValue().endOfGrace() : Now.NEVER;
+        return hasQueued() ? queued.firstEntry().getValue().endOfGrace() : Now.NEVER;
     }
 
-    Claim hearNext() {
-        Waiting next = unheard.pollFirstEntry().getValue();
-        heard.put(next.claim().holder(), next);
+    Claim beginNextReview() {
+        Waiting next = queued.pollFirstEntry().getValue();
+        underReview.put(next.claim().holder(), next);
         return next.claim();
     }
 
-    boolean isHeard(RegistrationHolder holder) {
-        return heard.containsKey(holder);
+    boolean isUnderReview(RegistrationHolder holder) {
+        return underReview.containsKey(holder);
     }
 
-    List<Claim> heard() {
-        return heard.values().stream().map(Waiting::claim).toList();
+    List<Claim> underReview() {
+        return underReview.values().stream().map(Waiting::claim).toList();
     }
 
     /// Puts the claims under review back at the front of the queue. Called when the name changes
     /// hands, because the running checks say nothing about the new holder.
     void reopen() {
-        heard.reversed().forEach(unheard::putFirst);
-        heard.clear();
+        underReview.reversed().forEach(queued::putFirst);
+        underReview.clear();
     }
 
     Optional<Claim> takeFirst() {
         reopen();
-        return Optional.ofNullable(unheard.pollFirstEntry()).map(it -> it.getValue().claim());
+        return Optional.ofNullable(queued.pollFirstEntry()).map(it -> it.getValue().claim());
     }
 }

@@ -22,13 +22,13 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     /// could fall into a later read and go undetected.
     public static final int READ_BYTES = LENGTH_BYTES + MAX_LENGTH;
 
-    private final IntPredicate goesOn;
+    private final IntPredicate hasMoreFrames;
     private boolean lengthSeen;
     private boolean done;
 
-    /// @param goesOn true for opcodes whose connection carries more than one frame
-    public FrameDecoder(IntPredicate goesOn) {
-        this.goesOn = goesOn;
+    /// @param hasMoreFrames true for opcodes whose connection carries more than one frame
+    public FrameDecoder(IntPredicate hasMoreFrames) {
+        this.hasMoreFrames = hasMoreFrames;
     }
 
     @Override
@@ -41,7 +41,7 @@ public final class FrameDecoder extends ByteToMessageDecoder {
         try {
             if (isWhole(in)) {
                 done = true;
-                if (!lengthSeen && !goesOn.test(opcode(in))) {
+                if (!lengthSeen && !hasMoreFrames.test(opcode(in))) {
                     refuseSurplus(in);
                 }
                 out.add(in.readRetainedSlice(in.readUnsignedShort()));

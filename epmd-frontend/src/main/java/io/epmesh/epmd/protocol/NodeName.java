@@ -92,16 +92,16 @@ public record NodeName(String value) {
     }
 
     private static String printable(String text) {
-        if (text.codePoints().noneMatch(NodeName::forges)) {
+        if (text.codePoints().noneMatch(NodeName::isUnprintable)) {
             return text;
         }
         return text.codePoints()
-                .map(c -> forges(c) ? '?' : c)
+                .map(c -> isUnprintable(c) ? '?' : c)
                 .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
                 .toString();
     }
 
-    private static boolean forges(int c) {
+    private static boolean isUnprintable(int c) {
         return Character.isISOControl(c)
                 || Character.isWhitespace(c)
                 || Character.isSpaceChar(c)

@@ -5,7 +5,7 @@ import io.epmesh.epmd.nodes.Claim;
 import io.epmesh.epmd.nodes.Effect;
 import io.epmesh.epmd.nodes.Event;
 import io.epmesh.epmd.nodes.NodeRecord;
-import io.epmesh.epmd.nodes.NodeRecord.Tenure;
+import io.epmesh.epmd.nodes.NodeRecord.RegistrationState;
 import io.epmesh.epmd.nodes.NodeTable;
 import io.epmesh.epmd.nodes.Now;
 import io.epmesh.epmd.nodes.Refusal;
@@ -104,7 +104,7 @@ public final class Registry {
     /// and retries. If the abandoned request took over the record, its closed connection would
     /// delete it.
     private boolean hasGivenUp(NodeName name, RegistrationHolder claimant) {
-        return table.node(name).filter(it -> it.tenure() != Tenure.HELD).isPresent()
+        return table.node(name).filter(it -> it.state() != RegistrationState.HELD).isPresent()
                 && claimant.hasHungUp();
     }
 
@@ -120,7 +120,7 @@ public final class Registry {
     public void post(Event event) {
         try {
             loop.execute(() -> {
-                for (Claim claim : table.heard(event.name())) {
+                for (Claim claim : table.underReview(event.name())) {
                     if (hasGivenUp(claim.name(), claim.holder())) {
                         handle(new Event.Left(claim.name(), claim.holder()));
                     }

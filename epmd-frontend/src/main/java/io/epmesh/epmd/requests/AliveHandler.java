@@ -80,9 +80,9 @@ final class AliveHandler extends ChannelInboundHandlerAdapter implements Registr
     @Override
     public void granted(Registration granted) {
         isGranted = true;
-        Pipelines.leaveLobby(request.pipeline());
+        Pipelines.removePendingHandler(request.pipeline());
         if (!granted.source().isLoopbackAddress()) {
-            Transport.probeWhenSilent(request.channel());
+            Transport.enableKeepAlive(request.channel());
         }
         ByteBuf bytes = request.alloc().ioBuffer(6);
         int highestVersion = granted.info().highestVersion();
@@ -135,19 +135,19 @@ final class AliveHandler extends ChannelInboundHandlerAdapter implements Registr
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ReferenceCountUtil.release(message);
-        spoil();
+        abort();
     }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof ChannelInputShutdownEvent) {
-            spoil();
+            abort();
         }
     }
 
     /// Ends the registration because the client sent more data or closed its side. A client that is
     /// still waiting for its name gets a refusal.
-    private void spoil() {
+    private void abort() {
         if (!isGranted && !ended) {
             registry.handle(new Event.Left(alive.name(), this));
             refuse("the client sent more or closed while it waited");

@@ -25,18 +25,18 @@ public final class ConnectionSetup extends ChannelInitializer<Channel> {
     private final Set<Integer> foreignOpcodes;
 
     /// The number of open channels of any kind at which each new connection evicts a pending one.
-    private final int most;
+    private final int max;
 
     public ConnectionSetup(
             ChannelGroup channels,
-            int most,
+            int max,
             PendingConnections pending,
             Admission admission,
             RequestCounters counters,
             RequestHandler requests,
             Set<Integer> foreignOpcodes) {
         this.channels = channels;
-        this.most = most;
+        this.max = max;
         this.pending = pending;
         this.admission = admission;
         this.requests = requests;
@@ -46,7 +46,7 @@ public final class ConnectionSetup extends ChannelInitializer<Channel> {
 
     @Override
     protected void initChannel(Channel channel) {
-        if (channels.size() >= most) {
+        if (channels.size() >= max) {
             int _ = pending.shed(1); // closes the oldest connection that has not registered
         }
         channels.add(channel);

@@ -85,7 +85,7 @@ public final class FastLookupHandler extends ChannelInboundHandlerAdapter {
         // A connection that was reset before the accept has no addresses.
         if (!(channel.remoteAddress() instanceof InetSocketAddress remote)
                 || !(channel.localAddress() instanceof InetSocketAddress)
-                || !admission.mayAsk(channel)) {
+                || !admission.mayConnect(channel)) {
             return true;
         }
         try {

@@ -22,7 +22,7 @@ final class Pipelines {
         remove(pipeline, FrameDecoder.class);
     }
 
-    static void leaveLobby(ChannelPipeline pipeline) {
+    static void removePendingHandler(ChannelPipeline pipeline) {
         remove(pipeline, PendingConnectionHandler.class);
     }
 

@@ -2,7 +2,7 @@ package io.epmesh.epmd.requests;
 
 import io.epmesh.epmd.admission.Admission;
 import io.epmesh.epmd.admission.RequestCounters;
-import io.epmesh.epmd.admission.Unread;
+import io.epmesh.epmd.admission.UnreadReplies;
 import io.epmesh.epmd.nodes.Event;
 import io.epmesh.epmd.nodes.NodeTable;
 import io.epmesh.epmd.protocol.EpmdRequest;
@@ -51,7 +51,7 @@ import java.util.stream.Stream;
 @Sharable
 public final class RequestHandler extends ChannelInboundHandlerAdapter {
     private static final System.Logger LOG = System.getLogger(RequestHandler.class.getName());
-    private static final long MOST_UNREAD_BYTES = 8 << 20;
+    private static final long MAX_UNREAD_BYTES = 8 << 20;
 
     private final NodeTable table;
     private final Registry registry;
@@ -61,7 +61,7 @@ public final class RequestHandler extends ChannelInboundHandlerAdapter {
     private final Map<Integer, Extension> extensions;
     private final boolean relaxed;
     private final NamesReply names;
-    private final Unread unread;
+    private final UnreadReplies unread;
 
     public RequestHandler(
             Registry registry,
@@ -78,7 +78,7 @@ public final class RequestHandler extends ChannelInboundHandlerAdapter {
         this.extensions = extensions;
         this.relaxed = relaxed;
         this.names = new NamesReply(table);
-        this.unread = new Unread(MOST_UNREAD_BYTES, counters);
+        this.unread = new UnreadReplies(MAX_UNREAD_BYTES, counters);
     }
 
     @Override
@@ -251,12 +251,12 @@ public final class RequestHandler extends ChannelInboundHandlerAdapter {
 
     private void handOver(ChannelHandlerContext ctx, Extension extension, ByteBuf body) {
         Channel channel = ctx.channel();
-        Pipelines.leaveLobby(channel.pipeline());
+        Pipelines.removePendingHandler(channel.pipeline());
         channel.pipeline().remove(FaultHandler.class);
         channel.pipeline().remove(this);
         counters.count(RequestCounters.Event.HAND_OVER);
         if (!admission.isLocal(channel)) {
-            Transport.probeWhenSilent(channel);
+            Transport.enableKeepAlive(channel);
         }
         try {
             extension.accepted(

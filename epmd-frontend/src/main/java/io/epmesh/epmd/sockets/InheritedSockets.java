@@ -11,14 +11,14 @@ public sealed interface InheritedSockets {
     int FIRST_DESCRIPTOR = 3;
 
     /// The maximum number of inherited sockets, as in OTP's epmd.
-    int MOST = 16;
+    int MAX_SOCKETS = 16;
 
     /// No sockets were inherited, so the server opens its own.
     record None() implements InheritedSockets {}
 
     /// Inherited sockets, which the server uses instead of the configured port and addresses.
     ///
-    /// @param descriptors 1 to [#MOST] file descriptors
+    /// @param descriptors 1 to [#MAX_SOCKETS] file descriptors
     record Descriptors(List<Integer> descriptors) implements InheritedSockets {}
 
     /// `LISTEN_FDS` is invalid, so the start must fail. If the server opened its own sockets
@@ -32,11 +32,11 @@ public sealed interface InheritedSockets {
         if (count == null || !Long.toString(pid).equals(environment.get("LISTEN_PID"))) {
             return new None();
         }
-        if (!count.matches("\\d{1,2}") || Integer.parseInt(count) > MOST) {
-            return new Broken("LISTEN_FDS: %s (expected: 1..%d)".formatted(count, MOST));
+        if (!count.matches("\\d{1,2}") || Integer.parseInt(count) > MAX_SOCKETS) {
+            return new Broken("LISTEN_FDS: %s (expected: 1..%d)".formatted(count, MAX_SOCKETS));
         }
         return count.matches("0+")
-                ? new Broken("LISTEN_FDS: 0 (expected: 1..%d)".formatted(MOST))
+                ? new Broken("LISTEN_FDS: 0 (expected: 1..%d)".formatted(MAX_SOCKETS))
                 : new Descriptors(
                         IntStream.range(0, Integer.parseInt(count))
                                 .mapToObj(each -> FIRST_DESCRIPTOR + each)

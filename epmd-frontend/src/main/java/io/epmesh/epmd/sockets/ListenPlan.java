@@ -22,7 +22,7 @@ public final class ListenPlan {
         /// If the address is unavailable, the server starts without this socket.
         OPTIONAL,
         /// A fallback, which is bound only if no earlier socket was, and is then required.
-        INSTEAD
+        FALLBACK
     }
 
     /// Which connections a socket accepts.
@@ -50,16 +50,16 @@ public final class ListenPlan {
 
     /// The sockets to open for the configured addresses.
     ///
-    /// @param familiesPart whether the transport can set `IPV6_V6ONLY`; if not, `::` covers IPv4
-    ///   too
-    public static List<Binding> of(List<InetAddress> addresses, boolean familiesPart) {
+    /// @param supportsIpv6Only whether the transport can set `IPV6_V6ONLY`; if not, `::` covers
+    ///   IPv4 too
+    public static List<Binding> of(List<InetAddress> addresses, boolean supportsIpv6Only) {
         Set<InetAddress> asked = new LinkedHashSet<>(addresses);
         boolean allOfV4 = asked.contains(ANY_V4);
         boolean allOfV6 = asked.contains(ANY_V6);
-        if (asked.isEmpty() || (allOfV6 && (allOfV4 || !familiesPart))) {
+        if (asked.isEmpty() || (allOfV6 && (allOfV4 || !supportsIpv6Only))) {
             return List.of(
                     new Binding(ANY_V6, Family.BOTH, Need.OPTIONAL),
-                    Binding.of(ANY_V4, Need.INSTEAD));
+                    Binding.of(ANY_V4, Need.FALLBACK));
         }
         List<Binding> plan = new ArrayList<>();
         plan.add(

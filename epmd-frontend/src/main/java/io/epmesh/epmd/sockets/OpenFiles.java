@@ -12,10 +12,10 @@ public final class OpenFiles {
 
     /// An eighth of the descriptors is reserved for other uses than EPMD connections, clamped to
     /// these two bounds: the minimum that a peer needs, and the most that it can use.
-    private static final int LEAST_KEPT = 128;
+    private static final int MIN_RESERVED = 128;
 
-    private static final int MOST_KEPT = 1_024;
-    private static final int LEAST_CONNECTIONS = 16;
+    private static final int MAX_RESERVED = 1_024;
+    private static final int MIN_CONNECTIONS = 16;
 
     private OpenFiles() {}
 
@@ -36,6 +36,6 @@ public final class OpenFiles {
     }
 
     public static int connections(int files) {
-        return Math.max(LEAST_CONNECTIONS, files - Math.clamp(files / 8, LEAST_KEPT, MOST_KEPT));
+        return Math.max(MIN_CONNECTIONS, files - Math.clamp(files / 8, MIN_RESERVED, MAX_RESERVED));
     }
 }

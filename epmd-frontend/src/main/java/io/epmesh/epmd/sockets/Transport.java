@@ -40,7 +40,7 @@ public enum Transport {
         }
 
         @Override
-        public boolean familiesPart() {
+        public boolean supportsIpv6Only() {
             return true;
         }
 
@@ -70,7 +70,7 @@ public enum Transport {
 
         // The JDK has no socket option for IPV6_V6ONLY.
         @Override
-        public boolean familiesPart() {
+        public boolean supportsIpv6Only() {
             return false;
         }
 
@@ -119,7 +119,7 @@ public enum Transport {
     public abstract ServerChannel listener(Family family);
 
     /// Whether a listener can be restricted to IPv6 with `IPV6_V6ONLY`.
-    public abstract boolean familiesPart();
+    public abstract boolean supportsIpv6Only();
 
     /// A listener for an inherited socket. Returns empty if the descriptor is not a listening TCP
     /// socket, or if this transport cannot use descriptors.
@@ -127,7 +127,7 @@ public enum Transport {
 
     /// Turns on TCP keep-alive. With epoll, the connection is closed about 30 seconds after the
     /// remote host has stopped responding.
-    public static void probeWhenSilent(Channel channel) {
+    public static void enableKeepAlive(Channel channel) {
         channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
         // With NIO, the system's default keep-alive times apply.
         if (channel instanceof EpollSocketChannel socket) {

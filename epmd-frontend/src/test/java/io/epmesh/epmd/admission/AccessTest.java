@@ -34,7 +34,7 @@ class AccessTest {
     private static final String FAR = "ip route add local 198.51.100.0/24 dev lo";
     private static final InetAddress ASKS = InetAddress.ofLiteral("198.51.100.1");
     private static final InetAddress REGISTERS = InetAddress.ofLiteral("198.51.100.2");
-    private static final InetAddress STRANGER = InetAddress.ofLiteral("198.51.100.3");
+    private static final InetAddress REMOTE_CLIENT = InetAddress.ofLiteral("198.51.100.3");
     private static final InetAddress HERE = InetAddress.ofLiteral("127.0.0.1");
 
     private static final String ALIVE_X = "000e 78 9999 4d 00 0006 0005 0001 78 0000";
@@ -49,13 +49,14 @@ class AccessTest {
     private final Access someMay =
             new Access() {
                 @Override
-                public boolean allows(Wish wish, InetAddress remote) {
-                    return remote.equals(REGISTERS) || (remote.equals(ASKS) && wish == Wish.ASK);
+                public boolean allows(AccessOperation operation, InetAddress remote) {
+                    return remote.equals(REGISTERS)
+                            || (remote.equals(ASKS) && operation == AccessOperation.ASK);
                 }
 
                 @Override
-                public void refused(Wish wish, InetAddress remote) {
-                    refused.add(wish + " " + remote.getHostAddress());
+                public void refused(AccessOperation operation, InetAddress remote) {
+                    refused.add(operation + " " + remote.getHostAddress());
                 }
             };
 
@@ -91,7 +92,7 @@ class AccessTest {
                         assertThat(node.send(ALIVE_X).read(2)).isEqualTo("7600");
                         for (String request :
                                 List.of(LOOKUP_X, "0001 6e", "0001 64", ALIVE_X, "0002 e055", "")) {
-                            assertThat(ask(STRANGER, server, request)).as(request).isEmpty();
+                            assertThat(ask(REMOTE_CLIENT, server, request)).as(request).isEmpty();
                             assertThat(refused.take()).isEqualTo("ASK 198.51.100.3");
                         }
                         assertThat(server.statistics().notAllowed()).isEqualTo(6);
@@ -163,8 +164,8 @@ class AccessTest {
                 () -> {
                     try (EpmdServer server = start(Access.AS_EPMD, Transport.best());
                             Wire node = from(HERE, server)) {
-                        assertThat(ask(STRANGER, server, LOOKUP_X)).isEqualTo("7701");
-                        assertThat(ask(STRANGER, server, ALIVE_X)).isEmpty();
+                        assertThat(ask(REMOTE_CLIENT, server, LOOKUP_X)).isEqualTo("7701");
+                        assertThat(ask(REMOTE_CLIENT, server, ALIVE_X)).isEmpty();
                         assertThat(node.send(ALIVE_X).read(2)).isEqualTo("7600");
                         assertThat(server.statistics().notAllowed()).isEqualTo(1);
                     }

@@ -20,7 +20,7 @@ class PendingConnectionsTest {
             new PendingConnections(Settings.unidentified(6, 2), counters, clock);
     private final EmbeddedChannel channel = new EmbeddedChannel();
 
-    private Optional<PendingConnections.Pending> stranger(String address)
+    private Optional<PendingConnections.Pending> remoteClient(String address)
             throws UnknownHostException {
         return pending.enter(new EmbeddedChannel(), InetAddress.getByName(address), false);
     }
@@ -31,28 +31,28 @@ class PendingConnectionsTest {
 
     @Test
     void enter_sourceOverItsQuota_isRejected() throws UnknownHostException {
-        PendingConnections.Pending first = stranger("192.0.2.1").orElseThrow();
-        assertThat(stranger("192.0.2.1")).isPresent();
-        assertThat(stranger("192.0.2.1")).isEmpty();
+        PendingConnections.Pending first = remoteClient("192.0.2.1").orElseThrow();
+        assertThat(remoteClient("192.0.2.1")).isPresent();
+        assertThat(remoteClient("192.0.2.1")).isEmpty();
         assertThat(counters.statistics().turnedAway()).isEqualTo(1);
         pending.leave(first);
-        assertThat(stranger("192.0.2.1")).isPresent();
+        assertThat(remoteClient("192.0.2.1")).isPresent();
     }
 
     @Test
     void enter_addressesOfOneIpv6Network_areOneSource() throws UnknownHostException {
-        assertThat(stranger("2001:db8::1")).isPresent();
-        assertThat(stranger("2001:db8::2")).isPresent();
-        assertThat(stranger("2001:db8::3")).isEmpty();
-        assertThat(stranger("2001:db8:0:1::3")).isPresent();
+        assertThat(remoteClient("2001:db8::1")).isPresent();
+        assertThat(remoteClient("2001:db8::2")).isPresent();
+        assertThat(remoteClient("2001:db8::3")).isEmpty();
+        assertThat(remoteClient("2001:db8:0:1::3")).isPresent();
     }
 
     @Test
     void enter_remoteClients_getAtMostHalfOfTheLimit() throws UnknownHostException {
         for (int i = 1; i <= 3; i++) {
-            assertThat(stranger("192.0.2." + i)).isPresent();
+            assertThat(remoteClient("192.0.2." + i)).isPresent();
         }
-        assertThat(stranger("192.0.2.4")).isEmpty();
+        assertThat(remoteClient("192.0.2.4")).isEmpty();
         for (int i = 0; i < 3; i++) {
             assertThat(local()).isPresent();
         }
@@ -61,13 +61,13 @@ class PendingConnectionsTest {
 
     @Test
     void leave_twice_countsOnce() throws UnknownHostException {
-        PendingConnections.Pending entry = stranger("192.0.2.1").orElseThrow();
+        PendingConnections.Pending entry = remoteClient("192.0.2.1").orElseThrow();
         pending.leave(entry);
         pending.leave(entry);
         assertThat(pending.size()).isZero();
-        assertThat(stranger("192.0.2.1")).isPresent();
-        assertThat(stranger("192.0.2.1")).isPresent();
-        assertThat(stranger("192.0.2.1")).isEmpty();
+        assertThat(remoteClient("192.0.2.1")).isPresent();
+        assertThat(remoteClient("192.0.2.1")).isPresent();
+        assertThat(remoteClient("192.0.2.1")).isEmpty();
     }
 
     @Test

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.system.ListeningSockets.Listener;
 import io.epmesh.epmd.nodes.NodeRecord.Naming;
-import io.epmesh.epmd.nodes.NodeRecord.Tenure;
+import io.epmesh.epmd.nodes.NodeRecord.RegistrationState;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.PortInfo;
 import java.net.InetAddress;
@@ -81,7 +81,7 @@ class ProbeRulesTest {
         nodes.reply(NEIGHBOUR);
         nodes.reply(ITSELF);
 
-        assertThat(a().tenure()).isEqualTo(Tenure.ADOPTED);
+        assertThat(a().state()).isEqualTo(RegistrationState.ADOPTED);
         assertThat(a().boundTo()).contains(TWO.address());
     }
 
@@ -125,7 +125,7 @@ class ProbeRulesTest {
         }
 
         assertThat(checks).isBetween(10, 64);
-        assertThat(a().tenure()).isEqualTo(Tenure.UNDECIDED);
+        assertThat(a().state()).isEqualTo(RegistrationState.UNDECIDED);
         nodes.step(new Event.Stopped(A));
         assertThat(nodes.table.node(A)).isEmpty();
     }
@@ -180,7 +180,7 @@ class ProbeRulesTest {
         nodes.recover(earlier("a", FAR).with(Naming.DECLINED));
         nodes.reply(DISCONNECTED);
         checkAfter(NodeTimes.RESERVED.dividedBy(2), DISCONNECTED);
-        assertThat(a().tenure()).isEqualTo(Tenure.UNDECIDED);
+        assertThat(a().state()).isEqualTo(RegistrationState.UNDECIDED);
 
         checkAfter(NodeTimes.RESERVED.dividedBy(2), DISCONNECTED);
 
@@ -207,7 +207,7 @@ class ProbeRulesTest {
             nodes.see();
         }
 
-        assertThat(a().tenure()).isEqualTo(Tenure.ADOPTED);
+        assertThat(a().state()).isEqualTo(RegistrationState.ADOPTED);
     }
 
     @Test

@@ -2,7 +2,7 @@ package io.epmesh.epmd.nodes;
 
 import io.epmesh.base.system.ListeningSockets.Listener;
 import io.epmesh.epmd.nodes.NodeRecord.Naming;
-import io.epmesh.epmd.nodes.NodeRecord.Tenure;
+import io.epmesh.epmd.nodes.NodeRecord.RegistrationState;
 import io.epmesh.epmd.protocol.EpmdRequest.Alive2;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.PortInfo;
@@ -100,7 +100,7 @@ public final class SteppedTable {
         return new NodeRecord(
                 old,
                 !source.equals(HERE),
-                Tenure.UNDECIDED,
+                RegistrationState.UNDECIDED,
                 Naming.NAMED,
                 Identity.verified("h", 77),
                 OptionalLong.empty(),

@@ -123,9 +123,9 @@ class RequestCodecTest {
 
     @Test
     void decodeAlive2_255And256CodePointsOfFourBytes_isAcceptedAndRefused() {
-        byte[] most = new NodeName("😀".repeat(255)).toBytes();
-        assertThat(most).hasSize(1020);
-        assertThat(alive2(most, 0)).isInstanceOf(Alive2.class);
+        byte[] max = new NodeName("😀".repeat(255)).toBytes();
+        assertThat(max).hasSize(1020);
+        assertThat(alive2(max, 0)).isInstanceOf(Alive2.class);
         assertThat(alive2("n".repeat(256).getBytes(US_ASCII), 0)).isInstanceOf(RefusedAlive2.class);
     }
 

@@ -8,7 +8,7 @@ import io.epmesh.epmd.nodes.Event;
 import io.epmesh.epmd.nodes.Identity;
 import io.epmesh.epmd.nodes.NodeRecord;
 import io.epmesh.epmd.nodes.NodeRecord.Naming;
-import io.epmesh.epmd.nodes.NodeRecord.Tenure;
+import io.epmesh.epmd.nodes.NodeRecord.RegistrationState;
 import io.epmesh.epmd.nodes.RecordingOwner;
 import io.epmesh.epmd.nodes.RegistrationHolder;
 import io.epmesh.epmd.protocol.EpmdRequest.Alive2;
@@ -188,7 +188,7 @@ class RegistryTest {
                         new NodeRecord(
                                 old,
                                 isInOtherNamespace,
-                                Tenure.UNDECIDED,
+                                RegistrationState.UNDECIDED,
                                 Naming.UNASKED,
                                 Identity.assumed(9),
                                 OptionalLong.empty(),

@@ -42,7 +42,7 @@ class ListenPlanTest {
             Need need =
                     each.endsWith("?")
                             ? Need.OPTIONAL
-                            : each.endsWith("!") ? Need.INSTEAD : Need.REQUIRED;
+                            : each.endsWith("!") ? Need.FALLBACK : Need.REQUIRED;
             String address = each.replaceAll("[?!]", "");
             plan.add(
                     address.equals("*")

@@ -95,7 +95,8 @@ class LocalityTest {
 
     @ParameterizedTest
     @MethodSource("requestsForThisHostAlone")
-    void localOnlyRequest_fromRemoteHost_isClosedWithoutReply(EpmdRequest request) throws Exception {
+    void localOnlyRequest_fromRemoteHost_isClosedWithoutReply(EpmdRequest request)
+            throws Exception {
         FarChannel channel = ask(InetAddress.getByAddress(FAR), request);
         assertThat(channel.outboundMessages()).isEmpty();
         assertThat(channel.isOpen()).isFalse();

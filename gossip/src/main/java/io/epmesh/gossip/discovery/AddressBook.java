@@ -45,8 +45,8 @@ public final class AddressBook {
     static final int RETRIED_FOREVER = 6;
 
     private static final long FORGET_AFTER = TimeUnit.DAYS.toNanos(7);
-    private static final long LEAST_PAUSE = TimeUnit.MILLISECONDS.toNanos(400);
-    private static final long LONGEST_PAUSE = TimeUnit.SECONDS.toNanos(6);
+    private static final long MIN_PAUSE = TimeUnit.MILLISECONDS.toNanos(400);
+    private static final long MAX_PAUSE = TimeUnit.SECONDS.toNanos(6);
     private static final long RARE_PAUSE = TimeUnit.SECONDS.toNanos(60);
 
     /// The backoff between attempts is the time that the address has been vacant, divided by this
@@ -91,7 +91,7 @@ public final class AddressBook {
 
         /// The minimum pause between attempts in a large mesh, before it is multiplied by [#share].
         /// Zero unless this peer is a bystander.
-        final long patience;
+        final long bystanderPause;
 
         final long since;
         long due;
@@ -100,10 +100,10 @@ public final class AddressBook {
         /// When the address was last tried, or became vacant.
         long triedAt;
 
-        Vacancy(InetSocketAddress address, Role role, long patience, long since, long due) {
+        Vacancy(InetSocketAddress address, Role role, long bystanderPause, long since, long due) {
             this.address = address;
             this.role = role;
-            this.patience = patience;
+            this.bystanderPause = bystanderPause;
             this.since = since;
             this.due = due;
             this.triedAt = since;
@@ -115,27 +115,27 @@ public final class AddressBook {
     /// stopped before the original noticed it.
     ///
     /// @param other the most recently heard incarnation besides the current one
-    private record Runs(Destination current, long heardAt, Destination other) {
-        Runs and(Destination run, long now) {
-            if (run.incarnation() == current.incarnation()) {
-                return new Runs(run, now, other);
+    private record Incarnations(Destination current, long heardAt, Destination other) {
+        Incarnations and(Destination destination, long now) {
+            if (destination.incarnation() == current.incarnation()) {
+                return new Incarnations(destination, now, other);
             }
-            return run.incarnation() > current.incarnation() || now - heardAt > LONGEST_PAUSE
-                    ? new Runs(run, now, current)
-                    : new Runs(current, heardAt, run);
+            return destination.incarnation() > current.incarnation() || now - heardAt > MAX_PAUSE
+                    ? new Incarnations(destination, now, current)
+                    : new Incarnations(current, heardAt, destination);
         }
     }
 
     private final PeerId self;
     private final LongSupplier nanoTime;
     private final RandomGenerator random;
-    private final Map<PeerId, Runs> peers = new LinkedHashMap<>(); // oldest first
+    private final Map<PeerId, Incarnations> peers = new LinkedHashMap<>(); // oldest first
     private final Map<String, List<InetSocketAddress>> sources = new LinkedHashMap<>();
     private final Set<InetSocketAddress> met = new LinkedHashSet<>(); // oldest first
     private Map<InetSocketAddress, Vacancy> vacancies = new HashMap<>();
     private final Map<InetSocketAddress, InetSocketAddress> alternatives = new HashMap<>();
     private final Map<InetSocketAddress, Long> sentAt = new HashMap<>();
-    private Set<InetSocketAddress> occupiedLastTurn = Set.of();
+    private Set<InetSocketAddress> occupiedLastRound = Set.of();
     private Set<PeerId> living = Set.of();
     private @Nullable InetSocketAddress own;
 
@@ -165,9 +165,12 @@ public final class AddressBook {
         if (peer.equals(self)) {
             return;
         }
-        Destination run = new Destination(peer, incarnation, listens);
+        Destination destination = new Destination(peer, incarnation, listens);
         long now = nanoTime.getAsLong();
-        peers.merge(peer, new Runs(run, now, run), (known, _) -> known.and(run, now));
+        peers.merge(
+                peer,
+                new Incarnations(destination, now, destination),
+                (known, _) -> known.and(destination, now));
         if (peers.size() > Limits.OWNERS) {
             peers.keySet().stream()
                     .filter(it -> !living.contains(it))
@@ -179,15 +182,15 @@ public final class AddressBook {
 
     /// Where a peer's current incarnation listens; empty if unknown.
     public synchronized Optional<Destination> find(PeerId peer) {
-        return Optional.ofNullable(peers.get(peer)).map(Runs::current);
+        return Optional.ofNullable(peers.get(peer)).map(Incarnations::current);
     }
 
     /// Returns where a peer's current incarnation listens, and records that a message is being sent
     /// there. See `Role.NEIGHBOUR`.
     public synchronized Optional<Destination> route(PeerId peer) {
-        Optional<Destination> run = find(peer);
-        run.ifPresent(it -> sentAt.put(it.listens(), nanoTime.getAsLong()));
-        return run;
+        Optional<Destination> destination = find(peer);
+        destination.ifPresent(it -> sentAt.put(it.listens(), nanoTime.getAsLong()));
+        return destination;
     }
 
     /// Where a specific incarnation of a peer listens; empty if unknown.
@@ -195,8 +198,8 @@ public final class AddressBook {
     /// @param incarnation the current incarnation, or one from which a message has just arrived
     public synchronized Optional<Destination> find(PeerId peer, long incarnation) {
         return Optional.ofNullable(peers.get(peer)).stream()
-                .flatMap(runs -> Stream.of(runs.current(), runs.other()))
-                .filter(run -> run.incarnation() == incarnation)
+                .flatMap(incarnations -> Stream.of(incarnations.current(), incarnations.other()))
+                .filter(destination -> destination.incarnation() == incarnation)
                 .findFirst();
     }
 
@@ -256,7 +259,7 @@ public final class AddressBook {
                             .filter(it -> !occupied.contains(alternatives.getOrDefault(it, it)))
                             .limit(MAX_PER_SOURCE)
                             .map(this::likelier)
-                            .map(it -> vacancy(it, before, now, leastPause(it) - LEAST_PAUSE))
+                            .map(it -> vacancy(it, before, now, minPause(it) - MIN_PAUSE))
                             .toList();
             for (InetSocketAddress seed :
                     choose(vacant, MAX_ATTEMPTS, it -> seedPause(it, now), now)) {
@@ -265,7 +268,7 @@ public final class AddressBook {
             }
         }
         chosen.addAll(formerMembers(occupied, before, now));
-        occupiedLastTurn = occupied;
+        occupiedLastRound = occupied;
         return chosen;
     }
 
@@ -283,15 +286,15 @@ public final class AddressBook {
     }
 
     private long seedPause(Vacancy vacancy, long now) {
-        return Math.max(leastPause(vacancy.address), pause(vacancy, LONGEST_PAUSE, now));
+        return Math.max(minPause(vacancy.address), pause(vacancy, MAX_PAUSE, now));
     }
 
     /// The minimum pause between attempts at a seed. For a seed that was a member, the pause grows
     /// with the mesh: all peers lose the seed at the same moment, and if each retried quickly, all
     /// would connect to it when it restarts. The pause is capped in a mesh of any size, since this
     /// peer may be the only one that can reach the seed.
-    private long leastPause(InetSocketAddress seed) {
-        return met.contains(seed) ? Math.min(share() * LEAST_PAUSE, LONGEST_PAUSE) : LEAST_PAUSE;
+    private long minPause(InetSocketAddress seed) {
+        return met.contains(seed) ? Math.min(share() * MIN_PAUSE, MAX_PAUSE) : MIN_PAUSE;
     }
 
     /// The factor by which this peer lengthens its pauses, so that the whole mesh makes about as
@@ -312,7 +315,7 @@ public final class AddressBook {
         List<Vacancy> vacant =
                 met.stream()
                         .filter(it -> !occupied.contains(it) && !vacancies.containsKey(it))
-                        .map(it -> vacancy(it, before, now, (share(role(it)) - 1) * LEAST_PAUSE))
+                        .map(it -> vacancy(it, before, now, (share(role(it)) - 1) * MIN_PAUSE))
                         .sorted(Comparator.comparingLong(it -> it.since - now))
                         .toList()
                         .reversed();
@@ -335,18 +338,18 @@ public final class AddressBook {
     private List<Vacancy> ours(List<Vacancy> vacant, long now) {
         int share = share();
         return vacant.stream()
-                .filter(it -> share == 1 || now - it.triedAt >= share * it.patience)
+                .filter(it -> share == 1 || now - it.triedAt >= share * it.bystanderPause)
                 .toList();
     }
 
     private long lastingPause(Vacancy vacancy, long now) {
-        return share(vacancy.role) * pause(vacancy, LONGEST_PAUSE, now);
+        return share(vacancy.role) * pause(vacancy, MAX_PAUSE, now);
     }
 
     /// Chooses the addresses to try now, and schedules their next attempts. Untried addresses come
     /// first, in list order, then the most overdue.
     private List<InetSocketAddress> choose(
-            List<Vacancy> vacant, int most, ToLongFunction<Vacancy> longestPause, long now) {
+            List<Vacancy> vacant, int maxAttempts, ToLongFunction<Vacancy> maxPause, long now) {
         List<Vacancy> due =
                 vacant.stream()
                         .filter(it -> now - it.due >= 0)
@@ -357,9 +360,9 @@ public final class AddressBook {
                         .toList();
         long retries = due.stream().filter(it -> it.attempts > 0).count();
         List<Vacancy> chosen =
-                due.stream().limit(Math.min(1 + retries / DUE_PER_ATTEMPT, most)).toList();
+                due.stream().limit(Math.min(1 + retries / DUE_PER_ATTEMPT, maxAttempts)).toList();
         for (Vacancy each : chosen) {
-            long pause = longestPause.applyAsLong(each);
+            long pause = maxPause.applyAsLong(each);
             each.due = now + random.nextLong(pause / 2, pause);
             each.triedAt = now;
             each.attempts++;
@@ -381,19 +384,20 @@ public final class AddressBook {
 
     private Vacancy vacate(InetSocketAddress address, long now, long delay) {
         Role role = role(address);
-        long patience = role == Role.BYSTANDER ? random.nextLong(RARE_PAUSE / 2, RARE_PAUSE) : 0;
-        return new Vacancy(address, role, patience, now, now + random.nextLong(delay + 1));
+        long bystanderPause =
+                role == Role.BYSTANDER ? random.nextLong(RARE_PAUSE / 2, RARE_PAUSE) : 0;
+        return new Vacancy(address, role, bystanderPause, now, now + random.nextLong(delay + 1));
     }
 
     private Role role(InetSocketAddress address) {
-        if (!occupiedLastTurn.contains(address)) {
+        if (!occupiedLastRound.contains(address)) {
             return Role.LATECOMER;
         }
         return sentAt.containsKey(address) ? Role.NEIGHBOUR : Role.BYSTANDER;
     }
 
     private static long pause(Vacancy vacancy, long longest, long now) {
-        return Math.clamp((now - vacancy.since) / PAUSE_SHARE, LEAST_PAUSE, longest);
+        return Math.clamp((now - vacancy.since) / PAUSE_SHARE, MIN_PAUSE, longest);
     }
 
     private Set<InetSocketAddress> occupied() {

@@ -42,7 +42,7 @@ public final class NameServers {
     private static Optional<String> server(String text) {
         return HostPort.parseAddress(text)
                 .map(it -> host(it.getAddress()) + ":" + it.getPort())
-                .or(() -> Addresses.parseAsResolvers(text).map(NameServers::host));
+                .or(() -> Addresses.parseLenient(text).map(NameServers::host));
     }
 
     /// Formats an address for a URL. An IPv6 scope is written as a number, since some interface

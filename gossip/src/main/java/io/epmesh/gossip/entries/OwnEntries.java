@@ -1,15 +1,15 @@
 package io.epmesh.gossip.entries;
 
 import io.epmesh.base.bytes.Bytes;
-import io.epmesh.gossip.Beat;
+import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.OwnerEntries;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
-import io.epmesh.gossip.Stamp;
+import io.epmesh.gossip.StateVersion;
 import io.epmesh.gossip.wire.Message.OwnerDelta;
-import io.epmesh.gossip.wire.Verdict;
+import io.epmesh.gossip.wire.VerificationResult;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -38,8 +38,8 @@ public final class OwnEntries {
         this.incarnation = incarnation;
     }
 
-    public Stamp stamp() {
-        return new Stamp(incarnation, version);
+    public StateVersion stateVersion() {
+        return new StateVersion(incarnation, version);
     }
 
     public PMap<Key, Bytes> entries() {
@@ -60,7 +60,7 @@ public final class OwnEntries {
         });
         List<Key> removed =
                 entries.keySet().stream().filter(it -> !wanted.containsKey(it)).toList();
-        if (version == Stamp.LEFT || (puts.isEmpty() && removed.isEmpty())) {
+        if (version == StateVersion.LEFT || (puts.isEmpty() && removed.isEmpty())) {
             return Optional.empty();
         }
         OwnerDelta delta = new OwnerDelta(incarnation, version, version + 1, puts, removed);
@@ -78,12 +78,12 @@ public final class OwnEntries {
     public void leave() {
         entries = HashTreePMap.empty();
         bytes = 0;
-        version = Stamp.LEFT;
+        version = StateVersion.LEFT;
         deltas.clear();
     }
 
     /// All changes since the version that another peer holds, if they are still known.
-    public Optional<OwnerDelta> since(Stamp held) {
+    public Optional<OwnerDelta> since(StateVersion held) {
         if (held.incarnation() != incarnation
                 || deltas.isEmpty()
                 || held.version() < deltas.getFirst().base()
@@ -112,12 +112,12 @@ public final class OwnEntries {
     public Snapshot.OwnerView view(PeerId self) {
         return new Snapshot.OwnerView(
                 self,
-                stamp(),
-                new Beat(stamp().incarnation(), 1),
-                stamp().isLeft() ? Snapshot.Phase.LEFT : Snapshot.Phase.LIVING,
+                stateVersion(),
+                new Heartbeat(stateVersion().incarnation(), 1),
+                stateVersion().isLeft() ? Snapshot.Phase.LEFT : Snapshot.Phase.LIVING,
                 false,
                 entries(),
-                Verdict.NONE.findings(),
+                VerificationResult.NONE.checkResults(),
                 entries.getOrDefault(Key.DESCRIPTION, Bytes.EMPTY));
     }
 }

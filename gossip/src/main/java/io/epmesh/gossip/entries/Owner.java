@@ -2,20 +2,20 @@ package io.epmesh.gossip.entries;
 
 import io.epmesh.base.bytes.Bytes;
 import io.epmesh.base.bytes.FieldWriter;
-import io.epmesh.gossip.Beat;
+import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.OwnerEntries;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Snapshot.Phase;
-import io.epmesh.gossip.Stamp;
+import io.epmesh.gossip.StateVersion;
 import io.epmesh.gossip.membership.MemberState;
 import io.epmesh.gossip.wire.Fingerprint;
 import io.epmesh.gossip.wire.Message.Mark;
+import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Message.OwnerDelta;
-import io.epmesh.gossip.wire.Message.OwnerLine;
 import io.epmesh.gossip.wire.Message.OwnerState;
-import io.epmesh.gossip.wire.Verdict;
+import io.epmesh.gossip.wire.VerificationResult;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
@@ -26,9 +26,9 @@ import org.pcollections.PMap;
 /// entries are orphaned, and this class also holds the result of their last verification. Owned by
 /// the gossip thread.
 ///
-/// Invariants: the state version never decreases; the verification is [Verdict#NONE] while the
-/// owner is living; `entries` are within the limits, and empty while the owner is quarantined for
-/// exceeding them.
+/// Invariants: the state version never decreases; the verification is [VerificationResult#NONE]
+/// while the owner is living; `entries` are within the limits, and empty while the owner is
+/// quarantined for exceeding them.
 public final class Owner {
     /// Minimum time between two pulls of the same state.
     public static final long PULL_NANOS = 200_000_000L;
@@ -43,7 +43,7 @@ public final class Owner {
     private static final int QUARANTINED = 2;
 
     private final PeerId id;
-    private Stamp stamp = Stamp.NONE;
+    private StateVersion stateVersion = StateVersion.NONE;
     private OwnerEntries entries = OwnerEntries.EMPTY;
 
     /// Keeps the description available while the owner has no entries.
@@ -53,14 +53,14 @@ public final class Owner {
     private boolean quarantined;
 
     /// The newest state version that the owner announced, directly or through another peer.
-    private Stamp announced = Stamp.NONE;
+    private StateVersion announced = StateVersion.NONE;
 
-    private Beat beat = Beat.NONE;
+    private Heartbeat heartbeat = Heartbeat.NONE;
 
     /// Whether the owner's entries are shown as current; see [#follow].
     private boolean living;
 
-    private Verdict verdict = Verdict.NONE;
+    private VerificationResult verification = VerificationResult.NONE;
 
     private long pulledAt;
 
@@ -72,9 +72,10 @@ public final class Owner {
     /// A living owner with the same entries, for another simulated peer.
     public Owner copy(long now) {
         Owner copy = new Owner(id, now);
-        copy.announce(stamp);
-        copy.replace(new OwnerState(line(Set.of(), 0), entries(), Verdict.NONE));
-        copy.follow(new MemberState.Alive(beat));
+        copy.announce(stateVersion);
+        copy.replace(
+                new OwnerState(memberSummary(Set.of(), 0), entries(), VerificationResult.NONE));
+        copy.follow(new MemberState.Alive(heartbeat));
         return copy;
     }
 
@@ -82,8 +83,8 @@ public final class Owner {
         return id;
     }
 
-    public Stamp stamp() {
-        return stamp;
+    public StateVersion stateVersion() {
+        return stateVersion;
     }
 
     public PMap<Key, Bytes> entries() {
@@ -98,36 +99,38 @@ public final class Owner {
         return entries.bytes();
     }
 
-    public Beat beat() {
-        return beat;
+    public Heartbeat heartbeat() {
+        return heartbeat;
     }
 
-    public Verdict verdict() {
-        return verdict;
+    public VerificationResult verification() {
+        return verification;
     }
 
     /// This owner's part of [Owners#fingerprint].
     public long fingerprint() {
-        int flags = (living || stamp.isLeft() ? CURRENT : 0) | (quarantined ? QUARANTINED : 0);
-        return isKnown() ? fingerprint(id, stamp, flags, verdict) : 0;
+        int flags =
+                (living || stateVersion.isLeft() ? CURRENT : 0) | (quarantined ? QUARANTINED : 0);
+        return isKnown() ? fingerprint(id, stateVersion, flags, verification) : 0;
     }
 
-    static long fingerprint(PeerId id, Stamp stamp, int flags, Verdict verdict) {
+    static long fingerprint(
+            PeerId id, StateVersion stateVersion, int flags, VerificationResult verification) {
         return Fingerprint.of(
                 new FieldWriter()
                         .put(id)
-                        .i64(stamp.incarnation())
-                        .i64(stamp.version())
+                        .i64(stateVersion.incarnation())
+                        .i64(stateVersion.version())
                         .u8(flags)
-                        .i64(verdict.at().incarnation())
-                        .i64(verdict.at().number())
-                        .i64(verdict.round())
-                        .put(verdict.verifier()));
+                        .i64(verification.at().incarnation())
+                        .i64(verification.at().number())
+                        .i64(verification.round())
+                        .put(verification.verifier()));
     }
 
     /// Whether any version of the owner's entries has arrived.
     public boolean isKnown() {
-        return stamp.isAfter(Stamp.NONE);
+        return stateVersion.isAfter(StateVersion.NONE);
     }
 
     public boolean isLiving() {
@@ -136,15 +139,15 @@ public final class Owner {
 
     /// Whether the owner's entries are known, but the owner is not living and has not left.
     public boolean isOrphaned() {
-        return isKnown() && !living && !stamp.isLeft();
+        return isKnown() && !living && !stateVersion.isLeft();
     }
 
     /// Whether the owner has announced newer entries than this peer holds.
     public boolean isBehind() {
-        return announced.isAfter(stamp);
+        return announced.isAfter(stateVersion);
     }
 
-    void announce(Stamp heard) {
+    void announce(StateVersion heard) {
         if (heard.isAfter(announced)) {
             announced = heard;
         }
@@ -161,35 +164,38 @@ public final class Owner {
 
     /// Replaces the entries with a newer version. Returns the changed keys.
     Set<Key> replace(OwnerState state) {
-        OwnerLine line = state.line();
-        boolean isEmpty = line.stamp().isLeft() || line.is(Mark.QUARANTINED);
+        MemberSummary memberSummary = state.memberSummary();
+        boolean isEmpty =
+                memberSummary.stateVersion().isLeft() || memberSummary.is(Mark.QUARANTINED);
         Set<Key> changed =
-                advanceTo(line.stamp(), OwnerEntries.of(isEmpty ? Map.of() : state.entries()));
-        quarantined |= isEmpty && !stamp.isLeft();
+                advanceTo(
+                        memberSummary.stateVersion(),
+                        OwnerEntries.of(isEmpty ? Map.of() : state.entries()));
+        quarantined |= isEmpty && !stateVersion.isLeft();
         lastDescription = state.description().length() > 0 ? state.description() : lastDescription;
         return changed;
     }
 
     boolean hasBaseOf(OwnerDelta delta) {
-        boolean isSameIncarnation = stamp.incarnation() == delta.incarnation();
-        return isSameIncarnation && stamp.version() >= delta.base() && !quarantined;
+        boolean isSameIncarnation = stateVersion.incarnation() == delta.incarnation();
+        return isSameIncarnation && stateVersion.version() >= delta.base() && !quarantined;
     }
 
     /// Applies a delta whose base is known here.
     Set<Key> apply(OwnerDelta delta) {
         OwnerEntries next = entries.with(delta.puts(), delta.removed());
         if (!next.areWithinLimits()) {
-            return advanceTo(delta.stamp(), next);
+            return advanceTo(delta.stateVersion(), next);
         }
-        stamp = delta.stamp();
+        stateVersion = delta.stateVersion();
         entries = next;
         return delta.keys();
     }
 
-    private Set<Key> advanceTo(Stamp newer, OwnerEntries wanted) {
-        if (!newer.isAfter(stamp)) {
+    private Set<Key> advanceTo(StateVersion newer, OwnerEntries wanted) {
+        if (!newer.isAfter(stateVersion)) {
             throw new IllegalArgumentException(
-                    "stamp: %s (expected: > %s)".formatted(newer, stamp));
+                    "stamp: %s (expected: > %s)".formatted(newer, stateVersion));
         }
         lastDescription = description();
         quarantined = !wanted.areWithinLimits();
@@ -197,11 +203,11 @@ public final class Owner {
         Set<Key> changed = new HashSet<>(entries().keySet());
         changed.addAll(next.byKey().keySet());
         changed.removeIf(key -> Objects.equals(entries().get(key), next.byKey().get(key)));
-        if (newer.isLeft() || newer.incarnation() != stamp.incarnation()) {
-            verdict = Verdict.NONE;
+        if (newer.isLeft() || newer.incarnation() != stateVersion.incarnation()) {
+            verification = VerificationResult.NONE;
             living = false; // until its newest entries have arrived
         }
-        stamp = newer;
+        stateVersion = newer;
         entries = next;
         return changed;
     }
@@ -209,35 +215,44 @@ public final class Owner {
     /// Applies the owner's membership state. An orphaned owner becomes living only when its newest
     /// entries have arrived, so that names which it removed meanwhile never come back.
     void follow(MemberState state) {
-        beat = state.beat();
-        boolean isCurrent = !isBehind() && beat.incarnation() == stamp.incarnation();
+        heartbeat = state.heartbeat();
+        boolean isCurrent = !isBehind() && heartbeat.incarnation() == stateVersion.incarnation();
         living = state.isUp() && (living || (isOrphaned() && isCurrent));
         if (living) {
-            verdict = Verdict.NONE;
+            verification = VerificationResult.NONE;
         }
     }
 
-    boolean judge(Verdict newer) {
-        boolean isSameIncarnation = newer.at().incarnation() == stamp.incarnation();
-        if (!isOrphaned() || !isSameIncarnation || !newer.isAfter(verdict)) {
+    boolean applyVerification(VerificationResult newer) {
+        boolean isSameIncarnation = newer.at().incarnation() == stateVersion.incarnation();
+        if (!isOrphaned() || !isSameIncarnation || !newer.isAfter(verification)) {
             return false;
         }
-        verdict = newer;
+        verification = newer;
         return true;
     }
 
     /// The summary of this owner that is sent to other peers. Membership supplies the status marks
     /// and the time since the owner was last heard.
-    public OwnerLine line(Set<Mark> marks, long ageNanos) {
+    public MemberSummary memberSummary(Set<Mark> marks, long ageNanos) {
         long age = Math.max(0, ageNanos / 1_000_000);
-        Verdict brief = verdict.withoutFindings();
-        OwnerLine line = new OwnerLine(id, stamp, marks, beat, announced.version(), age, brief);
-        return quarantined ? line.with(Mark.QUARANTINED) : line;
+        VerificationResult brief = verification.withoutCheckResults();
+        MemberSummary memberSummary =
+                new MemberSummary(
+                        id, stateVersion, marks, heartbeat, announced.version(), age, brief);
+        return quarantined ? memberSummary.with(Mark.QUARANTINED) : memberSummary;
     }
 
     OwnerView view() {
-        Phase phase = living ? Phase.LIVING : stamp.isLeft() ? Phase.LEFT : Phase.ORPHANED;
+        Phase phase = living ? Phase.LIVING : stateVersion.isLeft() ? Phase.LEFT : Phase.ORPHANED;
         return new OwnerView(
-                id, stamp, beat, phase, quarantined, entries(), verdict.findings(), description());
+                id,
+                stateVersion,
+                heartbeat,
+                phase,
+                quarantined,
+                entries(),
+                verification.checkResults(),
+                description());
     }
 }

@@ -2,20 +2,20 @@ package io.epmesh.gossip.entries;
 
 import static java.util.Objects.requireNonNull;
 
-import io.epmesh.gossip.Beat;
+import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.Snapshot.OwnerView;
-import io.epmesh.gossip.Stamp;
+import io.epmesh.gossip.StateVersion;
 import io.epmesh.gossip.membership.MemberState.Left;
 import io.epmesh.gossip.membership.Members;
 import io.epmesh.gossip.wire.Arrival;
+import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Message.OwnerDelta;
-import io.epmesh.gossip.wire.Message.OwnerLine;
 import io.epmesh.gossip.wire.Message.OwnerState;
-import io.epmesh.gossip.wire.Verdict;
+import io.epmesh.gossip.wire.VerificationResult;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Collection;
@@ -94,7 +94,7 @@ public final class Owners {
     }
 
     /// Records a state version that an owner announced, directly or through another peer.
-    public void announce(PeerId id, Stamp heard) {
+    public void announce(PeerId id, StateVersion heard) {
         Owner owner = find(id).orElseThrow();
         owner.announce(heard);
         if (owner.isBehind()) {
@@ -112,31 +112,32 @@ public final class Owners {
     /// answers.
     public long fingerprint() {
         return othersFingerprint
-                + Owner.fingerprint(self(), own.stamp(), Owner.CURRENT, Verdict.NONE);
+                + Owner.fingerprint(
+                        self(), own.stateVersion(), Owner.CURRENT, VerificationResult.NONE);
     }
 
     /// Applies another peer's state of an owner, if it is newer.
     ///
     /// @return whether its entries were newer
     public boolean take(Owner owner, OwnerState state, long now) {
-        Stamp newer = state.line().stamp();
-        boolean isNewer = newer.isAfter(owner.stamp());
+        StateVersion newer = state.memberSummary().stateVersion();
+        boolean isNewer = newer.isAfter(owner.stateVersion());
         if (isNewer) {
             update(owner, () -> owner.replace(state));
         }
         if (isNewer && newer.isLeft()) {
-            members.merge(owner.id(), new Left(new Beat(newer.incarnation(), 0)), now);
+            members.merge(owner.id(), new Left(new Heartbeat(newer.incarnation(), 0)), now);
         }
-        if (newer.equals(owner.stamp())) {
-            judge(owner, state.verdict());
+        if (newer.equals(owner.stateVersion())) {
+            applyVerification(owner, state.verification());
         }
         return isNewer;
     }
 
     /// Applies an owner's delta.
     public Arrival take(Owner owner, OwnerDelta delta) {
-        announce(owner.id(), delta.stamp());
-        if (!delta.stamp().isAfter(owner.stamp())) {
+        announce(owner.id(), delta.stateVersion());
+        if (!delta.stateVersion().isAfter(owner.stateVersion())) {
             return Arrival.KNOWN;
         }
         if (!owner.hasBaseOf(delta)) {
@@ -148,9 +149,9 @@ public final class Owners {
 
     /// Applies a verification of an orphaned owner's entries. Returns whether it replaced the
     /// current verification.
-    public boolean judge(Owner owner, Verdict verdict) {
+    public boolean applyVerification(Owner owner, VerificationResult verification) {
         long before = owner.fingerprint();
-        boolean applied = owner.judge(verdict);
+        boolean applied = owner.applyVerification(verification);
         if (applied) {
             othersFingerprint += owner.fingerprint() - before;
             publisher.ownerChanged(owner.view());
@@ -160,8 +161,9 @@ public final class Owners {
 
     /// Removes an owner's entries for good, unless it returns with a new incarnation.
     public void forget(Owner owner, long now) {
-        OwnerLine left = new OwnerLine(owner.id(), owner.stamp().left(), owner.beat());
-        take(owner, new OwnerState(left, Map.of(), Verdict.NONE), now);
+        MemberSummary left =
+                new MemberSummary(owner.id(), owner.stateVersion().left(), owner.heartbeat());
+        take(owner, new OwnerState(left, Map.of(), VerificationResult.NONE), now);
     }
 
     /// Runs `change`, which returns the changed keys, and updates the fingerprint and the snapshot.
@@ -172,15 +174,15 @@ public final class Owners {
         owner.follow(members.state(owner.id()));
         othersFingerprint += owner.fingerprint();
         OwnerView after = owner.view();
-        if (!after.stamp().equals(before.stamp())) {
+        if (!after.stateVersion().equals(before.stateVersion())) {
             publisher.entriesChanged(after, keys);
         }
         // The last condition publishes a new heartbeat of an orphaned owner, since a verification
         // of its entries must refer to its latest heartbeat.
         if (after.phase() != before.phase()
                 || after.quarantined() != before.quarantined()
-                || after.stamp().incarnation() != before.stamp().incarnation()
-                || (owner.isOrphaned() && after.stamp().equals(before.stamp()))) {
+                || after.stateVersion().incarnation() != before.stateVersion().incarnation()
+                || (owner.isOrphaned() && after.stateVersion().equals(before.stateVersion()))) {
             publisher.ownerChanged(after);
         }
         if (after.quarantined() && !before.quarantined()) {

@@ -12,7 +12,7 @@ import io.epmesh.gossip.wire.Arrival;
 import io.epmesh.gossip.wire.Fingerprint;
 import io.epmesh.gossip.wire.MappingWrite;
 import io.epmesh.gossip.wire.Message.LiveWrite;
-import io.epmesh.gossip.wire.Message.WriterLine;
+import io.epmesh.gossip.wire.Message.VersionVectorEntry;
 import io.epmesh.gossip.wire.Message.WriterState;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -198,39 +198,40 @@ public final class Mappings {
                         .toList();
     }
 
-    public List<WriterLine> lines() {
-        List<WriterLine> lines = new ArrayList<>(writers.size());
+    public List<VersionVectorEntry> versionVector() {
+        List<VersionVectorEntry> versionVector = new ArrayList<>(writers.size());
         for (Writer writer : writers.values()) {
-            lines.add(new WriterLine(writer.id(), writer.counter(), writer.hash()));
+            versionVector.add(new VersionVectorEntry(writer.id(), writer.counter(), writer.hash()));
         }
-        return lines;
+        return versionVector;
     }
 
     /// The states of the writers that differ from, or are missing in, another peer's version
     /// vector.
-    public List<WriterState> newsFor(List<WriterLine> lines) {
+    public List<WriterState> updatesFor(List<VersionVectorEntry> versionVector) {
         Map<WriterId, Long> theirs = new HashMap<>();
-        lines.forEach(line -> theirs.put(line.writer(), line.hash()));
-        List<WriterState> news = new ArrayList<>();
+        versionVector.forEach(entry -> theirs.put(entry.writer(), entry.hash()));
+        List<WriterState> updates = new ArrayList<>();
         for (Writer writer : writers.values()) {
             Long hash = theirs.get(writer.id());
             if (hash == null || hash != writer.hash()) {
-                news.add(writer.state());
+                updates.add(writer.state());
             }
         }
-        return news;
+        return updates;
     }
 
     /// Whether the peer that sent this version vector may know something that this peer does not.
-    public boolean mayLearnFrom(List<WriterLine> lines) {
-        return lines.stream().anyMatch(line -> writer(line.writer()).hash() != line.hash());
+    public boolean mayLearnFrom(List<VersionVectorEntry> versionVector) {
+        return versionVector.stream()
+                .anyMatch(entry -> writer(entry.writer()).hash() != entry.hash());
     }
 
     /// How another peer's mappings differ from these. Writers with the same counter may still
     /// differ in their doomed sets.
-    public Difference difference(List<WriterLine> lines) {
+    public Difference difference(List<VersionVectorEntry> versionVector) {
         Map<WriterId, Long> theirs = new HashMap<>();
-        lines.forEach(line -> theirs.put(line.writer(), line.counter()));
+        versionVector.forEach(entry -> theirs.put(entry.writer(), entry.counter()));
         long missing = 0;
         for (Writer writer : writers.values()) {
             missing += Math.max(0, writer.counter() - theirs.getOrDefault(writer.id(), 0L));

@@ -2,7 +2,7 @@ package io.epmesh.gossip.membership;
 
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.wire.Message;
-import io.epmesh.gossip.wire.Message.OwnerLine;
+import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Message.Report;
 import io.epmesh.gossip.wire.Outbox;
 import java.util.Collections;
@@ -24,7 +24,7 @@ public final class Broadcast {
 
     /// The updates that wait for [#flush], each with its receivers. [#arrived] removes receivers
     /// that get the update from elsewhere.
-    private final Map<Message, Set<PeerId>> news = new LinkedHashMap<>();
+    private final Map<Message, Set<PeerId>> pendingUpdates = new LinkedHashMap<>();
 
     /// For each receiver, the members to report on.
     private final Map<PeerId, Set<PeerId>> reports = new TreeMap<>();
@@ -39,13 +39,13 @@ public final class Broadcast {
     public void spread(Message message, PeerId origin) {
         Set<PeerId> receivers = new TreeSet<>(neighbours.choice().fanOut());
         receivers.remove(origin);
-        news.put(message, receivers);
+        pendingUpdates.put(message, receivers);
     }
 
     /// Records that `sender` has sent this peer a copy of a queued message. The message is then not
     /// forwarded to the sender, nor to the members that the sender forwards to.
     public void arrived(Message message, PeerId sender) {
-        Set<PeerId> receivers = news.get(message);
+        Set<PeerId> receivers = pendingUpdates.get(message);
         if (receivers != null) {
             receivers.remove(sender);
             receivers.removeAll(neighbours.coveredBy(sender));
@@ -53,8 +53,9 @@ public final class Broadcast {
     }
 
     public void flush() {
-        news.forEach((message, receivers) -> receivers.forEach(to -> outbox.send(to, message)));
-        news.clear();
+        pendingUpdates.forEach(
+                (message, receivers) -> receivers.forEach(to -> outbox.send(to, message)));
+        pendingUpdates.clear();
     }
 
     /// Reports the state of `subject` to all peers.
@@ -78,9 +79,10 @@ public final class Broadcast {
     }
 
     /// Sends each receiver its reports in one message.
-    void flushReports(Function<PeerId, Optional<OwnerLine>> lines) {
+    void flushReports(Function<PeerId, Optional<MemberSummary>> summaries) {
         reports.forEach((to, subjects) -> {
-            List<OwnerLine> some = subjects.stream().map(lines).flatMap(Optional::stream).toList();
+            List<MemberSummary> some =
+                    subjects.stream().map(summaries).flatMap(Optional::stream).toList();
             if (!some.isEmpty()) {
                 outbox.send(to, new Report(some));
             }

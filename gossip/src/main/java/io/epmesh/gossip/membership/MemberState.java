@@ -1,9 +1,9 @@
 package io.epmesh.gossip.membership;
 
-import io.epmesh.gossip.Beat;
+import io.epmesh.gossip.Heartbeat;
 
 /// Whether a member is running, as of one of its heartbeats. The states are those of SWIM (Das,
-/// Gupta, Motivala; 2002), and a [Beat] is what that paper calls an incarnation number.
+/// Gupta, Motivala; 2002), and a [Heartbeat] is what that paper calls an incarnation number.
 ///
 /// ```
 ///           a probe fails,            the suspicion
@@ -15,23 +15,23 @@ import io.epmesh.gossip.Beat;
 /// ```
 public sealed interface MemberState {
 
-    Beat beat();
+    Heartbeat heartbeat();
 
     /// No probe has failed since this heartbeat.
-    record Alive(Beat beat) implements MemberState {}
+    record Alive(Heartbeat heartbeat) implements MemberState {}
 
     /// A probe has failed since this heartbeat.
     ///
     /// @param refused whether the member's host refused a connection, so that the process has
     ///   probably ended
-    record Suspect(Beat beat, boolean refused) implements MemberState {}
+    record Suspect(Heartbeat heartbeat, boolean refused) implements MemberState {}
 
     /// The member did not refute a suspicion in time.
-    record Dead(Beat beat) implements MemberState {}
+    record Dead(Heartbeat heartbeat) implements MemberState {}
 
     /// The member left the mesh, or was removed with `forget`. This state is final within an
     /// incarnation.
-    record Left(Beat beat) implements MemberState {}
+    record Left(Heartbeat heartbeat) implements MemberState {}
 
     /// Whether the member counts as running. A suspect still does.
     default boolean isUp() {
@@ -42,15 +42,17 @@ public sealed interface MemberState {
     /// heartbeat wins, and with equal heartbeats the more severe state wins. Only an `Alive` report
     /// revives a member that is down.
     default MemberState merge(MemberState report) {
-        boolean isLater = report.beat().isAfter(beat());
-        boolean isSameRun = report.beat().incarnation() == beat().incarnation();
-        if (isSameRun && (this instanceof Left || report instanceof Left)) {
-            return new Left(isLater ? report.beat() : beat());
+        boolean isLater = report.heartbeat().isAfter(heartbeat());
+        boolean isSameIncarnation = report.heartbeat().incarnation() == heartbeat().incarnation();
+        if (isSameIncarnation && (this instanceof Left || report instanceof Left)) {
+            return new Left(isLater ? report.heartbeat() : heartbeat());
         }
         if (isLater) {
-            return report instanceof Suspect && !isUp() ? new Dead(report.beat()) : report;
+            return report instanceof Suspect && !isUp() ? new Dead(report.heartbeat()) : report;
         }
-        return report.beat().equals(beat()) && report.severity() > severity() ? report : this;
+        return report.heartbeat().equals(heartbeat()) && report.severity() > severity()
+                ? report
+                : this;
     }
 
     private int severity() {

@@ -2,7 +2,7 @@ package io.epmesh.gossip.membership;
 
 import static java.util.Objects.requireNonNull;
 
-import io.epmesh.gossip.Beat;
+import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.membership.MemberState.Dead;
@@ -19,7 +19,7 @@ import org.pcollections.TreePMap;
 /// The table of all other members. Owned by the gossip thread.
 public final class Members {
     /// The state of a member that nothing is known about. Every report overrides it.
-    public static final MemberState UNKNOWN = new Dead(Beat.NONE);
+    public static final MemberState UNKNOWN = new Dead(Heartbeat.NONE);
 
     private static final Logger LOG = System.getLogger(Members.class.getName());
 
@@ -128,8 +128,8 @@ public final class Members {
         if (state(id).isUp() != before.isUp()) {
             rings = before.isUp() ? rings.minus(Set.of(id)) : rings.plus(id);
         }
-        boolean isNewBeatOnly = before.getClass() == state(id).getClass();
-        Level level = isNewBeatOnly ? Level.TRACE : Level.DEBUG;
+        boolean isNewHeartbeatOnly = before.getClass() == state(id).getClass();
+        Level level = isNewHeartbeatOnly ? Level.TRACE : Level.DEBUG;
         LOG.log(level, "member {0}: {1} -> {2}", id, before, state(id));
         listeners.forEach(listener -> listener.changed(id, before, now));
     }

@@ -2,8 +2,8 @@ package io.epmesh.gossip.membership;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.epmesh.gossip.Beat;
 import io.epmesh.gossip.Digest;
+import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.MembershipStatistics;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.membership.MemberState.Alive;
@@ -12,7 +12,7 @@ import io.epmesh.gossip.membership.MemberState.Left;
 import io.epmesh.gossip.membership.MemberState.Suspect;
 import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.Message.Mark;
-import io.epmesh.gossip.wire.Message.OwnerLine;
+import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Message.Ping;
 import io.epmesh.gossip.wire.Message.Probe;
 import io.epmesh.gossip.wire.Message.Summary;
@@ -58,7 +58,7 @@ public final class Membership {
     /// For each member that this peer probes indirectly, the requesters and their deadlines.
     private final Map<PeerId, Map<PeerId, Long>> requesters = new HashMap<>();
 
-    private Beat beat;
+    private Heartbeat heartbeat;
     private long awakeAt;
     private long stalledAt;
     private long enteredAt;
@@ -73,7 +73,7 @@ public final class Membership {
         Digest digest();
 
         /// The summary that reports the state of a member or of this peer; empty for an unknown id.
-        Optional<OwnerLine> line(PeerId id, long now);
+        Optional<MemberSummary> memberSummary(PeerId id, long now);
     }
 
     public Membership(
@@ -93,7 +93,7 @@ public final class Membership {
         this.probes = new Probes(members, neighbours, health, outbox);
         this.schedule = new ProbeSchedule(members, neighbours, probes, health);
         this.suspicions = new Suspicions(members, health);
-        this.beat = new Beat(incarnation, 1);
+        this.heartbeat = new Heartbeat(incarnation, 1);
         this.awakeAt = now;
         this.stalledAt = now - CYCLE_NANOS;
         this.enteredAt = now;
@@ -102,8 +102,8 @@ public final class Membership {
         members.listen(this::changed);
     }
 
-    public Beat beat() {
-        return beat;
+    public Heartbeat heartbeat() {
+        return heartbeat;
     }
 
     public Neighbours neighbours() {
@@ -120,16 +120,16 @@ public final class Membership {
 
     /// Increments this peer's heartbeat, unless it is later than `known` already. Returns whether
     /// it was incremented.
-    public boolean raiseBeatAbove(Beat known) {
-        if (beat.isAfter(known)) {
+    public boolean raiseHeartbeatAbove(Heartbeat known) {
+        if (heartbeat.isAfter(known)) {
             return false;
         }
-        beat = new Beat(beat.incarnation(), beat.number() + 1);
+        heartbeat = new Heartbeat(heartbeat.incarnation(), heartbeat.number() + 1);
         return true;
     }
 
     /// Records that the current incarnation of a member has sent a message.
-    public void heard(PeerId id, Beat theirs, long now) {
+    public void heard(PeerId id, Heartbeat theirs, long now) {
         members.heard(id, now);
         members.merge(id, new Alive(theirs), now);
         probes.heard(id);
@@ -139,26 +139,26 @@ public final class Membership {
     }
 
     /// Another peer reports on a member, or on this peer.
-    public void reported(PeerId reporter, OwnerLine line, long now) {
-        PeerId id = line.owner();
+    public void reported(PeerId reporter, MemberSummary memberSummary, long now) {
+        PeerId id = memberSummary.owner();
         if (id.equals(members.self())) {
-            if (line.is(Mark.SUSPECTED)) {
-                refute(reporter, line.beat());
+            if (memberSummary.is(Mark.SUSPECTED)) {
+                refute(reporter, memberSummary.heartbeat());
             }
             return;
         }
         MemberState known = members.state(id);
-        MemberState report = stateIn(line, known);
+        MemberState report = stateIn(memberSummary, known);
         if (!known.merge(report).equals(known)) {
-            members.heard(id, line.heardAt(now));
+            members.heard(id, memberSummary.heardAt(now));
             members.merge(id, report, now);
-            if (report instanceof Alive && probes.heardIndirectly(id, line.heardAt(now))) {
+            if (report instanceof Alive && probes.heardIndirectly(id, memberSummary.heardAt(now))) {
                 requestDigest(reporter, now); // replaces the digest that the probe did not get
             }
         }
         if (report.equals(members.state(id))) {
             broadcast.agreed(id, reporter);
-        } else if (report instanceof Suspect && known.beat().isAfter(report.beat())) {
+        } else if (report instanceof Suspect && known.heartbeat().isAfter(report.heartbeat())) {
             broadcast.report(id, reporter);
             if (isUnsure(members.find(id).orElseThrow(), now)) {
                 probe(id, now);
@@ -169,13 +169,13 @@ public final class Membership {
     /// The state that a received summary stands for. A member that the sender considers dead
     /// becomes only a suspect here, so that it can refute. A summary marked only `UNSURE` proves
     /// that the incarnation exists but not that it is alive, so a dead member stays dead.
-    private static MemberState stateIn(OwnerLine line, MemberState known) {
-        if (line.is(Mark.SUSPECTED)) {
-            return new Suspect(line.beat(), line.is(Mark.REFUSED));
+    private static MemberState stateIn(MemberSummary memberSummary, MemberState known) {
+        if (memberSummary.is(Mark.SUSPECTED)) {
+            return new Suspect(memberSummary.heartbeat(), memberSummary.is(Mark.REFUSED));
         }
-        return line.is(Mark.UNSURE) && !known.isUp()
-                ? new Dead(new Beat(line.beat().incarnation(), 0))
-                : new Alive(line.beat());
+        return memberSummary.is(Mark.UNSURE) && !known.isUp()
+                ? new Dead(new Heartbeat(memberSummary.heartbeat().incarnation(), 0))
+                : new Alive(memberSummary.heartbeat());
     }
 
     /// Encodes a member's state as the marks of the summary that is sent to other peers.
@@ -197,8 +197,8 @@ public final class Membership {
         return probes.isOverdue(member.id()) || (isUnheard && now - stalledAt < DETECTION_NANOS);
     }
 
-    private void refute(PeerId reporter, Beat suspected) {
-        if (raiseBeatAbove(suspected)) {
+    private void refute(PeerId reporter, Heartbeat suspected) {
+        if (raiseHeartbeatAbove(suspected)) {
             refutationCount++;
             broadcast.report(members.self());
         }
@@ -209,10 +209,10 @@ public final class Membership {
     public void pinged(PeerId requester, Ping ping, long now) {
         PeerId target = ping.target();
         if (target.equals(members.self())) {
-            raiseBeatAbove(ping.known());
+            raiseHeartbeatAbove(ping.known());
             outbox.send(requester, new Message.Alive());
         } else if (members.state(target).isUp()) {
-            Beat ours = members.state(target).beat();
+            Heartbeat ours = members.state(target).heartbeat();
             if (ours.isAfter(ping.known())) {
                 broadcast.report(target, requester);
             }
@@ -268,16 +268,17 @@ public final class Membership {
 
     /// Requests a peer's digest, without a timeout.
     public void requestDigest(PeerId id, long now) {
-        outbox.send(id, question(new Probe(health.clock(now), neighbours.reliesOn(id), false)));
+        outbox.send(
+                id, digestRequest(new Probe(health.clock(now), neighbours.reliesOn(id), false)));
     }
 
     /// Requests a digest at addresses where no member is up. That finds the mesh, and heals
     /// partitions.
     public void seek(long now) {
-        outbox.seek(question(new Probe(health.clock(now), true, true)));
+        outbox.seek(digestRequest(new Probe(health.clock(now), true, true)));
     }
 
-    private Summary question(Probe probe) {
+    private Summary digestRequest(Probe probe) {
         return new Summary(true, payload.digest(), Optional.of(probe));
     }
 
@@ -306,7 +307,7 @@ public final class Membership {
     /// was dialled, such as the original of a cloned host.
     public void refused(PeerId id, long incarnation, long now) {
         wake(now);
-        boolean isCurrent = incarnation >= members.state(id).beat().incarnation();
+        boolean isCurrent = incarnation >= members.state(id).heartbeat().incarnation();
         if (isCurrent && neighbours.all().contains(id) && probes.isContact(id)) {
             probes.refused(id, now);
         } else {
@@ -340,7 +341,7 @@ public final class Membership {
             members.reap(now);
             neighbours.sample(1, neighbours.unreachable()).forEach(id -> retry(id, now));
         }
-        broadcast.flushReports(id -> payload.line(id, now));
+        broadcast.flushReports(id -> payload.memberSummary(id, now));
     }
 
     /// How long until the next [#tick] is due.
@@ -376,8 +377,9 @@ public final class Membership {
     /// Starts the timers and reports that a change of a member's state requires.
     private void changed(PeerId id, MemberState before, long now) {
         MemberState state = members.state(id);
-        boolean isSameRun = state.beat().incarnation() == before.beat().incarnation();
-        if (!(isSameRun && before.isUp() && state.isUp())) {
+        boolean isSameIncarnation =
+                state.heartbeat().incarnation() == before.heartbeat().incarnation();
+        if (!(isSameIncarnation && before.isUp() && state.isUp())) {
             reset(id, before, now);
         }
         if (state instanceof Suspect suspect) {

@@ -182,7 +182,7 @@ final class Probes {
         if (probe.isRefused
                 || probe.unreachableTimeouts >= UNREACHABLE_TIMEOUTS
                 || probe.slowTimeouts >= SLOW_TIMEOUTS) {
-            members.merge(id, new Suspect(members.state(id).beat(), probe.isRefused), now);
+            members.merge(id, new Suspect(members.state(id).heartbeat(), probe.isRefused), now);
         } else if (probe.link == Link.UNREACHABLE) {
             neighbours.setUnreachable(id, true);
             probeIndirectly(id);
@@ -208,7 +208,7 @@ final class Probes {
 
     /// Asks `to` for a later heartbeat of `target` than this peer knows.
     void ping(PeerId target, PeerId to) {
-        outbox.send(to, new Ping(target, members.state(target).beat()));
+        outbox.send(to, new Ping(target, members.state(target).heartbeat()));
     }
 
     long dueAt() {

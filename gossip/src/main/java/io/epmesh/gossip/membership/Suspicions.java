@@ -63,7 +63,7 @@ final class Suspicions {
             Timer timer = timers.remove();
             boolean stands = members.state(timer.id()).equals(timer.state());
             if (stands && timer.round() == ROUNDS) {
-                members.merge(timer.id(), new Dead(timer.state().beat()), now);
+                members.merge(timer.id(), new Dead(timer.state().heartbeat()), now);
             } else if (stands) {
                 unrefuted.add(timer.id());
                 schedule(timer.id(), timer.state(), timer.round() + 1, now);

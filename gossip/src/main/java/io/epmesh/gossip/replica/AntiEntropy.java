@@ -3,7 +3,7 @@ package io.epmesh.gossip.replica;
 import io.epmesh.gossip.Digest;
 import io.epmesh.gossip.OwnerEntries;
 import io.epmesh.gossip.PeerId;
-import io.epmesh.gossip.Stamp;
+import io.epmesh.gossip.StateVersion;
 import io.epmesh.gossip.entries.OwnEntries;
 import io.epmesh.gossip.entries.Owner;
 import io.epmesh.gossip.entries.Owners;
@@ -13,16 +13,16 @@ import io.epmesh.gossip.wire.Message.Header;
 import io.epmesh.gossip.wire.Message.MappingsPull;
 import io.epmesh.gossip.wire.Message.MappingsState;
 import io.epmesh.gossip.wire.Message.Mark;
+import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Message.OwnerDelta;
-import io.epmesh.gossip.wire.Message.OwnerLine;
 import io.epmesh.gossip.wire.Message.OwnersPull;
 import io.epmesh.gossip.wire.Message.Report;
 import io.epmesh.gossip.wire.Message.Summary;
-import io.epmesh.gossip.wire.Message.WriterLine;
+import io.epmesh.gossip.wire.Message.VersionVectorEntry;
 import io.epmesh.gossip.wire.Message.WriterState;
 import io.epmesh.gossip.wire.Outbox;
 import io.epmesh.gossip.wire.StateBatches;
-import io.epmesh.gossip.wire.Verdict;
+import io.epmesh.gossip.wire.VerificationResult;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -75,7 +75,7 @@ final class AntiEntropy {
     private final Owners owners;
     private final MappingReplica mappings;
     private final Membership membership;
-    private final OwnerLineMerger lines;
+    private final MemberSummaryMerger summaries;
     private final Outbox outbox;
     private final RandomGenerator random;
     private final LargeAnswers largeAnswers = new LargeAnswers();
@@ -102,11 +102,11 @@ final class AntiEntropy {
     private long gapAt;
 
     /// Which version of an owner's entries another peer holds, and which verification of them.
-    private record Held(Stamp stamp, Verdict verdict) {
-        static final Held NOTHING = new Held(Stamp.NONE, Verdict.NONE);
+    private record Held(StateVersion stateVersion, VerificationResult verification) {
+        static final Held NOTHING = new Held(StateVersion.NONE, VerificationResult.NONE);
 
-        static Held in(OwnerLine line) {
-            return new Held(line.stamp(), line.verdict());
+        static Held in(MemberSummary memberSummary) {
+            return new Held(memberSummary.stateVersion(), memberSummary.verification());
         }
     }
 
@@ -114,7 +114,7 @@ final class AntiEntropy {
             Owners owners,
             MappingReplica mappings,
             Membership membership,
-            OwnerLineMerger lines,
+            MemberSummaryMerger summaries,
             Outbox outbox,
             RandomGenerator random,
             long now) {
@@ -123,7 +123,7 @@ final class AntiEntropy {
         this.owners = owners;
         this.mappings = mappings;
         this.membership = membership;
-        this.lines = lines;
+        this.summaries = summaries;
         this.outbox = outbox;
         this.random = random;
         this.startedAt = now;
@@ -137,8 +137,8 @@ final class AntiEntropy {
     }
 
     /// All owners as this peer knows them.
-    List<OwnerLine> ownerLines(long now) {
-        return lines.all(now);
+    List<MemberSummary> memberSummaries(long now) {
+        return summaries.all(now);
     }
 
     void tick(long now) {
@@ -173,7 +173,8 @@ final class AntiEntropy {
             if (!one.isLiving()) {
                 membership.verify(one.id(), now);
             }
-            List<OwnerLine> held = wanted.stream().map(owner -> lines.of(owner, now)).toList();
+            List<MemberSummary> held =
+                    wanted.stream().map(owner -> summaries.of(owner, now)).toList();
             outbox.send(chooseSource(one.id()), new OwnersPull(false, false, held));
         }
     }
@@ -232,30 +233,30 @@ final class AntiEntropy {
     }
 
     /// Pulls the sections (owners, mappings) whose digests differ. If the sender has requested this
-    /// peer's digest, the sender does the pulling instead, except in a [Survey], where both peers
-    /// pull.
+    /// peer's digest, the sender does the pulling instead, except in a [StatusQueryProtocol], where
+    /// both peers pull.
     void compare(PeerId sender, Summary theirs, long now) {
-        if (theirs.answerWanted() && theirs.question().isEmpty()) {
+        if (theirs.answerWanted() && theirs.nonce().isEmpty()) {
             return;
         }
         Digest ours = digest();
         long difference = ours.owners() - theirs.digest().owners();
         if (difference != 0) {
-            pullAll(sender, difference, theirs.question().isPresent(), now);
+            pullAll(sender, difference, theirs.nonce().isPresent(), now);
         }
         if (ours.mappings() != theirs.digest().mappings()) {
-            outbox.send(sender, new MappingsPull(true, mappings.now().lines()));
+            outbox.send(sender, new MappingsPull(true, mappings.now().versionVector()));
         }
     }
 
     /// Sends a full pull, or defers it until updates in flight have arrived.
-    private void pullAll(PeerId peer, long difference, boolean isSurvey, long now) {
+    private void pullAll(PeerId peer, long difference, boolean isStatusQuery, long now) {
         boolean hasWaited = now - pulledAt >= recheckNanos();
         Long before = rechecked.remove(peer);
         boolean persists = before != null && before == difference;
-        if (isSurvey || (hasWaited && (persists || !isLarge()))) {
+        if (isStatusQuery || (hasWaited && (persists || !isLarge()))) {
             pulledAt = now;
-            outbox.send(peer, new OwnersPull(true, true, lines.all(now)));
+            outbox.send(peer, new OwnersPull(true, true, summaries.all(now)));
         } else {
             pulledAt = hasWaited ? now : pulledAt;
             differing.put(peer, difference);
@@ -270,7 +271,7 @@ final class AntiEntropy {
     /// Pulls an owner's entries from a peer that holds newer ones.
     void pull(Owner owner, PeerId holder, long now) {
         if (owner.mayPull(now)) {
-            outbox.send(holder, new OwnersPull(false, false, List.of(lines.of(owner, now))));
+            outbox.send(holder, new OwnersPull(false, false, List.of(summaries.of(owner, now))));
         }
     }
 
@@ -280,30 +281,30 @@ final class AntiEntropy {
             pulledForGap.clear();
         }
         if (pulledForGap.add(from)) {
-            outbox.send(from, new MappingsPull(false, mappings.now().lines()));
+            outbox.send(from, new MappingsPull(false, mappings.now().versionVector()));
         }
     }
 
     void answer(Header sender, MappingsPull pull, long now) {
-        long incarnation = sender.beat().incarnation();
-        List<WriterState> news = mappings.now().newsFor(pull.lines());
-        long held = pull.lines().stream().mapToLong(WriterLine::hash).sum();
-        if (largeAnswers.maySend(sender, Optional.empty(), held, StateBatches.size(news), now)) {
-            StateBatches.of(news)
+        long incarnation = sender.heartbeat().incarnation();
+        List<WriterState> updates = mappings.now().updatesFor(pull.summaries());
+        long held = pull.summaries().stream().mapToLong(VersionVectorEntry::hash).sum();
+        if (largeAnswers.maySend(sender, Optional.empty(), held, StateBatches.size(updates), now)) {
+            StateBatches.of(updates)
                     .forEach(batch ->
                             outbox.send(sender.sender(), new MappingsState(incarnation, batch)));
         }
-        if (pull.mayPullBack() && mappings.now().mayLearnFrom(pull.lines())) {
-            outbox.send(sender.sender(), new MappingsPull(false, mappings.now().lines()));
+        if (pull.mayPullBack() && mappings.now().mayLearnFrom(pull.summaries())) {
+            outbox.send(sender.sender(), new MappingsPull(false, mappings.now().versionVector()));
         }
     }
 
     void answer(Header requester, OwnersPull pull, long now) {
         PeerId sender = requester.sender();
         Set<PeerId> listed = new HashSet<>();
-        List<OwnerLine> older = new ArrayList<>();
-        List<OwnerLine> fresher = new ArrayList<>();
-        for (OwnerLine theirs : pull.lines()) {
+        List<MemberSummary> older = new ArrayList<>();
+        List<MemberSummary> fresher = new ArrayList<>();
+        for (MemberSummary theirs : pull.summaries()) {
             listed.add(theirs.owner());
             if (theirs.owner().equals(self)) {
                 sendOwn(requester, theirs, now);
@@ -312,7 +313,7 @@ final class AntiEntropy {
             Optional<Owner> known = owners.find(theirs.owner());
             if (known.isPresent()) {
                 Owner owner = known.get();
-                OwnerLine ours = lines.of(owner, now);
+                MemberSummary ours = summaries.of(owner, now);
                 if (isNewer(ours, theirs)) {
                     send(requester, owner, Held.in(theirs), now);
                 } else if (isFresher(ours, theirs)) {
@@ -347,16 +348,16 @@ final class AntiEntropy {
 
     private void send(Header requester, Owner owner, Held held, long now) {
         if (largeAnswers.maySend(requester, Optional.of(owner.id()), held, owner.bytes(), now)) {
-            outbox.send(requester.sender(), lines.state(owner, now));
+            outbox.send(requester.sender(), summaries.state(owner, now));
         }
     }
 
-    private void sendOwn(Header requester, OwnerLine theirs, long now) {
-        if (theirs.stamp().equals(own.stamp())) {
+    private void sendOwn(Header requester, MemberSummary theirs, long now) {
+        if (theirs.stateVersion().equals(own.stateVersion())) {
             return;
         }
         Optional<OwnerDelta> delta =
-                theirs.is(Mark.QUARANTINED) ? Optional.empty() : own.since(theirs.stamp());
+                theirs.is(Mark.QUARANTINED) ? Optional.empty() : own.since(theirs.stateVersion());
         if (delta.isEmpty()) {
             sendOwnState(requester, Held.in(theirs), now);
         } else if (largeAnswers.maySend(
@@ -372,24 +373,26 @@ final class AntiEntropy {
 
     private void sendOwnState(Header requester, Held held, long now) {
         if (largeAnswers.maySend(requester, Optional.of(self), held, own.bytes(), now)) {
-            outbox.send(requester.sender(), lines.ownState());
+            outbox.send(requester.sender(), summaries.ownState());
         }
     }
 
     /// Whether the summary `one` could change the membership state that `other` reports: alive, in
     /// doubt, or suspect or dead. If both report the owner as alive, a difference in heartbeats
     /// does not count.
-    private static boolean isFresher(OwnerLine one, OwnerLine other) {
+    private static boolean isFresher(MemberSummary one, MemberSummary other) {
         if (one.is(Mark.SUSPECTED) != other.is(Mark.SUSPECTED)) {
-            return one.is(Mark.SUSPECTED) || one.beat().isAfter(other.beat());
+            return one.is(Mark.SUSPECTED) || one.heartbeat().isAfter(other.heartbeat());
         }
-        return other.is(Mark.UNSURE) && (one.beat().isAfter(other.beat()) || !one.is(Mark.UNSURE));
+        return other.is(Mark.UNSURE)
+                && (one.heartbeat().isAfter(other.heartbeat()) || !one.is(Mark.UNSURE));
     }
 
     /// Whether the summary `one` has a newer version of the entries than `other`, or a newer
     /// verification of the same version.
-    private static boolean isNewer(OwnerLine one, OwnerLine other) {
-        int byStamp = one.stamp().compareTo(other.stamp());
-        return byStamp > 0 || (byStamp == 0 && one.verdict().isAfter(other.verdict()));
+    private static boolean isNewer(MemberSummary one, MemberSummary other) {
+        int byVersion = one.stateVersion().compareTo(other.stateVersion());
+        return byVersion > 0
+                || (byVersion == 0 && one.verification().isAfter(other.verification()));
     }
 }

@@ -8,7 +8,7 @@ import io.epmesh.gossip.mappings.MappingReplica;
 import io.epmesh.gossip.membership.MemberState;
 import io.epmesh.gossip.membership.Neighbours;
 import io.epmesh.gossip.wire.Message.Summary;
-import io.epmesh.gossip.wire.Message.WriterLine;
+import io.epmesh.gossip.wire.Message.VersionVectorEntry;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -99,7 +99,7 @@ public final class Barrier {
 
         /// The version vectors from the member's pulls that are not covered yet, oldest first.
         /// Cleared when no request waits.
-        final Deque<List<WriterLine>> pulls = new ArrayDeque<>();
+        final Deque<List<VersionVectorEntry>> pulls = new ArrayDeque<>();
 
         Progress(long never) {
             confirmedAt = never;
@@ -129,7 +129,7 @@ public final class Barrier {
     ///
     /// @param expectsOthers whether peers that are not members yet should appear soon
     /// @param result gets the members whose writes this peer may lack, the dead ones included;
-    ///   completed by [Survey#completeFinished] or [Survey#abandon]
+    ///   completed by [StatusQueryProtocol#completeFinished] or [StatusQueryProtocol#abandon]
     public void await(
             BooleanSupplier expectsOthers, CompletableFuture<Set<PeerId>> result, long now) {
         if (firstDeadline == startedAt && now - startedAt < STARTING_NANOS) {
@@ -169,20 +169,20 @@ public final class Barrier {
     /// nonce, so any digest from them counts as an answer.
     void answered(PeerId member, Summary theirs, long now) {
         Progress it = progress.get(member);
-        long question = theirs.question().orElse(askedAt);
-        boolean isAnswer = theirs.question().isPresent() || neighbours.passive().contains(member);
-        if (it != null && isAnswer && now - question >= 0) {
+        long requestedAt = theirs.nonce().orElse(askedAt);
+        boolean isAnswer = theirs.nonce().isPresent() || neighbours.passive().contains(member);
+        if (it != null && isAnswer && now - requestedAt >= 0) {
             it.overdueUntil = now;
             if (!waiting.isEmpty()) {
-                it.answers.merge(theirs.digest().mappings(), question, Barrier::later);
+                it.answers.merge(theirs.digest().mappings(), requestedAt, Barrier::later);
             }
         }
     }
 
-    void pulled(PeerId member, List<WriterLine> lines) {
+    void pulled(PeerId member, List<VersionVectorEntry> versionVector) {
         Progress it = progress.get(member);
         if (it != null && !waiting.isEmpty()) {
-            it.pulls.add(lines);
+            it.pulls.add(versionVector);
         }
     }
 
@@ -211,14 +211,14 @@ public final class Barrier {
     private void confirm(Progress member) {
         while (!member.pulls.isEmpty()
                 && mappings.now().difference(member.pulls.element()).ahead() == 0) {
-            cover(member.pulls.remove().stream().mapToLong(WriterLine::hash).sum());
+            cover(member.pulls.remove().stream().mapToLong(VersionVectorEntry::hash).sum());
         }
-        member.answers.forEach((fingerprint, question) -> {
+        member.answers.forEach((fingerprint, requestedAt) -> {
             if (covered.contains(fingerprint)) {
-                member.confirmedAt = later(member.confirmedAt, question);
+                member.confirmedAt = later(member.confirmedAt, requestedAt);
             }
         });
-        member.answers.values().removeIf(question -> member.confirmedAt - question >= 0);
+        member.answers.values().removeIf(requestedAt -> member.confirmedAt - requestedAt >= 0);
     }
 
     private void cover(long fingerprint) {

@@ -36,7 +36,8 @@ final class LargeAnswers {
             return true;
         }
         sent.values().removeIf(one -> one.until() - now <= 0);
-        Request request = new Request(requester.sender(), requester.beat().incarnation(), owner);
+        Request request =
+                new Request(requester.sender(), requester.heartbeat().incarnation(), owner);
         Sent before = sent.get(request);
         long all = sent.values().stream().mapToLong(Sent::bytes).sum();
         boolean isRepeat = before != null && before.held().equals(held);

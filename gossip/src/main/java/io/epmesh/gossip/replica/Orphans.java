@@ -1,20 +1,20 @@
 package io.epmesh.gossip.replica;
 
 import io.epmesh.base.bytes.Bytes;
-import io.epmesh.gossip.Beat;
-import io.epmesh.gossip.Finding;
+import io.epmesh.gossip.EntryCheckResult;
+import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.PeerId;
-import io.epmesh.gossip.Stamp;
+import io.epmesh.gossip.StateVersion;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.gossip.entries.Owner;
 import io.epmesh.gossip.entries.Owners;
 import io.epmesh.gossip.membership.MemberState.Dead;
 import io.epmesh.gossip.wire.Message;
-import io.epmesh.gossip.wire.Message.Judgement;
-import io.epmesh.gossip.wire.Message.OwnerLine;
+import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Message.OwnerState;
-import io.epmesh.gossip.wire.Verdict;
+import io.epmesh.gossip.wire.Message.VerificationReport;
+import io.epmesh.gossip.wire.VerificationResult;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -26,7 +26,10 @@ import org.pcollections.PMap;
 ///
 /// @param announce broadcasts a message to all other peers
 record Orphans(
-        Owners owners, OwnerLineMerger lines, Consumer<Message> announce, RandomGenerator random) {
+        Owners owners,
+        MemberSummaryMerger summaries,
+        Consumer<Message> announce,
+        RandomGenerator random) {
     WriteOutcome forget(PeerId peer, long now) {
         Optional<Owner> known = owners.find(peer);
         if (known.isEmpty()) {
@@ -40,7 +43,7 @@ record Orphans(
         }
         if (owner.isOrphaned()) {
             owners.forget(owner, now);
-            announce.accept(lines.state(owner, now));
+            announce.accept(summaries.state(owner, now));
         }
         return new WriteOutcome.Done();
     }
@@ -48,34 +51,40 @@ record Orphans(
     /// Marks an incarnation as left although its entries are unknown here, so that other peers
     /// forget it too.
     WriteOutcome forget(PeerId peer, long incarnation, Bytes description, long now) {
-        Beat beat = new Beat(incarnation, 0);
+        Heartbeat heartbeat = new Heartbeat(incarnation, 0);
         if (owners.members().state(peer).isUp()
                 || owners.find(peer).filter(Owner::isKnown).isPresent()
-                || !owners.members().admit(peer, new Dead(beat), now, now)) {
+                || !owners.members().admit(peer, new Dead(heartbeat), now, now)) {
             return forget(peer, now);
         }
         Owner owner = owners.find(peer).orElseThrow();
-        OwnerLine left = new OwnerLine(peer, new Stamp(incarnation, Stamp.LEFT), beat);
-        owners.take(owner, new OwnerState(left, Map.of(), Verdict.NONE, description), now);
-        announce.accept(lines.state(owner, now));
+        MemberSummary left =
+                new MemberSummary(
+                        peer, new StateVersion(incarnation, StateVersion.LEFT), heartbeat);
+        owners.take(
+                owner, new OwnerState(left, Map.of(), VerificationResult.NONE, description), now);
+        announce.accept(summaries.state(owner, now));
         return new WriteOutcome.Done();
     }
 
-    void judge(PeerId peer, Beat seen, PMap<Key, Finding> findings) {
+    void publishVerification(
+            PeerId peer, Heartbeat seen, PMap<Key, EntryCheckResult> checkResults) {
         owners.find(peer)
-                .filter(owner -> owner.isOrphaned() && owner.beat().equals(seen))
+                .filter(owner -> owner.isOrphaned() && owner.heartbeat().equals(seen))
                 .ifPresent(owner -> {
-                    Verdict last = owner.verdict();
-                    if (last.at().equals(seen) && last.findings().equals(findings)) {
+                    VerificationResult last = owner.verification();
+                    if (last.at().equals(seen) && last.checkResults().equals(checkResults)) {
                         return; // nothing new
                     }
                     // Digests cover the round number but not the check results, so no round number
                     // may be used twice. A random increment avoids reuse after a restart, by a
                     // clone, and for an owner that was dropped and has come back.
                     long round = last.round() + random.nextInt(1, Integer.MAX_VALUE);
-                    Verdict verdict = new Verdict(seen, round, owners.self(), findings);
-                    if (owners.judge(owner, verdict)) {
-                        announce.accept(new Judgement(peer, owner.stamp(), verdict));
+                    VerificationResult verification =
+                            new VerificationResult(seen, round, owners.self(), checkResults);
+                    if (owners.applyVerification(owner, verification)) {
+                        announce.accept(
+                                new VerificationReport(peer, owner.stateVersion(), verification));
                     }
                 });
     }

@@ -22,7 +22,7 @@ final class Polls {
     /// The polls of the last minute, oldest first. A poll that is here is not forwarded again.
     private final LinkedHashMap<Id, Arrival> seen = new LinkedHashMap<>();
 
-    private record Id(PeerId origin, long question) {}
+    private record Id(PeerId origin, long nonce) {}
 
     /// @param answered the members whose answers have been sent back
     private record Arrival(PeerId from, long at, Set<PeerId> answered) {}
@@ -33,9 +33,9 @@ final class Polls {
         this.outbox = outbox;
     }
 
-    void send(long question, List<PeerId> members) {
+    void send(long nonce, List<PeerId> members) {
         if (!members.isEmpty()) {
-            broadcast.spread(new Poll(self, question, members), self);
+            broadcast.spread(new Poll(self, nonce, members), self);
         }
     }
 
@@ -45,7 +45,7 @@ final class Polls {
                 && now - seen.firstEntry().getValue().at() > TimeUnit.MINUTES.toNanos(1)) {
             seen.pollFirstEntry();
         }
-        Id id = new Id(poll.origin(), poll.question());
+        Id id = new Id(poll.origin(), poll.nonce());
         boolean isNew =
                 !poll.origin().equals(self)
                         && seen.putIfAbsent(id, new Arrival(sender, now, new HashSet<>())) == null;
@@ -60,8 +60,8 @@ final class Polls {
     /// that restarts forgets the poll, and may get it again from one to which it had passed it on.
     void sendBack(PollAnswer answer) {
         answer.summary()
-                .question()
-                .map(question -> seen.get(new Id(answer.origin(), question)))
+                .nonce()
+                .map(nonce -> seen.get(new Id(answer.origin(), nonce)))
                 .ifPresent(arrival -> {
                     if (arrival.answered().add(answer.member())) {
                         outbox.send(arrival.from(), answer);

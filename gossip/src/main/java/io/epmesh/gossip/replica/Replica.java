@@ -2,9 +2,9 @@ package io.epmesh.gossip.replica;
 
 import io.epmesh.base.bytes.Bytes;
 import io.epmesh.base.bytes.MalformedException;
-import io.epmesh.gossip.Beat;
 import io.epmesh.gossip.Digest;
-import io.epmesh.gossip.Finding;
+import io.epmesh.gossip.EntryCheckResult;
+import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.MembershipStatistics;
 import io.epmesh.gossip.PeerId;
@@ -24,15 +24,14 @@ import io.epmesh.gossip.wire.Arrival;
 import io.epmesh.gossip.wire.MappingWrite;
 import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.Message.Alive;
+import io.epmesh.gossip.wire.Message.BroadcastUpdate;
 import io.epmesh.gossip.wire.Message.Bundle;
 import io.epmesh.gossip.wire.Message.Header;
-import io.epmesh.gossip.wire.Message.Judgement;
 import io.epmesh.gossip.wire.Message.MappingWrites;
 import io.epmesh.gossip.wire.Message.MappingsPull;
 import io.epmesh.gossip.wire.Message.MappingsState;
-import io.epmesh.gossip.wire.Message.News;
+import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Message.OwnerDelta;
-import io.epmesh.gossip.wire.Message.OwnerLine;
 import io.epmesh.gossip.wire.Message.OwnerState;
 import io.epmesh.gossip.wire.Message.OwnersPull;
 import io.epmesh.gossip.wire.Message.Part;
@@ -42,6 +41,7 @@ import io.epmesh.gossip.wire.Message.PollAnswer;
 import io.epmesh.gossip.wire.Message.Report;
 import io.epmesh.gossip.wire.Message.Summary;
 import io.epmesh.gossip.wire.Message.Unknown;
+import io.epmesh.gossip.wire.Message.VerificationReport;
 import io.epmesh.gossip.wire.MessageCodec;
 import io.epmesh.gossip.wire.MessageCodec.Envelope;
 import io.epmesh.gossip.wire.Outbox;
@@ -78,10 +78,10 @@ public final class Replica {
     private final Broadcast broadcast;
     private final VersionOne versionOne;
     private final CatchUp catchUp;
-    private final OwnerLineMerger lines;
+    private final MemberSummaryMerger summaries;
     private final MappingReplica mappings;
     private final AntiEntropy antiEntropy;
-    private final Survey survey;
+    private final StatusQueryProtocol statusQueries;
     private final Writes writes;
     private final Orphans orphans;
     private final Counters counters = new Counters();
@@ -115,7 +115,7 @@ public final class Replica {
         this.membership =
                 new Membership(
                         owners.members(),
-                        own.stamp().incarnation(),
+                        own.stateVersion().incarnation(),
                         outbox,
                         new Payload(),
                         random,
@@ -123,13 +123,15 @@ public final class Replica {
         this.broadcast = membership.broadcast();
         this.catchUp = new CatchUp(owners);
         this.versionOne = new VersionOne(owners.members(), membership, outbox, now);
-        this.lines = new OwnerLineMerger(owners, membership, versionOne, outbox);
+        this.summaries = new MemberSummaryMerger(owners, membership, versionOne, outbox);
         this.mappings = new MappingReplica(restored, publisher.mappingsChanged());
         this.antiEntropy =
-                new AntiEntropy(owners, mappings, membership, lines, outbox, random, now);
-        this.survey = new Survey(owners, membership, mappings, antiEntropy, outbox, vitals, now);
+                new AntiEntropy(owners, mappings, membership, summaries, outbox, random, now);
+        this.statusQueries =
+                new StatusQueryProtocol(
+                        owners, membership, mappings, antiEntropy, outbox, vitals, now);
         this.writes = new Writes(random);
-        this.orphans = new Orphans(owners, lines, this::announce, random);
+        this.orphans = new Orphans(owners, summaries, this::announce, random);
         this.tickAt = now;
 
         publisher.mappingsChanged().addAll(restored.byKey().keySet());
@@ -147,7 +149,7 @@ public final class Replica {
                 outbox.drain(),
                 writes.drainAnswers(),
                 publisher.publish(mappings.now().byKey()),
-                lines.identityTaken());
+                summaries.identityTaken());
     }
 
     /// Replaces this peer's own entries.
@@ -164,7 +166,7 @@ public final class Replica {
         Set<Key> gone = Set.copyOf(own.entries().keySet());
         own.leave();
         publisher.entriesChanged(own.view(self), gone);
-        announce(lines.ownState());
+        announce(summaries.ownState());
     }
 
     /// Writes mappings. The answer comes when they are durable.
@@ -211,9 +213,10 @@ public final class Replica {
     /// has had another heartbeat since.
     ///
     /// @param seen the owner's last known heartbeat when the checks began
-    /// @param findings the result for each entry that was checked
-    public void judge(PeerId peer, Beat seen, PMap<Key, Finding> findings) {
-        orphans.judge(peer, seen, findings);
+    /// @param checkResults the result for each entry that was checked
+    public void publishVerification(
+            PeerId peer, Heartbeat seen, PMap<Key, EntryCheckResult> checkResults) {
+        orphans.publishVerification(peer, seen, checkResults);
     }
 
     /// Handles a JGroups discovery request, which is how peers of protocol version 1 look for the
@@ -255,8 +258,8 @@ public final class Replica {
         return membership.statistics();
     }
 
-    public Survey survey() {
-        return survey;
+    public StatusQueryProtocol statusQueries() {
+        return statusQueries;
     }
 
     /// When each member was last heard. The result does not change, and any thread may read it.
@@ -302,7 +305,7 @@ public final class Replica {
         versionOne.tick(now);
         parts.expire(now);
         antiEntropy.tick(now);
-        survey.tick(now);
+        statusQueries.tick(now);
         tickAt = now + Membership.PERIOD_NANOS;
     }
 
@@ -311,7 +314,7 @@ public final class Replica {
         long in =
                 Math.min(
                         Math.min(membership.nextTickIn(now), versionOne.nextTickIn(now)),
-                        Math.min(antiEntropy.nextTickIn(now), survey.nextTickIn(now)));
+                        Math.min(antiEntropy.nextTickIn(now), statusQueries.nextTickIn(now)));
         // A tick that is due soon is not postponed. Otherwise a steady stream of messages would
         // delay it forever.
         if (tickAt - now > Math.min(in, AntiEntropy.SOON_NANOS)) {
@@ -326,7 +329,7 @@ public final class Replica {
         try {
             Envelope envelope = MessageCodec.decode(bytes);
             if (envelope.message() instanceof Part part) {
-                lines.read(envelope.header(), now);
+                summaries.read(envelope.header(), now);
                 Optional<byte[]> whole = parts.collect(envelope.header(), part, now);
                 if (whole.isPresent()) {
                     take(MessageCodec.decode(whole.get()), now);
@@ -342,7 +345,7 @@ public final class Replica {
     private void take(Envelope envelope, long now) {
         Header header = envelope.header();
         PeerId sender = header.sender();
-        if (!lines.read(header, now)) {
+        if (!summaries.read(header, now)) {
             return;
         }
         take(header, envelope.message(), now);
@@ -356,36 +359,39 @@ public final class Replica {
         switch (message) {
             case Alive _ -> {}
             case Ping ping -> membership.pinged(sender, ping, now);
-            case Report report -> report.lines().forEach(line -> learn(header, line, now));
+            case Report report ->
+                    report.summaries().forEach(memberSummary -> learn(header, memberSummary, now));
             case Summary summary -> {
-                if (summary.question().isEmpty()) {
+                if (summary.nonce().isEmpty()) {
                     membership.probed(sender, summary, now);
                 }
-                survey.heard(sender, summary, now);
+                statusQueries.heard(sender, summary, now);
                 antiEntropy.compare(sender, summary, now);
                 catchUp.compared(summary.digest().equals(digest()), now);
             }
             case OwnersPull pull -> {
-                survey.heard(sender, pull, now);
-                pull.lines().forEach(line -> lines.read(header, line, now));
+                statusQueries.heard(sender, pull, now);
+                pull.summaries()
+                        .forEach(memberSummary -> summaries.read(header, memberSummary, now));
                 antiEntropy.answer(header, pull, now);
             }
-            case OwnerDelta delta -> news(header, new News(sender, delta), now);
+            case OwnerDelta delta -> update(header, new BroadcastUpdate(sender, delta), now);
             case OwnerState state -> ownerState(header, state, now);
-            case Judgement judgement -> judgement(judgement);
+            case VerificationReport verificationReport -> verificationReport(verificationReport);
             case MappingWrites taken -> mappingWrites(sender, taken, now);
             case MappingsPull pull -> {
-                survey.heard(sender, pull);
+                statusQueries.heard(sender, pull);
                 antiEntropy.answer(header, pull, now);
             }
             case MappingsState state -> {
-                if (state.asker() == own.stamp().incarnation() && mappings.merge(state.writers())) {
+                if (state.asker() == own.stateVersion().incarnation()
+                        && mappings.merge(state.writers())) {
                     antiEntropy.scheduleSync();
                 }
             }
-            case Poll poll -> survey.heard(sender, poll, now);
-            case PollAnswer answer -> survey.heard(answer, now);
-            case News news -> news(header, news, now);
+            case Poll poll -> statusQueries.heard(sender, poll, now);
+            case PollAnswer answer -> statusQueries.heard(answer, now);
+            case BroadcastUpdate update -> update(header, update, now);
             case Bundle bundle -> {
                 for (Message each : bundle.messages()) {
                     take(header, each, now);
@@ -397,27 +403,29 @@ public final class Replica {
     }
 
     /// Applies a broadcast update, and forwards it if it was new to this peer.
-    private void news(Header header, News news, long now) {
-        if (news.origin().equals(self)) {
+    private void update(Header header, BroadcastUpdate update, long now) {
+        if (update.origin().equals(self)) {
             return;
         }
         boolean isNew =
-                switch (news.news()) {
-                    case OwnerDelta delta -> ownerDelta(header.sender(), news.origin(), delta, now);
+                switch (update.payload()) {
+                    case OwnerDelta delta ->
+                            ownerDelta(header.sender(), update.origin(), delta, now);
                     case OwnerState state -> {
-                        lines.read(header, state.line(), now);
-                        yield owners.find(state.line().owner())
+                        summaries.read(header, state.memberSummary(), now);
+                        yield owners.find(state.memberSummary().owner())
                                 .filter(owner -> owners.take(owner, state, now))
                                 .isPresent();
                     }
                     case MappingWrites writes -> mappingWrites(header.sender(), writes, now);
-                    case Judgement judgement -> judgement(judgement);
+                    case VerificationReport verificationReport ->
+                            verificationReport(verificationReport);
                     default -> false; // from a later version
                 };
         if (isNew) {
-            broadcast.spread(news, news.origin());
+            broadcast.spread(update, update.origin());
         }
-        broadcast.arrived(news, header.sender());
+        broadcast.arrived(update, header.sender());
     }
 
     private boolean mappingWrites(PeerId sender, MappingWrites taken, long now) {
@@ -430,10 +438,12 @@ public final class Replica {
 
     /// Applies what `reporter` says about an owner, and asks for entries that it has and this peer
     /// has not.
-    private void learn(Header reporter, OwnerLine line, long now) {
-        lines.read(reporter, line, now);
-        owners.find(line.owner())
-                .filter(owner -> owner.isBehind() && line.stamp().isAfter(owner.stamp()))
+    private void learn(Header reporter, MemberSummary memberSummary, long now) {
+        summaries.read(reporter, memberSummary, now);
+        owners.find(memberSummary.owner())
+                .filter(owner ->
+                        owner.isBehind()
+                                && memberSummary.stateVersion().isAfter(owner.stateVersion()))
                 .ifPresent(owner -> antiEntropy.pull(owner, reporter.sender(), now));
     }
 
@@ -452,27 +462,27 @@ public final class Replica {
 
     /// Applies the answer to a pull. If the owner itself sent it, other peers may not know it yet.
     private void ownerState(Header reporter, OwnerState state, long now) {
-        lines.read(reporter, state.line(), now);
-        owners.find(state.line().owner())
+        summaries.read(reporter, state.memberSummary(), now);
+        owners.find(state.memberSummary().owner())
                 .filter(owner -> owners.take(owner, state, now))
                 .ifPresent(owner -> {
                     if (owner.id().equals(reporter.sender())) {
-                        broadcast.spread(new News(owner.id(), state), owner.id());
+                        broadcast.spread(new BroadcastUpdate(owner.id(), state), owner.id());
                     } else {
                         antiEntropy.scheduleSync();
                     }
                 });
     }
 
-    private boolean judgement(Judgement judgement) {
-        return owners.find(judgement.owner())
-                .filter(owner -> owner.stamp().equals(judgement.stamp()))
-                .filter(owner -> owners.judge(owner, judgement.verdict()))
+    private boolean verificationReport(VerificationReport verificationReport) {
+        return owners.find(verificationReport.owner())
+                .filter(owner -> owner.stateVersion().equals(verificationReport.stateVersion()))
+                .filter(owner -> owners.applyVerification(owner, verificationReport.verification()))
                 .isPresent();
     }
 
     private Header header() {
-        return lines.header();
+        return summaries.header();
     }
 
     private boolean acceptsBundles(PeerId peer) {
@@ -480,9 +490,9 @@ public final class Replica {
     }
 
     /// Broadcasts an update that originates at this peer.
-    private void announce(Message news) {
-        broadcast.spread(new News(self, news), self);
-        versionOne.send(news);
+    private void announce(Message update) {
+        broadcast.spread(new BroadcastUpdate(self, update), self);
+        versionOne.send(update);
     }
 
     private final class Payload implements Membership.Payload {
@@ -492,10 +502,10 @@ public final class Replica {
         }
 
         @Override
-        public Optional<OwnerLine> line(PeerId id, long now) {
+        public Optional<MemberSummary> memberSummary(PeerId id, long now) {
             return id.equals(self)
-                    ? Optional.of(lines.own())
-                    : owners.find(id).map(owner -> lines.of(owner, now));
+                    ? Optional.of(summaries.own())
+                    : owners.find(id).map(owner -> summaries.of(owner, now));
         }
     }
 }

@@ -8,7 +8,7 @@ import io.epmesh.gossip.membership.Neighbours;
 import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.Message.Header;
 import io.epmesh.gossip.wire.Message.Mark;
-import io.epmesh.gossip.wire.Message.OwnerLine;
+import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Outbox;
 import java.util.List;
 
@@ -17,7 +17,7 @@ import java.util.List;
 /// changes only to their JGroups view, which this peer is not in, so this peer polls them for
 /// changes. Owned by the gossip thread.
 final class VersionOne {
-    private static final long BEAT_NANOS = 500_000_000L;
+    private static final long HEARTBEAT_NANOS = 500_000_000L;
 
     private final Members members;
     private final Membership membership;
@@ -26,14 +26,14 @@ final class VersionOne {
     /// Stores which peers use version 1, as its set of passive members.
     private final Neighbours neighbours;
 
-    private long beatAt;
+    private long heartbeatAt;
 
     VersionOne(Members members, Membership membership, Outbox outbox, long now) {
         this.members = members;
         this.membership = membership;
         this.outbox = outbox;
         this.neighbours = membership.neighbours();
-        this.beatAt = now - BEAT_NANOS;
+        this.heartbeatAt = now - HEARTBEAT_NANOS;
     }
 
     /// Records the protocol version of a message's sender.
@@ -43,25 +43,29 @@ final class VersionOne {
 
     /// Records the protocol version of the member that a summary describes. Returns the summary
     /// with the marks that the current protocol version would have set.
-    OwnerLine read(Header reporter, OwnerLine line) {
-        MemberState known = members.state(line.owner());
+    MemberSummary read(Header reporter, MemberSummary memberSummary) {
+        MemberState known = members.state(memberSummary.owner());
         if (reporter.protocolVersion() > 1) {
-            if (line.beat().isAfter(known.beat())) {
-                neighbours.setPassive(line.owner(), line.is(Mark.VERSION_ONE));
+            if (memberSummary.heartbeat().isAfter(known.heartbeat())) {
+                neighbours.setPassive(memberSummary.owner(), memberSummary.is(Mark.VERSION_ONE));
             }
-            return line;
+            return memberSummary;
         }
         if (known.equals(Members.UNKNOWN)) {
             // A version 1 reporter does not say which version a member uses, so assume version 1.
             // The first message from the member itself corrects that.
-            neighbours.setPassive(line.owner(), true);
+            neighbours.setPassive(memberSummary.owner(), true);
         }
-        boolean isOverdue = line.ageMillis() * 1_000_000 >= Membership.DETECTION_NANOS;
-        return isOverdue ? line.with(known.isUp() ? Mark.UNSURE : Mark.SUSPECTED) : line;
+        boolean isOverdue = memberSummary.ageMillis() * 1_000_000 >= Membership.DETECTION_NANOS;
+        return isOverdue
+                ? memberSummary.with(known.isUp() ? Mark.UNSURE : Mark.SUSPECTED)
+                : memberSummary;
     }
 
-    OwnerLine write(OwnerLine line) {
-        return neighbours.passive().contains(line.owner()) ? line.with(Mark.VERSION_ONE) : line;
+    MemberSummary write(MemberSummary memberSummary) {
+        return neighbours.passive().contains(memberSummary.owner())
+                ? memberSummary.with(Mark.VERSION_ONE)
+                : memberSummary;
     }
 
     boolean acceptsBundles(PeerId peer) {
@@ -69,20 +73,20 @@ final class VersionOne {
     }
 
     /// Sends an update of this peer directly to each version 1 peer that is up.
-    void send(Message news) {
-        up().forEach(peer -> outbox.send(peer, news));
+    void send(Message update) {
+        up().forEach(peer -> outbox.send(peer, update));
     }
 
     void tick(long now) {
         if (nextTickIn(now) <= 0) {
-            beatAt = now;
-            membership.raiseBeatAbove(membership.beat());
+            heartbeatAt = now;
+            membership.raiseHeartbeatAbove(membership.heartbeat());
             up().forEach(peer -> membership.probe(peer, now));
         }
     }
 
     long nextTickIn(long now) {
-        return up().isEmpty() ? Long.MAX_VALUE : beatAt + BEAT_NANOS - now;
+        return up().isEmpty() ? Long.MAX_VALUE : heartbeatAt + HEARTBEAT_NANOS - now;
     }
 
     private List<PeerId> up() {

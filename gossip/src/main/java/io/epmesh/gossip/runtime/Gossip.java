@@ -1,9 +1,9 @@
 package io.epmesh.gossip.runtime;
 
 import io.epmesh.base.bytes.Bytes;
-import io.epmesh.gossip.Beat;
 import io.epmesh.gossip.Changes;
-import io.epmesh.gossip.Finding;
+import io.epmesh.gossip.EntryCheckResult;
+import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.MappingChange;
 import io.epmesh.gossip.MembershipStatistics;
@@ -195,7 +195,7 @@ public final class Gossip implements AutoCloseable {
         BooleanSupplier expectsOthers =
                 () -> !(hasCaughtUp || isOnlySeed()) || missesMembers.getAsBoolean();
         inbox.request(
-                (core, now) -> core.survey().barrier().await(expectsOthers, answer, now),
+                (core, now) -> core.statusQueries().barrier().await(expectsOthers, answer, now),
                 reason -> answer.completeExceptionally(new UnavailableException(reason)));
         return answer;
     }
@@ -293,9 +293,11 @@ public final class Gossip implements AutoCloseable {
     ///
     /// @param owner whose entries were checked
     /// @param seen the owner's last heartbeat in the snapshot that was used
-    /// @param findings the result for each entry that was checked
-    public void judge(PeerId owner, Beat seen, PMap<Key, Finding> findings) {
-        inbox.offer((core, _) -> core.judge(owner, seen, findings)); // checks repeat, so may drop
+    /// @param checkResults the result for each entry that was checked
+    public void publishVerification(
+            PeerId owner, Heartbeat seen, PMap<Key, EntryCheckResult> checkResults) {
+        inbox.offer((core, _) ->
+                core.publishVerification(owner, seen, checkResults)); // checks repeat, so may drop
     }
 
     /// Asks other living peers for their status. Each call sends messages, so the caller must limit
@@ -304,10 +306,10 @@ public final class Gossip implements AutoCloseable {
     /// @param reach which peers to ask at least
     /// @return the status of this peer and of the peers asked, empty for peers that did not answer
     ///   in 1.5 s; fails with [UnavailableException] if this peer is busy or has stopped
-    public CompletionStage<Map<PeerId, Optional<PeerReport>>> standings(Reach reach) {
+    public CompletionStage<Map<PeerId, Optional<PeerReport>>> statuses(Reach reach) {
         CompletableFuture<Map<PeerId, Optional<PeerReport>>> answer = new CompletableFuture<>();
         inbox.request(
-                (core, now) -> core.survey().start(reach, answer, now),
+                (core, now) -> core.statusQueries().start(reach, answer, now),
                 reason -> answer.completeExceptionally(new UnavailableException(reason)));
         return answer;
     }
@@ -365,7 +367,7 @@ public final class Gossip implements AutoCloseable {
                 membership = replica.membershipStatistics();
                 carryOut(replica.ready());
                 hasCaughtUp = replica.hasCaughtUp(); // only now is that state published
-                replica.survey().completeFinished(now);
+                replica.statusQueries().completeFinished(now);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -377,7 +379,7 @@ public final class Gossip implements AutoCloseable {
         replica.refuseWaiting(Inbox.STOPPED).forEach(this::answer);
         writes.values()
                 .forEach(waiting -> waiting.complete(new WriteOutcome.Unknown(Inbox.STOPPED)));
-        replica.survey().abandon(Inbox.STOPPED);
+        replica.statusQueries().abandon(Inbox.STOPPED);
         progress.waiting();
     }
 
@@ -410,7 +412,7 @@ public final class Gossip implements AutoCloseable {
             sent.count(packet.bytes().unsafeArray());
             switch (packet) {
                 case Packet.To to -> network.send(to.peer(), to.bytes().unsafeArray());
-                case Packet.ToRun to ->
+                case Packet.ToIncarnation to ->
                         network.send(to.peer(), to.incarnation(), to.bytes().unsafeArray());
                 case Packet.ToVacantAddresses to ->
                         network.sendToVacantAddresses(to.bytes().unsafeArray());

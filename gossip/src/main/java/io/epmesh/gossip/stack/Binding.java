@@ -41,16 +41,16 @@ record Binding(InetSocketAddress bound, InetSocketAddress advertised, int joinPo
 
     /// A warning if other hosts cannot reach the transport's address.
     ///
-    /// @param isPlaceMeant whether the address in `place` follows from the settings
+    /// @param isAddressConfigured whether the address in `place` follows from the settings
     ///   `gossip-address` or `join`, rather than being guessed
     static Optional<JoinProblem> warning(
-            TP transport, NetworkSettings.Place place, boolean isPlaceMeant) {
+            TP transport, NetworkSettings.Place place, boolean isAddressConfigured) {
         InetAddress address = transport.getBindAddr();
         boolean isPlace = address.equals(place.address());
         if (transport.getExternalAddr() != null && !address.isLoopbackAddress()) {
             return Optional.empty(); // other hosts connect through a forwarded port
         }
-        if (isPlace && (isPlaceMeant || address.isLoopbackAddress())) {
+        if (isPlace && (isAddressConfigured || address.isLoopbackAddress())) {
             return Optional.empty();
         }
         String advice =

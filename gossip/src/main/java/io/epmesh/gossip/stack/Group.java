@@ -51,16 +51,16 @@ final class Group {
     /// Records that an incarnation of a peer is running. It becomes current, unless a newer
     /// incarnation is known and not suspected. An older incarnation can take over because a clone
     /// may stop before its original.
-    synchronized void heard(MemberAddress run) {
-        MemberAddress known = current.get(run.peer());
+    synchronized void heard(MemberAddress member) {
+        MemberAddress known = current.get(member.peer());
         if (known != null
-                && known.incarnation() > run.incarnation()
-                && !suspects.contains(run.peer())) {
-            other.put(run.peer(), run);
+                && known.incarnation() > member.incarnation()
+                && !suspects.contains(member.peer())) {
+            other.put(member.peer(), member);
             return;
         }
-        current.putLast(run.peer(), run);
-        suspects.remove(run.peer());
+        current.putLast(member.peer(), member);
+        suspects.remove(member.peer());
         if (current.size() > Limits.OWNERS) {
             PeerId oldest = current.pollFirstEntry().getKey();
             other.remove(oldest);
@@ -71,10 +71,10 @@ final class Group {
     /// Marks the peers whose current address matches as suspects, and returns them. Addresses of
     /// earlier incarnations are ignored.
     synchronized List<MemberAddress> suspect(Predicate<Address> which) {
-        List<MemberAddress> runs =
+        List<MemberAddress> members =
                 current.values().stream().filter(it -> which.test(it.address())).toList();
-        runs.forEach(it -> suspects.add(it.peer()));
-        return runs;
+        members.forEach(it -> suspects.add(it.peer()));
+        return members;
     }
 
     /// Whether a peer has no address, or is suspect.

@@ -72,7 +72,7 @@ final class JGroupsStackNetwork implements MeshNetwork {
     private volatile Optional<JoinProblem> problem = Optional.empty();
 
     /// Why other hosts may not reach the address that the stack has bound.
-    private volatile Optional<JoinProblem> misplaced = Optional.empty();
+    private volatile Optional<JoinProblem> bindWarning = Optional.empty();
 
     private volatile boolean isOnlySeed;
     private List<JoinProblem> ignored = List.of(); // owned by the thread gossip-join
@@ -152,7 +152,7 @@ final class JGroupsStackNetwork implements MeshNetwork {
         // A doubtful bind address is a problem only while this peer is alone. Once it has met
         // others, the address is probably intended.
         boolean isAlone = search.book().living().isEmpty();
-        misplaced.filter(_ -> isAlone).ifPresent(problems::add);
+        bindWarning.filter(_ -> isAlone).ifPresent(problems::add);
         problems.addAll(found.problems());
         if (problems.isEmpty()
                 && isAlone
@@ -169,7 +169,7 @@ final class JGroupsStackNetwork implements MeshNetwork {
         return new NetworkReport(
                 problems,
                 found.otherKeys(),
-                channel.map(it -> describe(it, misplaced.filter(_ -> !isAlone).stream())));
+                channel.map(it -> describe(it, bindWarning.filter(_ -> !isAlone).stream())));
     }
 
     private static NetworkReport.Stack describe(StackChannel running, Stream<JoinProblem> notes) {
@@ -352,10 +352,10 @@ final class JGroupsStackNetwork implements MeshNetwork {
                         place,
                         stack.given().contains("gossip-address")
                                 || !settings.join().targets().isEmpty());
-        if (!warning.equals(misplaced)) {
+        if (!warning.equals(bindWarning)) {
             warning.ifPresent(JGroupsStackNetwork::warn);
         }
-        misplaced = warning;
+        bindWarning = warning;
         if (!binding.equals(logged)) {
             logged = binding;
             LOG.log(
@@ -445,11 +445,11 @@ final class JGroupsStackNetwork implements MeshNetwork {
         if (!isAlone) {
             log.clear();
         }
-        Optional<JoinProblem> complaint = log.complaint();
+        Optional<JoinProblem> lastWarning = log.lastWarning();
         if (problem.isEmpty()) {
-            complaint.ifPresent(JGroupsStackNetwork::warn);
+            lastWarning.ifPresent(JGroupsStackNetwork::warn);
         }
-        problem = complaint;
+        problem = lastWarning;
     }
 
     private static void warn(JoinProblem problem) {

@@ -21,8 +21,8 @@ final class ReviewPace {
 
     /// Called for each periodic check. Returns whether to read the sources: if enough reads were
     /// skipped, JGroups has logged a warning, or the view has changed.
-    boolean isDue(Set<Address> view, boolean hasComplaint) {
-        boolean isDue = toSkip == 0 || hasComplaint || !view.equals(settledView);
+    boolean isDue(Set<Address> view, boolean hasWarning) {
+        boolean isDue = toSkip == 0 || hasWarning || !view.equals(settledView);
         toSkip = isDue ? 0 : toSkip - 1;
         return isDue;
     }

@@ -18,8 +18,8 @@ final class SourceWatch implements AutoCloseable {
     private final CountDownLatch closing = new CountDownLatch(1);
     private volatile boolean isConfirmed;
 
-    SourceWatch(Callable<Boolean> question) {
-        Thread.ofPlatform().daemon().name("join-source").start(() -> run(question));
+    SourceWatch(Callable<Boolean> check) {
+        Thread.ofPlatform().daemon().name("join-source").start(() -> run(check));
     }
 
     /// Whether the last check returned true.
@@ -27,19 +27,19 @@ final class SourceWatch implements AutoCloseable {
         return isConfirmed;
     }
 
-    private void run(Callable<Boolean> question) {
+    private void run(Callable<Boolean> check) {
         try {
             while (!closing.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
-                isConfirmed = ask(question);
+                isConfirmed = ask(check);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private static boolean ask(Callable<Boolean> question) {
+    private static boolean ask(Callable<Boolean> check) {
         try {
-            return question.call();
+            return check.call();
         } catch (Exception | LinkageError e) { // plug-ins throw either
             LOG.log(Level.DEBUG, "gossip-stack: discovery fails: {0}", StackException.messages(e));
             return false;

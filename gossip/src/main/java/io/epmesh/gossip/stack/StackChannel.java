@@ -99,14 +99,14 @@ final class StackChannel implements AutoCloseable {
         if (protocols.findProtocol(FailureDetection.class) instanceof FailureDetection heartbeats) {
             sockets.limitSilence(heartbeats.getTimeout() + 2 * heartbeats.getInterval());
         }
-        Protocol judge = transport;
-        while (!(judge instanceof VERIFY_SUSPECT
-                || judge instanceof VERIFY_SUSPECT2
-                || judge instanceof GMS)) {
-            judge = judge.getUpProtocol();
+        Protocol verifier = transport;
+        while (!(verifier instanceof VERIFY_SUSPECT
+                || verifier instanceof VERIFY_SUSPECT2
+                || verifier instanceof GMS)) {
+            verifier = verifier.getUpProtocol();
         }
         protocols.insertProtocolInStack(
-                new Suspicions(onBound), judge, ProtocolStack.Position.BELOW);
+                new Suspicions(onBound), verifier, ProtocolStack.Position.BELOW);
         try {
             channel.connect(mesh);
         } catch (Exception e) { // UDP throws nothing narrower

@@ -20,7 +20,7 @@ final class StackLog extends Handler implements AutoCloseable {
 
     /// Matches the JGroups classes whose warnings are kept: discovery, encryption and
     /// authentication.
-    private static final Pattern TELLING =
+    private static final Pattern RELEVANT_CLASSES =
             Pattern.compile(".*(PING|Discovery|GOSSIP|ENCRYPT|Encrypt|AUTH).*");
 
     private static final Pattern PLUGIN =
@@ -38,7 +38,7 @@ final class StackLog extends Handler implements AutoCloseable {
     private record Heard(JoinProblem problem, long nanos) {}
 
     private final LongSupplier nanos;
-    private volatile Optional<JoinProblem> complaint = Optional.empty();
+    private volatile Optional<JoinProblem> lastWarning = Optional.empty();
     private volatile Optional<Heard> ofPlugin = Optional.empty();
 
     StackLog() {
@@ -51,16 +51,16 @@ final class StackLog extends Handler implements AutoCloseable {
         JGROUPS.addHandler(this);
     }
 
-    Optional<JoinProblem> complaint() {
+    Optional<JoinProblem> lastWarning() {
         return ofPlugin.filter(it -> nanos.getAsLong() - it.nanos() < QUIET.toNanos())
                 .map(Heard::problem)
-                .or(() -> complaint);
+                .or(() -> lastWarning);
     }
 
     /// Discards the kept warning, after this peer has found other peers or its discovery source. A
     /// plug-in's warning stays, because no further peer can join while the plug-in's server fails.
     void clear() {
-        complaint = Optional.empty();
+        lastWarning = Optional.empty();
     }
 
     @Override
@@ -78,9 +78,9 @@ final class StackLog extends Handler implements AutoCloseable {
             String advice =
                     "check its server, credentials and attributes; this clears a minute after the last failure";
             ofPlugin = Optional.of(new Heard(problem(text, advice), nanos.getAsLong()));
-        } else if (TELLING.matcher(source).matches()) {
+        } else if (RELEVANT_CLASSES.matcher(source).matches()) {
             String advice = "check that protocol's attributes; log-level = debug shows more";
-            complaint = Optional.of(problem(text, advice));
+            lastWarning = Optional.of(problem(text, advice));
         }
     }
 

@@ -32,7 +32,7 @@ final class StackPort extends ServerSocket {
 
     /// Authenticated connections that wait for [#accept]. An empty element signals that the port is
     /// closed.
-    private final BlockingQueue<Optional<StackSocket>> proved =
+    private final BlockingQueue<Optional<StackSocket>> authenticated =
             new ArrayBlockingQueue<>(MAX_PENDING);
 
     StackPort(StackSockets sockets) throws IOException {
@@ -59,13 +59,15 @@ final class StackPort extends ServerSocket {
                 LockSupport.parkNanos(PAUSE.toNanos());
             }
         }
-        var _ = proved.offer(Optional.empty()); // if the queue is full, accept() is not blocked
+        var _ =
+                authenticated.offer(
+                        Optional.empty()); // if the queue is full, accept() is not blocked
     }
 
     private void admit(StackSocket caller) {
         try {
             caller.secure(StackSocket.Side.CALLED);
-            if (!pending.remove(caller) || !proved.offer(Optional.of(caller))) {
+            if (!pending.remove(caller) || !authenticated.offer(Optional.of(caller))) {
                 caller.close();
             }
         } catch (IOException e) {
@@ -78,7 +80,7 @@ final class StackPort extends ServerSocket {
     @Override
     public Socket accept() throws IOException {
         try {
-            return proved.take().orElseThrow(() -> new SocketException("Socket closed"));
+            return authenticated.take().orElseThrow(() -> new SocketException("Socket closed"));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new SocketException("interrupted", e);

@@ -10,8 +10,8 @@ import java.util.Set;
 /// @param name one of [#SHIPPED], or the absolute path of a file
 /// @param plugins a directory of jars with more protocols
 /// @param insecure whether the stack may run without TLS
-/// @param given the configuration keys that the operator has set; a stack warns if it ignores
-///   any of them
+/// @param given the configuration keys that the operator has set; a stack warns if it ignores any
+///   of them
 public record StackSettings(
         String name, Optional<Path> plugins, boolean insecure, Set<String> given) {
     /// The stacks that need no file.

@@ -26,7 +26,7 @@ import org.jgroups.util.Util;
 final class StackSockets implements AutoCloseable {
     /// Dials fail at once for this long after a failure. JGroups dials an address for one thread at
     /// a time, so threads would otherwise pile up behind a host that is down.
-    private static final Duration REST = Duration.ofMillis(500);
+    private static final Duration DIAL_BACKOFF = Duration.ofMillis(500);
 
     private final JoinProblems problems;
     private final PortCounters counters;
@@ -36,8 +36,8 @@ final class StackSockets implements AutoCloseable {
     private final Set<Closeable> ports = ConcurrentHashMap.newKeySet();
     private final Set<StackSocket> open = ConcurrentHashMap.newKeySet();
     private final Set<StackSocket> answered = ConcurrentHashMap.newKeySet();
-    private final Cache<InetSocketAddress, IOException> resting =
-            Caffeine.newBuilder().expireAfterWrite(REST).executor(Runnable::run).build();
+    private final Cache<InetSocketAddress, IOException> recentFailures =
+            Caffeine.newBuilder().expireAfterWrite(DIAL_BACKOFF).executor(Runnable::run).build();
 
     private volatile Optional<SSLSocketFactory> tls = Optional.empty();
     private volatile int silenceMillis;
@@ -88,7 +88,7 @@ final class StackSockets implements AutoCloseable {
     }
 
     void dialling(InetSocketAddress to) throws IOException {
-        IOException last = resting.getIfPresent(to);
+        IOException last = recentFailures.getIfPresent(to);
         if (last != null) {
             counters.countDeferredDial();
             throw new SocketException(last.getMessage());
@@ -115,9 +115,8 @@ final class StackSockets implements AutoCloseable {
         DialFailure failure = DialFailure.of(step, cause);
         problems.failed(dialled, failure);
         noteKey(dialled.getAddress(), cause);
-        if (failure.step()
-                != DialFailure.Step.ANSWER) { // ANSWER may be a duplicate being closed
-            resting.put(dialled, cause);
+        if (failure.step() != DialFailure.Step.ANSWER) { // ANSWER may be a duplicate being closed
+            recentFailures.put(dialled, cause);
         }
         if (step == DialFailure.Step.CONNECT || failure.step() == DialFailure.Step.KEY) {
             onUnreachable.accept(dialled);

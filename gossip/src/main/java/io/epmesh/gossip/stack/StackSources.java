@@ -47,7 +47,7 @@ final class StackSources {
             return false;
         }
         Set<Address> view = running.group().view();
-        if (pace.isDue(view, log.complaint().isPresent())) {
+        if (pace.isDue(view, log.lastWarning().isPresent())) {
             namesOnlySelf = readSources();
             boolean isListed =
                     running.discovery().stream()

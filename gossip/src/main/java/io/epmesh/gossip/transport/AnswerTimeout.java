@@ -6,9 +6,9 @@ import java.util.concurrent.TimeUnit;
 /// is dialled again. The timeout scales with the duration of this peer's last TLS handshake, since
 /// busy hosts need much longer. Owned by the event loop.
 final class AnswerTimeout {
-    static final long LONGEST_NANOS = TimeUnit.MILLISECONDS.toNanos(PendingHellos.DEADLINE_MILLIS);
+    static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(PendingHellos.DEADLINE_MILLIS);
 
-    private static final long SHORTEST_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long MIN_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final int MARGIN = 4;
 
     private long lastHandshake;
@@ -19,6 +19,6 @@ final class AnswerTimeout {
     }
 
     long nanos() {
-        return Math.clamp(MARGIN * lastHandshake, SHORTEST_NANOS, LONGEST_NANOS);
+        return Math.clamp(MARGIN * lastHandshake, MIN_NANOS, MAX_NANOS);
     }
 }

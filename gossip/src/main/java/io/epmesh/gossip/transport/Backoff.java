@@ -9,7 +9,7 @@ import java.util.random.RandomGenerator;
 public final class Backoff {
     static final long FIRST_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    private static final long LONGEST_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private long failedAt;
     private long limit;
@@ -29,7 +29,7 @@ public final class Backoff {
     ///   would do so again if they retried at the same time
     public void failed(RandomGenerator random, long now) {
         failedAt = now;
-        limit = Math.clamp(2 * limit, FIRST_NANOS, LONGEST_NANOS);
+        limit = Math.clamp(2 * limit, FIRST_NANOS, MAX_NANOS);
         pause = random.nextLong(limit / 2, limit);
     }
 

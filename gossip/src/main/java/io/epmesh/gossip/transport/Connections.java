@@ -172,7 +172,7 @@ final class Connections implements Connection.Owner {
         return !link.hasOwner
                 && (leadsHere
                         || open.hasReceived()
-                        || open.hasBeenOpenFor(AnswerTimeout.LONGEST_NANOS));
+                        || open.hasBeenOpenFor(AnswerTimeout.MAX_NANOS));
     }
 
     /// The peer that listens at an address has sent something.

@@ -8,13 +8,13 @@ import java.util.random.RandomGenerator;
 /// too busy to finish handshakes, while hosts that do not answer at all cost little. It does no
 /// I/O, so the simulator runs it too. Owned by the event loop.
 public final class DialBudget {
-    private static final long LEAST_COST_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long MIN_COST_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /// Limits the cost to 1.6 s, since handshakes with frozen peers run for a long time.
     private static final int MAX_DOUBLINGS = 5;
 
     /// Enough to dial all neighbours and a few seeds at once.
-    private static final long CAPACITY_NANOS = 20 * LEAST_COST_NANOS;
+    private static final long CAPACITY_NANOS = 20 * MIN_COST_NANOS;
 
     private final RandomGenerator random;
 
@@ -37,7 +37,7 @@ public final class DialBudget {
         if (spent >= CAPACITY_NANOS) {
             return false;
         }
-        long cost = LEAST_COST_NANOS << Math.min(handshakes, MAX_DOUBLINGS);
+        long cost = MIN_COST_NANOS << Math.min(handshakes, MAX_DOUBLINGS);
         fullAt = now + spent + random.nextLong(cost / 2, cost * 3 / 2);
         return true;
     }

@@ -17,7 +17,7 @@ import java.security.NoSuchAlgorithmException;
 /// incarnation:8
 /// ```
 ///
-/// These bytes never change. `least` and `highest` are the protocol versions that the caller
+/// These bytes never change. `lowest` and `highest` are the protocol versions that the caller
 /// speaks; 0 as the highest stands for the least. The caller is accepted if this peer speaks one of
 /// them. It speaks the least until the called peer answers, which version 1 never does.
 ///
@@ -33,7 +33,7 @@ public record Hello(Versions versions, long mesh, PeerId peer, long incarnation)
     private static final int RESERVED_LENGTH = 2;
 
     /// A range of protocol versions, including both ends.
-    public record Versions(int least, int highest) {
+    public record Versions(int lowest, int highest) {
         /// The protocol versions that this release supports.
         static final Versions OURS = new Versions(1, 2);
 
@@ -43,12 +43,12 @@ public record Hello(Versions versions, long mesh, PeerId peer, long incarnation)
         }
 
         boolean hasOneOf(Versions others) {
-            return least <= others.highest && others.least <= highest;
+            return lowest <= others.highest && others.lowest <= highest;
         }
 
         @Override
         public String toString() {
-            return least + ".." + highest;
+            return lowest + ".." + highest;
         }
     }
 
@@ -71,7 +71,7 @@ public record Hello(Versions versions, long mesh, PeerId peer, long incarnation)
 
     /// Appends the encoded form.
     void encode(ByteBuf out) {
-        out.writeInt(MAGIC).writeByte(versions.least()).writeByte(versions.highest());
+        out.writeInt(MAGIC).writeByte(versions.lowest()).writeByte(versions.highest());
         out.writeZero(RESERVED_LENGTH);
         out.writeLong(mesh).writeLong(peer.high()).writeLong(peer.low()).writeLong(incarnation);
     }
@@ -96,11 +96,11 @@ public record Hello(Versions versions, long mesh, PeerId peer, long incarnation)
     static Hello decode(ByteBuf in) {
         checkStart(in);
         in.skipBytes(Integer.BYTES);
-        int least = in.readUnsignedByte();
+        int lowest = in.readUnsignedByte();
         int highest = in.readUnsignedByte();
         in.skipBytes(RESERVED_LENGTH);
         return new Hello(
-                new Versions(least, highest == 0 ? least : highest),
+                new Versions(lowest, highest == 0 ? lowest : highest),
                 in.readLong(),
                 new PeerId(in.readLong(), in.readLong()),
                 in.readLong());

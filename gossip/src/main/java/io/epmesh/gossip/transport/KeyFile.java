@@ -15,26 +15,27 @@ public final class KeyFile {
     private static final System.Logger LOG = System.getLogger(KeyFile.class.getName());
 
     /// Matches no file, so the first check reads the file again, in case it has changed meanwhile.
-    private static final Stamp UNSEEN = new Stamp(FileTime.fromMillis(0), -1, null);
+    private static final KeyFileVersion UNSEEN =
+            new KeyFileVersion(FileTime.fromMillis(0), -1, null);
 
     private final Optional<Path> file;
     private MeshKey key;
-    private Stamp stamp;
+    private KeyFileVersion version;
 
     /// Detects changes of a file without reading it.
     ///
     /// @param inode changes with a rename
-    private record Stamp(FileTime modified, long size, @Nullable Object inode) {
-        static Stamp of(Path file) throws IOException {
+    private record KeyFileVersion(FileTime modified, long size, @Nullable Object inode) {
+        static KeyFileVersion of(Path file) throws IOException {
             BasicFileAttributes now = Files.readAttributes(file, BasicFileAttributes.class);
-            return new Stamp(now.lastModifiedTime(), now.size(), now.fileKey());
+            return new KeyFileVersion(now.lastModifiedTime(), now.size(), now.fileKey());
         }
     }
 
-    private KeyFile(Optional<Path> file, MeshKey key, Stamp stamp) {
+    private KeyFile(Optional<Path> file, MeshKey key, KeyFileVersion version) {
         this.file = file;
         this.key = key;
-        this.stamp = stamp;
+        this.version = version;
     }
 
     /// Reads the key. A key from an environment variable or a pipe is never read again.
@@ -53,12 +54,12 @@ public final class KeyFile {
             return false;
         }
         try {
-            Stamp seen = Stamp.of(file.get());
-            if (seen.equals(stamp)) {
+            KeyFileVersion seen = KeyFileVersion.of(file.get());
+            if (seen.equals(version)) {
                 return false;
             }
             MeshKey now = MeshKey.read(file.get());
-            stamp = seen;
+            version = seen;
             boolean changed = !now.equals(key);
             key = now;
             return changed;

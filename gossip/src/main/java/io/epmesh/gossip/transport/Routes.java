@@ -14,21 +14,21 @@ import java.util.Optional;
 /// the idle timeout closes the other. For the same reason a new connection replaces a connection
 /// that died unnoticed.
 final class Routes {
-    private record Run(PeerId peer, long incarnation) {}
+    private record PeerIncarnation(PeerId peer, long incarnation) {}
 
     /// Invariant: no list is empty, and each ends with the connection on which data arrived most
     /// recently.
-    private final Map<Run, List<Connection>> routes = new HashMap<>();
+    private final Map<PeerIncarnation, List<Connection>> routes = new HashMap<>();
 
     /// The connection on which to send to a peer.
     Optional<Connection> to(Destination peer) {
-        return Optional.ofNullable(routes.get(new Run(peer.peer(), peer.incarnation())))
+        return Optional.ofNullable(routes.get(new PeerIncarnation(peer.peer(), peer.incarnation())))
                 .map(List::getLast);
     }
 
     /// The other connections to the same peer.
     List<Connection> siblings(Connection connection) {
-        return run(connection).map(routes::get).orElse(List.of()).stream()
+        return remote(connection).map(routes::get).orElse(List.of()).stream()
                 .filter(each -> !each.equals(connection))
                 .toList();
     }
@@ -37,24 +37,27 @@ final class Routes {
     void receivedOn(Connection connection) {
         if (connection.isTwoWay() && connection.isOpen()) {
             List<Connection> all =
-                    routes.computeIfAbsent(run(connection).orElseThrow(), _ -> new ArrayList<>(2));
+                    routes.computeIfAbsent(
+                            remote(connection).orElseThrow(), _ -> new ArrayList<>(2));
             all.remove(connection);
             all.add(connection);
         }
     }
 
     void remove(Connection connection) {
-        run(connection)
-                .ifPresent(run ->
+        remote(connection)
+                .ifPresent(remote ->
                         routes.computeIfPresent(
-                                run,
+                                remote,
                                 (_, all) -> {
                                     all.remove(connection);
                                     return all.isEmpty() ? null : all;
                                 }));
     }
 
-    private static Optional<Run> run(Connection connection) {
-        return connection.other().map(hello -> new Run(hello.peer(), hello.incarnation()));
+    private static Optional<PeerIncarnation> remote(Connection connection) {
+        return connection
+                .other()
+                .map(hello -> new PeerIncarnation(hello.peer(), hello.incarnation()));
     }
 }

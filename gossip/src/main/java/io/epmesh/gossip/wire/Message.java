@@ -1,11 +1,11 @@
 package io.epmesh.gossip.wire;
 
 import io.epmesh.base.bytes.Bytes;
-import io.epmesh.gossip.Beat;
 import io.epmesh.gossip.Digest;
+import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.PeerId;
-import io.epmesh.gossip.Stamp;
+import io.epmesh.gossip.StateVersion;
 import io.epmesh.gossip.WriterId;
 import io.epmesh.gossip.survey.Vitals;
 import java.util.EnumSet;
@@ -23,14 +23,14 @@ public sealed interface Message {
     ///
     /// @param version of the sender's newest entries
     /// @param protocolVersion the sender's protocol version
-    record Header(PeerId sender, Beat beat, long version, int protocolVersion) {
+    record Header(PeerId sender, Heartbeat heartbeat, long version, int protocolVersion) {
         /// A header with the current protocol version.
-        public Header(PeerId sender, Beat beat, long version) {
-            this(sender, beat, version, MessageCodec.VERSION);
+        public Header(PeerId sender, Heartbeat heartbeat, long version) {
+            this(sender, heartbeat, version, MessageCodec.VERSION);
         }
 
-        public Stamp stamp() {
-            return new Stamp(beat.incarnation(), version);
+        public StateVersion stateVersion() {
+            return new StateVersion(heartbeat.incarnation(), version);
         }
     }
 
@@ -39,23 +39,23 @@ public sealed interface Message {
 
     /// Requests a later heartbeat of `target` than `known`. If the receiver is not the target, this
     /// is an indirect probe.
-    record Ping(PeerId target, Beat known) implements Message {}
+    record Ping(PeerId target, Heartbeat known) implements Message {}
 
     /// What the sender knows about other peers.
-    record Report(List<OwnerLine> lines) implements Message {}
+    record Report(List<MemberSummary> summaries) implements Message {}
 
     /// The digests of the sender's state.
     ///
     /// @param answerWanted whether the receiver must answer with its own summary
     /// @param digest by section; the receiver ignores sections that it does not know
-    /// @param question the nonce of a status query, opaque to the receiver and returned with the
+    /// @param nonce the nonce of a status query, opaque to the receiver and returned with the
     ///   answer
     /// @param vitals the sender's vitals; only in answers
     /// @param probe absent in status queries, and in messages of earlier releases
     record Summary(
             boolean answerWanted,
             Digest digest,
-            Optional<Long> question,
+            Optional<Long> nonce,
             Optional<Vitals> vitals,
             Optional<Probe> probe)
             implements Message {
@@ -73,9 +73,9 @@ public sealed interface Message {
         public Summary(
                 boolean answerWanted,
                 Digest digest,
-                Optional<Long> question,
+                Optional<Long> nonce,
                 Optional<Vitals> vitals) {
-            this(answerWanted, digest, question, vitals, Optional.empty());
+            this(answerWanted, digest, nonce, vitals, Optional.empty());
         }
     }
 
@@ -90,7 +90,7 @@ public sealed interface Message {
 
     /// The request of a status query, broadcast for the members that `origin` does not ask
     /// directly.
-    record Poll(PeerId origin, long question, List<PeerId> asked) implements Message {}
+    record Poll(PeerId origin, long nonce, List<PeerId> asked) implements Message {}
 
     /// An answer on its way back along the path of its [Poll].
     record PollAnswer(PeerId origin, PeerId member, Summary summary) implements Message {}
@@ -101,15 +101,16 @@ public sealed interface Message {
     /// @param all whether the summaries cover every owner that the sender knows, so that unlisted
     ///   owners are requested too
     /// @param mayPullBack whether the receiver may in turn pull what is newer at the sender
-    record OwnersPull(boolean all, boolean mayPullBack, List<OwnerLine> lines) implements Message {}
+    record OwnersPull(boolean all, boolean mayPullBack, List<MemberSummary> summaries)
+            implements Message {}
 
     /// Changes of the sender's own entries, from the version `base` to `version`.
     record OwnerDelta(
             long incarnation, long base, long version, Map<Key, Bytes> puts, List<Key> removed)
             implements Message {
         /// The version of the entries after these changes.
-        public Stamp stamp() {
-            return new Stamp(incarnation, version);
+        public StateVersion stateVersion() {
+            return new StateVersion(incarnation, version);
         }
 
         /// The keys that are put or removed.
@@ -124,15 +125,24 @@ public sealed interface Message {
     ///
     /// @param description the entry in which the owner described itself. It is sent only for an
     ///   owner that has left, and is empty if the sender has not kept it
-    record OwnerState(OwnerLine line, Map<Key, Bytes> entries, Verdict verdict, Bytes description)
+    record OwnerState(
+            MemberSummary memberSummary,
+            Map<Key, Bytes> entries,
+            VerificationResult verification,
+            Bytes description)
             implements Message {
-        public OwnerState(OwnerLine line, Map<Key, Bytes> entries, Verdict verdict) {
-            this(line, entries, verdict, Bytes.EMPTY);
+        public OwnerState(
+                MemberSummary memberSummary,
+                Map<Key, Bytes> entries,
+                VerificationResult verification) {
+            this(memberSummary, entries, verification, Bytes.EMPTY);
         }
     }
 
     /// Announces the result of verifying one version of the entries of an owner that is down.
-    record Judgement(PeerId owner, Stamp stamp, Verdict verdict) implements Message {}
+    record VerificationReport(
+            PeerId owner, StateVersion stateVersion, VerificationResult verification)
+            implements Message {}
 
     /// Writes of mappings. Those of one writer are in the order of their counters.
     record MappingWrites(List<MappingWrite> writes) implements Message {}
@@ -140,7 +150,8 @@ public sealed interface Message {
     /// Requests every writer whose state differs at the receiver.
     ///
     /// @param mayPullBack as in [OwnersPull]
-    record MappingsPull(boolean mayPullBack, List<WriterLine> lines) implements Message {}
+    record MappingsPull(boolean mayPullBack, List<VersionVectorEntry> summaries)
+            implements Message {}
 
     /// The sender's full state of some writers, at one moment.
     ///
@@ -156,8 +167,8 @@ public sealed interface Message {
     /// A change on its way to all peers. A peer that learns something from it forwards it.
     ///
     /// @param origin the peer that made the change
-    /// @param news [OwnerDelta], [OwnerState], [MappingWrites] or [Judgement]
-    record News(PeerId origin, Message news) implements Message {}
+    /// @param payload [OwnerDelta], [OwnerState], [MappingWrites] or [VerificationReport]
+    record BroadcastUpdate(PeerId origin, Message payload) implements Message {}
 
     /// Several messages to one peer.
     record Bundle(List<Message> messages) implements Message {}
@@ -168,23 +179,30 @@ public sealed interface Message {
     /// A summary of one member, the owner, as the sender knows it: its versions and liveness,
     /// without its entries.
     ///
-    /// @param stamp the version of the entries that the sender holds
+    /// @param stateVersion the version of the entries that the sender holds
     /// @param marks the owner's status flags
-    /// @param beat the owner's newest heartbeat that the sender knows
+    /// @param heartbeat the owner's newest heartbeat that the sender knows
     /// @param version of the entries that the owner announced with that heartbeat
     /// @param ageMillis since the owner was last known to be running, capped at 32 bits
-    /// @param verdict the verification that the sender holds, without its check results
-    record OwnerLine(
+    /// @param verification the verification that the sender holds, without its check results
+    record MemberSummary(
             PeerId owner,
-            Stamp stamp,
+            StateVersion stateVersion,
             Set<Mark> marks,
-            Beat beat,
+            Heartbeat heartbeat,
             long version,
             long ageMillis,
-            Verdict verdict) {
+            VerificationResult verification) {
         /// A summary without marks, age or verification, as an owner sends about itself.
-        public OwnerLine(PeerId owner, Stamp stamp, Beat beat) {
-            this(owner, stamp, Set.of(), beat, stamp.version(), 0, Verdict.NONE);
+        public MemberSummary(PeerId owner, StateVersion stateVersion, Heartbeat heartbeat) {
+            this(
+                    owner,
+                    stateVersion,
+                    Set.of(),
+                    heartbeat,
+                    stateVersion.version(),
+                    0,
+                    VerificationResult.NONE);
         }
 
         public boolean is(Mark mark) {
@@ -196,15 +214,16 @@ public sealed interface Message {
             return now - ageMillis * 1_000_000;
         }
 
-        public OwnerLine with(Mark mark) {
+        public MemberSummary with(Mark mark) {
             Set<Mark> more = EnumSet.of(mark);
             more.addAll(marks);
-            return new OwnerLine(owner, stamp, more, beat, version, ageMillis, verdict);
+            return new MemberSummary(
+                    owner, stateVersion, more, heartbeat, version, ageMillis, verification);
         }
 
         /// The newest state version that the owner announced.
-        public Stamp announced() {
-            return new Stamp(beat.incarnation(), version);
+        public StateVersion announced() {
+            return new StateVersion(heartbeat.incarnation(), version);
         }
     }
 
@@ -233,7 +252,7 @@ public sealed interface Message {
 
     /// An entry of the sender's version vector: how many writes of one writer it knows, and a hash
     /// of that writer's state.
-    record WriterLine(WriterId writer, long counter, long hash) {}
+    record VersionVectorEntry(WriterId writer, long counter, long hash) {}
 
     /// One writer's live mappings.
     ///

@@ -7,24 +7,23 @@ import io.epmesh.base.bytes.Bytes;
 import io.epmesh.base.bytes.FieldReader;
 import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.base.bytes.MalformedException;
-import io.epmesh.gossip.Beat;
-import io.epmesh.gossip.Finding;
+import io.epmesh.gossip.EntryCheckResult;
+import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.PeerId;
-import io.epmesh.gossip.Stamp;
+import io.epmesh.gossip.StateVersion;
 import io.epmesh.gossip.WriterId;
 import io.epmesh.gossip.wire.Message.Alive;
+import io.epmesh.gossip.wire.Message.BroadcastUpdate;
 import io.epmesh.gossip.wire.Message.Bundle;
 import io.epmesh.gossip.wire.Message.Header;
-import io.epmesh.gossip.wire.Message.Judgement;
 import io.epmesh.gossip.wire.Message.MappingWrites;
 import io.epmesh.gossip.wire.Message.MappingsPull;
 import io.epmesh.gossip.wire.Message.MappingsState;
 import io.epmesh.gossip.wire.Message.Mark;
-import io.epmesh.gossip.wire.Message.News;
+import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Message.OwnerDelta;
-import io.epmesh.gossip.wire.Message.OwnerLine;
 import io.epmesh.gossip.wire.Message.OwnerState;
 import io.epmesh.gossip.wire.Message.OwnersPull;
 import io.epmesh.gossip.wire.Message.Part;
@@ -34,7 +33,8 @@ import io.epmesh.gossip.wire.Message.PollAnswer;
 import io.epmesh.gossip.wire.Message.Report;
 import io.epmesh.gossip.wire.Message.Summary;
 import io.epmesh.gossip.wire.Message.Unknown;
-import io.epmesh.gossip.wire.Message.WriterLine;
+import io.epmesh.gossip.wire.Message.VerificationReport;
+import io.epmesh.gossip.wire.Message.VersionVectorEntry;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -73,8 +73,8 @@ public final class MessageCodec {
     private static final int MAPPINGS_PULL = 9;
     private static final int MAPPINGS_STATE = 10;
     private static final int PART = 11;
-    private static final int JUDGEMENT = 12;
-    private static final int NEWS = 13;
+    private static final int VERIFICATION_REPORT = 12;
+    private static final int UPDATE = 13;
     private static final int BUNDLE = 14;
     private static final int POLL = 15;
     private static final int POLL_ANSWER = 16;
@@ -103,14 +103,14 @@ public final class MessageCodec {
     private static final int TYPE_OFFSET = 3;
 
     private static final int PEER_BYTES = 16;
-    private static final int OWNER_LINE_BYTES = 16 + 16 + 1 + 16 + 8 + 4 + 16 + 8 + 16;
-    private static final int WRITER_LINE_BYTES = 16 + 8 + 8;
+    private static final int MEMBER_SUMMARY_BYTES = 16 + 16 + 1 + 16 + 8 + 4 + 16 + 8 + 16;
+    private static final int VECTOR_ENTRY_BYTES = 16 + 8 + 8;
     private static final int PUT_BYTES = 2 + 2 + 2;
-    private static final int FINDING_BYTES = KEY_BYTES + 1;
+    private static final int CHECK_RESULT_BYTES = KEY_BYTES + 1;
     private static final int BUNDLED_BYTES = 1 + 4;
 
     /// The maximum number of member summaries in a message: all other peers, plus the sender.
-    private static final int OWNER_LINES = Limits.OWNERS + 1;
+    private static final int MAX_MEMBER_SUMMARIES = Limits.OWNERS + 1;
 
     private MessageCodec() {}
 
@@ -129,8 +129,8 @@ public final class MessageCodec {
                         .u8(header.protocolVersion())
                         .u8(typeOf(message))
                         .put(header.sender())
-                        .i64(header.beat().incarnation())
-                        .i64(header.beat().number())
+                        .i64(header.heartbeat().incarnation())
+                        .i64(header.heartbeat().number())
                         .i64(header.version());
         body(out, message);
         return out.toArray();
@@ -139,30 +139,32 @@ public final class MessageCodec {
     private static void body(FieldWriter out, Message message) {
         switch (message) {
             case Alive _, Unknown _ -> {}
-            case Ping ping -> beat(out.put(ping.target()), ping.known());
-            case Report report -> lines(out, report.lines());
+            case Ping ping -> heartbeat(out.put(ping.target()), ping.known());
+            case Report report -> summaries(out, report.summaries());
             case Summary summary -> SummaryCodec.write(out, summary);
             case Poll poll -> {
-                out.put(poll.origin()).i64(poll.question()).u32(poll.asked().size());
+                out.put(poll.origin()).i64(poll.nonce()).u32(poll.asked().size());
                 poll.asked().forEach(out::put);
             }
             case PollAnswer answer ->
                     SummaryCodec.write(
                             out.put(answer.origin()).put(answer.member()), answer.summary());
             case OwnersPull pull ->
-                    lines(
+                    summaries(
                             out.u8((pull.all() ? 1 : 0) | (pull.mayPullBack() ? 2 : 0)),
-                            pull.lines());
+                            pull.summaries());
             case OwnerDelta delta -> delta(out, delta);
             case OwnerState state -> ownerState(out, state);
-            case Judgement judgement -> judgement(out, judgement);
+            case VerificationReport verificationReport ->
+                    verificationReport(out, verificationReport);
             case MappingWrites writes -> MappingCodec.writes(out, writes.writes());
             case MappingsPull pull -> mappingsPull(out, pull);
             case MappingsState state ->
                     MappingCodec.states(out.i64(state.asker()), state.writers());
             case Part part ->
                     out.i64(part.stream()).u32(part.index()).u32(part.count()).raw(part.slice());
-            case News news -> body(out.put(news.origin()).u8(typeOf(news.news())), news.news());
+            case BroadcastUpdate update ->
+                    body(out.put(update.origin()).u8(typeOf(update.payload())), update.payload());
             case Bundle bundle -> {
                 out.u32(bundle.messages().size());
                 for (Message each : bundle.messages()) {
@@ -182,7 +184,7 @@ public final class MessageCodec {
                             .formatted(magic, version, MAGIC));
         }
         int type = in.u8("type");
-        Header header = new Header(PeerId.read(in), beat(in), in.i64("version", 0), version);
+        Header header = new Header(PeerId.read(in), heartbeat(in), in.i64("version", 0), version);
         try {
             return new Envelope(header, body(type, in));
         } catch (IllegalArgumentException e) {
@@ -193,8 +195,8 @@ public final class MessageCodec {
     private static Message body(int type, FieldReader in) {
         return switch (type) {
             case ALIVE -> new Alive();
-            case PING -> new Ping(PeerId.read(in), beat(in));
-            case REPORT -> new Report(lines(in));
+            case PING -> new Ping(PeerId.read(in), heartbeat(in));
+            case REPORT -> new Report(summaries(in));
             case SUMMARY -> SummaryCodec.read(in);
             case POLL ->
                     new Poll(
@@ -205,7 +207,7 @@ public final class MessageCodec {
                     new PollAnswer(PeerId.read(in), PeerId.read(in), SummaryCodec.read(in));
             case OWNERS_PULL -> {
                 int flags = in.u8("flags");
-                yield new OwnersPull((flags & 1) != 0, (flags & 2) != 0, lines(in));
+                yield new OwnersPull((flags & 1) != 0, (flags & 2) != 0, summaries(in));
             }
             case OWNER_DELTA -> delta(in);
             case OWNER_STATE -> ownerState(in);
@@ -216,19 +218,19 @@ public final class MessageCodec {
                             in.list(
                                     "writers",
                                     MAX_LIST,
-                                    WRITER_LINE_BYTES,
+                                    VECTOR_ENTRY_BYTES,
                                     r ->
-                                            new WriterLine(
+                                            new VersionVectorEntry(
                                                     WriterId.read(r),
                                                     r.i64("counter", 0),
                                                     r.i64("hash"))));
             case MAPPINGS_STATE -> new MappingsState(in.i64("asker", 0), MappingCodec.states(in));
             case PART -> part(in);
-            case JUDGEMENT -> judgement(in);
-            case NEWS -> {
+            case VERIFICATION_REPORT -> verificationReport(in);
+            case UPDATE -> {
                 PeerId origin = PeerId.read(in);
                 int inner = in.u8("type");
-                yield new News(origin, nested(NEWS, inner, in));
+                yield new BroadcastUpdate(origin, nested(UPDATE, inner, in));
             }
             case BUNDLE ->
                     new Bundle(
@@ -265,8 +267,8 @@ public final class MessageCodec {
             case MappingsPull _ -> MAPPINGS_PULL;
             case MappingsState _ -> MAPPINGS_STATE;
             case Part _ -> PART;
-            case Judgement _ -> JUDGEMENT;
-            case News _ -> NEWS;
+            case VerificationReport _ -> VERIFICATION_REPORT;
+            case BroadcastUpdate _ -> UPDATE;
             case Bundle _ -> BUNDLE;
             case Poll _ -> POLL;
             case PollAnswer _ -> POLL_ANSWER;
@@ -274,53 +276,53 @@ public final class MessageCodec {
         };
     }
 
-    private static void beat(FieldWriter out, Beat beat) {
-        out.i64(beat.incarnation()).i64(beat.number());
+    private static void heartbeat(FieldWriter out, Heartbeat heartbeat) {
+        out.i64(heartbeat.incarnation()).i64(heartbeat.number());
     }
 
-    private static Beat beat(FieldReader in) {
-        return new Beat(in.i64("incarnation", 0), in.i64("beat", 0));
+    private static Heartbeat heartbeat(FieldReader in) {
+        return new Heartbeat(in.i64("incarnation", 0), in.i64("beat", 0));
     }
 
-    private static void stamp(FieldWriter out, Stamp stamp) {
-        out.i64(stamp.incarnation()).i64(stamp.version());
+    private static void stateVersion(FieldWriter out, StateVersion stateVersion) {
+        out.i64(stateVersion.incarnation()).i64(stateVersion.version());
     }
 
-    private static Stamp stamp(FieldReader in) {
-        return new Stamp(in.i64("incarnation", 0), in.i64("version", 0));
+    private static StateVersion stateVersion(FieldReader in) {
+        return new StateVersion(in.i64("incarnation", 0), in.i64("version", 0));
     }
 
-    private static void lines(FieldWriter out, Collection<OwnerLine> lines) {
-        out.u32(lines.size());
-        for (OwnerLine line : lines) {
-            line(out, line);
+    private static void summaries(FieldWriter out, Collection<MemberSummary> summaries) {
+        out.u32(summaries.size());
+        for (MemberSummary summary : summaries) {
+            summary(out, summary);
         }
     }
 
-    private static List<OwnerLine> lines(FieldReader in) {
-        return in.list("owners", OWNER_LINES, OWNER_LINE_BYTES, MessageCodec::line);
+    private static List<MemberSummary> summaries(FieldReader in) {
+        return in.list("owners", MAX_MEMBER_SUMMARIES, MEMBER_SUMMARY_BYTES, MessageCodec::summary);
     }
 
-    private static void line(FieldWriter out, OwnerLine line) {
-        stamp(out.put(line.owner()), line.stamp());
+    private static void summary(FieldWriter out, MemberSummary summary) {
+        stateVersion(out.put(summary.owner()), summary.stateVersion());
         int flags = 0;
-        for (Mark mark : line.marks()) {
+        for (Mark mark : summary.marks()) {
             flags |= mark.bit;
         }
-        beat(out.u8(flags), line.beat());
-        out.i64(line.version()).u32(Math.min(line.ageMillis(), 0xffff_ffffL));
-        verdict(out, line.verdict());
+        heartbeat(out.u8(flags), summary.heartbeat());
+        out.i64(summary.version()).u32(Math.min(summary.ageMillis(), 0xffff_ffffL));
+        verification(out, summary.verification());
     }
 
-    private static OwnerLine line(FieldReader in) {
-        return new OwnerLine(
+    private static MemberSummary summary(FieldReader in) {
+        return new MemberSummary(
                 PeerId.read(in),
-                stamp(in),
+                stateVersion(in),
                 marks(in.u8("marks")),
-                beat(in),
+                heartbeat(in),
                 in.i64("version", 0),
                 in.u32("age"),
-                verdict(in));
+                verification(in));
     }
 
     private static Set<Mark> marks(int flags) {
@@ -333,15 +335,18 @@ public final class MessageCodec {
         return marks;
     }
 
-    private static void verdict(FieldWriter out, Verdict verdict) {
-        beat(out, verdict.at());
-        out.i64(verdict.round()).put(verdict.verifier());
+    private static void verification(FieldWriter out, VerificationResult verification) {
+        heartbeat(out, verification.at());
+        out.i64(verification.round()).put(verification.verifier());
     }
 
     /// Reads a verification without its check results, which some messages carry in a later field.
-    private static Verdict verdict(FieldReader in) {
-        return new Verdict(
-                beat(in), in.i64("verdict round", 0), PeerId.read(in), Verdict.NONE.findings());
+    private static VerificationResult verification(FieldReader in) {
+        return new VerificationResult(
+                heartbeat(in),
+                in.i64("verdict round", 0),
+                PeerId.read(in),
+                VerificationResult.NONE.checkResults());
     }
 
     private static void delta(FieldWriter out, OwnerDelta delta) {
@@ -377,68 +382,73 @@ public final class MessageCodec {
     }
 
     private static void ownerState(FieldWriter out, OwnerState state) {
-        line(out, state.line());
+        summary(out, state.memberSummary());
         entries(out, state.entries());
-        findings(out, state.verdict());
-        if (state.line().stamp().isLeft()) {
+        checkResults(out, state.verification());
+        if (state.memberSummary().stateVersion().isLeft()) {
             out.bytes(state.description());
         }
     }
 
     private static OwnerState ownerState(FieldReader in) {
-        OwnerLine line = line(in);
+        MemberSummary summary = summary(in);
         return new OwnerState(
-                line,
+                summary,
                 entries(in),
-                line.verdict().with(findings(in)),
-                line.stamp().isLeft() && in.hasMore()
+                summary.verification().with(checkResults(in)),
+                summary.stateVersion().isLeft() && in.hasMore()
                         ? in.bytes("value", Limits.VALUE_BYTES)
                         : Bytes.EMPTY);
     }
 
-    private static void judgement(FieldWriter out, Judgement judgement) {
-        stamp(out.put(judgement.owner()), judgement.stamp());
-        verdict(out, judgement.verdict());
-        findings(out, judgement.verdict());
+    private static void verificationReport(FieldWriter out, VerificationReport verificationReport) {
+        stateVersion(out.put(verificationReport.owner()), verificationReport.stateVersion());
+        verification(out, verificationReport.verification());
+        checkResults(out, verificationReport.verification());
     }
 
-    private static Judgement judgement(FieldReader in) {
-        return new Judgement(PeerId.read(in), stamp(in), verdict(in).with(findings(in)));
+    private static VerificationReport verificationReport(FieldReader in) {
+        return new VerificationReport(
+                PeerId.read(in), stateVersion(in), verification(in).with(checkResults(in)));
     }
 
-    private static void findings(FieldWriter out, Verdict verdict) {
-        out.u32(verdict.findings().size());
-        verdict.findings().forEach((key, finding) -> out.put(key).u8(code(finding)));
+    private static void checkResults(FieldWriter out, VerificationResult verification) {
+        out.u32(verification.checkResults().size());
+        verification
+                .checkResults()
+                .forEach((key, checkResult) -> out.put(key).u8(code(checkResult)));
     }
 
-    private static PMap<Key, Finding> findings(FieldReader in) {
-        Map<Key, Finding> findings = new LinkedHashMap<>();
+    private static PMap<Key, EntryCheckResult> checkResults(FieldReader in) {
+        Map<Key, EntryCheckResult> checkResults = new LinkedHashMap<>();
         in.list(
                 "findings",
                 Limits.OWNER_ENTRIES,
-                FINDING_BYTES,
-                r -> findings.put(Key.read(r), finding(r.u8("finding"))) == null);
-        return HashTreePMap.from(findings);
+                CHECK_RESULT_BYTES,
+                r -> checkResults.put(Key.read(r), checkResult(r.u8("finding"))) == null);
+        return HashTreePMap.from(checkResults);
     }
 
-    private static int code(Finding finding) {
-        return switch (finding) {
+    private static int code(EntryCheckResult checkResult) {
+        return switch (checkResult) {
             case PROVEN -> 1;
             case ACCEPTS -> 2;
             case GONE -> 3;
         };
     }
 
-    /// Decodes a check result. An unknown code from a newer release reads as [Finding#ACCEPTS], so
-    /// that the entry is not withdrawn.
-    private static Finding finding(int code) {
-        return code == 1 ? Finding.PROVEN : code == 3 ? Finding.GONE : Finding.ACCEPTS;
+    /// Decodes a check result. An unknown code from a newer release reads as
+    /// [EntryCheckResult#ACCEPTS], so that the entry is not withdrawn.
+    private static EntryCheckResult checkResult(int code) {
+        return code == 1
+                ? EntryCheckResult.PROVEN
+                : code == 3 ? EntryCheckResult.GONE : EntryCheckResult.ACCEPTS;
     }
 
     private static void mappingsPull(FieldWriter out, MappingsPull pull) {
-        out.u8(pull.mayPullBack() ? 2 : 0).u32(pull.lines().size());
-        for (WriterLine line : pull.lines()) {
-            out.put(line.writer()).i64(line.counter()).i64(line.hash());
+        out.u8(pull.mayPullBack() ? 2 : 0).u32(pull.summaries().size());
+        for (VersionVectorEntry summary : pull.summaries()) {
+            out.put(summary.writer()).i64(summary.counter()).i64(summary.hash());
         }
     }
 

@@ -60,8 +60,12 @@ public final class Outbox {
         toVacantAddresses.ifPresent(
                 message -> pack(message, from, Packet.ToVacantAddresses::new, packets));
         replies.forEach((to, message) -> {
-            long run = to.beat().incarnation();
-            pack(message, from, bytes -> new Packet.ToRun(to.sender(), run, bytes), packets);
+            long incarnation = to.heartbeat().incarnation();
+            pack(
+                    message,
+                    from,
+                    bytes -> new Packet.ToIncarnation(to.sender(), incarnation, bytes),
+                    packets);
         });
         replies.clear();
         pending.clear();

@@ -14,5 +14,5 @@ public sealed interface Packet {
     record ToVacantAddresses(Bytes bytes) implements Packet {}
 
     /// A message to one incarnation of a peer, even if a later one is known.
-    record ToRun(PeerId peer, long incarnation, Bytes bytes) implements Packet {}
+    record ToIncarnation(PeerId peer, long incarnation, Bytes bytes) implements Packet {}
 }

@@ -68,7 +68,8 @@ public final class Parts {
 
     /// Stores a slice. Returns the whole message once it is complete.
     public Optional<byte[]> collect(Message.Header header, Part part, long now) {
-        Stream stream = new Stream(header.sender(), header.beat().incarnation(), part.stream());
+        Stream stream =
+                new Stream(header.sender(), header.heartbeat().incarnation(), part.stream());
         Reassembly reassembly = streams.get(stream);
         if (reassembly == null) {
             reassembly = new Reassembly(part.count());

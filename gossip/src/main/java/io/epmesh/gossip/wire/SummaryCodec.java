@@ -24,7 +24,7 @@ final class SummaryCodec {
 
     private static final int SECTION_OWNERS = 1;
     private static final int SECTION_MAPPINGS = 2;
-    private static final int SECTION_QUESTION = 3;
+    private static final int SECTION_NONCE = 3;
     private static final int SECTION_UPTIME = 4;
     private static final int SECTION_RESIDENT = 5;
     private static final int SECTION_WALL = 6;
@@ -36,7 +36,7 @@ final class SummaryCodec {
         Map<Integer, Long> sections = new LinkedHashMap<>();
         sections.put(SECTION_OWNERS, summary.digest().owners());
         sections.put(SECTION_MAPPINGS, summary.digest().mappings());
-        summary.question().ifPresent(it -> sections.put(SECTION_QUESTION, it));
+        summary.nonce().ifPresent(it -> sections.put(SECTION_NONCE, it));
         summary.vitals()
                 .ifPresent(it -> {
                     sections.put(SECTION_UPTIME, it.uptimeMillis());
@@ -66,7 +66,7 @@ final class SummaryCodec {
         return new Summary(
                 (flags & ANSWER_WANTED) != 0,
                 new Digest(owners, mappings),
-                Optional.ofNullable(sections.get(SECTION_QUESTION)),
+                Optional.ofNullable(sections.get(SECTION_NONCE)),
                 vitals(sections),
                 Optional.ofNullable(sections.get(SECTION_PROBE))
                         .map(it -> new Probe(it, (flags & RELIES) != 0, (flags & SEEKS) != 0)));

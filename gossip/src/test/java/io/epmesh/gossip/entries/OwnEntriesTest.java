@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.epmesh.base.bytes.Bytes;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Limits;
-import io.epmesh.gossip.Stamp;
+import io.epmesh.gossip.StateVersion;
 import io.epmesh.gossip.wire.Message.OwnerDelta;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +22,7 @@ class OwnEntriesTest {
 
     @Test
     void stateVersion_atFirst_isVersionOne() {
-        assertThat(own.stamp()).isEqualTo(new Stamp(7, 1));
+        assertThat(own.stateVersion()).isEqualTo(new StateVersion(7, 1));
         assertThat(own.entries()).isEmpty();
     }
 
@@ -35,7 +35,7 @@ class OwnEntriesTest {
     void update_toTheSame_isNoChange() {
         own.update(entries(1, "a"));
         assertThat(own.update(entries(1, "a"))).isEmpty();
-        assertThat(own.stamp()).isEqualTo(new Stamp(7, 2));
+        assertThat(own.stateVersion()).isEqualTo(new StateVersion(7, 2));
     }
 
     @Test
@@ -51,18 +51,18 @@ class OwnEntriesTest {
     void since_anyVersionHeld_leadsToTheNewest() {
         Map<Long, Map<Key, Bytes>> held = new HashMap<>();
         for (int i = 0; i < 100; i++) {
-            held.put(own.stamp().version(), new HashMap<>(own.entries()));
+            held.put(own.stateVersion().version(), new HashMap<>(own.entries()));
             PMap<Key, Bytes> next =
                     i % 3 == 0
                             ? own.entries().minus(key(i % 5))
                             : own.entries().plus(key(i % 7), Bytes.utf8("v" + i));
             own.update(next);
         }
-        held.remove(own.stamp().version());
+        held.remove(own.stateVersion().version());
         held.forEach((version, entries) -> {
-            OwnerDelta delta = own.since(new Stamp(7, version)).orElseThrow();
+            OwnerDelta delta = own.since(new StateVersion(7, version)).orElseThrow();
             assertThat(delta.base()).isEqualTo(version);
-            assertThat(delta.version()).isEqualTo(own.stamp().version());
+            assertThat(delta.version()).isEqualTo(own.stateVersion().version());
             entries.putAll(delta.puts());
             entries.keySet().removeAll(delta.removed());
             assertThat(entries).isEqualTo(new HashMap<>(own.entries()));
@@ -74,31 +74,31 @@ class OwnEntriesTest {
         for (int i = 1; i <= Limits.DELTAS; i++) {
             own.update(entries(1, "v" + i));
         }
-        assertThat(own.since(new Stamp(7, 1))).isPresent();
+        assertThat(own.since(new StateVersion(7, 1))).isPresent();
         own.update(entries(1, "one more"));
-        assertThat(own.since(new Stamp(7, 1))).isEmpty();
-        assertThat(own.since(new Stamp(7, 2))).isPresent();
+        assertThat(own.since(new StateVersion(7, 1))).isEmpty();
+        assertThat(own.since(new StateVersion(7, 2))).isPresent();
     }
 
     @Test
     void since_theNewestAnotherIncarnationOrNothing_isEmpty() {
-        assertThat(own.since(new Stamp(7, 1))).as("no change yet").isEmpty();
+        assertThat(own.since(new StateVersion(7, 1))).as("no change yet").isEmpty();
         own.update(entries(1, "a"));
-        assertThat(own.since(new Stamp(7, 2))).as("the newest").isEmpty();
-        assertThat(own.since(new Stamp(7, 3))).as("a later one").isEmpty();
-        assertThat(own.since(new Stamp(6, 1))).as("an incarnation before").isEmpty();
-        assertThat(own.since(Stamp.NONE)).as("nothing held").isEmpty();
+        assertThat(own.since(new StateVersion(7, 2))).as("the newest").isEmpty();
+        assertThat(own.since(new StateVersion(7, 3))).as("a later one").isEmpty();
+        assertThat(own.since(new StateVersion(6, 1))).as("an incarnation before").isEmpty();
+        assertThat(own.since(StateVersion.NONE)).as("nothing held").isEmpty();
     }
 
     @Test
     void leave_endsTheIncarnationForGood() {
         own.update(entries(1, "a"));
         own.leave();
-        assertThat(own.stamp()).isEqualTo(new Stamp(7, Stamp.LEFT));
+        assertThat(own.stateVersion()).isEqualTo(new StateVersion(7, StateVersion.LEFT));
         assertThat(own.entries()).isEmpty();
         assertThat(own.update(entries(1, "again"))).isEmpty();
         assertThat(own.entries()).isEmpty();
-        assertThat(own.since(new Stamp(7, 1))).isEmpty();
+        assertThat(own.since(new StateVersion(7, 1))).isEmpty();
     }
 
     @Test

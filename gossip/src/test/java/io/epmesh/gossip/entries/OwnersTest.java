@@ -4,22 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.epmesh.base.bytes.Bytes;
-import io.epmesh.gossip.Beat;
-import io.epmesh.gossip.Finding;
+import io.epmesh.gossip.EntryCheckResult;
+import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Snapshot.Phase;
-import io.epmesh.gossip.Stamp;
+import io.epmesh.gossip.StateVersion;
 import io.epmesh.gossip.membership.MemberState.Alive;
 import io.epmesh.gossip.membership.MemberState.Dead;
 import io.epmesh.gossip.wire.Arrival;
 import io.epmesh.gossip.wire.Message;
+import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Message.OwnerDelta;
-import io.epmesh.gossip.wire.Message.OwnerLine;
 import io.epmesh.gossip.wire.Message.OwnerState;
-import io.epmesh.gossip.wire.Verdict;
+import io.epmesh.gossip.wire.VerificationResult;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,58 +39,60 @@ class OwnersTest {
 
     @Test
     void take_deltaOnTheCurrentVersion_isApplied() {
-        Owner owner = living(owners, new Stamp(5, 2), Map.of(X, V));
+        Owner owner = living(owners, new StateVersion(5, 2), Map.of(X, V));
         assertThat(owners.take(owner, delta(5, 2, 3, Map.of(Y, V), List.of(X))))
                 .isEqualTo(Arrival.APPLIED);
-        assertThat(owner.stamp()).isEqualTo(new Stamp(5, 3));
+        assertThat(owner.stateVersion()).isEqualTo(new StateVersion(5, 3));
         assertThat(owner.entries()).isEqualTo(HashTreePMap.singleton(Y, V));
     }
 
     @Test
     void take_deltaWithAnOlderBase_isApplied() {
-        Owner owner = living(owners, new Stamp(5, 4), Map.of(X, V));
+        Owner owner = living(owners, new StateVersion(5, 4), Map.of(X, V));
         assertThat(owners.take(owner, delta(5, 2, 6, Map.of(Y, V), List.of())))
                 .isEqualTo(Arrival.APPLIED);
-        assertThat(owner.stamp()).isEqualTo(new Stamp(5, 6));
+        assertThat(owner.stateVersion()).isEqualTo(new StateVersion(5, 6));
     }
 
     @Test
     void take_deltaOnAnUnknownBase_wantsAPull() {
-        Owner owner = living(owners, new Stamp(5, 2), Map.of(X, V));
+        Owner owner = living(owners, new StateVersion(5, 2), Map.of(X, V));
         assertThat(owners.take(owner, delta(5, 3, 4, Map.of(Y, V), List.of())))
                 .isEqualTo(Arrival.GAP);
         assertThat(owners.take(owner, delta(6, 1, 2, Map.of(Y, V), List.of())))
                 .isEqualTo(Arrival.GAP);
-        assertThat(owner.stamp()).isEqualTo(new Stamp(5, 2));
+        assertThat(owner.stateVersion()).isEqualTo(new StateVersion(5, 2));
         assertThat(owner.entries()).isEqualTo(HashTreePMap.singleton(X, V));
     }
 
     @Test
     void take_deltaThatIsOld_isIgnored() {
-        Owner owner = living(owners, new Stamp(5, 9), Map.of(X, V));
+        Owner owner = living(owners, new StateVersion(5, 9), Map.of(X, V));
         assertThat(owners.take(owner, delta(5, 7, 9, Map.of(Y, V), List.of())))
                 .isEqualTo(Arrival.KNOWN);
         assertThat(owners.take(owner, delta(4, 9, 99, Map.of(Y, V), List.of())))
                 .isEqualTo(Arrival.KNOWN);
-        assertThat(owner.stamp()).isEqualTo(new Stamp(5, 9));
+        assertThat(owner.stateVersion()).isEqualTo(new StateVersion(5, 9));
         assertThat(owner.entries()).isEqualTo(HashTreePMap.singleton(X, V));
     }
 
     @Test
     void take_stateOfALowerVersion_isIgnoredForever() {
-        Owner owner = living(owners, new Stamp(5, 9), Map.of(X, V));
-        for (Stamp lower : List.of(new Stamp(5, 9), new Stamp(5, 8), new Stamp(4, 99))) {
-            owners.take(owner, state(lower, Map.of(Y, V), Verdict.NONE), NOW);
+        Owner owner = living(owners, new StateVersion(5, 9), Map.of(X, V));
+        for (StateVersion lower :
+                List.of(new StateVersion(5, 9), new StateVersion(5, 8), new StateVersion(4, 99))) {
+            owners.take(owner, state(lower, Map.of(Y, V), VerificationResult.NONE), NOW);
             assertThat(owner.entries()).isEqualTo(HashTreePMap.singleton(X, V));
         }
     }
 
     @Test
     void take_stateOfALaterIncarnation_isNotLivingUntilItIsHeard() {
-        Owner owner = living(owners, new Stamp(5, 9), Map.of(X, V));
-        owners.take(owner, state(new Stamp(6, 1), Map.of(Y, V), Verdict.NONE), NOW);
+        Owner owner = living(owners, new StateVersion(5, 9), Map.of(X, V));
+        owners.take(
+                owner, state(new StateVersion(6, 1), Map.of(Y, V), VerificationResult.NONE), NOW);
         assertThat(owner.isLiving()).isFalse();
-        hear(owners, owner, new Beat(6, 1));
+        hear(owners, owner, new Heartbeat(6, 1));
         assertThat(owner.isLiving()).isTrue();
     }
 
@@ -101,83 +103,97 @@ class OwnersTest {
     void take_laterIncarnation_discardsVerificationAndPublishesTheChange() {
         Owners all = new Owners(SELF, 7);
         Publisher publisher = all.publisher();
-        Owner owner = orphan(all, new Stamp(5, 2), Map.of(X, V));
-        all.judge(owner, verdict(5, 1, 1, SELF));
+        Owner owner = orphan(all, new StateVersion(5, 2), Map.of(X, V));
+        all.applyVerification(owner, verification(5, 1, 1, SELF));
         publisher.publish(HashTreePMap.empty());
 
-        all.take(owner, state(new Stamp(6, 1), Map.of(X, V), Verdict.NONE), NOW);
+        all.take(owner, state(new StateVersion(6, 1), Map.of(X, V), VerificationResult.NONE), NOW);
 
-        assertThat(owner.view().findings()).isEmpty();
+        assertThat(owner.view().checkResults()).isEmpty();
         assertThat(publisher.publish(HashTreePMap.empty()).orElseThrow().changes().owners())
                 .containsExactly(OTHER);
     }
 
     @Test
     void forget_orphan_leavesNothingUntilALaterIncarnation() {
-        Owner owner = orphan(owners, new Stamp(5, 9), Map.of(X, V));
+        Owner owner = orphan(owners, new StateVersion(5, 9), Map.of(X, V));
         owners.forget(owner, NOW);
-        assertThat(owner.stamp()).isEqualTo(new Stamp(5, Stamp.LEFT));
+        assertThat(owner.stateVersion()).isEqualTo(new StateVersion(5, StateVersion.LEFT));
         assertThat(owner.view().phase()).isEqualTo(Phase.LEFT);
         assertThat(owner.entries()).isEmpty();
-        owners.take(owner, state(new Stamp(5, 10), Map.of(X, V), Verdict.NONE), NOW);
+        owners.take(
+                owner, state(new StateVersion(5, 10), Map.of(X, V), VerificationResult.NONE), NOW);
         assertThat(owners.take(owner, delta(5, 9, 10, Map.of(X, V), List.of())))
                 .isEqualTo(Arrival.KNOWN);
-        hear(owners, owner, new Beat(5, 99));
+        hear(owners, owner, new Heartbeat(5, 99));
         assertThat(owner.isLiving()).isFalse();
         assertThat(owner.entries()).isEmpty();
-        owners.take(owner, state(new Stamp(6, 1), Map.of(X, V), Verdict.NONE), NOW);
+        owners.take(
+                owner, state(new StateVersion(6, 1), Map.of(X, V), VerificationResult.NONE), NOW);
         assertThat(owner.view().phase()).isEqualTo(Phase.ORPHANED);
         assertThat(owner.entries()).containsOnlyKeys(X);
     }
 
     @Test
     void applyVerification_living_isRefused() {
-        Owner owner = living(owners, new Stamp(5, 2), Map.of(X, V));
-        assertThat(owners.judge(owner, verdict(5, 1, 1, SELF))).isFalse();
+        Owner owner = living(owners, new StateVersion(5, 2), Map.of(X, V));
+        assertThat(owners.applyVerification(owner, verification(5, 1, 1, SELF))).isFalse();
     }
 
     @Test
     void applyVerification_orphan_takesTheHighestVerificationOnly() {
-        Owner owner = orphan(owners, new Stamp(5, 2), Map.of(X, V));
+        Owner owner = orphan(owners, new StateVersion(5, 2), Map.of(X, V));
         PeerId higher = new PeerId(0, 9);
-        assertThat(owners.judge(owner, verdict(5, 1, 2, SELF))).isTrue();
-        assertThat(owners.judge(owner, verdict(5, 1, 2, SELF))).as("the same").isFalse();
-        assertThat(owners.judge(owner, verdict(5, 1, 1, higher))).as("lower round").isFalse();
-        assertThat(owners.judge(owner, verdict(5, 1, 2, higher))).as("higher verifier").isTrue();
-        assertThat(owners.judge(owner, verdict(5, 2, 1, SELF))).as("later heartbeat").isTrue();
-        assertThat(owners.judge(owner, verdict(5, 1, 9, higher))).as("earlier heartbeat").isFalse();
-        assertThat(owner.verdict()).isEqualTo(verdict(5, 2, 1, SELF));
+        assertThat(owners.applyVerification(owner, verification(5, 1, 2, SELF))).isTrue();
+        assertThat(owners.applyVerification(owner, verification(5, 1, 2, SELF)))
+                .as("the same")
+                .isFalse();
+        assertThat(owners.applyVerification(owner, verification(5, 1, 1, higher)))
+                .as("lower round")
+                .isFalse();
+        assertThat(owners.applyVerification(owner, verification(5, 1, 2, higher)))
+                .as("higher verifier")
+                .isTrue();
+        assertThat(owners.applyVerification(owner, verification(5, 2, 1, SELF)))
+                .as("later heartbeat")
+                .isTrue();
+        assertThat(owners.applyVerification(owner, verification(5, 1, 9, higher)))
+                .as("earlier heartbeat")
+                .isFalse();
+        assertThat(owner.verification()).isEqualTo(verification(5, 2, 1, SELF));
     }
 
     @Test
     void applyVerification_ofAnotherIncarnation_isRefused() {
-        Owner owner = orphan(owners, new Stamp(5, 2), Map.of(X, V));
-        assertThat(owners.judge(owner, verdict(4, 1, 2, SELF))).isFalse();
-        assertThat(owners.judge(owner, verdict(6, 1, 2, SELF))).isFalse();
+        Owner owner = orphan(owners, new StateVersion(5, 2), Map.of(X, V));
+        assertThat(owners.applyVerification(owner, verification(4, 1, 2, SELF))).isFalse();
+        assertThat(owners.applyVerification(owner, verification(6, 1, 2, SELF))).isFalse();
     }
 
     @Test
     void verification_ofOwnerHeardAgain_isVoid() {
-        Owner owner = orphan(owners, new Stamp(5, 2), Map.of(X, V));
-        owners.judge(owner, verdict(5, 1, 1, SELF));
-        hear(owners, owner, new Beat(5, 1_000));
+        Owner owner = orphan(owners, new StateVersion(5, 2), Map.of(X, V));
+        owners.applyVerification(owner, verification(5, 1, 1, SELF));
+        hear(owners, owner, new Heartbeat(5, 1_000));
         assertThat(owner.isLiving()).isTrue();
-        assertThat(owner.verdict()).isEqualTo(Verdict.NONE);
-        assertThat(owner.view().findings()).isEmpty();
+        assertThat(owner.verification()).isEqualTo(VerificationResult.NONE);
+        assertThat(owner.view().checkResults()).isEmpty();
     }
 
     @Test
     void verification_inAStateOfEqualVersion_isApplied() {
-        Owner owner = orphan(owners, new Stamp(5, 2), Map.of(X, V));
-        owners.take(owner, state(owner.stamp(), Map.of(X, V), verdict(5, 1, 3, SELF)), NOW);
-        assertThat(owner.view().findings()).isEqualTo(HashTreePMap.singleton(X, Finding.GONE));
+        Owner owner = orphan(owners, new StateVersion(5, 2), Map.of(X, V));
+        owners.take(
+                owner, state(owner.stateVersion(), Map.of(X, V), verification(5, 1, 3, SELF)), NOW);
+        assertThat(owner.view().checkResults())
+                .isEqualTo(HashTreePMap.singleton(X, EntryCheckResult.GONE));
     }
 
     @Test
     void revive_withNewerEntriesAnnounced_waitsForThem() {
-        Owner owner = orphan(owners, new Stamp(5, 2), Map.of(X, V));
-        owner.announce(new Stamp(5, 3));
-        hear(owners, owner, new Beat(5, 1_000));
+        Owner owner = orphan(owners, new StateVersion(5, 2), Map.of(X, V));
+        owner.announce(new StateVersion(5, 3));
+        hear(owners, owner, new Heartbeat(5, 1_000));
         assertThat(owner.isLiving()).isFalse();
         assertThat(owners.take(owner, delta(5, 2, 3, Map.of(), List.of())))
                 .isEqualTo(Arrival.APPLIED);
@@ -186,22 +202,25 @@ class OwnersTest {
 
     @Test
     void replace_byALowerVersion_throws() {
-        Owner owner = orphan(owners, new Stamp(5, 2), Map.of(X, V));
-        assertThatThrownBy(() -> owner.replace(state(new Stamp(5, 2), Map.of(), Verdict.NONE)))
+        Owner owner = orphan(owners, new StateVersion(5, 2), Map.of(X, V));
+        assertThatThrownBy(() ->
+                        owner.replace(
+                                state(new StateVersion(5, 2), Map.of(), VerificationResult.NONE)))
                 .hasMessageContaining("stamp: ");
     }
 
     @Test
     void take_stateBeyondTheLimits_isQuarantinedWholeAndComesBack() {
-        Owner owner = living(owners, new Stamp(5, 2), Map.of(X, V));
-        owners.take(owner, state(new Stamp(5, 3), tooMany(), Verdict.NONE), NOW);
+        Owner owner = living(owners, new StateVersion(5, 2), Map.of(X, V));
+        owners.take(owner, state(new StateVersion(5, 3), tooMany(), VerificationResult.NONE), NOW);
         assertThat(owner.view())
                 .returns(true, OwnerView::quarantined)
                 .returns(Phase.LIVING, OwnerView::phase)
-                .returns(new Stamp(5, 3), OwnerView::stamp);
+                .returns(new StateVersion(5, 3), OwnerView::stateVersion);
         assertThat(owner.entries()).isEmpty();
-        assertThat(owner.line(Set.of(), 0).is(Message.Mark.QUARANTINED)).isTrue();
-        owners.take(owner, state(new Stamp(5, 4), Map.of(Y, V), Verdict.NONE), NOW);
+        assertThat(owner.memberSummary(Set.of(), 0).is(Message.Mark.QUARANTINED)).isTrue();
+        owners.take(
+                owner, state(new StateVersion(5, 4), Map.of(Y, V), VerificationResult.NONE), NOW);
         assertThat(owner.view().quarantined()).isFalse();
         assertThat(owner.entries()).containsOnlyKeys(Y);
     }
@@ -213,14 +232,14 @@ class OwnersTest {
         while ((long) entries.size() * Limits.VALUE_BYTES <= Limits.OWNER_BYTES) {
             entries.put(new Key(1, Bytes.utf8("n" + entries.size())), large);
         }
-        Owner owner = orphan(owners, new Stamp(5, 2), entries);
+        Owner owner = orphan(owners, new StateVersion(5, 2), entries);
         assertThat(owner.view().quarantined()).isTrue();
         assertThat(owner.entries()).isEmpty();
     }
 
     @Test
     void take_deltaBeyondTheLimits_quarantinesAndNoDeltaBringsItBack() {
-        Owner owner = living(owners, new Stamp(5, 2), Map.of(X, V));
+        Owner owner = living(owners, new StateVersion(5, 2), Map.of(X, V));
         assertThat(owners.take(owner, delta(5, 2, 3, tooMany(), List.of())))
                 .isEqualTo(Arrival.APPLIED);
         assertThat(owner.view().quarantined()).isTrue();
@@ -232,36 +251,40 @@ class OwnersTest {
 
     @Test
     void take_ownerQuarantinedByTheSender_isQuarantinedHereToo() {
-        Owner owner = living(owners, new Stamp(5, 2), Map.of(X, V));
+        Owner owner = living(owners, new StateVersion(5, 2), Map.of(X, V));
         Owners others = owners(SELF);
-        Owner seen = orphan(others, new Stamp(5, 3), tooMany());
+        Owner seen = orphan(others, new StateVersion(5, 3), tooMany());
         owners.take(
-                owner, new OwnerState(seen.line(Set.of(), 0), seen.entries(), Verdict.NONE), NOW);
+                owner,
+                new OwnerState(
+                        seen.memberSummary(Set.of(), 0), seen.entries(), VerificationResult.NONE),
+                NOW);
         assertThat(owner.view().quarantined()).isTrue();
-        assertThat(owner.stamp()).isEqualTo(new Stamp(5, 3));
+        assertThat(owner.stateVersion()).isEqualTo(new StateVersion(5, 3));
         assertThat(owner.entries()).isEmpty();
     }
 
     @Test
     void fingerprint_ofPeersThatHoldTheSame_isEqual() {
         Owners others = new Owners(OTHER, 7);
-        living(owners, OTHER, new Stamp(7, 1), Map.of());
-        living(others, SELF, new Stamp(7, 1), Map.of());
+        living(owners, OTHER, new StateVersion(7, 1), Map.of());
+        living(others, SELF, new StateVersion(7, 1), Map.of());
         assertThat(owners.fingerprint()).isEqualTo(others.fingerprint());
     }
 
     @Test
     void fingerprint_ofPhaseVersionAndVerification_tellsThemApart() {
-        Owner owner = living(owners, new Stamp(5, 2), Map.of(X, V));
+        Owner owner = living(owners, new StateVersion(5, 2), Map.of(X, V));
         Map<Long, String> seen = new HashMap<>();
         seen.put(owners.fingerprint(), "living");
-        owners.members().merge(OTHER, new Dead(owner.beat()), NOW);
+        owners.members().merge(OTHER, new Dead(owner.heartbeat()), NOW);
         seen.put(owners.fingerprint(), "orphaned");
-        owners.judge(owner, verdict(5, 1, 1, SELF));
+        owners.applyVerification(owner, verification(5, 1, 1, SELF));
         seen.put(owners.fingerprint(), "judged");
-        owners.take(owner, state(new Stamp(5, 3), Map.of(X, V), Verdict.NONE), NOW);
+        owners.take(
+                owner, state(new StateVersion(5, 3), Map.of(X, V), VerificationResult.NONE), NOW);
         seen.put(owners.fingerprint(), "newer");
-        owners.take(owner, state(new Stamp(5, 4), tooMany(), Verdict.NONE), NOW);
+        owners.take(owner, state(new StateVersion(5, 4), tooMany(), VerificationResult.NONE), NOW);
         seen.put(owners.fingerprint(), "quarantined");
         owners.forget(owner, NOW);
         seen.put(owners.fingerprint(), "left");
@@ -280,27 +303,29 @@ class OwnersTest {
         return new Owners(self, 7);
     }
 
-    private static Owner living(Owners owners, Stamp stamp, Map<Key, Bytes> entries) {
-        return living(owners, OTHER, stamp, entries);
+    private static Owner living(Owners owners, StateVersion stateVersion, Map<Key, Bytes> entries) {
+        return living(owners, OTHER, stateVersion, entries);
     }
 
-    private static Owner living(Owners owners, PeerId id, Stamp stamp, Map<Key, Bytes> entries) {
-        Owner owner = orphan(owners, id, stamp, entries);
-        hear(owners, owner, new Beat(stamp.incarnation(), 11));
+    private static Owner living(
+            Owners owners, PeerId id, StateVersion stateVersion, Map<Key, Bytes> entries) {
+        Owner owner = orphan(owners, id, stateVersion, entries);
+        hear(owners, owner, new Heartbeat(stateVersion.incarnation(), 11));
         assertThat(owner.isLiving()).isTrue();
         return owner;
     }
 
-    private static Owner orphan(Owners owners, Stamp stamp, Map<Key, Bytes> entries) {
-        return orphan(owners, OTHER, stamp, entries);
+    private static Owner orphan(Owners owners, StateVersion stateVersion, Map<Key, Bytes> entries) {
+        return orphan(owners, OTHER, stateVersion, entries);
     }
 
-    private static Owner orphan(Owners owners, PeerId id, Stamp stamp, Map<Key, Bytes> entries) {
-        Dead dead = new Dead(new Beat(stamp.incarnation(), 10));
+    private static Owner orphan(
+            Owners owners, PeerId id, StateVersion stateVersion, Map<Key, Bytes> entries) {
+        Dead dead = new Dead(new Heartbeat(stateVersion.incarnation(), 10));
         owners.members().admit(id, dead, NOW, NOW);
         owners.members().merge(id, dead, NOW);
         Owner owner = owners.find(id).orElseThrow();
-        owners.take(owner, state(stamp, entries, Verdict.NONE), NOW);
+        owners.take(owner, state(stateVersion, entries, VerificationResult.NONE), NOW);
         assertThat(owner.isOrphaned()).isTrue();
         return owner;
     }
@@ -310,28 +335,30 @@ class OwnersTest {
         return new OwnerDelta(incarnation, base, version, puts, removed);
     }
 
-    private static OwnerState state(Stamp stamp, Map<Key, Bytes> entries, Verdict verdict) {
-        OwnerLine line =
-                new OwnerLine(
+    private static OwnerState state(
+            StateVersion stateVersion, Map<Key, Bytes> entries, VerificationResult verification) {
+        MemberSummary memberSummary =
+                new MemberSummary(
                         OTHER,
-                        stamp,
+                        stateVersion,
                         Set.of(),
-                        new Beat(stamp.incarnation(), 10),
-                        stamp.version(),
+                        new Heartbeat(stateVersion.incarnation(), 10),
+                        stateVersion.version(),
                         0,
-                        verdict.withoutFindings());
-        return new OwnerState(line, entries, verdict);
+                        verification.withoutCheckResults());
+        return new OwnerState(memberSummary, entries, verification);
     }
 
-    private static Verdict verdict(long incarnation, long beat, long round, PeerId verifier) {
-        return new Verdict(
-                new Beat(incarnation, beat),
+    private static VerificationResult verification(
+            long incarnation, long heartbeat, long round, PeerId verifier) {
+        return new VerificationResult(
+                new Heartbeat(incarnation, heartbeat),
                 round,
                 verifier,
-                HashTreePMap.singleton(X, Finding.GONE));
+                HashTreePMap.singleton(X, EntryCheckResult.GONE));
     }
 
-    private static void hear(Owners owners, Owner owner, Beat beat) {
-        owners.members().merge(owner.id(), new Alive(beat), NOW);
+    private static void hear(Owners owners, Owner owner, Heartbeat heartbeat) {
+        owners.members().merge(owner.id(), new Alive(heartbeat), NOW);
     }
 }

@@ -219,7 +219,7 @@ class DefaultNetworkTest {
     @Test
     void join_silentClientsAtTheSeed_isNotDelayed() throws Exception {
         var _ =
-                joinBesideStrangers(
+                joinAmongSilentClients(
                         TestPeer.start(
                                 settings("test", 1, InetAddress.getLoopbackAddress(), 0),
                                 new ManualIoThread()));
@@ -229,18 +229,18 @@ class DefaultNetworkTest {
     @Test
     void join_silentClientsAtTheSeed_takesLessThanASecond() throws Exception {
         var _ = closeOneOfTwo(); // loads the classes
-        assertThat(joinBesideStrangers(TestPeer.start(1))).isLessThan(Duration.ofSeconds(1));
+        assertThat(joinAmongSilentClients(TestPeer.start(1))).isLessThan(Duration.ofSeconds(1));
     }
 
-    private static Duration joinBesideStrangers(TestPeer one) throws Exception {
-        List<Socket> strangers = new ArrayList<>();
+    private static Duration joinAmongSilentClients(TestPeer one) throws Exception {
+        List<Socket> clients = new ArrayList<>();
         try (one) {
             one.awaitMembers(1);
             for (int i = 0; i < 50; i++) {
-                Socket stranger = new Socket(one.address().getAddress(), one.address().getPort());
-                strangers.add(stranger);
+                Socket client = new Socket(one.address().getAddress(), one.address().getPort());
+                clients.add(client);
                 if (i % 2 == 0) {
-                    stranger.getOutputStream().write('E'); // the first byte of a hello
+                    client.getOutputStream().write('E'); // the first byte of a hello
                 }
             }
             long before = System.nanoTime();
@@ -249,8 +249,8 @@ class DefaultNetworkTest {
                 return Duration.ofNanos(System.nanoTime() - before);
             }
         } finally {
-            for (Socket stranger : strangers) {
-                stranger.close();
+            for (Socket client : clients) {
+                client.close();
             }
         }
     }

@@ -150,17 +150,17 @@ class MeshKeyTest {
     @Test
     void join_manySilentClientsAtTheTlsPort_isNotHeldUp() throws Exception {
         try (TestPeer one = peer(1, first)) {
-            List<Socket> strangers = new ArrayList<>();
+            List<Socket> clients = new ArrayList<>();
             try {
                 for (int i = 0; i < 100; i++) {
-                    strangers.add(new Socket(one.address().getAddress(), one.address().getPort()));
+                    clients.add(new Socket(one.address().getAddress(), one.address().getPort()));
                 }
                 try (TestPeer two = peer(2, first, one.address())) {
                     two.awaitMembers(2);
                 }
             } finally {
-                for (Socket stranger : strangers) {
-                    stranger.close();
+                for (Socket client : clients) {
+                    client.close();
                 }
             }
         }

@@ -109,7 +109,7 @@ class SeedsTest {
         OptionalInt port = OptionalInt.of(freePort());
         SplittableRandom random = new SplittableRandom(1);
         try (TestPeer one = TestPeer.start(found(1, LOOPBACK, 0, port, Optional.empty()));
-                DatagramSocket stranger = new DatagramSocket(new InetSocketAddress(LOOPBACK, 0))) {
+                DatagramSocket client = new DatagramSocket(new InetSocketAddress(LOOPBACK, 0))) {
             one.awaitMembers(1);
             InetSocketAddress target =
                     new InetSocketAddress(LOOPBACK, port.getAsInt()); // as if sent to the group
@@ -125,7 +125,7 @@ class SeedsTest {
                                 Hello.mesh("test"),
                                 new PeerId(random.nextLong(), i));
                 byte[] bytes = lie.encode(LOOPBACK, Optional.empty());
-                stranger.send(new DatagramPacket(bytes, bytes.length, target));
+                client.send(new DatagramPacket(bytes, bytes.length, target));
             }
             try (TestPeer two = TestPeer.start(found(2, LOOPBACK, 0, port, Optional.empty()))) {
                 two.awaitMembers(2);

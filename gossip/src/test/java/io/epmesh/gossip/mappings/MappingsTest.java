@@ -139,13 +139,13 @@ class MappingsTest {
     void updatesFor_remoteVersionVector_returnsTheWritersThatDiffer() {
         Mappings ours = apply(Mappings.EMPTY, put(W1, 1, 10, A, "v"), put(W2, 1, 10, B, "w"));
         Mappings theirs = apply(Mappings.EMPTY, put(W1, 1, 10, A, "v"));
-        assertThat(ours.newsFor(theirs.lines()))
+        assertThat(ours.updatesFor(theirs.versionVector()))
                 .extracting(WriterState::writer)
                 .containsExactly(W2);
-        assertThat(theirs.newsFor(ours.lines())).isEmpty();
-        assertThat(theirs.mayLearnFrom(ours.lines())).isTrue();
-        assertThat(ours.mayLearnFrom(theirs.lines())).isFalse();
-        assertThat(ours.newsFor(ours.lines())).isEmpty();
+        assertThat(theirs.updatesFor(ours.versionVector())).isEmpty();
+        assertThat(theirs.mayLearnFrom(ours.versionVector())).isTrue();
+        assertThat(ours.mayLearnFrom(theirs.versionVector())).isFalse();
+        assertThat(ours.updatesFor(ours.versionVector())).isEmpty();
     }
 
     @Test

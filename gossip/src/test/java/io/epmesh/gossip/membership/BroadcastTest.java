@@ -4,29 +4,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.wire.Message;
-import io.epmesh.gossip.wire.Message.News;
+import io.epmesh.gossip.wire.Message.BroadcastUpdate;
 import io.epmesh.gossip.wire.Message.Probe;
 import io.epmesh.gossip.wire.Message.Summary;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class BroadcastTest extends MembershipScene {
-    private final News news = new News(A, new Message.Alive());
+class BroadcastTest extends MembershipFixture {
+    private final BroadcastUpdate update = new BroadcastUpdate(A, new Message.Alive());
 
     @Test
     void update_inALargeMesh_goesToAFewNeighboursOnce() {
         grow();
-        membership.broadcast().spread(news, SELF);
+        membership.broadcast().spread(update, SELF);
         run(5_000);
 
-        assertThat(receivers(News.class)).hasSizeBetween(2, 4).doesNotHaveDuplicates();
+        assertThat(receivers(BroadcastUpdate.class)).hasSizeBetween(2, 4).doesNotHaveDuplicates();
     }
 
     @Test
     void update_fromASenderThatReachesAll_isNotForwarded() {
         forward();
 
-        assertThat(receivers(News.class)).isEmpty();
+        assertThat(receivers(BroadcastUpdate.class)).isEmpty();
     }
 
     @Test
@@ -35,18 +35,18 @@ class BroadcastTest extends MembershipScene {
                 B, new Summary(true, DIGEST, Optional.of(new Probe(0, true, false))), now);
         forward();
 
-        assertThat(receivers(News.class)).contains(B).doesNotContain(A);
+        assertThat(receivers(BroadcastUpdate.class)).contains(B).doesNotContain(A);
     }
 
     @Test
     void passiveMember_isANeighbourButGetsNoBroadcast() {
         PeerId far = grow();
         membership.neighbours().setPassive(far, true);
-        membership.broadcast().spread(news, SELF);
+        membership.broadcast().spread(update, SELF);
         run(0);
 
         assertThat(membership.neighbours().all()).contains(far);
-        assertThat(receivers(News.class)).isNotEmpty().doesNotContain(far);
+        assertThat(receivers(BroadcastUpdate.class)).isNotEmpty().doesNotContain(far);
     }
 
     /// If peers kept their entry point, the seed of a large mesh would be a neighbour of all peers.
@@ -59,8 +59,8 @@ class BroadcastTest extends MembershipScene {
 
         run(7_000);
         assertThat(membership.neighbours().all()).doesNotContain(seed);
-        Probe question = new Probe(0, false, false);
-        membership.probed(seed, new Summary(true, DIGEST, Optional.of(question)), now);
+        Probe request = new Probe(0, false, false);
+        membership.probed(seed, new Summary(true, DIGEST, Optional.of(request)), now);
         run(0);
         assertThat(sent)
                 .anyMatch(it ->
@@ -70,8 +70,8 @@ class BroadcastTest extends MembershipScene {
     }
 
     private void forward() {
-        membership.broadcast().spread(news, A);
-        membership.broadcast().arrived(news, A);
+        membership.broadcast().spread(update, A);
+        membership.broadcast().arrived(update, A);
         run(0);
     }
 }

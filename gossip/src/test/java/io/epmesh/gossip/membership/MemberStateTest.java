@@ -2,7 +2,7 @@ package io.epmesh.gossip.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.gossip.Beat;
+import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.membership.MemberState.Alive;
 import io.epmesh.gossip.membership.MemberState.Dead;
 import io.epmesh.gossip.membership.MemberState.Left;
@@ -39,13 +39,13 @@ class MemberStateTest {
     }
 
     private static MemberState state(String text) {
-        Beat beat = new Beat(text.charAt(1) - '0', text.charAt(3) - '0');
+        Heartbeat heartbeat = new Heartbeat(text.charAt(1) - '0', text.charAt(3) - '0');
         return switch (text.charAt(0)) {
-            case 'A' -> new Alive(beat);
-            case 'S' -> new Suspect(beat, false);
-            case 'R' -> new Suspect(beat, true);
-            case 'D' -> new Dead(beat);
-            case 'L' -> new Left(beat);
+            case 'A' -> new Alive(heartbeat);
+            case 'S' -> new Suspect(heartbeat, false);
+            case 'R' -> new Suspect(heartbeat, true);
+            case 'D' -> new Dead(heartbeat);
+            case 'L' -> new Left(heartbeat);
             default -> throw new IllegalArgumentException(text);
         };
     }

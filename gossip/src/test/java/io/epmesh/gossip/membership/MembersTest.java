@@ -2,7 +2,7 @@ package io.epmesh.gossip.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.gossip.Beat;
+import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.membership.MemberState.Alive;
@@ -14,15 +14,15 @@ import org.junit.jupiter.api.Test;
 class MembersTest {
     private static final long DAY = TimeUnit.DAYS.toNanos(1);
     private static final PeerId A = new PeerId(0, 2);
-    private static final Beat BEAT = new Beat(5, 1);
+    private static final Heartbeat HEARTBEAT = new Heartbeat(5, 1);
 
     private final Members members = new Members(new PeerId(0, 1));
 
     @Test
     void reap_deadMemberThatWasNotHeardForDays_keepsItForADay() {
-        add(A, new Alive(BEAT), 0);
+        add(A, new Alive(HEARTBEAT), 0);
         members.reap(9 * DAY);
-        members.merge(A, new Dead(BEAT), 9 * DAY);
+        members.merge(A, new Dead(HEARTBEAT), 9 * DAY);
 
         members.reap(10 * DAY - DAY / 24);
         assertThat(members.find(A).map(Member::heardAt)).contains(0L);
@@ -32,7 +32,7 @@ class MembersTest {
 
     @Test
     void reap_memberThatLeft_keepsItForAWeek() {
-        add(A, new Left(BEAT), 0);
+        add(A, new Left(HEARTBEAT), 0);
 
         members.reap(7 * DAY - 1);
         assertThat(members.find(A)).isPresent();
@@ -42,27 +42,27 @@ class MembersTest {
 
     @Test
     void admit_memberThatIsDueToBeReaped_isRefused() {
-        assertThat(members.admit(A, new Dead(BEAT), 0, DAY)).isFalse();
-        assertThat(members.admit(A, new Left(BEAT), 0, 7 * DAY)).isFalse();
-        assertThat(members.admit(A, new Alive(BEAT), 0, 7 * DAY)).isTrue();
+        assertThat(members.admit(A, new Dead(HEARTBEAT), 0, DAY)).isFalse();
+        assertThat(members.admit(A, new Left(HEARTBEAT), 0, 7 * DAY)).isFalse();
+        assertThat(members.admit(A, new Alive(HEARTBEAT), 0, 7 * DAY)).isTrue();
     }
 
     @Test
     void admit_tableFullOfRunningMembers_takesOnlyKnownOnes() {
-        fill(new Alive(BEAT));
+        fill(new Alive(HEARTBEAT));
 
-        assertThat(members.admit(A, new Alive(BEAT), DAY, DAY)).isFalse();
-        assertThat(members.admit(new PeerId(1, 0), new Alive(BEAT), DAY, DAY)).isTrue();
+        assertThat(members.admit(A, new Alive(HEARTBEAT), DAY, DAY)).isFalse();
+        assertThat(members.admit(new PeerId(1, 0), new Alive(HEARTBEAT), DAY, DAY)).isTrue();
     }
 
     /// All peers must drop the same member. Otherwise two peers that lack different members would
     /// exchange them forever.
     @Test
     void admit_fullTable_dropsTheMemberThatWasDownLongest() {
-        fill(new Left(BEAT));
+        fill(new Left(HEARTBEAT));
 
-        assertThat(members.admit(A, new Left(BEAT), -1, DAY)).isFalse();
-        assertThat(members.admit(A, new Left(BEAT), 1, DAY)).isTrue();
+        assertThat(members.admit(A, new Left(HEARTBEAT), -1, DAY)).isFalse();
+        assertThat(members.admit(A, new Left(HEARTBEAT), 1, DAY)).isTrue();
         assertThat(members.find(new PeerId(1, 0))).isEmpty();
         assertThat(members.table()).hasSize(Limits.OWNERS);
     }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class ProbesTest extends MembershipScene {
+class ProbesTest extends MembershipFixture {
     @Test
     void atRest_probesOneNeighbourAfterTheOther() {
         run(8_000);
@@ -69,7 +69,7 @@ class ProbesTest extends MembershipScene {
 
     @Test
     void silentMember_isPingedThenProbedIndirectlyThenSuspectedThenDead() {
-        probeInVain(A);
+        probeUnreachable(A);
         run(499);
         assertThat(receivers(Ping.class)).isEmpty();
         run(500);
@@ -132,7 +132,7 @@ class ProbesTest extends MembershipScene {
         }
         List<PeerId> neighbours = List.copyOf(membership.neighbours().all());
         slow.addAll(members.table().keySet());
-        probeInVain(neighbours.getFirst());
+        probeUnreachable(neighbours.getFirst());
 
         run(15_000);
 
@@ -166,7 +166,7 @@ class ProbesTest extends MembershipScene {
 
     @Test
     void member_reachableOnlyIndirectly_staysAliveButIsNotANeighbour() {
-        probeInVain(A);
+        probeUnreachable(A);
         run(1_100);
         tell(B, A, 2, 0);
         run(5_000);
@@ -180,22 +180,22 @@ class ProbesTest extends MembershipScene {
 
     @Test
     void unreachableMember_afterAnotherDied_isProbedAgain() {
-        probeInVain(A);
+        probeUnreachable(A);
         run(1_100);
         tell(B, A, 2, 0);
 
-        members.merge(B, new Dead(beat(1)), now);
+        members.merge(B, new Dead(heartbeat(1)), now);
         run(4_300);
         assertThat(members.state(A)).isInstanceOf(Dead.class);
     }
 
     @Test
     void unreachableMember_whenItsIndirectProberFails_isProbedAtOnce() {
-        probeInVain(A);
+        probeUnreachable(A);
         run(1_100);
         tell(B, A, 2, 0);
 
-        probeInVain(B);
+        probeUnreachable(B);
         run(5_700);
 
         assertThat(members.state(A)).isInstanceOf(Dead.class);
@@ -203,12 +203,12 @@ class ProbesTest extends MembershipScene {
 
     @Test
     void heartbeat_fromBeforeTheProbe_refutesOnlyForAMoment() {
-        probeInVain(A);
+        probeUnreachable(A);
         run(2_100);
         tell(B, A, 4, 9_000);
         run(2_500);
 
-        assertThat(members.state(A)).isEqualTo(new Dead(beat(4)));
+        assertThat(members.state(A)).isEqualTo(new Dead(heartbeat(4)));
     }
 
     @Test
@@ -261,7 +261,7 @@ class ProbesTest extends MembershipScene {
             answer(B, new Probe(0, false, false));
         }
 
-        probeInVain(A);
+        probeUnreachable(A);
         tell(B, C, 1, 0, Mark.SUSPECTED);
         run(1_900);
         assertThat(receivers(Ping.class)).isEmpty();
@@ -271,7 +271,7 @@ class ProbesTest extends MembershipScene {
     /// A stall is noticed by the first message after it, and again by the late tick.
     @Test
     void stall_extendsAProbeByItsLengthOnce() {
-        probeInVain(A);
+        probeUnreachable(A);
         run(1_000);
         long due = now + membership.nextTickIn(now);
         now += 60_000 * MILLI;
@@ -308,39 +308,39 @@ class ProbesTest extends MembershipScene {
         now += 60_000 * MILLI;
         membership.wake(now);
         assertThat(marks(A)).containsOnly(Mark.UNSURE);
-        membership.heard(A, beat(1), now);
+        membership.heard(A, heartbeat(1), now);
         assertThat(marks(A)).isEmpty();
     }
 
     @Test
     void pinged_twiceForOneHeartbeat_raisesItOnce() {
-        membership.pinged(A, new Ping(SELF, beat(1)), now);
-        membership.pinged(B, new Ping(SELF, beat(1)), now);
+        membership.pinged(A, new Ping(SELF, heartbeat(1)), now);
+        membership.pinged(B, new Ping(SELF, heartbeat(1)), now);
         run(0);
 
         assertThat(receivers(Message.Alive.class)).containsExactly(A, B);
-        assertThat(membership.beat()).isEqualTo(beat(2));
+        assertThat(membership.heartbeat()).isEqualTo(heartbeat(2));
     }
 
     @Test
     void pinged_forAnother_asksItAndReportsItsHeartbeatOnce() {
-        membership.pinged(A, new Ping(B, beat(1)), now);
+        membership.pinged(A, new Ping(B, heartbeat(1)), now);
         run(50);
         assertThat(receivers(Ping.class)).containsExactly(B);
-        membership.heard(B, beat(2), now);
+        membership.heard(B, heartbeat(2), now);
         run(50);
         assertThat(receivers(Report.class)).containsExactly(A);
-        membership.heard(B, beat(3), now);
+        membership.heard(B, heartbeat(3), now);
         run(50);
         assertThat(receivers(Report.class)).isEmpty();
     }
 
     @Test
     void pinged_forAnotherThatAnswersLongAfterTheProbe_reportsNothing() {
-        membership.pinged(A, new Ping(B, beat(1)), now);
+        membership.pinged(A, new Ping(B, heartbeat(1)), now);
         run(4_100);
 
-        membership.heard(B, beat(2), now);
+        membership.heard(B, heartbeat(2), now);
         run(50);
 
         assertThat(receivers(Report.class)).isEmpty();

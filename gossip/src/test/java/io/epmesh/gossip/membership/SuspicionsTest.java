@@ -7,7 +7,7 @@ import io.epmesh.gossip.membership.MemberState.Alive;
 import io.epmesh.gossip.membership.MemberState.Dead;
 import io.epmesh.gossip.membership.MemberState.Suspect;
 import io.epmesh.gossip.wire.Message.Mark;
-import io.epmesh.gossip.wire.Message.OwnerLine;
+import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Message.Ping;
 import io.epmesh.gossip.wire.Message.Report;
 import java.util.List;
@@ -16,14 +16,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-class SuspicionsTest extends MembershipScene {
+class SuspicionsTest extends MembershipFixture {
     @Test
     void suspicion_isForwardedOnce_andOnlyALaterHeartbeatRefutesIt() {
         tell(B, A, 1, 0, Mark.SUSPECTED);
         run(100);
         assertThat(receivers(Report.class)).containsExactly(A, C);
         tell(C, A, 1, 0, Mark.SUSPECTED);
-        membership.heard(A, beat(1), now);
+        membership.heard(A, heartbeat(1), now);
         run(100);
         assertThat(receivers(Report.class)).isEmpty();
         run(1_800);
@@ -55,7 +55,7 @@ class SuspicionsTest extends MembershipScene {
 
     @Test
     void suspicion_ofAnEarlierHeartbeat_isAnsweredToItsSender() {
-        membership.heard(A, beat(9), now);
+        membership.heard(A, heartbeat(9), now);
         tell(B, A, 8, 0, Mark.SUSPECTED);
         run(2_000);
 
@@ -66,7 +66,7 @@ class SuspicionsTest extends MembershipScene {
     @Test
     void suspicion_ofAnEarlierHeartbeatAfterAStall_isVerified() {
         PeerId far = grow();
-        membership.heard(far, beat(9), now);
+        membership.heard(far, heartbeat(9), now);
         silent.add(far);
         now += 12_000 * MILLI;
         membership.wake(now);
@@ -84,23 +84,23 @@ class SuspicionsTest extends MembershipScene {
         tell(C, SELF, 1, 0, Mark.SUSPECTED);
         run(50);
         assertThat(receivers(Report.class)).containsExactly(C);
-        assertThat(membership.beat()).isEqualTo(beat(2));
+        assertThat(membership.heartbeat()).isEqualTo(heartbeat(2));
         assertThat(membership.statistics().refutations()).isOne();
     }
 
     @Test
     void deadMember_thatSpeaks_isAskedForALaterHeartbeat() {
-        members.merge(A, new Dead(beat(1)), now);
-        membership.heard(A, beat(1), now);
+        members.merge(A, new Dead(heartbeat(1)), now);
+        membership.heard(A, heartbeat(1), now);
         run(0);
 
         assertThat(members.state(A)).isInstanceOf(Dead.class);
-        assertThat(sent).containsExactly(new Letter(A, new Ping(A, beat(1))));
+        assertThat(sent).containsExactly(new SentMessage(A, new Ping(A, heartbeat(1))));
     }
 
     @Test
     void deadMember_reportedByAnUnsurePeer_staysDead() {
-        members.merge(A, new Dead(beat(1)), now);
+        members.merge(A, new Dead(heartbeat(1)), now);
         tell(B, A, 2, 0, Mark.UNSURE);
         assertThat(members.state(A)).isInstanceOf(Dead.class);
         tell(C, A, 2, 3_600_000);
@@ -112,7 +112,7 @@ class SuspicionsTest extends MembershipScene {
     @Test
     void unknownMember_reportedByAnUnsurePeer_needsNoLaterHeartbeat() {
         PeerId id = new PeerId(9, 9);
-        members.admit(id, new Alive(beat(1)), now, now);
+        members.admit(id, new Alive(heartbeat(1)), now, now);
         tell(B, id, 1, 0, Mark.UNSURE);
         assertThat(members.state(id)).isInstanceOf(Dead.class);
         tell(C, id, 1, 0);
@@ -166,12 +166,12 @@ class SuspicionsTest extends MembershipScene {
         assertThat(receivers(Report.class)).hasSizeLessThanOrEqualTo(3 * repeats);
         assertThat(
                         sent.stream()
-                                .map(Letter::message)
+                                .map(SentMessage::message)
                                 .flatMap(it ->
                                         it instanceof Report report
-                                                ? report.lines().stream()
+                                                ? report.summaries().stream()
                                                 : Stream.empty())
-                                .map(OwnerLine::owner))
+                                .map(MemberSummary::owner))
                 .containsAll(suspects);
     }
 
@@ -181,7 +181,7 @@ class SuspicionsTest extends MembershipScene {
     void unknownMember_thatAnUnsurePeerHasNotHeardForDays_isKept() {
         PeerId id = new PeerId(9, 9);
         long silence = TimeUnit.DAYS.toMillis(2);
-        members.admit(id, new Alive(beat(1)), now - silence * MILLI, now);
+        members.admit(id, new Alive(heartbeat(1)), now - silence * MILLI, now);
         tell(B, id, 1, silence, Mark.UNSURE);
 
         run(20_000);

@@ -2,17 +2,17 @@ package io.epmesh.gossip.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.gossip.Beat;
+import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.PeerId;
-import io.epmesh.gossip.Stamp;
+import io.epmesh.gossip.StateVersion;
 import io.epmesh.gossip.mappings.Mappings;
 import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.Message.Alive;
 import io.epmesh.gossip.wire.Message.Header;
-import io.epmesh.gossip.wire.Message.OwnerLine;
+import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Message.Report;
 import io.epmesh.gossip.wire.MessageCodec;
-import io.epmesh.gossip.wire.Verdict;
+import io.epmesh.gossip.wire.VerificationResult;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class ForeignSelfTest {
     private static final PeerId SELF = new PeerId(1, 1);
     private static final PeerId OTHER = new PeerId(2, 2);
-    private static final Beat OWN = new Beat(5, 1);
+    private static final Heartbeat OWN = new Heartbeat(5, 1);
 
     private final Replica replica =
             new Replica(SELF, 5, Mappings.EMPTY, new SplittableRandom(1), 0);
@@ -30,8 +30,8 @@ class ForeignSelfTest {
     @Test
     void ownState_echoedBack_isNotAnIdConflict() {
         receive(new Header(SELF, OWN, 1), new Alive());
-        told(new Stamp(5, 1), OWN, 1);
-        told(new Stamp(4, 900), new Beat(4, 900), 900);
+        told(new StateVersion(5, 1), OWN, 1);
+        told(new StateVersion(4, 900), new Heartbeat(4, 900), 900);
         assertThat(replica.ready().identityTaken()).isFalse();
     }
 
@@ -43,7 +43,7 @@ class ForeignSelfTest {
 
     @Test
     void message_ofALaterIncarnation_isAnIdConflict() {
-        receive(new Header(SELF, new Beat(6, 1), 1), new Alive());
+        receive(new Header(SELF, new Heartbeat(6, 1), 1), new Alive());
         assertThat(replica.ready().identityTaken()).isTrue();
     }
 
@@ -51,31 +51,39 @@ class ForeignSelfTest {
     /// tells them apart.
     @Test
     void message_withALaterHeartbeat_isAnIdConflict() {
-        receive(new Header(SELF, new Beat(5, 2), 1), new Alive());
+        receive(new Header(SELF, new Heartbeat(5, 2), 1), new Alive());
         assertThat(replica.ready().identityTaken()).isTrue();
     }
 
     @Test
     void summary_ofALaterVersion_isAnIdConflict() {
-        told(new Stamp(5, 2), OWN, 1);
+        told(new StateVersion(5, 2), OWN, 1);
         assertThat(replica.ready().identityTaken()).isTrue();
     }
 
     @Test
     void summary_ofALaterAnnouncement_isAnIdConflict() {
-        told(new Stamp(5, 1), OWN, 2);
+        told(new StateVersion(5, 1), OWN, 2);
         assertThat(replica.ready().identityTaken()).isTrue();
     }
 
     @Test
     void summary_sayingThisPeerLeft_isAnIdConflict() {
-        told(new Stamp(5, Stamp.LEFT), OWN, 1);
+        told(new StateVersion(5, StateVersion.LEFT), OWN, 1);
         assertThat(replica.ready().identityTaken()).isTrue();
     }
 
-    private void told(Stamp stamp, Beat beat, long version) {
-        OwnerLine line = new OwnerLine(SELF, stamp, Set.of(), beat, version, 0, Verdict.NONE);
-        receive(new Header(OTHER, new Beat(1, 1), 1), new Report(List.of(line)));
+    private void told(StateVersion stateVersion, Heartbeat heartbeat, long version) {
+        MemberSummary memberSummary =
+                new MemberSummary(
+                        SELF,
+                        stateVersion,
+                        Set.of(),
+                        heartbeat,
+                        version,
+                        0,
+                        VerificationResult.NONE);
+        receive(new Header(OTHER, new Heartbeat(1, 1), 1), new Report(List.of(memberSummary)));
     }
 
     private void receive(Header header, Message message) {

@@ -4,23 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.bytes.Bytes;
 import io.epmesh.base.bytes.MalformedException;
-import io.epmesh.gossip.Beat;
+import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.MappingChange;
 import io.epmesh.gossip.PeerId;
-import io.epmesh.gossip.Stamp;
+import io.epmesh.gossip.StateVersion;
 import io.epmesh.gossip.mappings.Mappings;
 import io.epmesh.gossip.mappings.Writes;
 import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.Message.Header;
 import io.epmesh.gossip.wire.Message.MappingsPull;
-import io.epmesh.gossip.wire.Message.OwnerLine;
+import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Message.OwnersPull;
 import io.epmesh.gossip.wire.Message.Part;
 import io.epmesh.gossip.wire.MessageCodec;
 import io.epmesh.gossip.wire.Packet;
-import io.epmesh.gossip.wire.Verdict;
+import io.epmesh.gossip.wire.VerificationResult;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -34,8 +34,8 @@ import org.pcollections.PMap;
 class LargeAnswersTest {
     private static final PeerId A = new PeerId(1, 1);
     private static final PeerId B = new PeerId(2, 2);
-    private static final Header ASKER = new Header(B, new Beat(1, 9), 1);
-    private static final Header RESTARTED = new Header(B, new Beat(2, 1), 1);
+    private static final Header ASKER = new Header(B, new Heartbeat(1, 9), 1);
+    private static final Header RESTARTED = new Header(B, new Heartbeat(2, 1), 1);
     private static final long MIB = 1 << 20;
     private static final long NOW = 5_000_000_000L;
 
@@ -71,7 +71,7 @@ class LargeAnswersTest {
     @Test
     void answers_beyondTheInFlightLimit_areWithheld() {
         assertThat(maySend(ASKER, "none", 16 * MIB, NOW)).isTrue();
-        Header other = new Header(new PeerId(3, 3), new Beat(1, 1), 1);
+        Header other = new Header(new PeerId(3, 3), new Heartbeat(1, 1), 1);
         assertThat(maySend(other, "none", 30 * MIB, NOW)).isFalse();
         assertThat(maySend(other, "none", 20 * MIB, NOW)).isTrue();
         assertThat(maySend(RESTARTED, "none", 40 * MIB, NOW + 60_000_000_000L)).isTrue();
@@ -86,7 +86,15 @@ class LargeAnswersTest {
     void entries_askedForRepeatedly_areSentOnce() {
         a.own(many());
         a.ready();
-        OwnerLine none = new OwnerLine(A, Stamp.NONE, Set.of(), Beat.NONE, 0, 0, Verdict.NONE);
+        MemberSummary none =
+                new MemberSummary(
+                        A,
+                        StateVersion.NONE,
+                        Set.of(),
+                        Heartbeat.NONE,
+                        0,
+                        0,
+                        VerificationResult.NONE);
         int parts = asked(new OwnersPull(false, false, List.of(none)), ASKER);
         assertThat(parts).isGreaterThan(3);
         assertThat(asked(new OwnersPull(false, false, List.of(none)), ASKER)).isZero();
@@ -101,8 +109,15 @@ class LargeAnswersTest {
         a.own(HashTreePMap.singleton(new Key(1, Bytes.utf8("first")), Bytes.EMPTY));
         a.own(many());
         a.ready();
-        OwnerLine first =
-                new OwnerLine(A, new Stamp(1, 2), Set.of(), Beat.NONE, 0, 0, Verdict.NONE);
+        MemberSummary first =
+                new MemberSummary(
+                        A,
+                        new StateVersion(1, 2),
+                        Set.of(),
+                        Heartbeat.NONE,
+                        0,
+                        0,
+                        VerificationResult.NONE);
         assertThat(asked(new OwnersPull(false, false, List.of(first)), ASKER)).isGreaterThan(3);
         assertThat(asked(new OwnersPull(false, false, List.of(first)), ASKER)).isZero();
     }
@@ -131,8 +146,8 @@ class LargeAnswersTest {
     }
 
     /// Sends a request, and returns the number of parts in the answer.
-    private int asked(Message question, Header asker) {
-        a.received(MessageCodec.encode(asker, question), NOW);
+    private int asked(Message request, Header asker) {
+        a.received(MessageCodec.encode(asker, request), NOW);
         return (int)
                 a.ready().packets().stream()
                         .filter(it ->

@@ -3,7 +3,7 @@ package io.epmesh.gossip.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.bytes.Bytes;
-import io.epmesh.gossip.Beat;
+import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.WriterId;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /// removal counts as known.
 class LateAnswerTest {
     private static final PeerId SELF = new PeerId(1, 1);
-    private static final Header OTHER = new Header(new PeerId(2, 2), new Beat(1, 5), 1);
+    private static final Header OTHER = new Header(new PeerId(2, 2), new Heartbeat(1, 5), 1);
     private static final WriterId WRITER = new WriterId(7, 7);
     private static final List<WriterState> STATES =
             List.of(

@@ -4,24 +4,24 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.bytes.Bytes;
-import io.epmesh.gossip.Beat;
-import io.epmesh.gossip.Finding;
+import io.epmesh.gossip.EntryCheckResult;
+import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Snapshot.Phase;
-import io.epmesh.gossip.Stamp;
+import io.epmesh.gossip.StateVersion;
 import io.epmesh.gossip.mappings.Mappings;
 import io.epmesh.gossip.membership.Membership;
 import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.Message.Header;
 import io.epmesh.gossip.wire.Message.Mark;
-import io.epmesh.gossip.wire.Message.OwnerLine;
+import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Message.OwnerState;
 import io.epmesh.gossip.wire.Message.Report;
 import io.epmesh.gossip.wire.MessageCodec;
-import io.epmesh.gossip.wire.Verdict;
+import io.epmesh.gossip.wire.VerificationResult;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -46,53 +46,56 @@ class LateWitnessTest {
 
     @Test
     void publishVerification_afterALateHeartbeatReport_isAccepted() {
-        Stamp stamp = new Stamp(1, 2);
+        StateVersion stateVersion = new StateVersion(1, 2);
         receive(
                 OWNER,
-                new Beat(1, 10),
-                new OwnerState(line(stamp, 10, 0), entries(), Verdict.NONE));
+                new Heartbeat(1, 10),
+                new OwnerState(
+                        memberSummary(stateVersion, 10, 0), entries(), VerificationResult.NONE));
         while (view().phase() == Phase.LIVING) {
             clock += Membership.PERIOD_NANOS;
             replica.tick(clock, clock);
             step();
         }
-        receive(REPORT, new Beat(1, 1), new Report(List.of(gone(stamp, 11))));
+        receive(REPORT, new Heartbeat(1, 1), new Report(List.of(gone(stateVersion, 11))));
         assertThat(view().phase()).isEqualTo(Phase.ORPHANED);
 
-        replica.judge(OWNER, view().beat(), HashTreePMap.singleton(NODE, Finding.GONE));
+        replica.publishVerification(
+                OWNER, view().heartbeat(), HashTreePMap.singleton(NODE, EntryCheckResult.GONE));
 
         step();
-        assertThat(view().findings()).containsEntry(NODE, Finding.GONE);
+        assertThat(view().checkResults()).containsEntry(NODE, EntryCheckResult.GONE);
     }
 
     private static Map<Key, Bytes> entries() {
         return Map.of(NODE, Bytes.utf8("value"));
     }
 
-    private static OwnerLine line(Stamp stamp, long beat, long ageMillis) {
-        return new OwnerLine(
+    private static MemberSummary memberSummary(
+            StateVersion stateVersion, long heartbeat, long ageMillis) {
+        return new MemberSummary(
                 OWNER,
-                stamp,
+                stateVersion,
                 Set.of(),
-                new Beat(1, beat),
-                stamp.version(),
+                new Heartbeat(1, heartbeat),
+                stateVersion.version(),
                 ageMillis,
-                Verdict.NONE);
+                VerificationResult.NONE);
     }
 
-    private static OwnerLine gone(Stamp stamp, long beat) {
-        return new OwnerLine(
+    private static MemberSummary gone(StateVersion stateVersion, long heartbeat) {
+        return new MemberSummary(
                 OWNER,
-                stamp,
+                stateVersion,
                 EnumSet.of(Mark.SUSPECTED),
-                new Beat(1, beat),
-                stamp.version(),
+                new Heartbeat(1, heartbeat),
+                stateVersion.version(),
                 4_000,
-                Verdict.NONE);
+                VerificationResult.NONE);
     }
 
-    private void receive(PeerId sender, Beat beat, Message message) {
-        Header header = new Header(sender, beat, 2);
+    private void receive(PeerId sender, Heartbeat heartbeat, Message message) {
+        Header header = new Header(sender, heartbeat, 2);
         replica.received(MessageCodec.encode(header, message), clock);
         step();
     }

@@ -3,18 +3,18 @@ package io.epmesh.gossip.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.bytes.Bytes;
-import io.epmesh.gossip.Beat;
+import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.PeerId;
-import io.epmesh.gossip.Stamp;
+import io.epmesh.gossip.StateVersion;
 import io.epmesh.gossip.mappings.Mappings;
 import io.epmesh.gossip.wire.Message.Header;
-import io.epmesh.gossip.wire.Message.OwnerLine;
+import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Message.OwnerState;
 import io.epmesh.gossip.wire.Message.Summary;
 import io.epmesh.gossip.wire.MessageCodec;
 import io.epmesh.gossip.wire.Packet;
-import io.epmesh.gossip.wire.Verdict;
+import io.epmesh.gossip.wire.VerificationResult;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -33,11 +33,20 @@ class MovedPeerTest {
 
     @Test
     void peer_listeningAgain_comparesDigestsAtOnce() throws Exception {
-        Beat beat = new Beat(1, 1);
-        OwnerLine line = new OwnerLine(OTHER, new Stamp(1, 1), Set.of(), beat, 1, 0, Verdict.NONE);
+        Heartbeat heartbeat = new Heartbeat(1, 1);
+        MemberSummary memberSummary =
+                new MemberSummary(
+                        OTHER,
+                        new StateVersion(1, 1),
+                        Set.of(),
+                        heartbeat,
+                        1,
+                        0,
+                        VerificationResult.NONE);
         byte[] state =
                 MessageCodec.encode(
-                        new Header(OTHER, beat, 1), new OwnerState(line, Map.of(), Verdict.NONE));
+                        new Header(OTHER, heartbeat, 1),
+                        new OwnerState(memberSummary, Map.of(), VerificationResult.NONE));
         replica.received(state, 0);
         replica.tick(1, 1);
         replica.own(HashTreePMap.singleton(KEY, Bytes.utf8("elsewhere")));

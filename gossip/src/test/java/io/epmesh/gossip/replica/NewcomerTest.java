@@ -2,22 +2,22 @@ package io.epmesh.gossip.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.gossip.Beat;
 import io.epmesh.gossip.Digest;
+import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.PeerId;
-import io.epmesh.gossip.Stamp;
+import io.epmesh.gossip.StateVersion;
 import io.epmesh.gossip.mappings.Mappings;
 import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.Message.Bundle;
 import io.epmesh.gossip.wire.Message.Header;
-import io.epmesh.gossip.wire.Message.OwnerLine;
+import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Message.OwnerState;
 import io.epmesh.gossip.wire.Message.OwnersPull;
 import io.epmesh.gossip.wire.Message.Report;
 import io.epmesh.gossip.wire.Message.Summary;
 import io.epmesh.gossip.wire.MessageCodec;
 import io.epmesh.gossip.wire.Packet;
-import io.epmesh.gossip.wire.Verdict;
+import io.epmesh.gossip.wire.VerificationResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,26 +32,26 @@ import org.junit.jupiter.api.Test;
 class NewcomerTest {
     private static final long MILLI = 1_000_000;
     private static final int MEMBERS = 20;
-    private static final List<OwnerLine> LINES =
-            IntStream.rangeClosed(1, MEMBERS).mapToObj(NewcomerTest::line).toList();
+    private static final List<MemberSummary> SUMMARIES =
+            IntStream.rangeClosed(1, MEMBERS).mapToObj(NewcomerTest::memberSummary).toList();
 
     private final Replica newcomer =
             new Replica(new PeerId(1, 1), 9, Mappings.EMPTY, new SplittableRandom(1), 0);
     private long now;
 
-    private static OwnerLine line(int member) {
-        return new OwnerLine(
+    private static MemberSummary memberSummary(int member) {
+        return new MemberSummary(
                 new PeerId(2, member),
-                new Stamp(1, 3),
+                new StateVersion(1, 3),
                 Set.of(),
-                new Beat(1, 5),
+                new Heartbeat(1, 5),
                 3,
                 0,
-                Verdict.NONE);
+                VerificationResult.NONE);
     }
 
     private void hear(int member, Message message) {
-        Header header = new Header(new PeerId(2, member), new Beat(1, 5), 3);
+        Header header = new Header(new PeerId(2, member), new Heartbeat(1, 5), 3);
         newcomer.received(MessageCodec.encode(header, message), now);
     }
 
@@ -88,7 +88,7 @@ class NewcomerTest {
 
     @Test
     void newcomer_afterFirstEntries_hasCaughtUpOnlyWhenDigestsMatch() {
-        hear(1, new OwnerState(line(1), Map.of(), Verdict.NONE));
+        hear(1, new OwnerState(memberSummary(1), Map.of(), VerificationResult.NONE));
         hear(1, new Summary(new Digest(1, 1)));
         assertThat(newcomer.hasCaughtUp()).isFalse();
         hear(1, new Summary(newcomer.digest()));
@@ -99,7 +99,7 @@ class NewcomerTest {
     void newcomer_inAMeshThatNeverRests_hasCaughtUpAfterSomeSeconds() {
         hear(1, new Summary(new Digest(1, 1)));
         now += CatchUp.LIMIT_NANOS;
-        hear(1, new OwnerState(line(1), Map.of(), Verdict.NONE));
+        hear(1, new OwnerState(memberSummary(1), Map.of(), VerificationResult.NONE));
         hear(1, new Summary(new Digest(2, 1)));
         assertThat(newcomer.hasCaughtUp()).as("the time counts from the first entries").isFalse();
         now += CatchUp.LIMIT_NANOS;
@@ -110,30 +110,31 @@ class NewcomerTest {
     @Test
     void newcomer_thatIsAskedByMany_asksBackForEachOwnerOnce() throws Exception {
         for (int member = 1; member <= MEMBERS; member++) {
-            hear(member, new OwnersPull(true, true, LINES));
+            hear(member, new OwnersPull(true, true, SUMMARIES));
         }
-        assertThat(pulls().stream().mapToInt(pull -> pull.lines().size()).sum()).isEqualTo(MEMBERS);
+        assertThat(pulls().stream().mapToInt(pull -> pull.summaries().size()).sum())
+                .isEqualTo(MEMBERS);
     }
 
     /// Pulling from each owner directly would need a new connection to each.
     @Test
     void newcomer_thatGetsNoAnswer_asksOneMemberForAllOwners() throws Exception {
-        hear(1, new OwnersPull(true, true, LINES));
+        hear(1, new OwnersPull(true, true, SUMMARIES));
         assertThat(pulls()).hasSize(1);
         now += 250 * MILLI;
         newcomer.tick(now, now);
         assertThat(pulls())
                 .hasSize(1)
                 .first()
-                .satisfies(pull -> assertThat(pull.lines()).hasSize(MEMBERS));
+                .satisfies(pull -> assertThat(pull.summaries()).hasSize(MEMBERS));
     }
 
     /// In a large mesh some update is always in flight, and a full pull is costly because it has a
     /// summary of every peer.
     @Test
     void memberOfALargeMesh_asksForEverythingOnlyIfADifferenceLasts() throws Exception {
-        List<OwnerLine> mesh =
-                IntStream.rangeClosed(1, 1_500).mapToObj(NewcomerTest::line).toList();
+        List<MemberSummary> mesh =
+                IntStream.rangeClosed(1, 1_500).mapToObj(NewcomerTest::memberSummary).toList();
         hear(1, new OwnersPull(true, true, mesh));
         sent();
         for (Digest another : List.of(new Digest(1, 1), new Digest(2, 1))) {
@@ -150,12 +151,20 @@ class NewcomerTest {
     /// Nobody reports on a healthy member, so a long silence is no reason to dial it.
     @Test
     void newcomer_thatWaitsForOneOwner_doesNotDialIt() {
-        List<OwnerLine> mesh = IntStream.rangeClosed(1, 200).mapToObj(NewcomerTest::line).toList();
-        mesh.forEach(line -> hear(1, new OwnerState(line, Map.of(), Verdict.NONE)));
+        List<MemberSummary> mesh =
+                IntStream.rangeClosed(1, 200).mapToObj(NewcomerTest::memberSummary).toList();
+        mesh.forEach(memberSummary ->
+                hear(1, new OwnerState(memberSummary, Map.of(), VerificationResult.NONE)));
         PeerId far = new PeerId(3, 1);
-        OwnerLine unheard =
-                new OwnerLine(
-                        far, new Stamp(1, 3), Set.of(), new Beat(1, 5), 3, 60_000, Verdict.NONE);
+        MemberSummary unheard =
+                new MemberSummary(
+                        far,
+                        new StateVersion(1, 3),
+                        Set.of(),
+                        new Heartbeat(1, 5),
+                        3,
+                        60_000,
+                        VerificationResult.NONE);
         hear(1, new Report(List.of(unheard)));
 
         for (; now < 2_000 * MILLI; now += 250 * MILLI) {

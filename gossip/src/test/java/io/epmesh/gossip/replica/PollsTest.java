@@ -2,7 +2,7 @@ package io.epmesh.gossip.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.gossip.Beat;
+import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.mappings.Mappings;
 import io.epmesh.gossip.wire.Message;
@@ -54,14 +54,15 @@ class PollsTest {
         }
     }
 
-    private PollAnswer answer(PeerId member, long question) {
-        var summary = new Summary(false, replica.digest(), Optional.of(question), Optional.empty());
+    private PollAnswer answer(PeerId member, long nonce) {
+        var summary = new Summary(false, replica.digest(), Optional.of(nonce), Optional.empty());
         return new PollAnswer(ORIGIN, member, summary);
     }
 
     /// Returns the answers that the message makes the replica send.
     private List<Message> receive(PeerId sender, Message message) {
-        replica.received(MessageCodec.encode(new Header(sender, new Beat(1, 1), 1), message), 0);
+        replica.received(
+                MessageCodec.encode(new Header(sender, new Heartbeat(1, 1), 1), message), 0);
         return replica.ready().packets().stream()
                 .map(packet -> MessageCodec.decode(packet.bytes().toArray()).message())
                 .flatMap(it -> it instanceof Bundle all ? all.messages().stream() : Stream.of(it))

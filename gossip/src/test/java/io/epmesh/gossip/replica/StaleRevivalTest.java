@@ -5,25 +5,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.bytes.Bytes;
 import io.epmesh.base.bytes.MalformedException;
-import io.epmesh.gossip.Beat;
+import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Snapshot.Phase;
-import io.epmesh.gossip.Stamp;
+import io.epmesh.gossip.StateVersion;
 import io.epmesh.gossip.mappings.Mappings;
 import io.epmesh.gossip.membership.Membership;
 import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.Message.Alive;
 import io.epmesh.gossip.wire.Message.Header;
-import io.epmesh.gossip.wire.Message.OwnerLine;
+import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Message.OwnerState;
 import io.epmesh.gossip.wire.Message.OwnersPull;
 import io.epmesh.gossip.wire.Message.Report;
 import io.epmesh.gossip.wire.MessageCodec;
 import io.epmesh.gossip.wire.Packet;
-import io.epmesh.gossip.wire.Verdict;
+import io.epmesh.gossip.wire.VerificationResult;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -54,7 +54,12 @@ class StaleRevivalTest {
 
     @BeforeEach
     void orphan() {
-        receive(OWNER, 10, 2, new OwnerState(line(2, 10, 2), entries(GONE, KEPT), Verdict.NONE));
+        receive(
+                OWNER,
+                10,
+                2,
+                new OwnerState(
+                        memberSummary(2, 10, 2), entries(GONE, KEPT), VerificationResult.NONE));
         receive(REPORT, 1, 1, new Alive());
         while (view().phase() == Phase.LIVING) {
             clock += Membership.PERIOD_NANOS;
@@ -69,23 +74,27 @@ class StaleRevivalTest {
 
     @Test
     void heartbeat_reportedByAPeerWithNewerEntries_revivesOnlyWhenTheyAreHere() {
-        receive(REPORT, 2, 1, new Report(List.of(line(3, 20, 3))));
+        receive(REPORT, 2, 1, new Report(List.of(memberSummary(3, 20, 3))));
         assertThat(phases).doesNotContain(Phase.LIVING);
         assertThat(pullsFrom(REPORT)).as("pulls from the reporter").hasSize(1);
-        receive(REPORT, 3, 1, new OwnerState(line(3, 20, 3), entries(KEPT), Verdict.NONE));
+        receive(
+                REPORT,
+                3,
+                1,
+                new OwnerState(memberSummary(3, 20, 3), entries(KEPT), VerificationResult.NONE));
         assertThat(view().phase()).isEqualTo(Phase.LIVING);
         assertThat(view().entries()).containsOnlyKeys(KEPT);
     }
 
     @Test
     void heartbeat_reportedByAPeerThatIsBehind_doesNotRevive() {
-        receive(REPORT, 2, 1, new Report(List.of(line(2, 20, 3))));
+        receive(REPORT, 2, 1, new Report(List.of(memberSummary(2, 20, 3))));
         assertThat(phases).doesNotContain(Phase.LIVING);
     }
 
     @Test
     void heartbeat_reportedWithTheEntriesHeld_revives() {
-        receive(REPORT, 2, 1, new Report(List.of(line(2, 20, 2))));
+        receive(REPORT, 2, 1, new Report(List.of(memberSummary(2, 20, 2))));
         assertThat(view().phase()).isEqualTo(Phase.LIVING);
     }
 
@@ -105,7 +114,7 @@ class StaleRevivalTest {
             if (packet instanceof Packet.To to
                     && to.peer().equals(holder)
                     && decode(to.bytes()) instanceof OwnersPull pull
-                    && pull.lines().getFirst().owner().equals(OWNER)) {
+                    && pull.summaries().getFirst().owner().equals(OWNER)) {
                 pulls.add(pull);
             }
         }
@@ -128,13 +137,19 @@ class StaleRevivalTest {
         return entries;
     }
 
-    private static OwnerLine line(long held, long beat, long announced) {
-        return new OwnerLine(
-                OWNER, new Stamp(1, held), Set.of(), new Beat(1, beat), announced, 0, Verdict.NONE);
+    private static MemberSummary memberSummary(long held, long heartbeat, long announced) {
+        return new MemberSummary(
+                OWNER,
+                new StateVersion(1, held),
+                Set.of(),
+                new Heartbeat(1, heartbeat),
+                announced,
+                0,
+                VerificationResult.NONE);
     }
 
-    private void receive(PeerId sender, long beat, long version, Message message) {
-        Header header = new Header(sender, new Beat(1, beat), version);
+    private void receive(PeerId sender, long heartbeat, long version, Message message) {
+        Header header = new Header(sender, new Heartbeat(1, heartbeat), version);
         replica.received(MessageCodec.encode(header, message), clock);
         step();
     }

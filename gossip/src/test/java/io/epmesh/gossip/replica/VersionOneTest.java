@@ -3,14 +3,14 @@ package io.epmesh.gossip.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.bytes.Bytes;
-import io.epmesh.gossip.Beat;
+import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.mappings.Mappings;
 import io.epmesh.gossip.wire.Message;
+import io.epmesh.gossip.wire.Message.BroadcastUpdate;
 import io.epmesh.gossip.wire.Message.Bundle;
 import io.epmesh.gossip.wire.Message.Header;
-import io.epmesh.gossip.wire.Message.News;
 import io.epmesh.gossip.wire.Message.OwnerDelta;
 import io.epmesh.gossip.wire.MessageCodec;
 import io.epmesh.gossip.wire.Packet;
@@ -31,25 +31,25 @@ class VersionOneTest {
 
     @Test
     void oldPeer_getsHeartbeatsTwiceASecondAndUnwrappedUpdates() {
-        Set<Beat> beats = new HashSet<>();
+        Set<Heartbeat> heartbeats = new HashSet<>();
         List<Message> messages = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
             replica.received(
                     MessageCodec.encode(
-                            new Header(OLD, new Beat(1, 1 + i), 1, 1), new Message.Alive()),
+                            new Header(OLD, new Heartbeat(1, 1 + i), 1, 1), new Message.Alive()),
                     i * TICK);
             replica.own(HashTreePMap.singleton(new Key(1, Bytes.utf8("n" + i)), Bytes.EMPTY));
             replica.tick(i * TICK, i * TICK);
             for (Packet packet : replica.ready().packets()) {
                 var envelope = MessageCodec.decode(packet.bytes().toArray());
-                beats.add(envelope.header().beat());
+                heartbeats.add(envelope.header().heartbeat());
                 messages.add(envelope.message());
             }
         }
 
-        assertThat(beats).hasSize(4);
+        assertThat(heartbeats).hasSize(4);
         assertThat(messages)
-                .noneMatch(it -> it instanceof News || it instanceof Bundle)
+                .noneMatch(it -> it instanceof BroadcastUpdate || it instanceof Bundle)
                 .filteredOn(OwnerDelta.class::isInstance)
                 .hasSize(40);
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.epmesh.base.bytes.Bytes;
-import io.epmesh.gossip.Finding;
+import io.epmesh.gossip.EntryCheckResult;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.PeerId;
@@ -98,14 +98,14 @@ class GossipTest {
             await(one.gossip.put(A, V));
             Polling.await("the second peer is busy").until(() -> held.get() == 1);
             await(one.gossip.remove(A));
-            var standings = one.gossip.standings(Reach.MESH).toCompletableFuture();
+            var statuses = one.gossip.statuses(Reach.MESH).toCompletableFuture();
             await(one.gossip.remove(A)); // a no-op that returns after the query is sent
             mayShow.release();
             Polling.await("it is about to show the removal").until(() -> held.get() == 2);
-            networks.time.advanceUntil("the survey has ended", standings::isDone);
+            networks.time.advanceUntil("the survey has ended", statuses::isDone);
 
             assertThat(
-                            await(standings)
+                            await(statuses)
                                     .getOrDefault(two.id, Optional.empty())
                                     .flatMap(PeerReport::measurement))
                     .isEmpty();
@@ -214,10 +214,12 @@ class GossipTest {
         networks.cut(gone.id);
         two.await(shown -> phase(shown, gone) == Phase.ORPHANED);
         Snapshot seen = one.await(shown -> phase(shown, gone) == Phase.ORPHANED);
-        one.gossip.judge(
-                gone.id, owner(seen, gone).beat(), HashTreePMap.singleton(X, Finding.GONE));
+        one.gossip.publishVerification(
+                gone.id,
+                owner(seen, gone).heartbeat(),
+                HashTreePMap.singleton(X, EntryCheckResult.GONE));
         for (MeshPeer peer : List.of(one, two)) {
-            peer.await(shown -> owner(shown, gone).findings().get(X) == Finding.GONE);
+            peer.await(shown -> owner(shown, gone).checkResults().get(X) == EntryCheckResult.GONE);
         }
     }
 
@@ -240,10 +242,10 @@ class GossipTest {
         met(one, two);
         await(one.gossip.put(A, V));
         two.await(shown -> shown.mappings().containsKey(A));
-        Map<PeerId, Optional<PeerReport>> standings = one.standings();
-        assertThat(standings).containsOnlyKeys(one.id, two.id);
-        PeerReport own = standings.getOrDefault(one.id, Optional.empty()).orElseThrow();
-        PeerReport other = standings.getOrDefault(two.id, Optional.empty()).orElseThrow();
+        Map<PeerId, Optional<PeerReport>> statuses = one.statuses();
+        assertThat(statuses).containsOnlyKeys(one.id, two.id);
+        PeerReport own = statuses.getOrDefault(one.id, Optional.empty()).orElseThrow();
+        PeerReport other = statuses.getOrDefault(two.id, Optional.empty()).orElseThrow();
         assertThat(other.digest()).isEqualTo(own.digest());
         assertThat(other.differences()).isEmpty();
         PeerReport.Measurement told = other.measurement().orElseThrow();
@@ -261,9 +263,9 @@ class GossipTest {
         MeshPeer two = peer(2, 1).start();
         met(one, two);
         networks.cut(two.id);
-        Map<PeerId, Optional<PeerReport>> standings = one.standings();
-        assertThat(standings.get(one.id)).isPresent();
-        assertThat(standings.getOrDefault(two.id, Optional.empty())).isEmpty();
+        Map<PeerId, Optional<PeerReport>> statuses = one.statuses();
+        assertThat(statuses.get(one.id)).isPresent();
+        assertThat(statuses.getOrDefault(two.id, Optional.empty())).isEmpty();
     }
 
     @Test
@@ -302,7 +304,7 @@ class GossipTest {
         }
         assertThat(await(puts.getLast())).isEqualTo(new Refused("this peer has stopped"));
         assertThat(await(peer.gossip.leave())).isInstanceOf(Refused.class);
-        assertThat(peer.gossip.standings(Reach.MESH).toCompletableFuture())
+        assertThat(peer.gossip.statuses(Reach.MESH).toCompletableFuture())
                 .isCompletedExceptionally();
     }
 

@@ -90,8 +90,8 @@ final class MeshPeer implements Gossip.Listener, AutoCloseable {
     }
 
     /// Creates a peer that hardly waits for its disk when it is closed.
-    static MeshPeer impatient(int number, Journal.Opened journal, MemoryNetworks networks)
-            throws IOException {
+    static MeshPeer withShortCloseTimeout(
+            int number, Journal.Opened journal, MemoryNetworks networks) throws IOException {
         return new MeshPeer(
                 new Identity(new PeerId(0, number), 1, true), Optional.of(journal), networks, 1);
     }
@@ -136,10 +136,10 @@ final class MeshPeer implements Gossip.Listener, AutoCloseable {
 
     /// Queries the status of all peers, and advances the clock until they have answered or the
     /// query has timed out.
-    Map<PeerId, Optional<PeerReport>> standings() throws Exception {
-        var standings = gossip.standings(Reach.MESH).toCompletableFuture();
-        advanceUntil(standings::isDone);
-        return standings.get();
+    Map<PeerId, Optional<PeerReport>> statuses() throws Exception {
+        var statuses = gossip.statuses(Reach.MESH).toCompletableFuture();
+        advanceUntil(statuses::isDone);
+        return statuses.get();
     }
 
     private void advanceUntil(BooleanSupplier condition) {

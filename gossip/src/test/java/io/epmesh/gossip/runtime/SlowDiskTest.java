@@ -39,7 +39,10 @@ class SlowDiskTest {
 
     @BeforeEach
     void start() throws Exception {
-        slow = add(MeshPeer.impatient(1, disk.open(directory.resolve("slow")), networks));
+        slow =
+                add(
+                        MeshPeer.withShortCloseTimeout(
+                                1, disk.open(directory.resolve("slow")), networks));
         other = add(MeshPeer.of(2, 1, directory.resolve("other"), networks));
         slow.start();
         other.start();
@@ -63,7 +66,7 @@ class SlowDiskTest {
         assertThat(await(other.gossip.put(B, V))).isEqualTo(new Done());
         slow.await(shown -> shown.mappings().containsKey(B));
         assertThat(
-                        other.standings()
+                        other.statuses()
                                 .getOrDefault(slow.id, Optional.empty())
                                 .flatMap(PeerReport::measurement))
                 .isPresent();

@@ -2,7 +2,7 @@ package io.epmesh.gossip.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.gossip.Beat;
+import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.MessageCodec;
@@ -13,14 +13,15 @@ import org.junit.jupiter.api.Test;
 
 class TrafficTest {
     private static final Message.Header HEADER =
-            new Message.Header(new PeerId(1, 2), new Beat(1, 1), 1);
+            new Message.Header(new PeerId(1, 2), new Heartbeat(1, 1), 1);
 
     @Test
     void messages_areCountedByType() {
         Traffic traffic = new Traffic();
         byte[] alive = MessageCodec.encode(HEADER, new Message.Alive());
         byte[] ping =
-                MessageCodec.encode(HEADER, new Message.Ping(new PeerId(3, 4), new Beat(1, 1)));
+                MessageCodec.encode(
+                        HEADER, new Message.Ping(new PeerId(3, 4), new Heartbeat(1, 1)));
         traffic.count(alive);
         traffic.count(alive);
         traffic.count(ping);

@@ -17,11 +17,11 @@ class StackLogTest {
         try (StackLog log = new StackLog(nanos::get)) {
             log.publish(failure("Connection refused"));
             log.clear();
-            assertThat(log.complaint().map(it -> it.text()))
+            assertThat(log.lastWarning().map(it -> it.text()))
                     .hasValue("JGroups reports: No list: Connection refused");
 
             nanos.addAndGet(Duration.ofMinutes(1).toNanos());
-            assertThat(log.complaint()).isEmpty();
+            assertThat(log.lastWarning()).isEmpty();
         }
     }
 
@@ -31,7 +31,7 @@ class StackLogTest {
             LogRecord line = failure("(403, Request ID: 7A, Extended Request ID: x/y=)");
             line.setMessage("Client[masterUrl=u, headers={}, readTimeout=1]");
             log.publish(line);
-            assertThat(log.complaint().orElseThrow().text()).endsWith("[masterUrl=u]: (403)");
+            assertThat(log.lastWarning().orElseThrow().text()).endsWith("[masterUrl=u]: (403)");
         }
     }
 

@@ -25,13 +25,13 @@ class DialBudgetTest {
 
     @ParameterizedTest
     @CsvSource({"0, 1100, 1300", "3, 130, 170", "100, 30, 45"})
-    void dialsInAMinute_fallWithTheRunningHandshakes(int handshakes, long least, long most) {
+    void dialsInAMinute_fallWithTheRunningHandshakes(int handshakes, long min, long max) {
         long dials =
                 LongStream.range(0, 60_000)
                         .filter(millis -> budget.tryAcquire(handshakes, START + millis * MILLI))
                         .count();
 
-        assertThat(dials).isBetween(least, most);
+        assertThat(dials).isBetween(min, max);
     }
 
     @Test

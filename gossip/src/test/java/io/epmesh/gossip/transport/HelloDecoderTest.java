@@ -74,18 +74,18 @@ class HelloDecoderTest {
     void versions_thatOverlap_haveOneInCommon() {
         Hello.Versions middle = new Hello.Versions(3, 5);
         for (int highest = 1; highest <= 8; highest++) {
-            for (int least = 1; least <= highest; least++) {
-                Hello.Versions other = new Hello.Versions(least, highest);
-                boolean expected = least <= 5 && highest >= 3;
+            for (int lowest = 1; lowest <= highest; lowest++) {
+                Hello.Versions other = new Hello.Versions(lowest, highest);
+                boolean expected = lowest <= 5 && highest >= 3;
                 assertThat(middle.hasOneOf(other)).as("%s", other).isEqualTo(expected);
                 assertThat(other.hasOneOf(middle)).as("%s", other).isEqualTo(expected);
             }
         }
     }
 
-    private static Hello decoded(int least, int highest) {
+    private static Hello decoded(int lowest, int highest) {
         byte[] bytes = ByteBufUtil.decodeHexDump(BYTES);
-        bytes[4] = (byte) least;
+        bytes[4] = (byte) lowest;
         bytes[5] = (byte) highest;
         EmbeddedChannel channel = new EmbeddedChannel(new HelloDecoder(HELLO.mesh()));
         try {

@@ -1,26 +1,25 @@
 package io.epmesh.gossip.wire;
 
 import io.epmesh.base.bytes.Bytes;
-import io.epmesh.gossip.Beat;
 import io.epmesh.gossip.Digest;
 import io.epmesh.gossip.Dot;
-import io.epmesh.gossip.Finding;
+import io.epmesh.gossip.EntryCheckResult;
+import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.PeerId;
-import io.epmesh.gossip.Stamp;
+import io.epmesh.gossip.StateVersion;
 import io.epmesh.gossip.WriterId;
 import io.epmesh.gossip.survey.Vitals;
 import io.epmesh.gossip.wire.Message.Alive;
+import io.epmesh.gossip.wire.Message.BroadcastUpdate;
 import io.epmesh.gossip.wire.Message.Bundle;
 import io.epmesh.gossip.wire.Message.Header;
-import io.epmesh.gossip.wire.Message.Judgement;
 import io.epmesh.gossip.wire.Message.LiveWrite;
 import io.epmesh.gossip.wire.Message.MappingWrites;
 import io.epmesh.gossip.wire.Message.MappingsPull;
 import io.epmesh.gossip.wire.Message.MappingsState;
-import io.epmesh.gossip.wire.Message.News;
+import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Message.OwnerDelta;
-import io.epmesh.gossip.wire.Message.OwnerLine;
 import io.epmesh.gossip.wire.Message.OwnerState;
 import io.epmesh.gossip.wire.Message.OwnersPull;
 import io.epmesh.gossip.wire.Message.Part;
@@ -30,7 +29,8 @@ import io.epmesh.gossip.wire.Message.PollAnswer;
 import io.epmesh.gossip.wire.Message.Probe;
 import io.epmesh.gossip.wire.Message.Report;
 import io.epmesh.gossip.wire.Message.Summary;
-import io.epmesh.gossip.wire.Message.WriterLine;
+import io.epmesh.gossip.wire.Message.VerificationReport;
+import io.epmesh.gossip.wire.Message.VersionVectorEntry;
 import io.epmesh.gossip.wire.Message.WriterState;
 import java.util.EnumSet;
 import java.util.HexFormat;
@@ -54,7 +54,7 @@ public final class GoldenMessages {
     private static final Key Y = new Key(1, Bytes.utf8("y"));
     private static final long WALL = 1_700_000_000_000L;
 
-    static final Header HEADER = new Header(A, new Beat(7, 9), 3, 1);
+    static final Header HEADER = new Header(A, new Heartbeat(7, 9), 3, 1);
 
     public static final List<MappingWrite> WRITES =
             List.of(
@@ -79,31 +79,42 @@ public final class GoldenMessages {
 
     /// The message of each file except `unknown`.
     static SequencedMap<String, Message> byName() {
-        OwnerLine own =
-                new OwnerLine(A, new Stamp(7, 3), Set.of(), new Beat(7, 9), 3, 0, Verdict.NONE);
-        Verdict verdict =
-                new Verdict(new Beat(5, 400), 2, C, HashTreePMap.singleton(X, Finding.ACCEPTS));
-        OwnerLine orphan =
-                new OwnerLine(
-                        B,
-                        new Stamp(5, 12),
+        MemberSummary own =
+                new MemberSummary(
+                        A,
+                        new StateVersion(7, 3),
                         Set.of(),
-                        new Beat(5, 400),
+                        new Heartbeat(7, 9),
+                        3,
+                        0,
+                        VerificationResult.NONE);
+        VerificationResult verification =
+                new VerificationResult(
+                        new Heartbeat(5, 400),
+                        2,
+                        C,
+                        HashTreePMap.singleton(X, EntryCheckResult.ACCEPTS));
+        MemberSummary orphan =
+                new MemberSummary(
+                        B,
+                        new StateVersion(5, 12),
+                        Set.of(),
+                        new Heartbeat(5, 400),
                         13,
                         1_250,
-                        verdict.withoutFindings());
-        OwnerLine quarantined =
-                new OwnerLine(
+                        verification.withoutCheckResults());
+        MemberSummary quarantined =
+                new MemberSummary(
                         C,
-                        new Stamp(4, 6),
+                        new StateVersion(4, 6),
                         EnumSet.of(Message.Mark.QUARANTINED),
-                        new Beat(4, 2),
+                        new Heartbeat(4, 2),
                         6,
                         30,
-                        Verdict.NONE);
+                        VerificationResult.NONE);
         SequencedMap<String, Message> messages = new LinkedHashMap<>();
         messages.put("alive", new Alive());
-        messages.put("ping", new Ping(B, new Beat(5, 400)));
+        messages.put("ping", new Ping(B, new Heartbeat(5, 400)));
         messages.put("witness", new Report(List.of(own, orphan, quarantined)));
         Digest digest = new Digest(0x0123_4567_89ab_cdefL, -2);
         messages.put("summary", new Summary(true, digest, Optional.empty(), Optional.empty()));
@@ -124,24 +135,30 @@ public final class GoldenMessages {
         SequencedMap<Key, Bytes> entries = new LinkedHashMap<>();
         entries.put(X, Bytes.utf8("v1"));
         entries.put(Y, Bytes.EMPTY);
-        messages.put("owner-state", new OwnerState(orphan, entries, verdict));
+        messages.put("owner-state", new OwnerState(orphan, entries, verification));
         messages.put("mapping-writes", new MappingWrites(WRITES));
         messages.put(
                 "mappings-pull",
                 new MappingsPull(
-                        true, List.of(new WriterLine(W1, 3, -1), new WriterLine(W2, 0, 77))));
+                        true,
+                        List.of(
+                                new VersionVectorEntry(W1, 3, -1),
+                                new VersionVectorEntry(W2, 0, 77))));
         messages.put("mappings-state", new MappingsState(6, STATES));
         messages.put("part", new Part(5, 1, 3, Bytes.wrap(HexFormat.of().parseHex("deadbeef"))));
         messages.put(
                 "judgement",
-                new Judgement(
+                new VerificationReport(
                         B,
-                        new Stamp(5, 12),
-                        new Verdict(
-                                new Beat(5, 400), 3, C, HashTreePMap.singleton(X, Finding.GONE))));
+                        new StateVersion(5, 12),
+                        new VerificationResult(
+                                new Heartbeat(5, 400),
+                                3,
+                                C,
+                                HashTreePMap.singleton(X, EntryCheckResult.GONE))));
         OwnerDelta delta = new OwnerDelta(5, 12, 13, Map.of(X, Bytes.utf8("v1")), List.of());
-        messages.put("news", new News(B, delta));
-        messages.put("bundle", new Bundle(List.of(new Alive(), new News(B, delta))));
+        messages.put("news", new BroadcastUpdate(B, delta));
+        messages.put("bundle", new Bundle(List.of(new Alive(), new BroadcastUpdate(B, delta))));
         messages.put(
                 "summary-probe", new Summary(true, digest, Optional.of(new Probe(7, true, true))));
         messages.put("poll", new Poll(B, -7, List.of(C)));

@@ -6,18 +6,18 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.epmesh.base.bytes.Bytes;
 import io.epmesh.base.bytes.MalformedException;
-import io.epmesh.gossip.Beat;
 import io.epmesh.gossip.Dot;
-import io.epmesh.gossip.Finding;
+import io.epmesh.gossip.EntryCheckResult;
 import io.epmesh.gossip.Golden;
+import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.PeerId;
-import io.epmesh.gossip.Stamp;
+import io.epmesh.gossip.StateVersion;
 import io.epmesh.gossip.WriterId;
-import io.epmesh.gossip.wire.Message.Judgement;
 import io.epmesh.gossip.wire.Message.Part;
 import io.epmesh.gossip.wire.Message.Unknown;
+import io.epmesh.gossip.wire.Message.VerificationReport;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -202,22 +202,30 @@ class MessageCodecTest {
 
     @ParameterizedTest
     @CsvSource({"1, PROVEN", "2, ACCEPTS", "3, GONE", "4, ACCEPTS", "255, ACCEPTS"})
-    void decode_unknownCheckResult_readsAsAccepts(int code, Finding finding) {
+    void decode_unknownCheckResult_readsAsAccepts(int code, EntryCheckResult checkResult) {
         byte[] bytes = Golden.bytes("judgement");
         bytes[bytes.length - 1] = (byte) code;
-        Judgement judgement = (Judgement) MessageCodec.decode(bytes).message();
-        assertThat(judgement.verdict().findings().values()).containsExactly(finding);
+        VerificationReport verificationReport =
+                (VerificationReport) MessageCodec.decode(bytes).message();
+        assertThat(verificationReport.verification().checkResults().values())
+                .containsExactly(checkResult);
     }
 
     /// A mesh of the largest size must be able to compare all its owners.
     @Test
     void decode_pullOfAllOwnersAtTheLimit_isWhole() {
-        List<Message.OwnerLine> lines = new ArrayList<>();
+        List<Message.MemberSummary> lines = new ArrayList<>();
         for (int i = 0; i <= Limits.OWNERS; i++) {
             PeerId peer = new PeerId(1, i);
             lines.add(
-                    new Message.OwnerLine(
-                            peer, new Stamp(1, 1), Set.of(), new Beat(1, 1), 1, 0, Verdict.NONE));
+                    new Message.MemberSummary(
+                            peer,
+                            new StateVersion(1, 1),
+                            Set.of(),
+                            new Heartbeat(1, 1),
+                            1,
+                            0,
+                            VerificationResult.NONE));
         }
         Message pull = new Message.OwnersPull(true, true, lines);
         byte[] bytes = MessageCodec.encode(GoldenMessages.HEADER, pull);
@@ -272,21 +280,22 @@ class MessageCodecTest {
 
     @Test
     void decode_ownerThatLeft_hasADescriptionUnlessAnOlderPeerSentIt() {
-        Message.OwnerLine left =
-                new Message.OwnerLine(
+        Message.MemberSummary left =
+                new Message.MemberSummary(
                         new PeerId(1, 1),
-                        new Stamp(1, 1).left(),
+                        new StateVersion(1, 1).left(),
                         Set.of(),
-                        new Beat(1, 1),
+                        new Heartbeat(1, 1),
                         1,
                         0,
-                        Verdict.NONE);
-        Message state = new Message.OwnerState(left, Map.of(), Verdict.NONE, Bytes.utf8("h1"));
+                        VerificationResult.NONE);
+        Message state =
+                new Message.OwnerState(left, Map.of(), VerificationResult.NONE, Bytes.utf8("h1"));
         byte[] bytes = MessageCodec.encode(GoldenMessages.HEADER, state);
 
         assertThat(bytes).endsWith(0, 2, 'h', '1');
         assertThat(MessageCodec.decode(bytes).message()).isEqualTo(state);
         assertThat(MessageCodec.decode(Arrays.copyOf(bytes, bytes.length - 4)).message())
-                .isEqualTo(new Message.OwnerState(left, Map.of(), Verdict.NONE));
+                .isEqualTo(new Message.OwnerState(left, Map.of(), VerificationResult.NONE));
     }
 }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.epmesh.base.bytes.Bytes;
 import io.epmesh.base.bytes.MalformedException;
-import io.epmesh.gossip.Beat;
+import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.wire.Message.Header;
@@ -18,7 +18,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class PartsTest {
-    private static final Header SENDER = new Header(new PeerId(0, 1), new Beat(7, 1), 1);
+    private static final Header SENDER = new Header(new PeerId(0, 1), new Heartbeat(7, 1), 1);
     private static final Bytes MEBIBYTE = Bytes.wrap(new byte[1 << 20]);
     private static final long NOW = 1_000_000_000_000L;
 
@@ -63,8 +63,8 @@ class PartsTest {
     @Test
     void collect_partsOfTwoSenders_areKeptApart() {
         List<Part> split = parts.split(message);
-        Header other = new Header(new PeerId(0, 2), new Beat(7, 1), 1);
-        Header restarted = new Header(SENDER.sender(), new Beat(8, 1), 1);
+        Header other = new Header(new PeerId(0, 2), new Heartbeat(7, 1), 1);
+        Header restarted = new Header(SENDER.sender(), new Heartbeat(8, 1), 1);
         for (Part part : split.subList(0, 3)) {
             parts.collect(SENDER, part, NOW);
         }

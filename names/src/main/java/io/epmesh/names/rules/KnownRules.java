@@ -53,7 +53,7 @@ public final class KnownRules {
     /// exactly the dots in `byKey`.
     private final Map<Dot, Long> knownSince = new HashMap<>();
 
-    /// The records of who removed which rules, as read by the latest call of [#take].
+    /// The records of who removed which rules, as read by the latest call of [#update].
     private List<LastFix> lastFixes = List.of();
 
     /// An instant on both the monotonic and the wall clock.
@@ -64,7 +64,7 @@ public final class KnownRules {
 
     public KnownRules() {}
 
-    /// {@return whether [#take] reads a key}
+    /// {@return whether [#update] reads a key}
     public static boolean reads(Key key) {
         return key.kind() == NodePair.KIND || key.equals(LastFix.KEY);
     }
@@ -72,7 +72,7 @@ public final class KnownRules {
     /// Updates the known rules from a snapshot.
     ///
     /// @param keys the keys that may have changed; keys unrelated to rules are ignored
-    public void take(Snapshot snapshot, Collection<Key> keys, Time now) {
+    public void update(Snapshot snapshot, Collection<Key> keys, Time now) {
         lastFixes = List.of();
         for (Key key : keys) {
             if (key.equals(LastFix.KEY)) {
@@ -124,7 +124,7 @@ public final class KnownRules {
     /// other nodes, even a cancelled value still adds its pattern to the group. Otherwise, fixing
     /// one member would turn it into an outsider, and cut it off from the rest of the group.
     private void collect(NodePair pair, Mapping mapping, Time now, Map<RuleId, Rule> rules) {
-        boolean isVoid = !isReadable(mapping) || !fixes(mapping).isEmpty();
+        boolean isCancelled = !isReadable(mapping) || !fixes(mapping).isEmpty();
         for (Candidate candidate : mapping.candidates()) {
             PairValue value = PairValue.decode(candidate.value()).orElse(null);
             if (value == null || value.isFix()) {
@@ -142,7 +142,7 @@ public final class KnownRules {
                                             new HashSet<>()));
             pair.isolated().ifPresent(rule.isolated()::add);
             Optional<Duration> remaining = value.lasts().map(it -> it.minus(age(candidate, now)));
-            if (!isVoid && remaining.map(Duration::isPositive).orElse(true)) {
+            if (!isCancelled && remaining.map(Duration::isPositive).orElse(true)) {
                 rule.parts()
                         .put(
                                 candidate.dot(),

@@ -32,7 +32,7 @@ public record PairValue(
         Optional<Duration> lasts,
         String writer,
         Optional<Origin> origin) {
-    private static final long LONGEST_MILLIS = Duration.ofDays(36_500).toMillis();
+    private static final long MAX_DURATION_MILLIS = Duration.ofDays(36_500).toMillis();
 
     private static final List<Links.Form> FORMS =
             List.of(Links.Form.SIDES, Links.Form.GROUP, Links.Form.PARTITION);
@@ -64,7 +64,8 @@ public record PairValue(
     }
 
     public PairValue {
-        lasts.ifPresent(time -> Ranges.check("lasts in ms", time.toMillis(), 1, LONGEST_MILLIS));
+        lasts.ifPresent(
+                time -> Ranges.check("lasts in ms", time.toMillis(), 1, MAX_DURATION_MILLIS));
         if (lowToHigh.equals(Effect.reset()) != highToLow.equals(Effect.reset())) {
             throw new IllegalArgumentException(
                     "a reset cannot be one-way (expected: reset both ways, or stall)");

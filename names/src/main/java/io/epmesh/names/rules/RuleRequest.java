@@ -15,7 +15,8 @@ import java.util.regex.Pattern;
 /// @param effect any effect except open
 /// @param oneWay whether only data sent by the left side is affected; never true for a reset, which
 ///   closes the whole connection
-/// @param lasts the duration, at least [#SHORTEST]; empty if the rule applies until it is removed
+/// @param lasts the duration, at least [#MIN_DURATION]; empty if the rule applies until it is
+///   removed
 public record RuleRequest(Links links, Effect effect, boolean oneWay, Optional<Duration> lasts) {
     /// The default duration of a cut, in the form that [#lasts(String)] reads.
     public static final String DEFAULT_DURATION = "10m";
@@ -24,10 +25,10 @@ public record RuleRequest(Links links, Effect effect, boolean oneWay, Optional<D
     public static final String EVER = "ever";
 
     /// The minimum duration of a rule.
-    public static final Duration SHORTEST = Duration.ofMillis(100);
+    public static final Duration MIN_DURATION = Duration.ofMillis(100);
 
     /// The maximum duration of a rule, apart from [#EVER].
-    public static final Duration LONGEST = Duration.ofDays(365);
+    public static final Duration MAX_DURATION = Duration.ofDays(365);
 
     private static final Pattern TIME = Pattern.compile("([0-9]{1,9})(ms|s|m|h|d)");
 
@@ -55,7 +56,10 @@ public record RuleRequest(Links links, Effect effect, boolean oneWay, Optional<D
         }
         lasts.ifPresent(time ->
                 Ranges.check(
-                        "for, in ms", time.toMillis(), SHORTEST.toMillis(), LONGEST.toMillis()));
+                        "for, in ms",
+                        time.toMillis(),
+                        MIN_DURATION.toMillis(),
+                        MAX_DURATION.toMillis()));
     }
 
     /// Reads how long a cut lasts.

@@ -8,11 +8,12 @@ import java.util.Optional;
 /// which are the relayed connections between nodes.
 ///
 /// @param outcome whether the change was written, was refused, or has an unknown outcome
-/// @param remarks warnings that the rule may not have its full effect; empty unless it was written
+/// @param warnings warnings that the rule may not have its full effect; empty unless it was written
 /// @param report which rules changed; empty unless the change was written, and from older peers
-public record RuleResult(WriteOutcome outcome, List<Remark> remarks, Optional<Report> report) {
+public record RuleResult(
+        WriteOutcome outcome, List<RuleWarning> warnings, Optional<Report> report) {
     public RuleResult {
-        remarks = outcome instanceof WriteOutcome.Done ? List.copyOf(remarks) : List.of();
+        warnings = outcome instanceof WriteOutcome.Done ? List.copyOf(warnings) : List.of();
         report = outcome instanceof WriteOutcome.Done ? report : Optional.empty();
     }
 
@@ -32,8 +33,8 @@ public record RuleResult(WriteOutcome outcome, List<Remark> remarks, Optional<Re
     /// @param text describes it for people
     public record Remaining(RuleId rule, String text) {}
 
-    public static RuleResult done(List<Remark> remarks) {
-        return new RuleResult(new WriteOutcome.Done(), remarks, Optional.empty());
+    public static RuleResult done(List<RuleWarning> warnings) {
+        return new RuleResult(new WriteOutcome.Done(), warnings, Optional.empty());
     }
 
     public static RuleResult refused(String reason) {
@@ -49,7 +50,7 @@ public record RuleResult(WriteOutcome outcome, List<Remark> remarks, Optional<Re
     /// @param one depending on the kind: one side of the rule, the cable's source, or the peer
     ///   concerned
     /// @param other depending on the kind: the rule's other side, the cable's target, or empty
-    public record Remark(Kind kind, String one, String other) {
+    public record RuleWarning(Kind kind, String one, String other) {
         /// The cause of a warning.
         public enum Kind {
             /// There is no cable between the two sides now.

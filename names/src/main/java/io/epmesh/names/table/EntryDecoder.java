@@ -1,7 +1,7 @@
 package io.epmesh.names.table;
 
 import io.epmesh.base.bytes.Bytes;
-import io.epmesh.gossip.Finding;
+import io.epmesh.gossip.EntryCheckResult;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Mapping;
 import io.epmesh.gossip.PeerId;
@@ -10,9 +10,9 @@ import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
+import io.epmesh.names.NodeEntry.EntryRank;
 import io.epmesh.names.NodeEntry.HostIs;
 import io.epmesh.names.NodeEntry.Source;
-import io.epmesh.names.NodeEntry.Standing;
 import io.epmesh.names.NodeEntry.State;
 import io.epmesh.names.NodeMapping;
 import io.epmesh.names.NodeRegistration;
@@ -75,7 +75,7 @@ record EntryDecoder(
     /// Decodes a registration. Unlike [#at], this also returns `localhost` names of other hosts.
     Optional<NodeEntry> registration(PeerId peer, Key key) {
         return Optional.ofNullable(snapshot.owners().get(peer))
-                .filter(owner -> owner.findings().get(key) != Finding.GONE)
+                .filter(owner -> owner.checkResults().get(key) != EntryCheckResult.GONE)
                 .flatMap(owner ->
                         Optional.ofNullable(owner.entries().get(key))
                                 .flatMap(value -> NodeRegistration.decode(key, value))
@@ -128,7 +128,7 @@ record EntryDecoder(
                 OptionalLong.empty(),
                 Instant.ofEpochMilli(mapping.winner().wallMillis()),
                 NodeEntry.Protocol.UNREGISTERED,
-                Standing.SOLE,
+                EntryRank.SOLE,
                 true,
                 Optional.empty(),
                 node.host().filter(it -> !it.equals(node.node().host())).isPresent());

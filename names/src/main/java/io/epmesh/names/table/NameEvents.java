@@ -29,11 +29,11 @@ import org.jspecify.annotations.Nullable;
 public final class NameEvents {
     private final NameTable before;
     private final NameTable after;
-    private final PeerRuns runs;
+    private final PeerIncarnations incarnations;
     private final List<Draft> drafts = new ArrayList<>();
 
-    private NameEvents(NameTable before, NameTable after, PeerRuns runs) {
-        this.runs = runs;
+    private NameEvents(NameTable before, NameTable after, PeerIncarnations incarnations) {
+        this.incarnations = incarnations;
         this.before = before;
         this.after = after;
     }
@@ -44,11 +44,11 @@ public final class NameEvents {
     ///
     /// @param after the table that [NameTable#next] derived from `before`
     /// @param changes the difference between their snapshots
-    /// @param runs the peers' last known incarnations, which this call updates; pass the same
-    ///   instance each time
+    /// @param incarnations the peers' last known incarnations, which this call updates; pass the
+    ///   same instance each time
     public static List<Draft> between(
-            NameTable before, NameTable after, Changes changes, PeerRuns runs) {
-        NameEvents events = new NameEvents(before, after, runs);
+            NameTable before, NameTable after, Changes changes, PeerIncarnations incarnations) {
+        NameEvents events = new NameEvents(before, after, incarnations);
         if (before.snapshot().owners().isEmpty()) {
             events.addStartEvents();
         } else {
@@ -77,9 +77,9 @@ public final class NameEvents {
         OwnerView was = before.snapshot().owners().get(id);
         OwnerView is = after.snapshot().owners().get(id);
         if (is == null || is.phase() == Phase.LEFT) {
-            runs.forget(id);
+            incarnations.forget(id);
         } else if (was != null && was.phase() == Phase.LIVING) {
-            runs.seenAlive(was);
+            incarnations.seenAlive(was);
         }
         if (is == null && was != null && was.phase() != Phase.LEFT) {
             drafts.add(ofPeer(Kind.PEER_LEFT, id)); // a dead peer's state was purged
@@ -91,8 +91,8 @@ public final class NameEvents {
         if (is.quarantined() != wasQuarantined) {
             drafts.add(ofPeer(is.quarantined() ? Kind.PEER_QUARANTINED : Kind.PEER_RELEASED, id));
         }
-        boolean isNewRun = is.phase() == Phase.LIVING && !runs.continues(is);
-        if (was == null || was.phase() != is.phase() || isNewRun) {
+        boolean isNewIncarnation = is.phase() == Phase.LIVING && !incarnations.continues(is);
+        if (was == null || was.phase() != is.phase() || isNewIncarnation) {
             phaseChanged(id, was, is);
         }
     }
@@ -100,7 +100,10 @@ public final class NameEvents {
     private void phaseChanged(PeerId id, @Nullable OwnerView was, OwnerView is) {
         switch (is.phase()) {
             case LIVING ->
-                    drafts.add(ofPeer(runs.continues(is) ? Kind.PEER_MERGED : Kind.PEER_UP, id));
+                    drafts.add(
+                            ofPeer(
+                                    incarnations.continues(is) ? Kind.PEER_MERGED : Kind.PEER_UP,
+                                    id));
             case ORPHANED -> {
                 // No event for a peer that this one has never seen alive.
                 if (was != null && was.phase() == Phase.LIVING) {
@@ -202,9 +205,9 @@ public final class NameEvents {
     private record RegistrationId(String owner, Key key) {}
 
     private static Key key(NameTable table, String owner, FullName node) {
-        Key ofNamesake = NodeRegistration.key(node.toString());
-        return owner(table, owner).filter(it -> it.entries().containsKey(ofNamesake)).isPresent()
-                ? ofNamesake
+        Key fullNameKey = NodeRegistration.key(node.toString());
+        return owner(table, owner).filter(it -> it.entries().containsKey(fullNameKey)).isPresent()
+                ? fullNameKey
                 : NodeRegistration.key(node.name());
     }
 

@@ -57,9 +57,7 @@ public record NameLookup(NameTable table, Own own) {
     private Optional<NodeEntry> own(String name, Optional<NodeEntry> inTable) {
         return own.entry(name, table.snapshot().self())
                 .map(entry ->
-                        inTable.filter(table::isOwn)
-                                .map(it -> entry.as(it.standing()))
-                                .orElse(entry));
+                        inTable.filter(table::isOwn).map(it -> entry.as(it.rank())).orElse(entry));
     }
 
     private boolean matches(NodeEntry entry, FullName node) {

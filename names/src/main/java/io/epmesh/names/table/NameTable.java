@@ -214,7 +214,7 @@ public final class NameTable {
 
     /// Finds a registration at a live peer whose host part is still assumed, provided that the peer
     /// can still probe the node for its full name.
-    public Optional<NodeRegistration> unasked(PeerId peer, String name) {
+    public Optional<NodeRegistration> awaitingProbe(PeerId peer, String name) {
         Key key = NodeRegistration.key(name);
         return Optional.ofNullable(snapshot().owners().get(peer))
                 .filter(owner -> owner.phase() == Phase.LIVING)
@@ -222,7 +222,7 @@ public final class NameTable {
                 .flatMap(value -> NodeRegistration.decode(key, value))
                 .filter(node ->
                         node.hostIs() == HostIs.ASSUMED && !node.declined() && node.port() != 0)
-                .filter(node -> description(peer).filter(node::mayAsk).isPresent());
+                .filter(node -> description(peer).filter(node::mayProbe).isPresent());
     }
 
     /// {@return the registration from which an entry was made; empty for a mapping}

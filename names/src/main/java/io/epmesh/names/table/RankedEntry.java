@@ -3,7 +3,7 @@ package io.epmesh.names.table;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.NodeEntry;
-import io.epmesh.names.NodeEntry.Standing;
+import io.epmesh.names.NodeEntry.EntryRank;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -61,12 +61,12 @@ record RankedEntry(Ref ref, NodeEntry entry, boolean override, boolean shadowed)
     static List<RankedEntry> ranked(List<RankedEntry> held, EntryDecoder view) {
         List<RankedEntry> order = new ArrayList<>(held);
         order.sort(WINNER_FIRST);
-        Optional<NodeEntry> leftAlone =
+        Optional<NodeEntry> unprobeable =
                 order.stream()
-                        .filter(one -> one.ref().owner().isPresent() && !one.entry().mayAsk())
+                        .filter(one -> one.ref().owner().isPresent() && !one.entry().mayProbe())
                         .map(RankedEntry::entry)
                         .findFirst();
-        order.replaceAll(one -> one.ref().owner().isPresent() ? one : one.withKindOf(leftAlone));
+        order.replaceAll(one -> one.ref().owner().isPresent() ? one : one.withKindOf(unprobeable));
         if (order.getFirst().ref().owner().filter(view.self()::equals).isEmpty()) {
             order.sort(Comparator.comparing(one -> !one.override()));
         }
@@ -78,25 +78,26 @@ record RankedEntry(Ref ref, NodeEntry entry, boolean override, boolean shadowed)
                         .findFirst();
         duplicate.ifPresent(order::remove);
         List<RankedEntry> ranked = new ArrayList<>(held.size());
-        ranked.add(winner.as(order.isEmpty() ? Standing.SOLE : Standing.WINNER));
-        order.forEach(one -> ranked.add(one.as(Standing.LOSER)));
+        ranked.add(winner.as(order.isEmpty() ? EntryRank.SOLE : EntryRank.WINNER));
+        order.forEach(one -> ranked.add(one.as(EntryRank.LOSER)));
         duplicate.ifPresent(one ->
                 ranked.add(
                         new RankedEntry(
-                                one.ref(), one.entry().as(Standing.SOLE), one.override(), true)));
+                                one.ref(), one.entry().as(EntryRank.SOLE), one.override(), true)));
         return List.copyOf(ranked);
     }
 
-    private RankedEntry as(Standing standing) {
-        return new RankedEntry(ref, entry.as(standing), override, false);
+    private RankedEntry as(EntryRank rank) {
+        return new RankedEntry(ref, entry.as(rank), override, false);
     }
 
     /// Sets a mapping's node type and whether its node may be probed, neither of which a mapping
     /// stores. While a registration with the same name forbids probing, the mapping takes that
     /// registration's type and forbids probing too.
-    private RankedEntry withKindOf(Optional<NodeEntry> leftAlone) {
-        NodeEntry.Type type = leftAlone.map(NodeEntry::type).orElse(NodeEntry.Type.NORMAL);
-        return new RankedEntry(ref, entry.withKind(type, leftAlone.isEmpty()), override, shadowed);
+    private RankedEntry withKindOf(Optional<NodeEntry> unprobeable) {
+        NodeEntry.Type type = unprobeable.map(NodeEntry::type).orElse(NodeEntry.Type.NORMAL);
+        return new RankedEntry(
+                ref, entry.withKind(type, unprobeable.isEmpty()), override, shadowed);
     }
 
     /// Whether this entry is a mapping for the same node as `registration`: it either overrides the

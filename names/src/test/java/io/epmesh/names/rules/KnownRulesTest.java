@@ -39,16 +39,16 @@ class KnownRulesTest {
 
     @Test
     void table_concurrentFix_cancelsEvenANewerCut() {
-        stand(PAIR.key(), put(100, cut("ever")), put(50, PairValue.fix("h2")));
+        store(PAIR.key(), put(100, cut("ever")), put(50, PairValue.fix("h2")));
         assertThat(table(0).entries()).isEmpty();
-        stand(PAIR.key(), put(100, cut("ever")));
+        store(PAIR.key(), put(100, cut("ever")));
         assertThat(effect(A, B)).isEqualTo(Effect.stall());
         assertThat(effect(B, A)).isEqualTo(Effect.stall());
     }
 
     @Test
     void table_concurrentCuts_addUp() {
-        stand(
+        store(
                 PAIR.key(),
                 put(100, value(slow(50), slow(50), "ever")),
                 put(50, value(Effect.stall(), Effect.open(), "ever")));
@@ -58,66 +58,66 @@ class KnownRulesTest {
 
     @Test
     void table_undecodableValue_disablesRuleAndIsKept() {
-        stand(PAIR.key(), put(100, cut("ever")), put(50, Bytes.utf8("?")));
+        store(PAIR.key(), put(100, cut("ever")), put(50, Bytes.utf8("?")));
         assertThat(table(0).entries()).isEmpty();
         assertThat(stale(1_000_000)).isEmpty();
     }
 
     @Test
     void table_timedCut_expiresByMonotonicOrWallClock() {
-        stand(PAIR.key(), put(0, cut("10m")));
+        store(PAIR.key(), put(0, cut("10m")));
         assertThat(table(599).entries().getFirst().remaining()).contains(Duration.ofSeconds(1));
         assertThat(table(600).entries()).isEmpty();
         assertThat(knownRules.table(new Time(0, WALL + 599_000)).entries()).hasSize(1);
         assertThat(knownRules.table(new Time(0, WALL + 600_000)).entries()).isEmpty();
         assertThat(knownRules.table(new Time(seconds(600), WALL - 86_400_000)).entries()).isEmpty();
-        stand(PAIR.key(), put(0, cut("ever")));
+        store(PAIR.key(), put(0, cut("ever")));
         assertThat(table(100_000_000).entries()).hasSize(1);
     }
 
     @Test
     void table_laterCut_countsFromItsOwnBeginning() {
-        stand(PAIR.key(), put(0, cut("10m")));
+        store(PAIR.key(), put(0, cut("10m")));
         take(seconds(300));
-        stand(PAIR.key(), put(300_000, cut("10m")), seconds(300));
+        store(PAIR.key(), put(300_000, cut("10m")), seconds(300));
         assertThat(knownRules.table(new Time(seconds(899), WALL + 899_000)).entries()).hasSize(1);
         assertThat(knownRules.table(new Time(seconds(900), WALL + 900_000)).entries()).isEmpty();
     }
 
     @Test
     void table_unrelatedOrMalformedKeys_areIgnored() {
-        stand(new Key(NodeMapping.KIND, Bytes.utf8("a@h1 b@h2")), put(0, cut("ever")));
-        stand(new Key(NodePair.KIND, Bytes.utf8("nonsense")), put(0, cut("ever")));
+        store(new Key(NodeMapping.KIND, Bytes.utf8("a@h1 b@h2")), put(0, cut("ever")));
+        store(new Key(NodePair.KIND, Bytes.utf8("nonsense")), put(0, cut("ever")));
         assertThat(table(0).entries()).isEmpty();
         assertThat(knownRules.size()).isEqualTo(1);
     }
 
     @Test
     void effect_severalRules_mostSevereWins() {
-        stand(PAIR.key(), put(0, value(slow(50), slow(50), "ever")));
-        stand(pair("h1", "*@h2").key(), put(0, value(slow(70), Effect.open(), "ever")));
+        store(PAIR.key(), put(0, value(slow(50), slow(50), "ever")));
+        store(pair("h1", "*@h2").key(), put(0, value(slow(70), Effect.open(), "ever")));
         assertThat(effect(A, B)).isEqualTo(slow(70));
         assertThat(effect(B, A)).isEqualTo(slow(50));
-        stand(pair("a@*", "b*@h2").key(), put(0, cut("ever")));
+        store(pair("a@*", "b*@h2").key(), put(0, cut("ever")));
         assertThat(effect(A, B)).isEqualTo(Effect.stall());
-        stand(pair("?@h1", "h2").key(), put(0, value(Effect.reset(), Effect.reset(), "ever")));
+        store(pair("?@h1", "h2").key(), put(0, value(Effect.reset(), Effect.reset(), "ever")));
         assertThat(effect(A, B)).isEqualTo(Effect.reset());
         assertThat(effect(A, FullName.parse("c@h3"))).isEqualTo(Effect.open());
     }
 
     @Test
     void effect_oneWayRule_affectsOnlyLeftToRight() {
-        for (String[] way : new String[][] {{"a@h1", "b@h2"}, {"b@h2", "a@h1"}}) {
+        for (String[] direction : new String[][] {{"a@h1", "b@h2"}, {"b@h2", "a@h1"}}) {
             RuleRequest request =
                     new RuleRequest(
-                            Sides.parse(List.of(way[0]), List.of(way[1])),
+                            Sides.parse(List.of(direction[0]), List.of(direction[1])),
                             Effect.stall(),
                             true,
                             Optional.empty());
             request.values("h1", new RuleId(1), Optional.empty())
-                    .forEach((pair, value) -> stand(pair.key(), put(0, value)));
-            FullName from = FullName.parse(way[0]);
-            FullName to = FullName.parse(way[1]);
+                    .forEach((pair, value) -> store(pair.key(), put(0, value)));
+            FullName from = FullName.parse(direction[0]);
+            FullName to = FullName.parse(direction[1]);
             assertThat(effect(from, to)).isEqualTo(Effect.stall());
             assertThat(effect(to, from)).isEqualTo(Effect.open());
         }
@@ -126,7 +126,7 @@ class KnownRulesTest {
     @Test
     void stale_cutKnownForItsWholeDuration_isRemoved() {
         Candidate cut = put(0, cut("10m"));
-        stand(PAIR.key(), cut);
+        store(PAIR.key(), cut);
         assertThat(stale(599)).isEmpty();
         assertThat(stale(600)).containsExactly(MappingChange.end(PAIR.key(), Set.of(cut.dot())));
         // A wall clock that is ahead ends the cut here, but must not remove it for the others.
@@ -138,17 +138,17 @@ class KnownRulesTest {
     void stale_fixAfterADay_isRemovedWithConcurrentCuts() {
         Candidate cut = put(0, cut("ever"));
         Candidate fix = put(1, PairValue.fix("h2"));
-        stand(PAIR.key(), cut, fix);
+        store(PAIR.key(), cut, fix);
         assertThat(stale(86_399)).isEmpty();
         assertThat(stale(86_400))
                 .containsExactly(MappingChange.end(PAIR.key(), Set.of(cut.dot(), fix.dot())));
-        stand(PAIR.key(), cut);
+        store(PAIR.key(), cut);
         assertThat(stale(86_400_000)).as("for ever").isEmpty();
     }
 
     @Test
     void stale_afterARestart_goesByTheWallClockADayLater() {
-        stand(PAIR.key(), put(0, cut("10h")));
+        store(PAIR.key(), put(0, cut("10h")));
         assertThat(knownRules.stale(new Time(seconds(3_599), WALL + 1_000_000_000))).isEmpty();
         assertThat(knownRules.stale(new Time(seconds(3_600), WALL + 122_399_000))).isEmpty();
         assertThat(knownRules.stale(new Time(seconds(3_600), WALL + 122_400_000))).hasSize(1);
@@ -164,9 +164,9 @@ class KnownRulesTest {
                 .values("h1", new RuleId(1), Optional.empty())
                 .forEach((pair, value) -> {
                     if (pair.high().matches(A)) {
-                        stand(pair.key(), put(0, value), put(1, PairValue.fix("h2")));
+                        store(pair.key(), put(0, value), put(1, PairValue.fix("h2")));
                     } else {
-                        stand(pair.key(), put(0, value));
+                        store(pair.key(), put(0, value));
                     }
                 });
 
@@ -176,7 +176,7 @@ class KnownRulesTest {
 
     @Test
     void nextEnd_isThatOfTheShortestRule() {
-        stand(PAIR.key(), put(0, cut("100ms")), put(0, cut("2s")), put(0, cut("ever")));
+        store(PAIR.key(), put(0, cut("100ms")), put(0, cut("2s")), put(0, cut("ever")));
 
         assertThat(knownRules.nextEnd(new Time(0, WALL))).contains(Duration.ofMillis(100));
         assertThat(knownRules.nextEnd(new Time(seconds(2), WALL))).isEmpty();
@@ -210,18 +210,18 @@ class KnownRulesTest {
         return new Candidate(new Dot(new WriterId(1, ++writers), 1), WALL + millis, value);
     }
 
-    private void stand(Key key, Candidate... candidates) {
+    private void store(Key key, Candidate... candidates) {
         mappings = mappings.plus(key, new Mapping(key, List.of(candidates)));
-        knownRules.take(snapshot(), List.of(key), new Time(0, WALL));
+        knownRules.update(snapshot(), List.of(key), new Time(0, WALL));
     }
 
-    private void stand(Key key, Candidate candidate, long nanos) {
+    private void store(Key key, Candidate candidate, long nanos) {
         mappings = mappings.plus(key, new Mapping(key, List.of(candidate)));
-        knownRules.take(snapshot(), List.of(key), new Time(nanos, WALL));
+        knownRules.update(snapshot(), List.of(key), new Time(nanos, WALL));
     }
 
     private void take(long nanos) {
-        knownRules.take(snapshot(), new ArrayList<>(mappings.keySet()), new Time(nanos, WALL));
+        knownRules.update(snapshot(), new ArrayList<>(mappings.keySet()), new Time(nanos, WALL));
     }
 
     private Snapshot snapshot() {

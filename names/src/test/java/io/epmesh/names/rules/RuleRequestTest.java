@@ -14,15 +14,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RuleRequestTest {
-    private static final Sides ISLANDS =
+    private static final Sides SIDES =
             Sides.parse(List.of("a@h1", "b@h1"), List.of("c@h2", "d@h2", "c@h2"));
 
     @Test
     void values_twoSides_hasOneValuePerPair() {
         RuleRequest request = request(Effect.stall(), false);
         assertThat(request.values("h1", new RuleId(1), Optional.empty())).hasSize(4);
-        assertThat(ISLANDS.pairs()).hasSize(4);
-        assertThat(ISLANDS).hasToString("a@h1,b@h1 | c@h2,d@h2");
+        assertThat(SIDES.pairs()).hasSize(4);
+        assertThat(SIDES).hasToString("a@h1,b@h1 | c@h2,d@h2");
     }
 
     @Test
@@ -84,11 +84,11 @@ class RuleRequestTest {
         for (Duration lasts : List.of(Duration.ZERO, Duration.ofMillis(99), Duration.ofDays(366))) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() ->
-                            new RuleRequest(ISLANDS, Effect.stall(), false, Optional.of(lasts)));
+                            new RuleRequest(SIDES, Effect.stall(), false, Optional.of(lasts)));
         }
     }
 
     private static RuleRequest request(Effect effect, boolean oneWay) {
-        return new RuleRequest(ISLANDS, effect, oneWay, Optional.empty());
+        return new RuleRequest(SIDES, effect, oneWay, Optional.empty());
     }
 }

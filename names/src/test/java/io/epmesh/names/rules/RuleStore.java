@@ -87,7 +87,8 @@ final class RuleStore {
         for (MappingWrite write : writes.durable(writes.stage(mappings).orElseThrow().id())) {
             Set<Key> changed = new HashSet<>();
             mappings = mappings.apply(write, changed);
-            known.take(new Snapshot(SELF, HashTreePMap.empty(), mappings.byKey()), changed, now());
+            known.update(
+                    new Snapshot(SELF, HashTreePMap.empty(), mappings.byKey()), changed, now());
             table = known.table(now());
             history.add(table);
         }

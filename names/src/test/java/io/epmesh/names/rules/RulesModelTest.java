@@ -27,8 +27,8 @@ class RulesModelTest {
     private RuleStore store = new RuleStore();
     private Random random = new Random(0);
 
-    private record Way(String from, String to) {
-        boolean isWithin(Way wider) {
+    private record DirectedLink(String from, String to) {
+        boolean isWithin(DirectedLink wider) {
             return covers(wider.from, from) && covers(wider.to, to);
         }
     }
@@ -37,13 +37,13 @@ class RulesModelTest {
     private record Modelled(
             RuleId id,
             String form,
-            Set<Way> ways,
+            Set<DirectedLink> directedLinks,
             List<String> isolated,
             Effect effect,
             long until) {
-        boolean applies(Way way) {
-            return ways.stream().anyMatch(way::isWithin)
-                    && !(isIsolated(way.from) && isIsolated(way.to));
+        boolean applies(DirectedLink link) {
+            return directedLinks.stream().anyMatch(link::isWithin)
+                    && !(isIsolated(link.from) && isIsolated(link.to));
         }
 
         private boolean isIsolated(String node) {
@@ -67,21 +67,21 @@ class RulesModelTest {
                     case 8 -> slowGroup();
                     default -> pass();
                 }
-                model.removeIf(it -> it.ways.isEmpty() || it.until <= store.millis());
+                model.removeIf(it -> it.directedLinks.isEmpty() || it.until <= store.millis());
                 compare(seed);
             }
         }
     }
 
     private void compare(int seed) {
-        for (Way way : ways(NODES, NODES, true)) {
+        for (DirectedLink link : directedLinks(NODES, NODES, true)) {
             Effect expected =
                     model.stream()
-                            .filter(it -> it.applies(way))
+                            .filter(it -> it.applies(link))
                             .map(Modelled::effect)
                             .reduce(Effect.open(), Effect::or);
-            assertThat(store.effect(way.from, way.to))
-                    .as("seed %d, %s after %s", seed, way, steps)
+            assertThat(store.effect(link.from, link.to))
+                    .as("seed %d, %s after %s", seed, link, steps)
                     .isEqualTo(expected);
         }
     }
@@ -96,7 +96,7 @@ class RulesModelTest {
         add(
                 "sides",
                 request(Sides.parse(left, right), effect, oneWay),
-                ways(left, right, oneWay),
+                directedLinks(left, right, oneWay),
                 isolated);
     }
 
@@ -104,11 +104,12 @@ class RulesModelTest {
         List<String> items = random.nextBoolean() ? NODES : List.of("*@h1", "c@h2", "d@h3");
         List<List<String>> groups = Stream.generate(() -> some(items)).limit(3).toList();
         List<String> listed = groups.stream().flatMap(List::stream).toList();
-        Set<Way> all = ways(listed, listed, true);
+        Set<DirectedLink> all = directedLinks(listed, listed, true);
         model.stream()
                 .filter(it -> it.form.equals("partition"))
-                .forEach(it -> it.ways.removeIf(way -> all.stream().anyMatch(way::isWithin)));
-        groups.forEach(group -> all.removeAll(ways(group, group, true)));
+                .forEach(it ->
+                        it.directedLinks.removeIf(link -> all.stream().anyMatch(link::isWithin)));
+        groups.forEach(group -> all.removeAll(directedLinks(group, group, true)));
         add("partition", request(Partition.parse(groups), Effect.stall(), false), all, List.of());
     }
 
@@ -117,36 +118,49 @@ class RulesModelTest {
         add(
                 "group",
                 request(Sides.parse(group, group), slow(15), false),
-                ways(group, group, false),
+                directedLinks(group, group, false),
                 List.of());
     }
 
-    private void add(String form, RuleRequest request, Set<Way> ways, List<String> isolated) {
+    private void add(
+            String form,
+            RuleRequest request,
+            Set<DirectedLink> directedLinks,
+            List<String> isolated) {
         steps.add(request.toString());
         long until =
                 request.lasts().map(it -> store.millis() + it.toMillis()).orElse(Long.MAX_VALUE);
-        model.removeIf(it -> it.form.equals(form) && it.ways.equals(ways));
-        model.add(new Modelled(store.add(request), form, ways, isolated, request.effect(), until));
+        model.removeIf(it -> it.form.equals(form) && it.directedLinks.equals(directedLinks));
+        model.add(
+                new Modelled(
+                        store.add(request),
+                        form,
+                        directedLinks,
+                        isolated,
+                        request.effect(),
+                        until));
     }
 
     private void fix() {
         List<List<String>> sides = sides();
         steps.add("fix " + sides);
         store.fix(Sides.parse(sides.getFirst(), sides.getLast()));
-        Set<Way> named = ways(sides.getFirst(), sides.getLast(), false);
+        Set<DirectedLink> named = directedLinks(sides.getFirst(), sides.getLast(), false);
         List<Modelled> whole =
                 model.stream()
                         .filter(it ->
-                                it.ways.stream()
-                                        .allMatch(way -> named.stream().anyMatch(way::isWithin)))
+                                it.directedLinks.stream()
+                                        .allMatch(link -> named.stream().anyMatch(link::isWithin)))
                         .toList();
         model.removeAll(whole);
-        for (Way way : whole.stream().flatMap(it -> it.ways.stream()).toList()) {
-            named.removeIf(it -> way.isWithin(it) || way.isWithin(new Way(it.to, it.from)));
+        for (DirectedLink link : whole.stream().flatMap(it -> it.directedLinks.stream()).toList()) {
+            named.removeIf(
+                    it -> link.isWithin(it) || link.isWithin(new DirectedLink(it.to, it.from)));
         }
         model.stream()
                 .filter(it -> it.isolated.isEmpty())
-                .forEach(it -> it.ways.removeIf(way -> named.stream().anyMatch(way::isWithin)));
+                .forEach(it ->
+                        it.directedLinks.removeIf(link -> named.stream().anyMatch(link::isWithin)));
     }
 
     private void end() {
@@ -193,11 +207,13 @@ class RulesModelTest {
         return all.get(random.nextInt(all.size()));
     }
 
-    private static Set<Way> ways(List<String> left, List<String> right, boolean oneWay) {
-        Set<Way> ways = oneWay ? new HashSet<>() : ways(right, left, true);
-        left.forEach(from -> right.forEach(to -> ways.add(new Way(from, to))));
-        ways.removeIf(it -> it.from.equals(it.to) && NODES.contains(it.from));
-        return ways;
+    private static Set<DirectedLink> directedLinks(
+            List<String> left, List<String> right, boolean oneWay) {
+        Set<DirectedLink> directedLinks =
+                oneWay ? new HashSet<>() : directedLinks(right, left, true);
+        left.forEach(from -> right.forEach(to -> directedLinks.add(new DirectedLink(from, to))));
+        directedLinks.removeIf(it -> it.from.equals(it.to) && NODES.contains(it.from));
+        return directedLinks;
     }
 
     private static boolean covers(String wider, String item) {

@@ -3,7 +3,7 @@ package io.epmesh.names.table;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.gossip.Changes;
-import io.epmesh.gossip.Finding;
+import io.epmesh.gossip.EntryCheckResult;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MeshState;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /// Tests the events that peer 1, h1, reports; peer 2 is h2.
 class NameEventsTest {
     private final MeshState mesh = new MeshState();
-    private final PeerRuns runs = new PeerRuns();
+    private final PeerIncarnations peerIncarnations = new PeerIncarnations();
     private NameTable table = NameTable.empty(MeshState.id(1));
 
     @BeforeEach
@@ -103,7 +103,9 @@ class NameEventsTest {
         mesh.register(1, MeshState.verified("a@h1", 1));
         assertThat(events()).as("it said its name").isEmpty();
         mesh.register(1, MeshState.verified("a@h1", 9));
-        assertThat(events()).as("a restarted node").containsExactly(node("registered", "a@h1", 9, 1));
+        assertThat(events())
+                .as("a restarted node")
+                .containsExactly(node("registered", "a@h1", 9, 1));
         mesh.unregister(1, "a");
         assertThat(events()).containsExactly(node("lost", "a@h1", 9, 1));
     }
@@ -146,7 +148,7 @@ class NameEventsTest {
                         peer("peer-orphaned"),
                         node("orphaned", "a@h2", 1, 2),
                         node("orphaned", "b@h2", 2, 2));
-        mesh.judge(2, Map.of("a", Finding.PROVEN, "b", Finding.GONE));
+        mesh.setCheckResults(2, Map.of("a", EntryCheckResult.PROVEN, "b", EntryCheckResult.GONE));
         assertThat(events()).containsExactly(node("withdrawn", "b@h2", 2, 2) + " why=unreachable");
         assertThat(moves(Phase.LIVING))
                 .containsExactlyInAnyOrder(
@@ -230,7 +232,7 @@ class NameEventsTest {
     private List<String> events() {
         Changes changes = mesh.changes();
         NameTable next = mesh.publish(table, 1);
-        List<Event.Draft> drafts = NameEvents.between(table, next, changes, runs);
+        List<Event.Draft> drafts = NameEvents.between(table, next, changes, peerIncarnations);
         table = next;
         return drafts.stream()
                 .map(draft ->

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.NodeEntry;
-import io.epmesh.names.NodeEntry.Standing;
+import io.epmesh.names.NodeEntry.EntryRank;
 import io.epmesh.names.NodeRegistration;
 import io.epmesh.names.PeerDescription;
 import java.util.HashMap;
@@ -64,7 +64,7 @@ class NameLookupTest {
         assertThat(lookup().here("a"))
                 .hasValueSatisfying(entry -> {
                     assertThat(entry.port()).isEqualTo(9001);
-                    assertThat(entry.standing()).isEqualTo(Standing.LOSER);
+                    assertThat(entry.rank()).isEqualTo(EntryRank.LOSER);
                 });
     }
 

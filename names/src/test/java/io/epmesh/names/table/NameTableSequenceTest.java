@@ -4,7 +4,7 @@ import static io.epmesh.names.MeshState.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.bytes.Bytes;
-import io.epmesh.gossip.Finding;
+import io.epmesh.gossip.EntryCheckResult;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.names.FollowedHost;
 import io.epmesh.names.FullName;
@@ -63,7 +63,7 @@ class NameTableSequenceTest {
             case 5 -> mesh.unmap("x" + name.replace("@", "") + "@" + host);
             case 6 -> mesh.describe(peer, "10.0.1." + random.nextInt(9), hosts(peer, random));
             case 7 -> mesh.phase(peer, phase(peer, random));
-            case 8 -> mesh.judge(peer, findings(random));
+            case 8 -> mesh.setCheckResults(peer, checkResults(random));
             case 9 -> mapFollowing(host, peer, random);
             default -> mesh.write(peer, PeerDescription.KEY, Bytes.utf8("not of this version"));
         }
@@ -100,15 +100,15 @@ class NameTableSequenceTest {
         return peer == 1 ? Phase.LIVING : phases.get(random.nextInt(phases.size()));
     }
 
-    private static Map<String, Finding> findings(Random random) {
-        Map<String, Finding> findings = new HashMap<>();
+    private static Map<String, EntryCheckResult> checkResults(Random random) {
+        Map<String, EntryCheckResult> checkResults = new HashMap<>();
         for (String name : NAMES) {
             if (random.nextBoolean()) {
-                List<Finding> all = List.of(Finding.values());
-                findings.put(name, all.get(random.nextInt(all.size())));
+                List<EntryCheckResult> all = List.of(EntryCheckResult.values());
+                checkResults.put(name, all.get(random.nextInt(all.size())));
             }
         }
-        return findings;
+        return checkResults;
     }
 
     private static void assertSame(NameTable actual, NameTable expected, String when) {

@@ -8,14 +8,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.bytes.Bytes;
 import io.epmesh.base.bytes.FieldWriter;
-import io.epmesh.gossip.Finding;
+import io.epmesh.gossip.EntryCheckResult;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.NodeEntry;
+import io.epmesh.names.NodeEntry.EntryRank;
 import io.epmesh.names.NodeEntry.Source;
-import io.epmesh.names.NodeEntry.Standing;
 import io.epmesh.names.NodeEntry.State;
 import io.epmesh.names.NodeMapping;
 import io.epmesh.names.NodeRegistration;
@@ -50,7 +50,7 @@ class NameTableTest {
                     assertThat(entry.address()).isEqualTo("10.0.0.2");
                     assertThat(entry.port()).isEqualTo(9002);
                     assertThat(entry.peer()).hasValue(id(2).toString());
-                    assertThat(entry.standing()).isEqualTo(Standing.SOLE);
+                    assertThat(entry.rank()).isEqualTo(EntryRank.SOLE);
                 });
         assertThat(lookup(1, "b@h2")).isEmpty();
     }
@@ -118,10 +118,10 @@ class NameTableTest {
         NodeEntry after = mesh.publish(table, 1).lookup(FullName.parse("c@h2")).orElseThrow();
 
         assertThat(during)
-                .extracting(NodeEntry::source, NodeEntry::type, NodeEntry::mayAsk)
+                .extracting(NodeEntry::source, NodeEntry::type, NodeEntry::mayProbe)
                 .containsExactly(Source.MAPPING, NodeEntry.Type.HIDDEN, false);
         assertThat(after)
-                .extracting(NodeEntry::source, NodeEntry::type, NodeEntry::mayAsk)
+                .extracting(NodeEntry::source, NodeEntry::type, NodeEntry::mayProbe)
                 .containsExactly(Source.MAPPING, NodeEntry.Type.NORMAL, true);
     }
 
@@ -169,7 +169,7 @@ class NameTableTest {
         assertThat(mesh.table(1).lookupHere("a"))
                 .hasValueSatisfying(entry -> {
                     assertThat(entry.port()).isEqualTo(9001);
-                    assertThat(entry.standing()).isEqualTo(Standing.LOSER);
+                    assertThat(entry.rank()).isEqualTo(EntryRank.LOSER);
                 });
     }
 
@@ -231,7 +231,15 @@ class NameTableTest {
         mesh.register(2, verified("d@h2", 4));
         NameTable before = mesh.publish(NameTable.empty(id(1)), 1);
         mesh.phase(2, Phase.ORPHANED);
-        mesh.judge(2, Map.of("a", Finding.GONE, "b", Finding.PROVEN, "c", Finding.ACCEPTS));
+        mesh.setCheckResults(
+                2,
+                Map.of(
+                        "a",
+                        EntryCheckResult.GONE,
+                        "b",
+                        EntryCheckResult.PROVEN,
+                        "c",
+                        EntryCheckResult.ACCEPTS));
 
         NameTable after = mesh.publish(before, 1);
 

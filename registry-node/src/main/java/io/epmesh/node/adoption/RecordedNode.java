@@ -3,7 +3,7 @@ package io.epmesh.node.adoption;
 import io.epmesh.epmd.nodes.Identity;
 import io.epmesh.epmd.nodes.NodeRecord;
 import io.epmesh.epmd.nodes.NodeRecord.Naming;
-import io.epmesh.epmd.nodes.NodeRecord.Tenure;
+import io.epmesh.epmd.nodes.NodeRecord.RegistrationState;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.epmd.protocol.Registration;
@@ -66,7 +66,7 @@ public record RecordedNode(
         return new NodeRecord(
                 new Registration(0, name, info, creation, since, source),
                 isInOtherNamespace,
-                Tenure.UNDECIDED,
+                RegistrationState.UNDECIDED,
                 declined ? Naming.DECLINED : naming,
                 description
                         .map(it -> Identity.verified(it.host(), it.creation()))

@@ -3,7 +3,7 @@ package io.epmesh.node.adoption;
 import io.epmesh.base.threads.Deadlines;
 import io.epmesh.base.threads.TaskThread;
 import io.epmesh.epmd.nodes.NodeRecord;
-import io.epmesh.epmd.nodes.NodeRecord.Tenure;
+import io.epmesh.epmd.nodes.NodeRecord.RegistrationState;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.node.local.NodeInspection;
 import java.io.IOException;
@@ -93,7 +93,7 @@ public final class Recorder implements AutoCloseable {
     /// so the recorder looks the inode up itself: after a restart, the inode proves that the same
     /// node still runs.
     private static boolean lacksSocket(NodeRecord node) {
-        return node.tenure() == Tenure.HELD && node.socket().isEmpty();
+        return node.state() == RegistrationState.HELD && node.socket().isEmpty();
     }
 
     /// Writes what is left, and stops the thread.

@@ -9,7 +9,7 @@ import io.epmesh.gossip.survey.PeerReport;
 import io.epmesh.names.rules.RuleId;
 import io.epmesh.names.rules.RuleRequest;
 import io.epmesh.names.rules.RuleResult;
-import io.epmesh.names.rules.RuleResult.Remark;
+import io.epmesh.names.rules.RuleResult.RuleWarning;
 import io.epmesh.names.rules.Sides;
 import io.epmesh.names.table.NameTable;
 import io.epmesh.node.lookup.TargetLocator;
@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 /// that does not confirm in time is reported as silent. Thread-safe.
 ///
 /// @param listing asks all relays for their cables at once
-/// @param survey asks all peers for their replication status
+/// @param statusQuery asks all peers for their replication status
 /// @param policy how cables must be treated now
 /// @param sleep completes after the given number of milliseconds
 public record ConfirmedRules(
@@ -45,14 +45,14 @@ public record ConfirmedRules(
         Supplier<CompletionStage<CableList>> listing,
         Supplier<Policy> policy,
         Supplier<NameTable> names,
-        Supplier<CompletionStage<Map<PeerId, Optional<PeerReport>>>> survey,
+        Supplier<CompletionStage<Map<PeerId, Optional<PeerReport>>>> statusQuery,
         LongSupplier nanoTime,
         Function<Long, CompletionStage<?>> sleep,
         Deadlines deadlines)
         implements Rules {
     /// Polling for confirmations stops after this time, since clients wait only 5 s for the whole
     /// command.
-    private static final Duration PATIENCE = Duration.ofMillis(1_400);
+    private static final Duration CONFIRMATION_TIMEOUT = Duration.ofMillis(1_400);
 
     private static final long FIRST_PAUSE_MILLIS = 10;
 
@@ -60,14 +60,14 @@ public record ConfirmedRules(
     public ConfirmedRules(
             MeshRules rules,
             Supplier<NameTable> names,
-            Supplier<CompletionStage<Map<PeerId, Optional<PeerReport>>>> survey,
+            Supplier<CompletionStage<Map<PeerId, Optional<PeerReport>>>> statusQuery,
             Deadlines deadlines) {
         this(
                 rules,
                 rules::list,
                 rules::policy,
                 names,
-                survey,
+                statusQuery,
                 System::nanoTime,
                 millis ->
                         new CompletableFuture<>()
@@ -105,17 +105,17 @@ public record ConfirmedRules(
     private CompletionStage<RuleResult> confirmed(RuleResult result) {
         List<PeerId> relays =
                 TargetLocator.tunnels(names.get()).keySet().stream()
-                        .filter(peer -> !result.remarks().contains(silent(peer)))
+                        .filter(peer -> !result.warnings().contains(silent(peer)))
                         .toList();
         if (relays.isEmpty() || !(result.outcome() instanceof WriteOutcome.Done)) {
             return CompletableFuture.completedFuture(result);
         }
         boolean hasSilent =
-                result.remarks().stream().anyMatch(it -> it.kind() == Remark.Kind.SILENT);
+                result.warnings().stream().anyMatch(it -> it.kind() == RuleWarning.Kind.SILENT);
         return await(
                         relays,
                         hasSilent,
-                        nanoTime.getAsLong() + deadlines.of(PATIENCE).toNanos(),
+                        nanoTime.getAsLong() + deadlines.of(CONFIRMATION_TIMEOUT).toNanos(),
                         FIRST_PAUSE_MILLIS)
                 .exceptionally(failure -> {
                     if (UnavailableException.reason(failure).isEmpty()) {
@@ -124,7 +124,7 @@ public record ConfirmedRules(
                     return silent(relays); // written, but this peer is too busy to poll
                 })
                 .thenApply(
-                        late -> Stream.concat(result.remarks().stream(), late.stream()).distinct())
+                        late -> Stream.concat(result.warnings().stream(), late.stream()).distinct())
                 .thenApply(all -> new RuleResult(result.outcome(), all.toList(), result.report()));
     }
 
@@ -133,7 +133,7 @@ public record ConfirmedRules(
     /// @param hasSilent whether the result already reports a silent relay. Listing the cables would
     ///   wait for that relay again, so after the deadline it is enough that the other relays have
     ///   received the write
-    private CompletionStage<List<Remark>> await(
+    private CompletionStage<List<RuleWarning>> await(
             List<PeerId> relays, boolean hasSilent, long deadline, long pause) {
         return unconfirmed(relays, hasSilent, deadline)
                 .thenCompose(late -> {
@@ -145,32 +145,33 @@ public record ConfirmedRules(
                 });
     }
 
-    private CompletionStage<List<Remark>> unconfirmed(
+    private CompletionStage<List<RuleWarning>> unconfirmed(
             List<PeerId> relays, boolean hasSilent, long deadline) {
-        return survey.get()
-                .thenCompose(standings -> {
+        return statusQuery
+                .get()
+                .thenCompose(reports -> {
                     List<PeerId> late =
                             relays.stream()
                                     .filter(it ->
                                             !hasAllWrites(
-                                                    standings.getOrDefault(it, Optional.empty())))
+                                                    reports.getOrDefault(it, Optional.empty())))
                                     .toList();
                     if (!late.isEmpty()) {
                         return CompletableFuture.completedFuture(silent(late));
                     }
                     return hasSilent && isPast(deadline)
-                            ? CompletableFuture.completedFuture(List.<Remark>of())
+                            ? CompletableFuture.completedFuture(List.<RuleWarning>of())
                             : listing.get().thenApply(list -> notFollowing(relays, list));
                 });
     }
 
-    private static boolean hasAllWrites(Optional<PeerReport> standing) {
-        return standing.isPresent()
-                && standing.get().differences().stream()
+    private static boolean hasAllWrites(Optional<PeerReport> report) {
+        return report.isPresent()
+                && report.get().differences().stream()
                         .noneMatch(it -> it.owner().isEmpty() && it.missing() > 0);
     }
 
-    private List<Remark> notFollowing(List<PeerId> relays, CableList list) {
+    private List<RuleWarning> notFollowing(List<PeerId> relays, CableList list) {
         Policy wanted = policy.get();
         List<String> hosts =
                 list.cables().stream()
@@ -179,18 +180,18 @@ public record ConfirmedRules(
                         .distinct()
                         .toList();
         NameTable now = names.get();
-        List<Remark> remarks = new ArrayList<>();
+        List<RuleWarning> warnings = new ArrayList<>();
         for (PeerId relay : relays) {
             if (list.silent().contains(RelayCables.label(now, relay))) {
-                remarks.add(silent(relay));
+                warnings.add(silent(relay));
             } else if (hosts.contains(RelayCables.host(now, relay))) {
-                remarks.add(
-                        RuleRemarks.isOld(now, relay)
-                                ? RuleRemarks.about(now, relay, Remark.Kind.OLD_RELAY)
+                warnings.add(
+                        RuleWarnings.isOld(now, relay)
+                                ? RuleWarnings.about(now, relay, RuleWarning.Kind.OLD_RELAY)
                                 : silent(relay));
             }
         }
-        return remarks;
+        return warnings;
     }
 
     private static boolean follows(CableView cable, Policy policy) {
@@ -210,11 +211,11 @@ public record ConfirmedRules(
         return nanoTime.getAsLong() - deadline > 0;
     }
 
-    private List<Remark> silent(List<PeerId> peers) {
+    private List<RuleWarning> silent(List<PeerId> peers) {
         return peers.stream().map(this::silent).toList();
     }
 
-    private Remark silent(PeerId peer) {
-        return RuleRemarks.about(names.get(), peer, Remark.Kind.SILENT);
+    private RuleWarning silent(PeerId peer) {
+        return RuleWarnings.about(names.get(), peer, RuleWarning.Kind.SILENT);
     }
 }

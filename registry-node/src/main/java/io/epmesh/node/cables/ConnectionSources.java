@@ -100,13 +100,13 @@ public final class ConnectionSources implements SourceFinder, AutoCloseable {
         List<LocalNode> listening =
                 here.stream().filter(node -> ports.contains(node.port())).toList();
         return listening.size() == 1
-                ? Optional.of(name(asked(listening.getFirst()), server.getAddress()))
+                ? Optional.of(name(probed(listening.getFirst()), server.getAddress()))
                 : Optional.empty();
     }
 
     /// Returns the node after probing it for its full name, since a new node may connect before its
     /// first probe. Blocks for at most a second.
-    private LocalNode asked(LocalNode node) {
+    private LocalNode probed(LocalNode node) {
         if (!node.assumed()) {
             return node;
         }

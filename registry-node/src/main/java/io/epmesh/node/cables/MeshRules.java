@@ -305,7 +305,7 @@ public final class MeshRules implements Rules, AutoCloseable {
         return names.get().entries().stream()
                 .filter(it ->
                         it.hostIs() == NodeEntry.HostIs.ASSUMED
-                                && it.mayAsk()
+                                && it.mayProbe()
                                 && it.since().isAfter(recently))
                 .collect(Collectors.toSet());
     }
@@ -325,11 +325,11 @@ public final class MeshRules implements Rules, AutoCloseable {
     private CompletionStage<RuleResult> execute(Decision decision) {
         return switch (decision) {
             case Decision.Refused(String reason) -> refused(reason);
-            case Decision.Write(var changes, var remarks, var report) -> {
+            case Decision.Write(var changes, var warnings, var report) -> {
                 hasWritten |= !changes.isEmpty();
                 yield writeFrom(0, changes)
                         .thenComposeAsync(it -> governed.thenApply(_ -> it), thread)
-                        .thenApply(it -> new RuleResult(it, remarks, Optional.of(report)));
+                        .thenApply(it -> new RuleResult(it, warnings, Optional.of(report)));
             }
         };
     }
@@ -377,11 +377,11 @@ public final class MeshRules implements Rules, AutoCloseable {
 
     private void applyChanges(Snapshot snapshot, Collection<Key> changed) {
         if (self.equals(Optional.of(snapshot.self()))) {
-            knownRules.take(snapshot, changed, clock.get());
+            knownRules.update(snapshot, changed, clock.get());
         } else { // first snapshot, or this peer has a new id
             self = Optional.of(snapshot.self());
             knownRules = new KnownRules();
-            knownRules.take(snapshot, snapshot.mappings().keySet(), clock.get());
+            knownRules.update(snapshot, snapshot.mappings().keySet(), clock.get());
         }
         refresh();
     }

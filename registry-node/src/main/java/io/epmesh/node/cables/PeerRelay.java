@@ -59,7 +59,7 @@ public final class PeerRelay implements AutoCloseable {
     private final Supplier<NameTable> table;
     private final SourceFinder sources;
     private final RelayLimits limits;
-    private final CableGatekeeper keeper;
+    private final CableGatekeeper gatekeeper;
     private final StreamPorts streamPorts = new StreamPorts();
     private final LimitedLog refusedPorts = new LimitedLog(LOG, Level.WARNING);
     private final LimitedLog forwarded = new LimitedLog(LOG, Level.INFO);
@@ -86,7 +86,7 @@ public final class PeerRelay implements AutoCloseable {
         boolean isLocalOnly =
                 configuration.epmd().lookups().equals(Allowed.LOCAL)
                         && configuration.epmd().registrations().equals(Allowed.LOCAL);
-        this.keeper = new CableGatekeeper(resolver, table, isLocalOnly);
+        this.gatekeeper = new CableGatekeeper(resolver, table, isLocalOnly);
     }
 
     /// Opens the tunnel port if the relay is configured on. Call it before any other method.
@@ -104,7 +104,7 @@ public final class PeerRelay implements AutoCloseable {
                                 configuration.relay().port()),
                         key,
                         target -> FullName.read(target).flatMap(this::placeHere));
-        started = Optional.of(Relay.start(Optional.of(tunnel), limits, sources, keeper));
+        started = Optional.of(Relay.start(Optional.of(tunnel), limits, sources, gatekeeper));
         LOG.log(
                 Level.INFO,
                 "the relay is on: connections through it end when this peer stops, unless both"
@@ -157,7 +157,7 @@ public final class PeerRelay implements AutoCloseable {
                 : target.place();
     }
 
-    private StreamEligibility prospect(Resolution.ViaRelay target) {
+    private StreamEligibility eligibility(Resolution.ViaRelay target) {
         return new StreamEligibility(target.node(), withStreamPort(target), table.get());
     }
 
@@ -166,7 +166,7 @@ public final class PeerRelay implements AutoCloseable {
     ///
     /// @param connections finds the connection that holds a registration; may block
     public void attach(Function<NodeName, Optional<Connection>> connections) {
-        keeper.attach(connections);
+        gatekeeper.attach(connections);
     }
 
     public boolean isOn() {
@@ -228,10 +228,10 @@ public final class PeerRelay implements AutoCloseable {
 
     private CompletionStage<Optional<Endpoint>> endpoint(
             Resolution.ViaRelay target, Optional<String> source, InetAddress loopback) {
-        StreamEligibility prospect = prospect(target);
-        Optional<NotResumableReason> obstacle = prospect.obstacle();
+        StreamEligibility eligibility = eligibility(target);
+        Optional<NotResumableReason> obstacle = eligibility.obstacle();
         Endpoint.Outage outage =
-                prospect.outage(source.map(_ -> treatment(source, target.node().toString())));
+                eligibility.outage(source.map(_ -> treatment(source, target.node().toString())));
         String address = loopback.getHostAddress();
         return open(target, loopback, source, obstacle.orElse(NotResumableReason.SOURCE_DECLINED))
                 .thenApply(port ->
@@ -286,8 +286,8 @@ public final class PeerRelay implements AutoCloseable {
     /// @param node the target: a full name, or a short name of this host
     /// @param byLocalNode whether the client is verified to be a node of this host. The target is
     ///   then resolved as in [PeerRelay#endpoint]
-    public record Wanted(String node, ConnectMode purpose, boolean byLocalNode) {
-        private Lookup question() {
+    public record CableRequest(String node, ConnectMode purpose, boolean byLocalNode) {
+        private Lookup lookup() {
             return byLocalNode ? new Lookup.Connect(node) : new Lookup.Forward(node);
         }
     }
@@ -310,11 +310,11 @@ public final class PeerRelay implements AutoCloseable {
     public Forwarding forward(
             Channel channel,
             Optional<String> source,
-            Wanted wanted,
+            CableRequest wanted,
             Runnable detach,
             Function<Handover.Outcome, byte[]> reply) {
         InetAddress client = ((InetSocketAddress) channel.remoteAddress()).getAddress();
-        return switch (resolver.resolve(wanted.question(), table.get())) {
+        return switch (resolver.resolve(wanted.lookup(), table.get())) {
             case Resolution.ViaRelay target -> {
                 // The constructor validates the names, so it runs before the detach, while the
                 // session can still report an error.
@@ -327,7 +327,7 @@ public final class PeerRelay implements AutoCloseable {
                                 wanted.purpose(),
                                 wanted.purpose() == ConnectMode.PLAIN
                                         ? NotResumableReason.SOURCE_DECLINED
-                                        : prospect(target)
+                                        : eligibility(target)
                                                 .obstacle()
                                                 .orElse(NotResumableReason.UNKNOWN),
                                 streamPorts.ofClient(source, client),
@@ -371,7 +371,7 @@ public final class PeerRelay implements AutoCloseable {
             throw new IOException("the peer is stopping");
         }
         if (started.isEmpty()) {
-            started = Optional.of(Relay.startWithoutTunnel(key, limits, sources, keeper));
+            started = Optional.of(Relay.startWithoutTunnel(key, limits, sources, gatekeeper));
             var _ = govern(policy);
         }
         return started.orElseThrow();
@@ -406,12 +406,12 @@ public final class PeerRelay implements AutoCloseable {
 
     synchronized CompletionStage<Void> govern(Policy newPolicy) {
         policy = newPolicy;
-        return started.map(relay -> relay.govern(newPolicy))
+        return started.map(relay -> relay.applyPolicy(newPolicy))
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
     long resets(Gatekeeper.Limit limit) {
-        return keeper.resets(limit);
+        return gatekeeper.resets(limit);
     }
 
     CompletionStage<List<CableView>> cables() {
@@ -442,6 +442,6 @@ public final class PeerRelay implements AutoCloseable {
             isClosed = true;
         }
         started().ifPresent(Relay::close); // outside the lock: it waits for the relay's thread
-        keeper.close();
+        gatekeeper.close();
     }
 }

@@ -10,7 +10,7 @@ import io.epmesh.names.rules.RuleId;
 import io.epmesh.names.rules.RulePlanner;
 import io.epmesh.names.rules.RuleRequest;
 import io.epmesh.names.rules.RuleResult;
-import io.epmesh.names.rules.RuleResult.Remark;
+import io.epmesh.names.rules.RuleResult.RuleWarning;
 import io.epmesh.names.rules.RuleTable;
 import io.epmesh.names.rules.Sides;
 import io.epmesh.names.table.NameTable;
@@ -50,8 +50,9 @@ record RuleCommands(
         /// The command is accepted.
         ///
         /// @param changes to be written together, unless they exceed the limit of one write
-        /// @param remarks warnings about where the command has no effect yet
-        record Write(List<MappingChange> changes, List<Remark> remarks, RuleResult.Report report)
+        /// @param warnings warnings about where the command has no effect yet
+        record Write(
+                List<MappingChange> changes, List<RuleWarning> warnings, RuleResult.Report report)
                 implements Decision {}
     }
 
@@ -74,7 +75,7 @@ record RuleCommands(
                 .orElseGet(() ->
                         new Decision.Write(
                                 plan.changes(),
-                                new RuleRemarks(request, names, cables).remarks(perPair),
+                                new RuleWarnings(request, names, cables).warnings(perPair),
                                 new RuleResult.Report(rule, plan.removed(), List.of())));
     }
 

@@ -25,7 +25,7 @@ public final class DirectoryTrust {
     /// or directory in the path can replace everything below it.
     ///
     /// @param directory an absolute path, which need not exist
-    public static Optional<String> doubt(Path directory) throws IOException {
+    public static Optional<String> untrustedReason(Path directory) throws IOException {
         if (directory.startsWith(SYSTEM_DATA_DIR) && directory.equals(directory.normalize())) {
             return Optional.empty();
         }

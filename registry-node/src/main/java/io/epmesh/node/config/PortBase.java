@@ -71,7 +71,7 @@ public final class PortBase {
     /// before never moves, because firewalls and other peers rely on its ports.
     ///
     /// @param usual the configuration that `sources` and `facts` give
-    public static Configuration giveWay(Configuration usual, Sources sources, HostFacts facts)
+    public static Configuration avoidConflict(Configuration usual, Sources sources, HostFacts facts)
             throws ConfigurationException {
         if (!usual.isDefault(ConfigurationKey.PORT_BASE)
                 || Files.exists(usual.dataDir().resolve("identity"))) {
@@ -95,7 +95,7 @@ public final class PortBase {
         return moved;
     }
 
-    /// Saves the spare port base in the data directory, if [#giveWay] has selected it.
+    /// Saves the spare port base in the data directory, if [#avoidConflict] has selected it.
     public static void saveMove(Configuration peer) {
         Path file = file(peer.dataDir());
         if (!peer.settings().contains(setting("" + SPARE, file)) || Files.exists(file)) {

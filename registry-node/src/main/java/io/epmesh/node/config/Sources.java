@@ -237,7 +237,7 @@ public final class Sources {
     static ConfigurationException unknown(
             String kind, String name, List<String> known, String origin) {
         String hint =
-                Spelling.question(Spelling.nearest(name, known))
+                Spelling.didYouMean(Spelling.nearest(name, known))
                         .orElse("'epmesh help start' lists the keys");
         return new ConfigurationException(
                 "unknown %s '%s' (from %s). %s".formatted(kind, name, origin, hint));

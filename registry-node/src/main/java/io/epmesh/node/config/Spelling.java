@@ -20,14 +20,14 @@ public final class Spelling {
     /// similar. Case, leading dashes, the prefix `EPMESH_`, and `_` for `-` make no difference.
     public static List<String> nearest(String word, Collection<String> known) {
         String typed = plain(word);
-        int least = known.stream().mapToInt(it -> cost(typed, plain(it))).min().orElse(UNRELATED);
-        return least == UNRELATED
+        int minCost = known.stream().mapToInt(it -> cost(typed, plain(it))).min().orElse(UNRELATED);
+        return minCost == UNRELATED
                 ? List.of()
-                : known.stream().filter(it -> cost(typed, plain(it)) == least).toList();
+                : known.stream().filter(it -> cost(typed, plain(it)) == minCost).toList();
     }
 
     /// {@return a "Did you mean" sentence with the first few words; empty if there are none}
-    public static Optional<String> question(List<String> words) {
+    public static Optional<String> didYouMean(List<String> words) {
         List<String> quoted =
                 words.stream().limit(MAX_SUGGESTIONS).map(it -> "'" + it + "'").toList();
         if (quoted.isEmpty()) {
@@ -48,13 +48,13 @@ public final class Spelling {
     /// `known`, less than 40 % of the letters may differ: with a higher limit, `save` would suggest
     /// `leave`.
     private static int cost(String typed, String known) {
-        int slips = distance(typed, known);
+        int edits = distance(typed, known);
         if (typed.length() >= MIN_ABBREVIATION && ("-" + known).contains("-" + typed)) {
-            return Math.min(slips, 1);
+            return Math.min(edits, 1);
         }
         boolean isSpelledOut = known.length() >= MIN_ABBREVIATION && typed.startsWith(known);
-        return isSpelledOut || 5 * slips < 2 * Math.max(typed.length(), known.length())
-                ? slips
+        return isSpelledOut || 5 * edits < 2 * Math.max(typed.length(), known.length())
+                ? edits
                 : UNRELATED;
     }
 

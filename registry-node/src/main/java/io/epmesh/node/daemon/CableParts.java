@@ -50,7 +50,7 @@ record CableParts(
                 new ConfirmedRules(
                         rules,
                         replication::table,
-                        () -> replication.running().standings(Reach.MESH),
+                        () -> replication.running().statuses(Reach.MESH),
                         deadlines);
         return new CableParts(sources, relay, rules, confirmedRules);
     }

@@ -21,7 +21,7 @@ import io.epmesh.node.http.Monitoring;
 import io.epmesh.node.local.DefaultHostNames;
 import io.epmesh.node.mesh.Convergence;
 import io.epmesh.node.mesh.DataDirectory;
-import io.epmesh.node.mesh.Introduction;
+import io.epmesh.node.mesh.HostNamePropagation;
 import io.epmesh.node.mesh.OrphanVerification;
 import io.epmesh.node.mesh.PendingNames;
 import io.epmesh.node.mesh.ReplicatedMesh;
@@ -60,8 +60,8 @@ public final class Daemon {
     /// How often the system's host name is read.
     private static final long HOST_NAME_SECONDS = 2;
 
-    /// How often the peer polls its [Introduction], the startup phase in which it waits for the
-    /// other peers to learn of this host.
+    /// How often the peer polls its [HostNamePropagation], the startup phase in which it waits for
+    /// the other peers to learn of this host.
     private static final long INTRODUCTION_MILLIS = 200;
 
     /// How long the thread `epmd` may take to end, if no server has started on it.
@@ -82,10 +82,10 @@ public final class Daemon {
     private final LookupParts lookups;
     private final CableParts cables;
     private final PeerDns dns;
-    private final Introduction introduction;
+    private final HostNamePropagation introduction;
     private final ReplicatedMesh mesh;
     private final MeshSessions sessions;
-    private final RightsReview rights;
+    private final AccessReview accessReview;
     private final EpmdStarter epmdStarter;
 
     /// Preloads slow classes on a background thread, while the configuration is being read.
@@ -165,7 +165,7 @@ public final class Daemon {
         introduction = registry.introduction(dns, System::nanoTime);
         mesh = mesh(registry, lookups, this::readiness, this::left, this::stopSoon, deadlines);
         sessions = sessions(configuration, operator, registry, lookups, cables, dns, mesh);
-        rights = new RightsReview(lookups.peers(), sessions, cables.relay());
+        accessReview = new AccessReview(lookups.peers(), sessions, cables.relay());
         epmdStarter =
                 new EpmdStarter(
                         configuration,
@@ -195,7 +195,7 @@ public final class Daemon {
                 replication::running,
                 new Convergence(
                         replication::table,
-                        reach -> replication.running().standings(reach),
+                        reach -> replication.running().statuses(reach),
                         registry.network()::report),
                 new ReplicatedMesh.ThisPeer(
                         task -> Thread.ofVirtual().name("resolve").start(task),
@@ -256,7 +256,7 @@ public final class Daemon {
         replication.onPublished(cables.rules()::published);
         replication.onPublished((_, _) -> dns.changed());
         replication.onPublished(registry.network()::published);
-        replication.onPublished((_, _) -> rights.published(replication.table()));
+        replication.onPublished((_, _) -> accessReview.published(replication.table()));
     }
 
     private int run(Consumer<Ports> up) throws InterruptedException, IOException {
@@ -277,8 +277,8 @@ public final class Daemon {
         relay.address()
                 .ifPresent(tunnel ->
                         registry.nodes()
-                                .describe(
-                                        it -> it.withRelayPort(tunnel.getPort()).withAddsRules()));
+                                .describe(it ->
+                                        it.withRelayPort(tunnel.getPort()).withCombinesRules()));
 
         Optional<EpmdServer> started;
         try {
@@ -340,7 +340,8 @@ public final class Daemon {
     }
 
     private Readiness readiness(Optional<String> host) {
-        return registry.readiness(dns, introduction, host).withMistakes(sessions.mistakes());
+        return registry.readiness(dns, introduction, host)
+                .withConfigurationProblems(sessions.problems());
     }
 
     private void signalled() {
@@ -368,8 +369,8 @@ public final class Daemon {
         schedule(lifetime::stop, LEAVE_GRACE_MILLIS);
     }
 
-    /// Polls the [Introduction] until it is over. Its timer starts only at the first `isOver` call
-    /// after the peer has joined, so without polling it would start late.
+    /// Polls the [HostNamePropagation] until it is over. Its timer starts only at the first
+    /// `isOver` call after the peer has joined, so without polling it would start late.
     private void followIntroduction() {
         if (!introduction.isOver()) {
             schedule(this::followIntroduction, INTRODUCTION_MILLIS);
@@ -382,8 +383,11 @@ public final class Daemon {
                         registry.handshake(),
                         scheduler,
                         replication::table,
-                        (owner, findings) ->
-                                replication.running().judge(owner.id(), owner.beat(), findings),
+                        (owner, checkResults) ->
+                                replication
+                                        .running()
+                                        .publishVerification(
+                                                owner.id(), owner.heartbeat(), checkResults),
                         lifetime::stopForBug,
                         System::nanoTime)
                 .start();

@@ -17,7 +17,7 @@ import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.local.LocalNodes;
 import io.epmesh.node.local.NameWaits;
 import io.epmesh.node.mesh.DataDirectory;
-import io.epmesh.node.mesh.Introduction;
+import io.epmesh.node.mesh.HostNamePropagation;
 import io.epmesh.node.mesh.Replication;
 import io.epmesh.node.network.PeerNetwork;
 import io.epmesh.node.report.Readiness;
@@ -99,14 +99,14 @@ record RegistryParts(
 
     /// Creates the tracker of the startup phase in which this peer waits for the others to learn of
     /// its host. Call this once, before gossip starts.
-    Introduction introduction(PeerDns dns, LongSupplier clock) {
-        return new Introduction(
-                replication.acquaintances(),
+    HostNamePropagation introduction(PeerDns dns, LongSupplier clock) {
+        return new HostNamePropagation(
+                replication.previouslyKnownPeers(),
                 () -> {
                     boolean hasJoined =
                             replication.hasJoined(); // read first, so the table is at least as new
                     NameTable table = replication.table();
-                    return new Introduction.Facts(
+                    return new HostNamePropagation.Facts(
                             hasJoined,
                             table.descriptions().minus(table.snapshot().self()).keySet(),
                             dns.isPending(Optional.empty()));
@@ -117,7 +117,7 @@ record RegistryParts(
     /// What keeps this peer from being ready.
     ///
     /// @param host see [PeerDns#isPending]
-    Readiness readiness(PeerDns dns, Introduction introduction, Optional<String> host) {
+    Readiness readiness(PeerDns dns, HostNamePropagation introduction, Optional<String> host) {
         boolean hasJoined = replication.hasJoined();
         Readiness own =
                 new Readiness(

@@ -67,7 +67,7 @@ final class Forwarder {
     /// recently slow. The future completes exceptionally only on a bug.
     CompletableFuture<Outcome> forward(Query query, Query.Transport transport) {
         ByteBuf message = query.message();
-        CacheKey question =
+        CacheKey cacheKey =
                 new CacheKey(
                         ByteBufUtil.hexDump(
                                 message, Short.BYTES, message.readableBytes() - Short.BYTES),
@@ -77,12 +77,12 @@ final class Forwarder {
                 () -> {
                     Outcome outcome = queryServers(query, transport);
                     if (System.nanoTime() - start < TimeUnit.MILLISECONDS.toNanos(HEDGE_MILLIS)) {
-                        slowQueries.invalidate(question);
+                        slowQueries.invalidate(cacheKey);
                     }
                     return outcome;
                 };
         CompletableFuture<Outcome> fresh = new CompletableFuture<>();
-        CompletableFuture<Outcome> earlier = slowQueries.asMap().putIfAbsent(question, fresh);
+        CompletableFuture<Outcome> earlier = slowQueries.asMap().putIfAbsent(cacheKey, fresh);
         return (earlier != null ? earlier : fresh.completeAsync(ask, THREADS)).copy();
     }
 

@@ -65,7 +65,7 @@ public final class PeerDns implements AutoCloseable {
                                 files::selection,
                                 new Forwarder(this::systemServers, DnsClient.TIMEOUT_MILLIS),
                                 mapped,
-                                Deadlines.USUAL));
+                                Deadlines.DEFAULT));
         if (listsHosts()) {
             files.start(server.map(DnsServer::address));
         } else {

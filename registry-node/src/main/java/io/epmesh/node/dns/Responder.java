@@ -178,10 +178,10 @@ final class Responder {
 
     private boolean isUnknownToSystem(Query query) {
         return (hosts.get().file().hosts().containsKey(query.name()) && !isResolved(query))
-                || unknownToSystem.getIfPresent(question(query)) != null;
+                || unknownToSystem.getIfPresent(cacheKey(query)) != null;
     }
 
-    private static CacheKey question(Query query) {
+    private static CacheKey cacheKey(Query query) {
         return new CacheKey(query.name(), query.type().intValue());
     }
 
@@ -226,7 +226,7 @@ final class Responder {
                     if (isOutage && !meshAnswer.holdsInOutage()) {
                         return systemOnly(query, transport, it);
                     }
-                    unknownToSystem.asMap().putIfAbsent(question(query), true);
+                    unknownToSystem.asMap().putIfAbsent(cacheKey(query), true);
                     return Optional.of(
                             DnsCodec.encode(query, meshAnswer.answer().get(), transport));
                 },

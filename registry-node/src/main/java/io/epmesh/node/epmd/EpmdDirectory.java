@@ -71,22 +71,22 @@ public record EpmdDirectory(
             Optional<Registration> registered,
             InetAddress remote,
             InetAddress local) {
-        Lookup.Epmd question =
+        Lookup.Epmd request =
                 new Lookup.Epmd(name, registered.map(Registration::info), remote, local);
         return pending(name, remote)
                 .orElseGet(() -> learnName.apply(name.value()))
-                .thenCompose(_ -> resolve(question))
+                .thenCompose(_ -> resolve(request))
                 .thenCompose(it -> redirect(it, local));
     }
 
     /// Resolves a lookup. If it arrived at an alias (a loopback address that stands for another
     /// host) and the mesh does not know the node, this also asks that host's own epmd.
-    private CompletionStage<Resolution> resolve(Lookup.Epmd question) {
+    private CompletionStage<Resolution> resolve(Lookup.Epmd request) {
         NameTable now = table.get();
-        Resolution known = resolver.resolve(question, now);
-        return resolver.aliasedHost(question.local())
-                .filter(_ -> known instanceof Resolution.Unknown && !question.name().isFull())
-                .map(host -> unmapped.lookup(question.name(), host, now))
+        Resolution known = resolver.resolve(request, now);
+        return resolver.aliasedHost(request.local())
+                .filter(_ -> known instanceof Resolution.Unknown && !request.name().isFull())
+                .map(host -> unmapped.lookup(request.name(), host, now))
                 .orElseGet(() -> CompletableFuture.completedFuture(known));
     }
 

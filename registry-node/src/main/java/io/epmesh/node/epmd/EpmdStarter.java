@@ -54,7 +54,7 @@ public final class EpmdStarter {
     private final MeshSessions sessions;
     private final Directory directory;
     private final Access access;
-    private final SavedPort keptPort;
+    private final SavedPort savedPort;
     private boolean hasEndedEpmd; // owned by the thread that calls start
 
     public EpmdStarter(
@@ -75,14 +75,14 @@ public final class EpmdStarter {
         this.sessions = sessions;
         this.directory = directory;
         this.access = access;
-        this.keptPort = new SavedPort(configuration);
+        this.savedPort = new SavedPort(configuration);
     }
 
     /// Returns the running server; empty if it could not start, which is logged.
     public Optional<EpmdServer> start() throws InterruptedException, IOException {
         Optional<EpmdServer> server =
                 configuration.takeover() || hasLostPort() ? takeOver() : startAlone();
-        server.ifPresent(it -> keptPort.served(it.port()));
+        server.ifPresent(it -> savedPort.served(it.port()));
         return server;
     }
 
@@ -95,7 +95,7 @@ public final class EpmdStarter {
     /// free.
     private boolean hasLostPort() {
         int port = configuration.epmd().port();
-        if (!keptPort.mayReclaim()
+        if (!savedPort.mayReclaim()
                 || EpmdServer.inheritsSockets()
                 || SocketHolders.listeningAt(port).stream()
                         .noneMatch(SocketHolders.Holder::isEpmd)) {
@@ -128,7 +128,7 @@ public final class EpmdStarter {
     }
 
     private boolean endCompetingEpmd(int port) throws InterruptedException {
-        if (!configuration.takeover() && !keptPort.mayReclaim()) {
+        if (!configuration.takeover() && !savedPort.mayReclaim()) {
             return false;
         }
         Takeover takeover =
@@ -164,7 +164,7 @@ public final class EpmdStarter {
             return Optional.empty();
         }
         int port = configuration.epmd().port();
-        keptPort.saveAddresses();
+        savedPort.saveAddresses();
         List<Integer> sockets = ready.sockets(addresses());
         Optional<EpmdServer> onSharedSockets =
                 sockets.isEmpty() ? Optional.empty() : started(listen(port, sockets));

@@ -309,11 +309,11 @@ public final class DistributionHandshake implements AutoCloseable {
     }
 
     private void atDeadline(Channel channel, CompletableFuture<HandshakeResult> result) {
-        HandshakeHandler question = channel.pipeline().get(HandshakeHandler.class);
-        if (question == null || question.grace().isZero()) {
+        HandshakeHandler probe = channel.pipeline().get(HandshakeHandler.class);
+        if (probe == null || probe.grace().isZero()) {
             timeOut(channel, result);
         } else {
-            unlessClosed(channel, sleep.apply(question.grace()), () -> timeOut(channel, result));
+            unlessClosed(channel, sleep.apply(probe.grace()), () -> timeOut(channel, result));
         }
     }
 

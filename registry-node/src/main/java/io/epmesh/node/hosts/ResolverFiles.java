@@ -105,7 +105,7 @@ public final class ResolverFiles implements AutoCloseable {
     public void start(Optional<InetSocketAddress> server) {
         thread.execute(this::restore);
         repeat(() -> {
-            mendAll();
+            repairAll();
             refresh(server);
         });
     }
@@ -114,18 +114,18 @@ public final class ResolverFiles implements AutoCloseable {
     /// to read them still resolve names as usual.
     public void startEmpty() {
         thread.execute(this::clear);
-        repeat(this::mendAll);
+        repeat(this::repairAll);
     }
 
     private void repeat(Runnable task) {
         var _ = thread.scheduleWithFixedDelay(task, 0, refresh.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    private void mendAll() {
-        Map.copyOf(wanted).forEach(this::mend);
+    private void repairAll() {
+        Map.copyOf(wanted).forEach(this::repair);
     }
 
-    private void mend(Kind kind, Wanted it) {
+    private void repair(Kind kind, Wanted it) {
         if (failed.containsKey(kind) || !it.file().isPublished(it.text())) {
             write(kind, it.file(), it.text());
         }

@@ -219,15 +219,20 @@ final class Api {
         return Reply.ok(out -> CableJson.cables(out, list, orphaned));
     }
 
-    private Reply status(Status surveyed) {
+    private Reply status(Status queried) {
         Readiness own = mesh.readiness(Optional.empty());
         List<PeerEntry> peers = new ArrayList<>();
         mesh.peers().forEachRemaining(peers::add);
-        Status status = surveyed.withUnasked(peers);
+        Status status = queried.withUnasked(peers);
         List<Status.PeerRef> orphaned = Status.orphaned(peers.iterator());
         return Reply.ok(out ->
                 StatusJson.write(
-                        out, status, own.joined(), orphaned, own.unwritten(), own.mistakes()));
+                        out,
+                        status,
+                        own.joined(),
+                        orphaned,
+                        own.unwritten(),
+                        own.configurationProblems()));
     }
 
     private Reply names(Map<String, List<String>> query) {

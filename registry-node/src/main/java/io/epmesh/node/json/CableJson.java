@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.epmesh.base.network.Effect;
 import io.epmesh.names.rules.RuleEntry;
 import io.epmesh.names.rules.RuleResult;
-import io.epmesh.names.rules.RuleResult.Remark;
+import io.epmesh.names.rules.RuleResult.RuleWarning;
 import io.epmesh.node.report.CableEntry;
 import io.epmesh.node.report.CableList;
 import io.epmesh.node.report.Status;
@@ -43,7 +43,7 @@ public final class CableJson {
         try (JsonGenerator json = MeshJson.generator(out)) {
             json.writeStartObject();
             json.writeStringField("result", "done");
-            MeshJson.array(json, "remarks", result.remarks(), CableJson::remark);
+            MeshJson.array(json, "remarks", result.warnings(), CableJson::warning);
             if (result.report().isPresent()) {
                 report(json, result.report().get());
             }
@@ -101,18 +101,18 @@ public final class CableJson {
         json.writeEndObject();
     }
 
-    private static void remark(JsonGenerator json, Remark remark) throws IOException {
+    private static void warning(JsonGenerator json, RuleWarning warning) throws IOException {
         json.writeStartObject();
         json.writeStringField(
                 "kind",
-                switch (remark.kind()) {
+                switch (warning.kind()) {
                     case NO_CABLE -> "noCable";
                     case UNATTRIBUTED -> "unattributed";
                     case SILENT -> "silent";
                     case OLD_RELAY -> "oldRelay";
                 });
-        json.writeStringField("one", remark.one());
-        json.writeStringField("other", remark.other());
+        json.writeStringField("one", warning.one());
+        json.writeStringField("other", warning.other());
         json.writeEndObject();
     }
 

@@ -196,12 +196,13 @@ public final class MeshJson {
             json.writeStringField("host", host.name());
             optional(json, "peer", host.peer().map(Object::toString));
             optional(json, "loopback", host.loopback());
-            optional(json, "second", host.kept());
+            optional(json, "second", host.pinned());
         }
         json.writeEndObject();
     }
 
-    private static void rival(JsonGenerator json, MappingEntry.Rival rival) throws IOException {
+    private static void rival(JsonGenerator json, MappingEntry.LosingWrite rival)
+            throws IOException {
         json.writeStartObject();
         json.writeStringField("address", rival.address());
         json.writeNumberField("port", rival.port());

@@ -3,8 +3,8 @@ package io.epmesh.node.json;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.node.disk.UnwrittenFile;
+import io.epmesh.node.report.ConfigurationProblem;
 import io.epmesh.node.report.DivergenceTimes;
-import io.epmesh.node.report.Mistake;
 import io.epmesh.node.report.Status;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -23,15 +23,15 @@ public final class StatusJson {
     /// @param orphaned the dead peers, see [Status#orphaned]
     /// @param unwritten the files that the peer cannot write; omitted if empty, because older peers
     ///   do not report them
-    /// @param mistakes the configuration problems of the peer's nodes; omitted if empty, for the
-    ///   same reason
+    /// @param configurationProblems the configuration problems of the peer's nodes; omitted if
+    ///   empty, for the same reason
     public static void write(
             OutputStream out,
             Status status,
             boolean joined,
             List<Status.PeerRef> orphaned,
             List<UnwrittenFile> unwritten,
-            List<Mistake> mistakes)
+            List<ConfigurationProblem> configurationProblems)
             throws IOException {
         try (JsonGenerator json = MeshJson.generator(out)) {
             json.writeStartObject();
@@ -46,8 +46,9 @@ public final class StatusJson {
             if (!unwritten.isEmpty()) {
                 MeshJson.array(json, "unwritten", unwritten, StatusJson::file);
             }
-            if (!mistakes.isEmpty()) {
-                MeshJson.array(json, "mistakes", mistakes, StatusJson::mistake);
+            if (!configurationProblems.isEmpty()) {
+                MeshJson.array(
+                        json, "mistakes", configurationProblems, StatusJson::configurationProblem);
             }
             json.writeEndObject();
         }
@@ -62,12 +63,13 @@ public final class StatusJson {
         json.writeEndObject();
     }
 
-    private static void mistake(JsonGenerator json, Mistake mistake) throws IOException {
+    private static void configurationProblem(
+            JsonGenerator json, ConfigurationProblem configurationProblem) throws IOException {
         json.writeStartObject();
-        json.writeStringField("node", mistake.node());
-        json.writeStringField("cause", mistake.cause());
-        json.writeStringField("text", mistake.text());
-        json.writeStringField("advice", mistake.advice());
+        json.writeStringField("node", configurationProblem.node());
+        json.writeStringField("cause", configurationProblem.cause());
+        json.writeStringField("text", configurationProblem.text());
+        json.writeStringField("advice", configurationProblem.advice());
         json.writeEndObject();
     }
 

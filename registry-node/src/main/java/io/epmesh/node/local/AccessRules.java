@@ -45,8 +45,8 @@ public final class AccessRules implements Access {
     }
 
     @Override
-    public boolean allows(Wish wish, InetAddress remote) {
-        return switch (wish) {
+    public boolean allows(AccessOperation operation, InetAddress remote) {
+        return switch (operation) {
             case ASK -> isListed(lookups, remote);
             case REGISTER -> mayRegister(remote);
         };
@@ -91,9 +91,9 @@ public final class AccessRules implements Access {
     }
 
     @Override
-    public void refused(Wish wish, InetAddress remote) {
+    public void refused(AccessOperation operation, InetAddress remote) {
         log(
-                switch (wish) {
+                switch (operation) {
                     case ASK -> new Refusal("a lookup", ConfigurationKey.EPMD_ALLOW, remote);
                     case REGISTER ->
                             new Refusal("a registration", ConfigurationKey.REGISTER_ALLOW, remote);

@@ -5,7 +5,7 @@ import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.epmd.nodes.Identity;
 import io.epmesh.epmd.nodes.NodeRecord;
 import io.epmesh.epmd.nodes.NodeRecord.Naming;
-import io.epmesh.epmd.nodes.NodeRecord.Tenure;
+import io.epmesh.epmd.nodes.NodeRecord.RegistrationState;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.epmd.protocol.Registration;
@@ -116,9 +116,9 @@ public final class LocalNodes {
 
     /// Publishes the ids of the other peers that have this peer's host name, if the list has
     /// changed.
-    public void namesakes(List<PeerId> others) {
-        if (!others.equals(state.get().description().namesakes())) {
-            describe(it -> it.withNamesakes(others));
+    public void publishDuplicateNames(List<PeerId> others) {
+        if (!others.equals(state.get().description().sameNamePeers())) {
+            describe(it -> it.withSameNamePeers(others));
         }
     }
 
@@ -272,7 +272,7 @@ public final class LocalNodes {
                 identity.isVerified(),
                 registration.since().truncatedTo(ChronoUnit.MILLIS),
                 Bytes.copyOf(info.extra().toBytes()),
-                node.tenure() == Tenure.ADOPTED,
+                node.state() == RegistrationState.ADOPTED,
                 node.naming() == Naming.DECLINED,
                 registration.takesStreams(),
                 localAddress(node).map(InetAddress::getHostAddress));

@@ -64,8 +64,8 @@ public final class Resolver {
     /// Finds where a client connects to reach a node.
     ///
     /// @throws IllegalArgumentException if the name is not valid; an EPMD name is just unknown then
-    public Resolution resolve(Lookup question, NameTable table) {
-        return switch (question) {
+    public Resolution resolve(Lookup request, NameTable table) {
+        return switch (request) {
             case Lookup.Epmd epmd when epmd.name().isFull() -> fullName(epmd, table);
             case Lookup.Epmd epmd -> shortName(epmd, table);
             case Lookup.Entry entry -> direct(entry(entry.node(), table));
@@ -112,9 +112,9 @@ public final class Resolver {
                                 .orElseGet(() -> host.isOwn().test(client)));
     }
 
-    private Resolution shortName(Lookup.Epmd question, NameTable table) {
-        String name = question.name().value();
-        InetAddress local = question.local();
+    private Resolution shortName(Lookup.Epmd request, NameTable table) {
+        String name = request.name().value();
+        InetAddress local = request.local();
         Optional<String> aliased = aliasedHost(local);
         if (aliased.isPresent()) {
             return FullName.read(name + "@" + aliased.get())
@@ -122,11 +122,11 @@ public final class Resolver {
                     .flatMap(entry -> withoutEpmd(entry, table))
                     .orElse(UNKNOWN);
         }
-        if (question.registered().isPresent() && seesOverrides(question.remote(), table)) {
+        if (request.registered().isPresent() && seesOverrides(request.remote(), table)) {
             Optional<Integer> port =
                     table.lookupHere(name).map(it -> table.overriddenHere().get(it.node()));
             if (port.isPresent()) {
-                return new SameHost(question.registered().get().withPort(port.get()));
+                return new SameHost(request.registered().get().withPort(port.get()));
             }
         }
         if (!meshHostsAt(local).isEmpty()) {
@@ -135,9 +135,7 @@ public final class Resolver {
                     .orElse(UNKNOWN);
         }
         Optional<PortInfo> found =
-                question.registered().isPresent()
-                        ? question.registered()
-                        : unregistered(name, table);
+                request.registered().isPresent() ? request.registered() : unregistered(name, table);
         if (found.isEmpty()) {
             return UNKNOWN;
         }
@@ -183,17 +181,17 @@ public final class Resolver {
     /// Resolves an EPMD lookup of a full name. A remote client gets an answer only if it may read
     /// the mesh, and then gets the node's own port instead of a relay port. It gets no answer for a
     /// node on `localhost`, which means a different host to that client.
-    private Resolution fullName(Lookup.Epmd question, NameTable table) {
-        boolean fromHere = host.isOwn().test(question.remote());
-        if (!fromHere && !host.isMember().test(question.remote())) {
+    private Resolution fullName(Lookup.Epmd request, NameTable table) {
+        boolean fromHere = host.isOwn().test(request.remote());
+        if (!fromHere && !host.isMember().test(request.remote())) {
             return UNKNOWN;
         }
-        FullName node = FullName.read(question.name().value()).orElse(null);
+        FullName node = FullName.read(request.name().value()).orElse(null);
         if (node == null || (!fromHere && node.hasLoopbackHost())) {
             return UNKNOWN;
         }
         Optional<NodeEntry> entry = names(table).full(node);
-        if (!fromHere || !isRelayedAt(question.local())) {
+        if (!fromHere || !isRelayedAt(request.local())) {
             return direct(entry);
         }
         Optional<Match> target =
@@ -206,7 +204,7 @@ public final class Resolver {
         }
         // No fallback to the node's own port: such a connection would evade the cuts.
         PortInfo info =
-                portInfo(target.get().entry()).withExtra(extra(question.local().getHostAddress()));
+                portInfo(target.get().entry()).withExtra(extra(request.local().getHostAddress()));
         return viaRelay(target.get(), info, table).orElse(UNKNOWN);
     }
 
@@ -302,7 +300,7 @@ public final class Resolver {
                                 OptionalLong.empty(),
                                 Instant.EPOCH,
                                 NodeEntry.Protocol.UNREGISTERED,
-                                NodeEntry.Standing.SOLE));
+                                NodeEntry.EntryRank.SOLE));
     }
 
     /// Whether overriding mappings apply to this client. A mapping that overrides a registration

@@ -36,36 +36,39 @@ public final class Convergence {
     private static final Executor OFF_GOSSIP_THREAD = Thread.ofVirtual().name("agreement")::start;
 
     private final Supplier<NameTable> table;
-    private final Surveys surveys;
+    private final StatusQueries statusQueries;
     private final Supplier<NetworkReport> network;
     private final AtomicReference<DivergenceTimes> divergence =
             new AtomicReference<>(DivergenceTimes.NONE);
 
     /// Sends a status query to other peers through gossip.
-    public interface Surveys {
+    public interface StatusQueries {
         CompletionStage<Map<PeerId, Optional<PeerReport>>> start(Reach reach);
     }
 
     public Convergence(
-            Supplier<NameTable> table, Surveys surveys, Supplier<NetworkReport> network) {
+            Supplier<NameTable> table,
+            StatusQueries statusQueries,
+            Supplier<NetworkReport> network) {
         this.table = table;
-        this.surveys = surveys;
+        this.statusQueries = statusQueries;
         this.network = network;
     }
 
     /// Asks all peers, which takes up to 1.5 s.
     CompletionStage<Status> ask() {
-        return surveys.start(Reach.MESH)
+        return statusQueries
+                .start(Reach.MESH)
                 .thenApplyAsync(
-                        standings -> status(withUnasked(standings)).with(network.get()),
+                        reports -> status(withUnasked(reports)).with(network.get()),
                         OFF_GOSSIP_THREAD);
     }
 
     /// Adds the peers that came up during the status query. They are reported as silent, because
     /// their data may differ.
     private Map<PeerId, Optional<PeerReport>> withUnasked(
-            Map<PeerId, Optional<PeerReport>> standings) {
-        Map<PeerId, Optional<PeerReport>> all = new LinkedHashMap<>(standings);
+            Map<PeerId, Optional<PeerReport>> reports) {
+        Map<PeerId, Optional<PeerReport>> all = new LinkedHashMap<>(reports);
         for (PeerId peer : table.get().snapshot().livingOthers()) {
             all.putIfAbsent(peer, Optional.empty());
         }
@@ -75,16 +78,16 @@ public final class Convergence {
     /// Queries only this peer's gossip neighbours. They may agree while the mesh does not, so the
     /// result is left out of the divergence statistics.
     CompletionStage<Status> askNearby() {
-        return surveys.start(Reach.NEIGHBOURS)
+        return statusQueries
+                .start(Reach.NEIGHBOURS)
                 .thenApplyAsync(
-                        standings -> status(standings, (_, _) -> divergence.get()),
-                        OFF_GOSSIP_THREAD);
+                        reports -> status(reports, (_, _) -> divergence.get()), OFF_GOSSIP_THREAD);
     }
 
     /// Groups all peers by their digests, and updates the divergence statistics.
-    Status status(Map<PeerId, Optional<PeerReport>> standings) {
+    Status status(Map<PeerId, Optional<PeerReport>> reports) {
         return status(
-                standings,
+                reports,
                 (agree, digests) ->
                         divergence.updateAndGet(
                                 it -> it.checked(agree, digests, System.nanoTime())));
@@ -92,16 +95,16 @@ public final class Convergence {
 
     /// @param times how long peers have differed, given whether they agree now, and their digests
     private Status status(
-            Map<PeerId, Optional<PeerReport>> standings,
+            Map<PeerId, Optional<PeerReport>> reports,
             BiFunction<Boolean, Set<String>, DivergenceTimes> times) {
         NameTable now = table.get();
         String self = now.snapshot().self().toString();
         Map<String, List<PeerRef>> groups = new TreeMap<>();
         List<PeerRef> silent = new ArrayList<>();
-        standings.forEach((peer, standing) -> {
-            if (standing.isPresent()) {
-                groups.computeIfAbsent(standing.get().digest().toString(), _ -> new ArrayList<>())
-                        .add(ref(now, peer, standing.get()));
+        reports.forEach((peer, report) -> {
+            if (report.isPresent()) {
+                groups.computeIfAbsent(report.get().digest().toString(), _ -> new ArrayList<>())
+                        .add(ref(now, peer, report.get()));
             } else {
                 silent.add(new PeerRef(peer.toString(), host(now, peer)));
             }
@@ -121,18 +124,18 @@ public final class Convergence {
                 times.apply(converged, groups.keySet()).summary());
     }
 
-    private static PeerRef ref(NameTable table, PeerId peer, PeerReport standing) {
+    private static PeerRef ref(NameTable table, PeerId peer, PeerReport report) {
         return new PeerRef(
                 peer.toString(),
                 host(table, peer),
-                standing.measurement()
+                report.measurement()
                         .map(it ->
                                 new Measurement(
                                         it.vitals().uptime(),
                                         it.vitals().residentBytes(),
                                         it.roundTrip(),
                                         it.clockAhead())),
-                standing.differences().stream()
+                report.differences().stream()
                         .map(it -> lag(table, it))
                         .sorted(Comparator.comparingLong((Lag it) -> -it.missing() - it.ahead()))
                         .limit(MAX_LAGS)

@@ -97,13 +97,13 @@ public final class DataModes implements AutoCloseable {
     }
 
     void start() {
-        var _ = thread.scheduleWithFixedDelay(this::mend, 0, CHECK_SECONDS, TimeUnit.SECONDS);
+        var _ = thread.scheduleWithFixedDelay(this::fix, 0, CHECK_SECONDS, TimeUnit.SECONDS);
     }
 
-    void mend() {
+    void fix() {
         List<String> left = new ArrayList<>();
         try {
-            excesses(directory).forEach(it -> mend(it, left));
+            excesses(directory).forEach(it -> fix(it, left));
         } catch (IOException e) {
             left.add("cannot check the modes in %s: %s".formatted(directory, e));
         }
@@ -113,14 +113,14 @@ public final class DataModes implements AutoCloseable {
         problems = left;
     }
 
-    private void mend(Excess excess, List<String> left) {
+    private void fix(Excess excess, List<String> left) {
         if ((excess.mode() & STICKY) != 0) {
             left.add(excess + ". Give the peer a directory that it does not share");
             return;
         }
         try {
             if (excess.file().equals(directory.resolve("tls")) && (excess.mode() & SET_GID) != 0) {
-                mendKeepingGroup(excess, left);
+                fixKeepingGroup(excess, left);
             } else {
                 Files.setAttribute(excess.file(), "unix:mode", excess.wanted());
             }
@@ -130,7 +130,7 @@ public final class DataModes implements AutoCloseable {
         }
     }
 
-    private static void mendKeepingGroup(Excess tls, List<String> left) throws IOException {
+    private static void fixKeepingGroup(Excess tls, List<String> left) throws IOException {
         try {
             TlsDrafts.prepare(tls.file());
         } catch (IOException e) {

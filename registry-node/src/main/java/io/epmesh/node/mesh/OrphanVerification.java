@@ -1,6 +1,6 @@
 package io.epmesh.node.mesh;
 
-import io.epmesh.gossip.Finding;
+import io.epmesh.gossip.EntryCheckResult;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
@@ -14,7 +14,7 @@ import io.epmesh.names.table.NameTable;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.handshake.HandshakeResult;
 import io.epmesh.node.lookup.TargetLocator;
-import io.epmesh.node.mesh.OrphanFindings.Probe;
+import io.epmesh.node.mesh.OrphanCheckResults.Probe;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,7 +39,7 @@ import org.pcollections.PMap;
 ///
 /// Each node is probed with a handshake soon after its owner is declared dead, and every few
 /// seconds from then on. The results are gossiped as a verification, which withdraws missing or
-/// replaced nodes by the rules of [OrphanFindings]. Nodes that may not be probed get no check
+/// replaced nodes by the rules of [OrphanCheckResults]. Nodes that may not be probed get no check
 /// result, so they stay listed.
 ///
 /// Owned by the thread of `scheduler`.
@@ -54,11 +54,11 @@ public final class OrphanVerification {
     private final DistributionHandshake handshake;
     private final ScheduledExecutorService scheduler;
     private final Supplier<NameTable> table;
-    private final Judge judge;
+    private final ResultPublisher publish;
     private final Consumer<Throwable> onBug;
     private final LongSupplier nanoTime;
     private final Map<PeerId, Long> probedAt = new HashMap<>();
-    private final Map<PeerId, OrphanFindings> findings = new HashMap<>();
+    private final Map<PeerId, OrphanCheckResults> checkResults = new HashMap<>();
 
     /// The owners at the last tick, if none was orphaned. Ticks skip their work while these are
     /// unchanged.
@@ -71,8 +71,8 @@ public final class OrphanVerification {
     private final Set<PeerId> inProgress = ConcurrentHashMap.newKeySet();
 
     /// Publishes the check results for an owner's nodes.
-    public interface Judge {
-        void judge(OwnerView owner, PMap<Key, Finding> findings);
+    public interface ResultPublisher {
+        void publish(OwnerView owner, PMap<Key, EntryCheckResult> checkResults);
     }
 
     /// @param scheduler reports tasks that fail
@@ -81,13 +81,13 @@ public final class OrphanVerification {
             DistributionHandshake handshake,
             ScheduledExecutorService scheduler,
             Supplier<NameTable> table,
-            Judge judge,
+            ResultPublisher publish,
             Consumer<Throwable> onBug,
             LongSupplier nanoTime) {
         this.handshake = handshake;
         this.scheduler = scheduler;
         this.table = table;
-        this.judge = judge;
+        this.publish = publish;
         this.onBug = onBug;
         this.nanoTime = nanoTime;
     }
@@ -106,13 +106,13 @@ public final class OrphanVerification {
         long now = nanoTime.getAsLong();
         probedAt.keySet().retainAll(snapshot.owners().keySet()); // forgets dropped owners
         noisyNodes.keySet().retainAll(snapshot.owners().keySet());
-        findings.keySet().retainAll(snapshot.owners().keySet());
+        checkResults.keySet().retainAll(snapshot.owners().keySet());
         boolean allHealthy = true;
         for (OwnerView owner : snapshot.owners().values()) {
             if (owner.phase() != Phase.ORPHANED) {
                 probedAt.remove(owner.id());
                 noisyNodes.remove(owner.id());
-                findings.remove(owner.id());
+                checkResults.remove(owner.id());
                 continue;
             }
             allHealthy = false;
@@ -130,13 +130,15 @@ public final class OrphanVerification {
 
     /// @param rank 0 if this peer is the verifier, higher for a witness, negative for neither
     private void startRound(OwnerView owner, int rank, long now) {
-        OrphanFindings own = findings.computeIfAbsent(owner.id(), _ -> new OrphanFindings(now));
+        OrphanCheckResults own =
+                checkResults.computeIfAbsent(owner.id(), _ -> new OrphanCheckResults(now));
         if (rank < 0) {
             return;
         }
         List<NodeRegistration> nodes = registrations(owner);
         if (rank > 0) {
-            nodes.removeIf(node -> !OrphanFindings.needsWitness(owner.findings(), node.key()));
+            nodes.removeIf(
+                    node -> !OrphanCheckResults.needsWitness(owner.checkResults(), node.key()));
         }
         if (nodes.isEmpty()) {
             return;
@@ -145,14 +147,15 @@ public final class OrphanVerification {
         inProgress.add(owner.id());
         Rule rule =
                 rank > 0
-                        ? OrphanFindings::ofWitness
-                        : (verdict, probes) ->
-                                own.ofVerifier(verdict, probes, nanoTime.getAsLong());
+                        ? OrphanCheckResults::ofWitness
+                        : (verification, probes) ->
+                                own.ofVerifier(verification, probes, nanoTime.getAsLong());
         Thread.ofVirtual().name("verify").start(() -> verify(owner, nodes, rule));
     }
 
     private interface Rule {
-        PMap<Key, Finding> next(PMap<Key, Finding> verdict, Map<Key, Probe> probes);
+        PMap<Key, EntryCheckResult> next(
+                PMap<Key, EntryCheckResult> verification, Map<Key, Probe> probes);
     }
 
     /// The owner's nodes that may be probed.
@@ -162,7 +165,7 @@ public final class OrphanVerification {
         owner.entries()
                 .forEach((key, value) ->
                         NodeRegistration.decode(key, value)
-                                .filter(node -> description.filter(node::mayAsk).isPresent())
+                                .filter(node -> description.filter(node::mayProbe).isPresent())
                                 .ifPresent(registrations::add));
         return registrations;
     }
@@ -188,11 +191,11 @@ public final class OrphanVerification {
             }
             // Read the check results again, since another peer may have published some during this
             // round.
-            PMap<Key, Finding> verdict =
-                    table.get().snapshot().owners().getOrDefault(owner.id(), owner).findings();
-            PMap<Key, Finding> next = rule.next(verdict, probes);
-            if (!next.equals(verdict)) {
-                judge.judge(owner, next);
+            PMap<Key, EntryCheckResult> verification =
+                    table.get().snapshot().owners().getOrDefault(owner.id(), owner).checkResults();
+            PMap<Key, EntryCheckResult> next = rule.next(verification, probes);
+            if (!next.equals(verification)) {
+                publish.publish(owner, next);
             }
         } catch (RejectedExecutionException stopping) {
             // the peer is stopping, and another one will verify

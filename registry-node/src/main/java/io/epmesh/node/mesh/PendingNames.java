@@ -129,7 +129,7 @@ public final class PendingNames {
                 .filter(peer -> !peer.equals(table.snapshot().self()))
                 .flatMap(peer ->
                         table
-                                .unasked(peer, wanted.name())
+                                .awaitingProbe(peer, wanted.name())
                                 .map(it -> new RemoteNode(peer, it.name(), it.since()))
                                 .stream())
                 .map(node -> waits.get(node, _ -> ask(node, wanted)));
@@ -139,7 +139,7 @@ public final class PendingNames {
         CompletableFuture<Void> answered = limit.apply(new CompletableFuture<>());
         Runnable check =
                 () -> {
-                    if (table().unasked(node.owner(), node.name()).isEmpty()) {
+                    if (table().awaitingProbe(node.owner(), node.name()).isEmpty()) {
                         answered.complete(null);
                     }
                 };

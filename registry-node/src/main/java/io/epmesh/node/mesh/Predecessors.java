@@ -1,7 +1,7 @@
 package io.epmesh.node.mesh;
 
 import io.epmesh.gossip.Changes;
-import io.epmesh.gossip.Finding;
+import io.epmesh.gossip.EntryCheckResult;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.Snapshot.OwnerView;
@@ -54,14 +54,14 @@ final class Predecessors {
             return true;
         }
         return (sameName || sameAddress)
-                && !theirs.namesakes().contains(snapshot.self())
-                && other.beat().incarnation() < self.beat().incarnation()
+                && !theirs.sameNamePeers().contains(snapshot.self())
+                && other.heartbeat().incarnation() < self.heartbeat().incarnation()
                 && hasNoNodeLeft(other);
     }
 
     private static boolean hasNoNodeLeft(OwnerView orphan) {
         return orphan.entries().keySet().stream()
                 .filter(key -> key.kind() == NodeRegistration.KIND)
-                .allMatch(key -> orphan.findings().get(key) == Finding.GONE);
+                .allMatch(key -> orphan.checkResults().get(key) == EntryCheckResult.GONE);
     }
 }

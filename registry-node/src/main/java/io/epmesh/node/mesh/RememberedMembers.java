@@ -87,6 +87,8 @@ record RememberedMembers(
                                 .flatMap(RememberedMember::deadSince)
                                 .or(() -> Optional.of(now));
         return table.description(id)
-                .map(it -> new RememberedMember(id, owner.stamp().incarnation(), deadSince, it));
+                .map(it ->
+                        new RememberedMember(
+                                id, owner.stateVersion().incarnation(), deadSince, it));
     }
 }

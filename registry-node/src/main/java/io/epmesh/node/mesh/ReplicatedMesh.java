@@ -391,7 +391,7 @@ public final class ReplicatedMesh implements Mesh {
                 description.map(PeerDescription::epmdPort).orElse(0),
                 description.map(PeerDescription::gossipAddress).orElse(""),
                 description.map(PeerDescription::version).orElse(""),
-                owner.stamp().incarnation(),
+                owner.stateVersion().incarnation(),
                 // All entries but the description. Subtracting avoids a scan of very many entries.
                 owner.entries().size() - (owner.entries().containsKey(PeerDescription.KEY) ? 1 : 0),
                 isSelf ? Optional.of(Duration.ZERO) : gossip.get().silence(owner.id()),

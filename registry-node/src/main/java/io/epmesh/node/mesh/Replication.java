@@ -16,7 +16,7 @@ import io.epmesh.gossip.survey.Vitals;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.names.table.NameEvents;
 import io.epmesh.names.table.NameTable;
-import io.epmesh.names.table.PeerRuns;
+import io.epmesh.names.table.PeerIncarnations;
 import io.epmesh.names.watch.NameHistory;
 import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.local.LocalNodes;
@@ -74,7 +74,7 @@ public final class Replication implements Gossip.Listener, MeshView, AutoCloseab
     private volatile DataDirectory data;
     private final SecureRandom random = new SecureRandom();
     private final EventLog events = new EventLog(random.nextInt());
-    private final PeerRuns runs = new PeerRuns();
+    private final PeerIncarnations runs = new PeerIncarnations();
     private final List<Runnable> nameListeners = new CopyOnWriteArrayList<>();
     private final List<BiConsumer<Snapshot, Changes>> snapshotListeners =
             new CopyOnWriteArrayList<>();
@@ -189,7 +189,7 @@ public final class Replication implements Gossip.Listener, MeshView, AutoCloseab
 
     /// The peers that knew this host before it restarted; none if it had left the mesh. Call this
     /// before [#publish].
-    public Set<PeerId> acquaintances() {
+    public Set<PeerId> previouslyKnownPeers() {
         return membersFile.saysLeft() ? Set.of() : members.absent().keySet();
     }
 
@@ -268,7 +268,7 @@ public final class Replication implements Gossip.Listener, MeshView, AutoCloseab
         }
         history = before.next(before.table().next(snapshot, changes));
         remember(changes);
-        nodes.namesakes(history.table().peerHosts().namesakesHere());
+        nodes.publishDuplicateNames(history.table().peerHosts().sameNamePeersHere());
         events.add(NameEvents.between(before.table(), history.table(), changes, runs));
         snapshotListeners.forEach(listener -> listener.accept(snapshot, changes));
         for (PeerId predecessor : Predecessors.find(history.table(), changes)) {

@@ -245,7 +245,8 @@ public final class PeerNetwork {
                 Optional.ofNullable(owner.entries().get(PeerDescription.KEY))
                         .flatMap(PeerDescription::decode)
                         .flatMap(it -> HostPort.parseAddress(it.gossipAddress()))
-                        .ifPresent(it -> to.learn(owner.id(), owner.stamp().incarnation(), it));
+                        .ifPresent(
+                                it -> to.learn(owner.id(), owner.stateVersion().incarnation(), it));
             }
         }
     }

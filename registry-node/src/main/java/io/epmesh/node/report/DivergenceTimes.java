@@ -13,13 +13,13 @@ import java.util.Set;
 /// @param begunAt when the current period began; empty if the last check found no difference
 /// @param checkedAt the time of the last check
 /// @param digests the state digests that the last check found
-/// @param past the lengths of the last [#MAX_SPELLS] periods, oldest first
+/// @param past the lengths of the last [#MAX_PERIODS] periods, oldest first
 public record DivergenceTimes(
         Optional<Long> begunAt, long checkedAt, Set<String> digests, List<Duration> past) {
     public static final DivergenceTimes NONE =
             new DivergenceTimes(Optional.empty(), 0, Set.of(), List.of());
 
-    private static final int MAX_SPELLS = 100;
+    private static final int MAX_PERIODS = 100;
 
     /// If two checks are further apart than this, the current period is discarded, because it may
     /// have ended at any time between them. The dashboard checks every 3 s, and a status query
@@ -67,7 +67,7 @@ public record DivergenceTimes(
                 Optional.empty(),
                 nanos,
                 found,
-                all.subList(Math.max(0, all.size() - MAX_SPELLS), all.size()));
+                all.subList(Math.max(0, all.size() - MAX_PERIODS), all.size()));
     }
 
     public Summary summary() {

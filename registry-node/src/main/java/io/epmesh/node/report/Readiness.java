@@ -17,7 +17,8 @@ import java.util.stream.Collectors;
 /// @param refused the nodes whose registration the peer recently refused
 /// @param hostIsNew whether this host joined so recently that nodes on other hosts may not resolve
 ///   its name yet
-/// @param mistakes the configuration problems that keep the peer's nodes from connecting
+/// @param configurationProblems the configuration problems that keep the peer's nodes from
+///   connecting
 public record Readiness(
         boolean joined,
         List<JoinProblem> problems,
@@ -26,12 +27,12 @@ public record Readiness(
         List<UnwrittenFile> unwritten,
         List<RefusedNode> refused,
         boolean hostIsNew,
-        List<Mistake> mistakes) {
+        List<ConfigurationProblem> configurationProblems) {
     public Readiness {
         problems = List.copyOf(problems);
         unwritten = List.copyOf(unwritten);
         refused = List.copyOf(refused);
-        mistakes = List.copyOf(mistakes);
+        configurationProblems = List.copyOf(configurationProblems);
     }
 
     /// Creates a readiness with no refused nodes and no configuration problems, for a host that is
@@ -61,11 +62,11 @@ public record Readiness(
                 unwritten,
                 nodes,
                 hostIsNew,
-                mistakes);
+                configurationProblems);
     }
 
     /// {@return a copy with these configuration problems}
-    public Readiness withMistakes(List<Mistake> reported) {
+    public Readiness withConfigurationProblems(List<ConfigurationProblem> reported) {
         return new Readiness(
                 joined,
                 problems,
@@ -80,7 +81,14 @@ public record Readiness(
     /// {@return this readiness, for a host that is new to the mesh}
     public Readiness onNewHost() {
         return new Readiness(
-                joined, problems, hostsPending, hostsOmitted, unwritten, refused, true, mistakes);
+                joined,
+                problems,
+                hostsPending,
+                hostsOmitted,
+                unwritten,
+                refused,
+                true,
+                configurationProblems);
     }
 
     /// {@return whether the peer has joined, and the nodes of other hosts can resolve its host}

@@ -136,12 +136,12 @@ public final class TlsFiles {
     /// @return the same files, by a path without links that another user could change
     /// @throws IOException if [DirectoryTrust] rejects the directory
     TlsFiles trusted() throws IOException {
-        Optional<String> doubt = DirectoryTrust.doubt(directory);
-        if (doubt.isPresent()) {
+        Optional<String> untrustedReason = DirectoryTrust.untrustedReason(directory);
+        if (untrustedReason.isPresent()) {
             throw new IOException(
                     ("%s, so another user could run code in your nodes. If that is the peer's"
                                     + " user, set EPMESH_DATA_DIR=%s")
-                            .formatted(doubt.get(), dataDir));
+                            .formatted(untrustedReason.get(), dataDir));
         }
         return new TlsFiles(dataDir.toRealPath());
     }

@@ -12,7 +12,7 @@ import io.epmesh.names.MeshState;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.names.rules.RuleRequest;
 import io.epmesh.names.rules.RuleResult;
-import io.epmesh.names.rules.RuleResult.Remark;
+import io.epmesh.names.rules.RuleResult.RuleWarning;
 import io.epmesh.names.rules.Sides;
 import io.epmesh.node.mesh.FakeMesh;
 import io.epmesh.node.report.CableEntry;
@@ -34,16 +34,16 @@ class ConfirmedRulesTest {
             new PeerDescription(4369, "1", "10.0.0.2:4370", List.of("h2"), List.of("10.0.0.2"))
                     .withRelayPort(4372);
     private static final String H2 = "h2 (%s)".formatted(MeshState.id(2));
-    private static final Remark SILENT = new Remark(Remark.Kind.SILENT, H2, "");
+    private static final RuleWarning SILENT = new RuleWarning(RuleWarning.Kind.SILENT, H2, "");
 
     private final MeshState mesh = new MeshState();
     private final FakeMesh written = new FakeMesh();
     private long millis;
     private long arrivalMillis;
-    private long surveyMillis;
+    private long statusQueryMillis;
 
     ConfirmedRulesTest() {
-        mesh.describe(2, OLD.withAddsRules());
+        mesh.describe(2, OLD.withCombinesRules());
         written.ruleResult = CompletableFuture.completedFuture(RuleResult.done(List.of()));
         treat(Treatment.RESET);
     }
@@ -52,7 +52,7 @@ class ConfirmedRulesTest {
     void cut_writeArrivesLate_waitsForIt() {
         arrivalMillis = 500;
 
-        assertThat(remarks()).isEmpty();
+        assertThat(warnings()).isEmpty();
         assertThat(millis).isGreaterThanOrEqualTo(500);
     }
 
@@ -60,7 +60,7 @@ class ConfirmedRulesTest {
     void cut_writeNeverArrives_givesUpInTime() {
         arrivalMillis = Long.MAX_VALUE;
 
-        assertThat(remarks()).containsExactly(SILENT);
+        assertThat(warnings()).containsExactly(SILENT);
         assertThat(millis).isLessThanOrEqualTo(1_400);
     }
 
@@ -68,26 +68,26 @@ class ConfirmedRulesTest {
     void cut_relayDoesNotListItsCables_warns() {
         written.cables = new CableList(List.of(), List.of(), List.of(H2));
 
-        assertThat(remarks()).containsExactly(SILENT);
+        assertThat(warnings()).containsExactly(SILENT);
     }
 
     @Test
     void cut_slowStatusQuery_stillChecksTheRelaysCables() {
-        surveyMillis = 2_000;
-        assertThat(remarks()).isEmpty();
+        statusQueryMillis = 2_000;
+        assertThat(warnings()).isEmpty();
 
         treat(Treatment.OPEN);
 
-        assertThat(remarks()).containsExactly(SILENT);
+        assertThat(warnings()).containsExactly(SILENT);
     }
 
     @Test
     void cut_cableStaysOpen_warnsOfSilentOrOldRelay() {
         treat(Treatment.OPEN);
-        assertThat(remarks()).containsExactly(SILENT);
+        assertThat(warnings()).containsExactly(SILENT);
 
         mesh.describe(2, OLD);
-        assertThat(remarks()).containsExactly(new Remark(Remark.Kind.OLD_RELAY, H2, ""));
+        assertThat(warnings()).containsExactly(new RuleWarning(RuleWarning.Kind.OLD_RELAY, H2, ""));
     }
 
     private void treat(Treatment treatment) {
@@ -104,23 +104,23 @@ class ConfirmedRulesTest {
         written.cables = new CableList(List.of(), List.of(new CableEntry("h2", cable)), List.of());
     }
 
-    private List<Remark> remarks() {
+    private List<RuleWarning> warnings() {
         Rules confirmed =
                 new ConfirmedRules(
                         written,
                         written::cables,
                         () -> (_, _, _) -> Treatment.RESET,
                         () -> mesh.table(1),
-                        this::survey,
+                        this::statusQuery,
                         () -> millis * 1_000_000,
                         this::sleep,
-                        Deadlines.USUAL);
+                        Deadlines.DEFAULT);
         Sides sides = Sides.parse(List.of("h1"), List.of("h2"));
         return confirmed
                 .cut(new RuleRequest(sides, Effect.reset(), false, Optional.empty()))
                 .toCompletableFuture()
                 .resultNow()
-                .remarks();
+                .warnings();
     }
 
     private CompletionStage<Long> sleep(long time) {
@@ -128,9 +128,10 @@ class ConfirmedRulesTest {
         return CompletableFuture.completedFuture(millis);
     }
 
-    private CompletionStage<Map<PeerId, Optional<PeerReport>>> survey() {
+    private CompletionStage<Map<PeerId, Optional<PeerReport>>> statusQuery() {
         Difference writes = new Difference(Optional.empty(), millis < arrivalMillis ? 1 : 0, 0);
-        PeerReport standing = new PeerReport(new Digest(0, 0), Optional.empty(), List.of(writes));
-        return sleep(surveyMillis).thenApply(_ -> Map.of(MeshState.id(2), Optional.of(standing)));
+        PeerReport report = new PeerReport(new Digest(0, 0), Optional.empty(), List.of(writes));
+        return sleep(statusQueryMillis)
+                .thenApply(_ -> Map.of(MeshState.id(2), Optional.of(report)));
     }
 }

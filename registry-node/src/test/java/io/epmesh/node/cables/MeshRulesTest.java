@@ -18,8 +18,8 @@ import io.epmesh.names.rules.Partition;
 import io.epmesh.names.rules.RuleId;
 import io.epmesh.names.rules.RuleRequest;
 import io.epmesh.names.rules.RuleResult;
-import io.epmesh.names.rules.RuleResult.Remark;
-import io.epmesh.names.rules.RuleResult.Remark.Kind;
+import io.epmesh.names.rules.RuleResult.RuleWarning;
+import io.epmesh.names.rules.RuleResult.RuleWarning.Kind;
 import io.epmesh.names.rules.Sides;
 import io.epmesh.node.local.LocalNodes;
 import io.epmesh.node.mesh.FakeNetwork;
@@ -150,8 +150,8 @@ class MeshRulesTest {
     void cut_secondRuleForAPair_warnsOfOldRelays() {
         mesh.describe(2, mesh.table(1).description(MeshState.id(2)).orElseThrow().withRelayPort(1));
 
-        assertThat(done(cut("a@h1", "b@h2"))).map(Remark::kind).doesNotContain(Kind.OLD_RELAY);
-        assertThat(done(cut("a@h1,c@h1", "b@h2"))).map(Remark::kind).contains(Kind.OLD_RELAY);
+        assertThat(done(cut("a@h1", "b@h2"))).map(RuleWarning::kind).doesNotContain(Kind.OLD_RELAY);
+        assertThat(done(cut("a@h1,c@h1", "b@h2"))).map(RuleWarning::kind).contains(Kind.OLD_RELAY);
     }
 
     @Test
@@ -246,10 +246,12 @@ class MeshRulesTest {
                                 List.of("h3 (id)")));
         assertThat(done(cut("a@h1,c@h1", "b@h2")))
                 .containsExactlyInAnyOrder(
-                        new Remark(Kind.NO_CABLE, "c@h1", "b@h2"),
-                        new Remark(Kind.UNATTRIBUTED, "unknown@h1", "b@h2"),
-                        new Remark(Kind.SILENT, "h3 (id)", ""));
-        assertThat(done(cut("h1", "h2"))).extracting(Remark::kind).containsExactly(Kind.SILENT);
+                        new RuleWarning(Kind.NO_CABLE, "c@h1", "b@h2"),
+                        new RuleWarning(Kind.UNATTRIBUTED, "unknown@h1", "b@h2"),
+                        new RuleWarning(Kind.SILENT, "h3 (id)", ""));
+        assertThat(done(cut("h1", "h2")))
+                .extracting(RuleWarning::kind)
+                .containsExactly(Kind.SILENT);
         assertThat(outcome(rules.cables()).cables())
                 .extracting(it -> it.peer() + " " + it.cable().source())
                 .containsExactly("h1 b@h2", "h1 unknown@h1", "h1 ?@h1");
@@ -324,14 +326,14 @@ class MeshRulesTest {
         CompletableFuture<MeshCables> slow = new CompletableFuture<>();
         CompletionStage<MeshCables> quick = relay.mesh;
         relay.mesh = slow;
-        List<CompletionStage<RuleResult>> inWork =
+        List<CompletionStage<RuleResult>> inProgress =
                 Stream.generate(() -> cut("a@h1", "b@h2")).limit(256).toList();
         String reason = "256 cuts and fixes are already in progress. Try again later";
         assertThat(outcome(cut("a@h1", "b@h2"))).isEqualTo(RuleResult.refused(reason));
         assertThat(outcome(rules.fix(Optional.empty()))).isEqualTo(RuleResult.refused(reason));
 
         slow.complete(outcome(quick));
-        inWork.forEach(MeshRulesTest::done);
+        inProgress.forEach(MeshRulesTest::done);
         relay.mesh = quick;
         assertThat(done(fix("a@h1", "b@h2"))).isEmpty();
     }
@@ -341,11 +343,11 @@ class MeshRulesTest {
         CompletableFuture<MeshCables> slow = new CompletableFuture<>();
         CompletionStage<MeshCables> quick = relay.mesh;
         relay.mesh = slow;
-        CompletionStage<RuleResult> inWork = cut("a@h1", "b@h2");
+        CompletionStage<RuleResult> inProgress = cut("a@h1", "b@h2");
         rules.close();
         slow.complete(outcome(quick));
         RuleResult stopped = RuleResult.refused("this peer has stopped");
-        assertThat(outcome(inWork)).isEqualTo(stopped);
+        assertThat(outcome(inProgress)).isEqualTo(stopped);
         assertThat(outcome(rules.fix(Optional.empty()))).isEqualTo(stopped);
     }
 
@@ -458,10 +460,10 @@ class MeshRulesTest {
                 .until(() -> relay.between(source, target).equals(treatment));
     }
 
-    private static List<Remark> done(CompletionStage<RuleResult> result) {
+    private static List<RuleWarning> done(CompletionStage<RuleResult> result) {
         RuleResult outcome = outcome(result);
         assertThat(outcome.outcome()).isInstanceOf(WriteOutcome.Done.class);
-        return outcome.remarks();
+        return outcome.warnings();
     }
 
     private static <T> T outcome(CompletionStage<T> stage) {

@@ -188,10 +188,10 @@ class PeerRelayTest {
     void endpoint_namedSource_overridesTheHandshakeName() throws Exception {
         mesh.register(2, MeshState.verified("x@h2", x.getLocalPort()));
         PeerRelay h1 = start(1, Map.of(ConfigurationKey.RELAY, "module"));
-        Endpoint way = between(h1, "x@h2");
-        assertThat(way.address()).isEqualTo("127.0.0.1");
-        assertThat(way.port()).isNotEqualTo(x.getLocalPort());
-        assertReached(way.port(), LOOPBACK);
+        Endpoint endpoint = between(h1, "x@h2");
+        assertThat(endpoint.address()).isEqualTo("127.0.0.1");
+        assertThat(endpoint.port()).isNotEqualTo(x.getLocalPort());
+        assertReached(endpoint.port(), LOOPBACK);
         assertThat(get(h1.control().cables()))
                 .extracting(it -> it.cable().source())
                 .containsExactly("client@h1");

@@ -145,11 +145,11 @@ class DaemonTest {
     void registrationOverTheSession_takesItsNameBackByTheSecret() throws Exception {
         start(Map.of());
         try (RegisteringClient before = new RegisteringClient(epmdPort);
-                RegisteringClient stranger = new RegisteringClient(epmdPort);
+                RegisteringClient otherClient = new RegisteringClient(epmdPort);
                 RegisteringClient again = new RegisteringClient(epmdPort)) {
             RegisteringClient.Outcome first =
                     before.register("a@here", 9001, Optional.empty(), Optional.empty());
-            assertThat(stranger.register("a@here", 9002, Optional.empty(), Optional.empty()))
+            assertThat(otherClient.register("a@here", 9002, Optional.empty(), Optional.empty()))
                     .extracting(RegisteringClient.Outcome::creation)
                     .isEqualTo(Optional.empty());
             assertThat(

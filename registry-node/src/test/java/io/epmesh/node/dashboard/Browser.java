@@ -77,12 +77,12 @@ final class Browser implements AutoCloseable {
     }
 
     /// Errors of scripts, and what the browser has refused or logged, since the last call.
-    List<LogEntry> complaints() {
+    List<LogEntry> logEntries() {
         return driver.manage().logs().get(LogType.BROWSER).getAll();
     }
 
-    void forgive() {
-        var _ = complaints();
+    void clearLog() {
+        var _ = logEntries();
     }
 
     /// Runs a script in each page that is opened from now on, before the page's own.
@@ -93,7 +93,7 @@ final class Browser implements AutoCloseable {
     /// Leaves the page, and clears the browser's log.
     void leave() {
         open("about:blank");
-        forgive();
+        clearLog();
     }
 
     void open(String url) {

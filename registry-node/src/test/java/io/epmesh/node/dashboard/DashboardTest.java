@@ -68,12 +68,12 @@ class DashboardTest {
 
     @BeforeEach
     void reset() throws Exception {
-        browser.forgive();
+        browser.clearLog();
     }
 
     @AfterEach
     void assertBrowserLogIsEmpty() {
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.logEntries()).isEmpty();
     }
 
     private static void show(String host, String view) throws Exception {
@@ -335,7 +335,7 @@ class DashboardTest {
         browser.click("#give");
         browser.click("#yes");
         browser.awaitText("#said", "Error: ");
-        browser.forgive(); // the browser logs the answer 409
+        browser.clearLog(); // the browser logs the answer 409
         browser.eval("void (Date.now = () => new Date().getTime() + 60000)");
         browser.until("document.querySelector('#said').textContent === ''");
     }

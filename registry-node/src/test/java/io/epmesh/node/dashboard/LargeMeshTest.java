@@ -48,7 +48,7 @@ class LargeMeshTest {
 
     @AfterEach
     void assertBrowserLogIsEmpty() {
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.logEntries()).isEmpty();
     }
 
     /// Opens a view of a new mesh.
@@ -331,7 +331,7 @@ class LargeMeshTest {
                   setTimeout(done);
                 }))
                 """);
-        assertThat(browser.complaints()).asString().contains("a warning", "Uncaught TypeError");
+        assertThat(browser.logEntries()).asString().contains("a warning", "Uncaught TypeError");
     }
 
     @Test

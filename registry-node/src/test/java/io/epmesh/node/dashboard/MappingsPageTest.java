@@ -46,7 +46,7 @@ class MappingsPageTest {
             browser.type(TOKEN);
             click(browser, "#yes");
             awaitText(browser, "Error: port: 70000");
-            browser.forgive(); // the browser logs the answers 403 and 400
+            browser.clearLog(); // the browser logs the answers 403 and 400
 
             add(browser, "9001");
             awaitText(browser, NODE + "\t127.0.0.9:9001");
@@ -65,7 +65,7 @@ class MappingsPageTest {
                 other.addMapping("b@here", Optional.empty(), 9003);
             }
             awaitText(browser, "b@here");
-            assertThat(browser.complaints()).isEmpty();
+            assertThat(browser.logEntries()).isEmpty();
         }
     }
 
@@ -88,7 +88,7 @@ class MappingsPageTest {
 
             browser.eval("location.hash = '#/'");
             browser.until("document.querySelector('.warning:not([hidden]) ~ .columns')");
-            assertThat(browser.complaints()).isEmpty();
+            assertThat(browser.logEntries()).isEmpty();
         }
     }
 

@@ -11,7 +11,7 @@ import io.epmesh.node.adoption.ListeningNode;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.daemon.RunningPeer;
 import io.epmesh.node.local.SelfDescription;
-import io.epmesh.node.report.Mistake;
+import io.epmesh.node.report.ConfigurationProblem;
 import io.epmesh.node.session.client.MeshClient;
 import io.epmesh.node.session.server.RegisteringClient;
 import java.net.InetAddress;
@@ -56,14 +56,17 @@ class NoticesTest {
 
     @AfterEach
     void assertBrowserLogIsEmpty() {
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.logEntries()).isEmpty();
     }
 
     /// The text comes from the node, so HTML in it must not be rendered.
     @Test
     void nodeThatCannotConnect_isShownWithItsRemedy() throws Exception {
         try (RegisteringClient node = new RegisteringClient(mesh.peer(1).epmdPort())) {
-            assertThat(node.reports(new Mistake("a@h1", "cookie", "<img src=x>", "Fix it.")))
+            assertThat(
+                            node.reports(
+                                    new ConfigurationProblem(
+                                            "a@h1", "cookie", "<img src=x>", "Fix it.")))
                     .isTrue();
             browser.load(mesh.peer(1), "/");
             browser.awaitText("main .mistakes li", "<img src=x>.");

@@ -60,7 +60,7 @@ class PlainMeshTest {
 
     @AfterEach
     void assertBrowserLogIsEmpty() {
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.logEntries()).isEmpty();
     }
 
     private static MeshClient session(RunningPeer peer) throws Exception {

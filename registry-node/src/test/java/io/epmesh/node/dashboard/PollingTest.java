@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 class PollingTest {
     /// Records the path of each request, and makes each status say that the peers differ. The event
     /// makes the page ask at once.
-    private static final String RECORD_ON_A_SICK_MESH =
+    private static final String RECORD_ON_A_DIVERGED_MESH =
             """
             window.requests = [];
             const original = window.fetch;
@@ -63,7 +63,7 @@ class PollingTest {
 
     @Test
     void hiddenTab_requestsNothing_andCatchesUpWhenShown() throws Exception {
-        showSick("h1", "/");
+        showDiverged("h1", "/");
         try (var _ = browser.hide()) {
             browser.eval("requests.length = 0");
             mesh.register("late@h2");
@@ -73,12 +73,12 @@ class PollingTest {
         }
         browser.until("requests.includes('/api/v1/status') && requests.includes('/api/v1/cables')");
         browser.awaitText(".map title", "late@h2");
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.logEntries()).isEmpty();
     }
 
     @Test
     void visibleTab_divergedAndBusyMesh_keepsPollingRate() throws Exception {
-        showSick("h2", "/names");
+        showDiverged("h2", "/names");
         letPass(1); // for the requests that are under way
         browser.eval("requests.length = 0");
         int seconds = 6;
@@ -158,9 +158,9 @@ class PollingTest {
         browser.awaitText("#strip dl", "Peers agreeyes");
     }
 
-    private static void showSick(String host, String view) throws Exception {
+    private static void showDiverged(String host, String view) throws Exception {
         show(host, view);
-        browser.eval(RECORD_ON_A_SICK_MESH);
+        browser.eval(RECORD_ON_A_DIVERGED_MESH);
         // These requests may be delayed until earlier requests finish.
         browser.until("requests.includes('/api/v1/cables') && requests.includes('/metrics')");
         browser.awaitText("#strip", "◐ no");

@@ -161,7 +161,7 @@ class DnsServerTest {
     /// for the dead server.
     @Test
     void deadServer_holdsUpNeitherTheNextOneNorTheMesh() throws Exception {
-        deadlines = Deadlines.USUAL;
+        deadlines = Deadlines.DEFAULT;
         try (DatagramSocket dead = new DatagramSocket(ANY_PORT);
                 DnsServer upstream = upstream()) {
             assertThat(records("h1")).containsExactly("10.0.0.1");

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Tests what this host answers. It is h1, and its address is loopback, which every machine has.
 class EpmdDirectoryTest {
     private static final InetAddress PEER = InetAddress.ofLiteral("10.0.0.2");
-    private static final InetAddress STRANGER = InetAddress.ofLiteral("10.0.0.66");
+    private static final InetAddress NON_MEMBER = InetAddress.ofLiteral("10.0.0.66");
 
     private final MeshState mesh = new MeshState();
     private final List<String> heard = new ArrayList<>();
@@ -66,8 +66,8 @@ class EpmdDirectoryTest {
         mesh.map("b@h1.test", "127.0.0.1", 8002);
         mesh.map("c@h1", "localhost", 8003); // not an address literal
 
-        assertThat(lookup("b", STRANGER).map(PortInfo::port)).hasValue(8002);
-        assertThat(lookup("c", STRANGER)).isEmpty();
+        assertThat(lookup("b", NON_MEMBER).map(PortInfo::port)).hasValue(8002);
+        assertThat(lookup("c", NON_MEMBER)).isEmpty();
     }
 
     @Test
@@ -82,14 +82,14 @@ class EpmdDirectoryTest {
     @Test
     void fullName_remoteClient_isAnsweredToPeersOnly() {
         assertThat(lookup("a@h2", PEER)).isPresent();
-        assertThat(lookup("a@h2", STRANGER)).isEmpty();
+        assertThat(lookup("a@h2", NON_MEMBER)).isEmpty();
     }
 
     @Test
     void fullName_fromAnAddressAmongAPeersHostNames_isAnswered() {
         mesh.describe(3, "10.0.0.3", "h3", "10.0.0.66");
 
-        assertThat(lookup("a@h2", STRANGER)).isPresent();
+        assertThat(lookup("a@h2", NON_MEMBER)).isPresent();
     }
 
     /// The name table can lag behind registrations (by 80 ms under load), but a lookup right after
@@ -199,6 +199,6 @@ class EpmdDirectoryTest {
     }
 
     private static Optional<Integer> port(EpmdDirectory directory, String name) {
-        return directory.lookup(new NodeName(name), STRANGER, LOOPBACK).map(PortInfo::port);
+        return directory.lookup(new NodeName(name), NON_MEMBER, LOOPBACK).map(PortInfo::port);
     }
 }

@@ -46,7 +46,7 @@ class UnmappedNodesTest {
                     .server();
     private final MeshState mesh = new MeshState();
     private final List<AliveConnection> registrations = new ArrayList<>();
-    private final AtomicInteger questions = new AtomicInteger();
+    private final AtomicInteger probes = new AtomicInteger();
 
     private HandshakeResult answer = named("x@legacy");
     private boolean hasPeer;
@@ -58,7 +58,7 @@ class UnmappedNodesTest {
                     _ -> hasPeer,
                     _ -> mayAsk,
                     (_, _) -> {
-                        questions.incrementAndGet();
+                        probes.incrementAndGet();
                         return CompletableFuture.completedFuture(answer);
                     });
 
@@ -95,21 +95,21 @@ class UnmappedNodesTest {
     void node_epmdListsAMappedNode_isFoundWithoutAProbe() {
         register("m", 9000);
         assertFound();
-        assertThat(questions).hasValue(0);
+        assertThat(probes).hasValue(0);
     }
 
     @Test
     void node_thatMayNotBeAsked_isLeftAlone() {
         mayAsk = false;
         assertNotFound();
-        assertThat(questions).hasValue(0);
+        assertThat(probes).hasValue(0);
     }
 
     @Test
     void node_thatWithholdsItsName_isAskedOnce() {
         answer = new HandshakeResult.Encrypted();
         assertNotFound();
-        assertThat(questions).hasValue(1);
+        assertThat(probes).hasValue(1);
     }
 
     @Test

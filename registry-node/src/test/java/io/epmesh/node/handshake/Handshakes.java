@@ -13,7 +13,7 @@ public final class Handshakes {
     private Handshakes() {}
 
     /// For a node that never answers. Only the deadline can end such a handshake.
-    public static DistributionHandshake impatient() {
+    public static DistributionHandshake withShortTimeout() {
         return new DistributionHandshake(Duration.ofMillis(20));
     }
 

@@ -122,8 +122,8 @@ final class RealNodeTest {
     void ask_stoppedNode_accepts() throws Exception {
         signal("STOP");
         await("the node has stopped").until(this::isStopped);
-        try (DistributionHandshake impatient = Handshakes.impatient()) {
-            assertThat(ask(impatient)).isEqualTo(new Accepts());
+        try (DistributionHandshake withShortTimeout = Handshakes.withShortTimeout()) {
+            assertThat(ask(withShortTimeout)).isEqualTo(new Accepts());
         }
 
         signal("CONT");

@@ -16,8 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ResolverFileTest {
     @ParameterizedTest
     @ValueSource(strings = {"---------", "r--r--r--"})
-    void publish_fileNotWritable_replacesIt(String mode, @TempDir Path directory)
-            throws Exception {
+    void publish_fileNotWritable_replacesIt(String mode, @TempDir Path directory) throws Exception {
         Path file = Files.writeString(directory.resolve("hosts"), "old");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(mode));
         boolean isRoot = Files.isWritable(file);

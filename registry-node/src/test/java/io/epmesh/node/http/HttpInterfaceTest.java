@@ -377,7 +377,8 @@ class HttpInterfaceTest {
                 "fix | {'all':true,'left':[]} | left, right and all (expected: two sides, or all)",
                 "fix | {'all':true,'rule':''} | rule with sides or all (expected: rule alone)",
             })
-    void rules_invalidBody_returns400WithReason(String order, String body, String error) throws IOException {
+    void rules_invalidBody_returns400WithReason(String order, String body, String error)
+            throws IOException {
         String text = body == null ? "" : body.replace('\'', '"');
         assertError(post(order, text), 400, error);
         assertThat(mesh.writes).isEmpty();

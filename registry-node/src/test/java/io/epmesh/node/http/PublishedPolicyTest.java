@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class PublishedPolicyTest {
     private static final InetAddress READER = InetAddress.ofLiteral("192.0.2.1");
-    private static final InetAddress STRANGER = InetAddress.ofLiteral("192.0.2.2");
+    private static final InetAddress UNAUTHORIZED = InetAddress.ofLiteral("192.0.2.2");
 
     private final AccessPolicy policy =
             new AccessPolicy.Published(
@@ -52,8 +52,9 @@ class PublishedPolicyTest {
     @Test
     void connectionLimit_reservesRoomForReadersAndLocalClients() {
         int limit = AccessPolicy.Published.MAX_REMOTE_CONNECTIONS;
-        assertThat(policy.hasRoomFor(STRANGER, nCopies(limit / 2, STRANGER).stream())).isFalse();
-        assertThat(policy.hasRoomFor(READER, nCopies(limit / 2, STRANGER).stream())).isTrue();
+        assertThat(policy.hasRoomFor(UNAUTHORIZED, nCopies(limit / 2, UNAUTHORIZED).stream()))
+                .isFalse();
+        assertThat(policy.hasRoomFor(READER, nCopies(limit / 2, UNAUTHORIZED).stream())).isTrue();
         assertThat(policy.hasRoomFor(READER, nCopies(limit, READER).stream())).isFalse();
         assertThat(
                         policy.hasRoomFor(

@@ -2,7 +2,7 @@ package io.epmesh.node.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.epmd.admission.Access.Wish;
+import io.epmesh.epmd.admission.Access.AccessOperation;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.table.NameTable;
@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests who may look up and register. This host is h1; h2 and h3 have peers.
 class AccessRulesTest {
-    private static final InetAddress STRANGER = InetAddress.ofLiteral("10.0.0.66");
+    private static final InetAddress UNLISTED_HOST = InetAddress.ofLiteral("10.0.0.66");
 
     private final MeshState mesh = new MeshState();
     private NameTable table;
@@ -108,8 +108,8 @@ class AccessRulesTest {
         AccessRules rules = rules(lookups, registrations);
         InetAddress remote = InetAddress.ofLiteral(source);
 
-        assertThat(rules.allows(Wish.ASK, remote)).isEqualTo(ask);
-        assertThat(rules.allows(Wish.REGISTER, remote)).isEqualTo(register);
+        assertThat(rules.allows(AccessOperation.ASK, remote)).isEqualTo(ask);
+        assertThat(rules.allows(AccessOperation.REGISTER, remote)).isEqualTo(register);
     }
 
     @Test
@@ -119,32 +119,32 @@ class AccessRulesTest {
 
         mesh.phase(2, Phase.ORPHANED);
         table = mesh.publish(table, 1);
-        assertThat(rules.allows(Wish.ASK, h2)).isTrue();
+        assertThat(rules.allows(AccessOperation.ASK, h2)).isTrue();
 
         mesh.phase(2, Phase.LEFT);
         table = mesh.publish(table, 1);
-        assertThat(rules.allows(Wish.ASK, h2)).isFalse();
-        assertThat(rules.allows(Wish.ASK, InetAddress.ofLiteral("10.0.0.3"))).isTrue();
+        assertThat(rules.allows(AccessOperation.ASK, h2)).isFalse();
+        assertThat(rules.allows(AccessOperation.ASK, InetAddress.ofLiteral("10.0.0.3"))).isTrue();
     }
 
     @Test
     void peers_thatJoinLater_areKnownAtOnce() throws Exception {
         AccessRules rules = rules("peers", "local");
-        assertThat(rules.allows(Wish.ASK, STRANGER)).isFalse();
+        assertThat(rules.allows(AccessOperation.ASK, UNLISTED_HOST)).isFalse();
 
         mesh.describe(4, "10.0.0.66", "h4");
         table = mesh.publish(table, 1);
 
-        assertThat(rules.allows(Wish.ASK, STRANGER)).isTrue();
+        assertThat(rules.allows(AccessOperation.ASK, UNLISTED_HOST)).isTrue();
     }
 
     @Test
     void refused_sameSource_isLoggedOncePerOperation() throws Exception {
         AccessRules rules = rules("local", "local");
         for (int i = 0; i < 3; i++) {
-            rules.refused(Wish.ASK, STRANGER);
+            rules.refused(AccessOperation.ASK, UNLISTED_HOST);
             now += 1_000_000_000;
-            rules.refused(Wish.REGISTER, STRANGER);
+            rules.refused(AccessOperation.REGISTER, UNLISTED_HOST);
             now += 1_000_000_000;
         }
         assertThat(lines)
@@ -159,11 +159,11 @@ class AccessRulesTest {
     void refused_manySources_areRateLimitedAndLoggedOnRetry() throws Exception {
         AccessRules rules = rules("local", "local");
         for (int i = 1; i <= 100; i++) {
-            rules.refused(Wish.ASK, InetAddress.ofLiteral("10.0.1." + i));
+            rules.refused(AccessOperation.ASK, InetAddress.ofLiteral("10.0.1." + i));
         }
         assertThat(lines).singleElement().asString().contains(" 10.0.1.1 ");
         now += 1_000_000_000;
-        rules.refused(Wish.ASK, InetAddress.ofLiteral("10.0.1.7"));
+        rules.refused(AccessOperation.ASK, InetAddress.ofLiteral("10.0.1.7"));
         assertThat(lines).hasSize(2).last().asString().contains(" 10.0.1.7 ");
     }
 
@@ -183,12 +183,12 @@ class AccessRulesTest {
         InetAddress remote = InetAddress.ofLiteral(source);
 
         assertThat(rules.mayReadMesh(remote)).isEqualTo(expected);
-        assertThat(rules.allows(Wish.ASK, remote)).isTrue();
+        assertThat(rules.allows(AccessOperation.ASK, remote)).isTrue();
     }
 
     @Test
     void admitsMeshReader_unlistedHost_isLoggedWithTheKey() throws Exception {
-        assertThat(rules("any", "peers", "local").admitsMeshReader(STRANGER)).isFalse();
+        assertThat(rules("any", "peers", "local").admitsMeshReader(UNLISTED_HOST)).isFalse();
 
         assertThat(lines)
                 .containsExactly(

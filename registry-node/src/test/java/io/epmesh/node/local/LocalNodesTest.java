@@ -7,7 +7,7 @@ import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.epmd.nodes.Identity;
 import io.epmesh.epmd.nodes.NodeRecord;
 import io.epmesh.epmd.nodes.NodeRecord.Naming;
-import io.epmesh.epmd.nodes.NodeRecord.Tenure;
+import io.epmesh.epmd.nodes.NodeRecord.RegistrationState;
 import io.epmesh.epmd.protocol.Extra;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.PortInfo;
@@ -79,7 +79,7 @@ class LocalNodesTest {
                 new NodeRecord(
                         a,
                         false,
-                        Tenure.HELD,
+                        RegistrationState.HELD,
                         Naming.NAMED,
                         Identity.of(a),
                         OptionalLong.of(1),
@@ -95,11 +95,12 @@ class LocalNodesTest {
         nodes.put(Nodes.held(a));
         CompletableFuture<Void> asked = nodes.whenAsked("a");
 
-        nodes.put(Nodes.with(a, Tenure.HELD, Naming.BEING_ASKED, Identity.of(a)));
+        nodes.put(Nodes.with(a, RegistrationState.HELD, Naming.BEING_ASKED, Identity.of(a)));
         assertThat(changes).hasValue(1);
         assertThat(asked).isNotDone();
 
-        nodes.put(Nodes.with(a, Tenure.HELD, Naming.DECLINED, Identity.verified("h1", 7)));
+        nodes.put(
+                Nodes.with(a, RegistrationState.HELD, Naming.DECLINED, Identity.verified("h1", 7)));
         assertThat(changes).hasValue(2);
         assertThat(asked).isDone();
         assertThat(published("a").orElseThrow().declined()).isTrue();
@@ -110,19 +111,19 @@ class LocalNodesTest {
         Registration a = node(1, "a", 9001);
         int flags = 2 + 1 + 1 + 2 + 2 + 8 + 8;
 
-        nodes.put(Nodes.with(a, Tenure.ADOPTED, Naming.UNASKED, Identity.of(a)));
+        nodes.put(Nodes.with(a, RegistrationState.ADOPTED, Naming.UNASKED, Identity.of(a)));
         assertThat(published("a").orElseThrow().encode().toArray()[flags]).isEqualTo((byte) 2);
 
-        nodes.put(Nodes.with(a, Tenure.UNDECIDED, Naming.UNASKED, Identity.of(a)));
+        nodes.put(Nodes.with(a, RegistrationState.UNDECIDED, Naming.UNASKED, Identity.of(a)));
         assertThat(published("a")).isEmpty();
     }
 
     @Test
     void put_duplicateShortName_publishesBothNodes() {
-        Registration namesake = node(2, "a@pod", 9002);
+        Registration duplicate = node(2, "a@pod", 9002);
         nodes.put(Nodes.held(node(1, "a", 9001)));
-        nodes.put(Nodes.held(namesake));
-        nodes.put(Nodes.named(namesake, "pod", Optional.of(7L)));
+        nodes.put(Nodes.held(duplicate));
+        nodes.put(Nodes.named(duplicate, "pod", Optional.of(7L)));
         NameTable table = NameTable.empty(PeerId.parse(Samples.ID_1));
         NameLookup lookup = new NameLookup(table, nodes::entry);
 

@@ -48,11 +48,11 @@ class NodeDiallerTest {
         ManualTimers timers = new ManualTimers();
         try (DistributionHandshake handshake = Handshakes.timedBy(timers::sleep)) {
             dial(handshake, true);
-            try (Socket question = FakeNode.afterClientHello(node)) {
-                assertThat(question.getInputStream().read()).as("the question").isZero();
+            try (Socket probe = FakeNode.afterClientHello(node)) {
+                assertThat(probe.getInputStream().read()).as("the question").isZero();
                 timers.pass();
                 assertThat(timers.next()).isEqualTo(NodeTimes.LATE_ANSWER);
-                question.getOutputStream()
+                probe.getOutputStream()
                         .write("\0\fsnot_allowed".getBytes(StandardCharsets.US_ASCII));
 
                 assertThat(reply).succeedsWithin(HANG).isEqualTo(ProbeReply.Unnamed.DECLINED);

@@ -3,7 +3,7 @@ package io.epmesh.node.local;
 import io.epmesh.epmd.nodes.Identity;
 import io.epmesh.epmd.nodes.NodeRecord;
 import io.epmesh.epmd.nodes.NodeRecord.Naming;
-import io.epmesh.epmd.nodes.NodeRecord.Tenure;
+import io.epmesh.epmd.nodes.NodeRecord.RegistrationState;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.epmd.protocol.Registration;
@@ -24,25 +24,25 @@ public final class Nodes {
 
     /// The record of a node that has just registered.
     public static NodeRecord held(Registration node) {
-        return with(node, Tenure.HELD, Naming.UNASKED, Identity.of(node));
+        return with(node, RegistrationState.HELD, Naming.UNASKED, Identity.of(node));
     }
 
     /// The record of a node that has given its name.
     public static NodeRecord named(Registration node, String host, Optional<Long> creation) {
         return with(
                 node,
-                Tenure.HELD,
+                RegistrationState.HELD,
                 Naming.NAMED,
                 new Identity(
                         Optional.of(host), creation.orElse(node.creation()), creation.isPresent()));
     }
 
     public static NodeRecord with(
-            Registration node, Tenure tenure, Naming naming, Identity identity) {
+            Registration node, RegistrationState state, Naming naming, Identity identity) {
         return new NodeRecord(
                 node,
                 !node.source().isLoopbackAddress(),
-                tenure,
+                state,
                 naming,
                 identity,
                 OptionalLong.empty(),

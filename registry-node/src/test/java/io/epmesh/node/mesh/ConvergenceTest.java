@@ -46,13 +46,13 @@ class ConvergenceTest {
 
     @Test
     void status_ofTwoDigests_listsOursFirst() {
-        Map<PeerId, Optional<PeerReport>> standings = new LinkedHashMap<>();
-        standings.put(id(1), standing(OTHER));
-        standings.put(id(2), standing(ONE));
-        standings.put(id(3), Optional.empty());
-        standings.put(id(4), Optional.empty());
+        Map<PeerId, Optional<PeerReport>> reports = new LinkedHashMap<>();
+        reports.put(id(1), report(OTHER));
+        reports.put(id(2), report(ONE));
+        reports.put(id(3), Optional.empty());
+        reports.put(id(4), Optional.empty());
 
-        Status status = convergence.status(standings);
+        Status status = convergence.status(reports);
 
         assertThat(status.converged()).isFalse();
         assertThat(status.groups())
@@ -63,10 +63,10 @@ class ConvergenceTest {
 
     @Test
     void status_ofOneDigest_isConvergedUnlessSomeoneIsSilent() {
-        assertThat(convergence.status(Map.of(id(1), standing(ONE), id(2), standing(ONE))))
+        assertThat(convergence.status(Map.of(id(1), report(ONE), id(2), report(ONE))))
                 .satisfies(status -> assertThat(status.converged()).isTrue())
                 .satisfies(status -> assertThat(status.groups()).hasSize(1));
-        assertThat(convergence.status(Map.of(id(1), standing(ONE), id(2), Optional.empty())))
+        assertThat(convergence.status(Map.of(id(1), report(ONE), id(2), Optional.empty())))
                 .satisfies(status -> assertThat(status.converged()).isFalse());
     }
 
@@ -86,7 +86,7 @@ class ConvergenceTest {
 
         PeerRef peer =
                 convergence
-                        .status(Map.of(id(1), standing(OTHER), id(2), Optional.of(behind)))
+                        .status(Map.of(id(1), report(OTHER), id(2), Optional.of(behind)))
                         .groups()
                         .getLast()
                         .peers()
@@ -105,8 +105,8 @@ class ConvergenceTest {
 
     @Test
     void status_afterPeersHaveDiffered_saysForHowLong() {
-        convergence.status(Map.of(id(1), standing(ONE), id(2), standing(OTHER)));
-        Status after = convergence.status(Map.of(id(1), standing(ONE), id(2), standing(ONE)));
+        convergence.status(Map.of(id(1), report(ONE), id(2), report(OTHER)));
+        Status after = convergence.status(Map.of(id(1), report(ONE), id(2), report(ONE)));
 
         assertThat(after.divergence().count()).isEqualTo(1);
         assertThat(after.divergence().last()).isEqualTo(after.divergence().p99()).isPresent();
@@ -116,48 +116,48 @@ class ConvergenceTest {
     /// A status request must not start background polling, even if the peers disagree.
     @Test
     void status_divergedMesh_sendsOnlyOneQuery() throws Exception {
-        BlockingQueue<Reach> surveys = new LinkedBlockingQueue<>();
-        var sick =
+        BlockingQueue<Reach> queries = new LinkedBlockingQueue<>();
+        var diverged =
                 Map.of(
                         id(1),
-                        standing(ONE),
+                        report(ONE),
                         id(2),
-                        standing(OTHER),
+                        report(OTHER),
                         id(3),
                         Optional.<PeerReport>empty());
         Convergence counted =
                 new Convergence(
                         () -> mesh.table(1),
                         reach -> {
-                            surveys.add(reach);
-                            return CompletableFuture.completedStage(sick);
+                            queries.add(reach);
+                            return CompletableFuture.completedStage(diverged);
                         },
                         () -> NetworkReport.EMPTY);
 
         assertThat(counted.ask().toCompletableFuture().get().converged()).isFalse();
 
-        assertThat(surveys.poll()).isEqualTo(Reach.MESH);
-        assertThat(surveys.poll(1, TimeUnit.SECONDS)).isNull();
+        assertThat(queries.poll()).isEqualTo(Reach.MESH);
+        assertThat(queries.poll(1, TimeUnit.SECONDS)).isNull();
     }
 
     @Test
     void ask_peerComesUpDuringTheQuery_isSilent() throws Exception {
         mesh.phase(2, Phase.ORPHANED);
         mesh.phase(3, Phase.ORPHANED);
-        var survey = new CompletableFuture<Map<PeerId, Optional<PeerReport>>>();
+        var query = new CompletableFuture<Map<PeerId, Optional<PeerReport>>>();
         Convergence asking =
-                new Convergence(() -> mesh.table(1), _ -> survey, () -> NetworkReport.EMPTY);
+                new Convergence(() -> mesh.table(1), _ -> query, () -> NetworkReport.EMPTY);
         var all = asking.ask().toCompletableFuture();
 
         mesh.phase(2, Phase.LIVING);
-        survey.complete(Map.of(id(1), standing(ONE)));
+        query.complete(Map.of(id(1), report(ONE)));
 
         assertThat(all.get().silent()).extracting(PeerRef::host).containsExactly("h2");
         assertThat(all.get().converged()).isFalse();
         assertThat(asking.askNearby().toCompletableFuture().get().silent()).isEmpty();
     }
 
-    private static Optional<PeerReport> standing(Digest digest) {
+    private static Optional<PeerReport> report(Digest digest) {
         return Optional.of(new PeerReport(digest, Optional.empty(), List.of()));
     }
 

@@ -28,7 +28,7 @@ class DataModesTest {
         chmod(data.resolve("tls"), 02777);
         chmod(data, 0777);
 
-        mend();
+        fix();
         assertThat(own).isNotEmpty().allSatisfy(it -> assertThat(mode(it)).isEqualTo("644"));
         assertThat(tls).isNotEmpty().allSatisfy(it -> assertThat(mode(it)).isEqualTo("640"));
         assertThat(mode(data.resolve("tls"))).isEqualTo("2750");
@@ -42,7 +42,7 @@ class DataModesTest {
         Path closed = chmod(Files.createFile(data.resolve("identity")), 0600);
         chmod(data, 01777);
 
-        mend();
+        fix();
         assertThat(List.of(mode(foreign), mode(closed), mode(data)))
                 .containsExactly("666", "600", "1777");
         assertThat(DataModes.excesses(data))
@@ -50,14 +50,14 @@ class DataModesTest {
                 .hasToString(data + " has mode 1777 (expected: 1755)");
     }
 
-    private void mend() {
+    private void fix() {
         try (DataModes modes =
                 new DataModes(
                         data,
                         bug -> {
                             throw new AssertionError(bug);
                         })) {
-            modes.mend();
+            modes.fix();
         }
     }
 

@@ -61,7 +61,7 @@ public final class FakeMesh implements Mesh, Rules {
 
     /// The result of all commands that make or end rules.
     public volatile CompletionStage<RuleResult> ruleResult =
-            CompletableFuture.completedFuture(RuleResult.done(Samples.REMARKS));
+            CompletableFuture.completedFuture(RuleResult.done(Samples.WARNINGS));
 
     /// The result of [#history()].
     public volatile NameHistory history = NameHistory.begin(7, NameTable.empty(MeshState.id(1)));
@@ -265,7 +265,7 @@ public final class FakeMesh implements Mesh, Rules {
                             Samples.LIVE.creation(),
                             Samples.LIVE.since(),
                             Samples.LIVE.protocol(),
-                            Samples.LIVE.standing()));
+                            Samples.LIVE.rank()));
         }
         return List.copyOf(nodes);
     }

@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.threads.TaskThread;
-import io.epmesh.gossip.Finding;
+import io.epmesh.gossip.EntryCheckResult;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.names.MeshState;
@@ -21,7 +21,7 @@ import io.epmesh.node.handshake.HandshakeResult.NotAllowed;
 import io.epmesh.node.handshake.HandshakeResult.OutOfSockets;
 import io.epmesh.node.handshake.HandshakeResult.Refused;
 import io.epmesh.node.local.Nodes;
-import io.epmesh.node.mesh.OrphanFindings.Probe;
+import io.epmesh.node.mesh.OrphanCheckResults.Probe;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Map;
@@ -96,24 +96,25 @@ class OrphanVerificationTest {
         mesh.register(2, MeshState.assumed("portless@h2", 0));
         mesh.register(2, at("nowhere@h2", "no..address"));
         mesh.phase(2, Phase.ORPHANED);
-        CompletableFuture<Map<Key, Finding>> verdict = new CompletableFuture<>();
+        CompletableFuture<Map<Key, EntryCheckResult>> verification = new CompletableFuture<>();
         ScheduledExecutorService scheduler = fastScheduler();
         try (DistributionHandshake handshake = new DistributionHandshake(HANG)) {
             new OrphanVerification(
                             handshake,
                             scheduler,
                             () -> mesh.table(1),
-                            (_, findings) -> verdict.complete(findings),
-                            verdict::completeExceptionally,
+                            (_, checkResults) -> verification.complete(checkResults),
+                            verification::completeExceptionally,
                             OrphanVerificationTest::fastTime)
                     .start();
 
-            assertThat(verdict.get(HANG.toSeconds(), TimeUnit.SECONDS))
+            assertThat(verification.get(HANG.toSeconds(), TimeUnit.SECONDS))
                     .containsOnlyKeys(
                             NodeRegistration.key("refused"),
                             NodeRegistration.key("portless"),
                             NodeRegistration.key("nowhere"))
-                    .allSatisfy((_, finding) -> assertThat(finding).isEqualTo(Finding.GONE));
+                    .allSatisfy((_, checkResult) ->
+                            assertThat(checkResult).isEqualTo(EntryCheckResult.GONE));
         } finally {
             scheduler.shutdownNow();
         }
@@ -137,7 +138,7 @@ class OrphanVerificationTest {
                             scheduler,
                             () -> mesh.table(1),
                             (_, _) -> {},
-                            OrphanVerificationTest::isNone,
+                            OrphanVerificationTest::failOnBug,
                             OrphanVerificationTest::fastTime)
                     .start();
 
@@ -165,8 +166,8 @@ class OrphanVerificationTest {
                             () -> {
                                 throw new IllegalStateException("a bug");
                             },
-                            OrphanVerificationTest::noVerdict,
-                            OrphanVerificationTest::isNone,
+                            OrphanVerificationTest::failOnVerification,
+                            OrphanVerificationTest::failOnBug,
                             OrphanVerificationTest::fastTime)
                     .start();
 
@@ -194,12 +195,12 @@ class OrphanVerificationTest {
         };
     }
 
-    private static void isNone(Throwable bug) {
+    private static void failOnBug(Throwable bug) {
         throw new AssertionError(bug);
     }
 
-    private static void noVerdict(Object owner, PMap<Key, Finding> findings) {
-        throw new AssertionError("a verdict on " + owner + ": " + findings);
+    private static void failOnVerification(Object owner, PMap<Key, EntryCheckResult> checkResults) {
+        throw new AssertionError("a verdict on " + owner + ": " + checkResults);
     }
 
     private static Identified is(String full, long creation) {

@@ -3,7 +3,7 @@ package io.epmesh.node.mesh;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.gossip.Changes;
-import io.epmesh.gossip.Finding;
+import io.epmesh.gossip.EntryCheckResult;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.PeerDescription;
@@ -32,7 +32,7 @@ class PredecessorsTest {
             String address,
             String host,
             Phase phase,
-            Finding node,
+            EntryCheckResult node,
             int startedLast,
             boolean retired) {
         mesh.restart(startedLast);
@@ -40,7 +40,7 @@ class PredecessorsTest {
         mesh.describe(2, address, host);
         mesh.register(2, MeshState.verified("app@" + host, 4000));
         mesh.phase(2, phase);
-        mesh.judge(2, Map.of("app", node));
+        mesh.setCheckResults(2, Map.of("app", node));
 
         Changes changes = new Changes(Map.of(), Set.of(MeshState.id(2)), Set.of());
         assertThat(Predecessors.find(mesh.table(1), changes)).hasSize(retired ? 1 : 0);
@@ -52,7 +52,7 @@ class PredecessorsTest {
         mesh.describe(1, "10.0.0.1", "h1");
         mesh.describe(2, "10.0.0.2", "h1");
         PeerDescription other = mesh.table(1).description(MeshState.id(2)).orElseThrow();
-        mesh.describe(2, other.withNamesakes(List.of(MeshState.id(1))));
+        mesh.describe(2, other.withSameNamePeers(List.of(MeshState.id(1))));
         mesh.phase(2, Phase.ORPHANED);
 
         assertThat(Predecessors.find(mesh.table(1), mesh.changes())).isEmpty();

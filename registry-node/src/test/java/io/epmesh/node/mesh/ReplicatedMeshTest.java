@@ -342,7 +342,7 @@ class ReplicatedMeshTest {
 
     private Convergence convergence(Supplier<NameTable> table) {
         return new Convergence(
-                table, reach -> replication.running().standings(reach), () -> NetworkReport.EMPTY);
+                table, reach -> replication.running().statuses(reach), () -> NetworkReport.EMPTY);
     }
 
     private Optional<Integer> port(String node) {

@@ -21,7 +21,7 @@ class SharedQueryTest {
     /// Running a task of `scheduled` moves the clock to its time.
     private final SharedQuery<Integer> rounds =
             new SharedQuery<>(
-                    this::question,
+                    this::query,
                     () -> now,
                     (task, nanos) -> {
                         long due = now + nanos;
@@ -31,7 +31,7 @@ class SharedQueryTest {
                         });
                     });
 
-    private CompletionStage<Integer> question() {
+    private CompletionStage<Integer> query() {
         startTimes.add(now);
         asked.add(new CompletableFuture<>());
         return asked.getLast();

@@ -48,7 +48,7 @@ class TlsGroupTest {
     static void main(String[] arguments) throws Exception {
         Path data = Path.of(arguments[0]);
         try (DataModes modes = new DataModes(data, _ -> {})) {
-            modes.mend();
+            modes.fix();
         }
         MeshKeys.certify(data, "h1");
     }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs the simulation for one random seed. Nodes start, pause, exit and restart on a few ports of
 /// a host and two containers, while their peer stalls, is killed or takes over from an epmd.
-/// [Promises] checks the results.
+/// [NodeTableInvariants] checks the results.
 final class SimulatedHost {
     private static final List<NodeName> NAMES = List.of(new NodeName("a"), new NodeName("b"));
     private static final List<String> ADDRESSES =
@@ -34,7 +34,7 @@ final class SimulatedHost {
     private final VirtualTime time;
     private final Consumer<Object> trace;
     private final List<Life> lives = new ArrayList<>();
-    private final Promises promises = new Promises(lives);
+    private final NodeTableInvariants invariants = new NodeTableInvariants(lives);
     private final Map<NodeName, SimulatedPeer.Saved> disk = new LinkedHashMap<>();
 
     /// Whether registration requests queue up while the peer is down, as with systemd socket
@@ -86,7 +86,7 @@ final class SimulatedHost {
         lives.forEach(it -> it.isPaused = false);
         NodeTable table = startPeer().table;
         time.pass(600_000);
-        NAMES.forEach(name -> promises.atRest(table, name));
+        NAMES.forEach(name -> invariants.atRest(table, name));
     }
 
     private void act() {
@@ -165,7 +165,7 @@ final class SimulatedHost {
                 GIVE_UP_MILLIS,
                 () -> {
                     if (!link.isGranted && !link.hasHungUp()) {
-                        Promises.check(
+                        NodeTableInvariants.check(
                                 peer == null || peer.stalledUntil > link.openedAt,
                                 "a claim got no answer",
                                 link);
@@ -201,7 +201,7 @@ final class SimulatedHost {
     private SimulatedPeer startPeer() {
         if (peer == null) {
             trace.accept("start the peer");
-            SimulatedPeer started = new SimulatedPeer(time, lives, disk, promises, trace);
+            SimulatedPeer started = new SimulatedPeer(time, lives, disk, invariants, trace);
             links().forEach(it -> started.post(new Event.Claimed(it.claim())));
             peer = started;
         }
@@ -237,7 +237,7 @@ final class SimulatedHost {
                             Optional.empty(),
                             false);
             disk.put(life.name, new SimulatedPeer.Saved(node, Optional.of(life)));
-            promises.imported(life, node.undecided(false));
+            invariants.imported(life, node.undecided(false));
         }
         startPeer();
     }

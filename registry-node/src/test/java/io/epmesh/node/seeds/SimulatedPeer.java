@@ -7,7 +7,7 @@ import io.epmesh.epmd.nodes.Effect;
 import io.epmesh.epmd.nodes.Event;
 import io.epmesh.epmd.nodes.FirstProbe;
 import io.epmesh.epmd.nodes.NodeRecord;
-import io.epmesh.epmd.nodes.NodeRecord.Tenure;
+import io.epmesh.epmd.nodes.NodeRecord.RegistrationState;
 import io.epmesh.epmd.nodes.NodeTable;
 import io.epmesh.epmd.nodes.NodeTimes;
 import io.epmesh.epmd.nodes.Now;
@@ -36,7 +36,7 @@ final class SimulatedPeer {
     private final VirtualTime time;
     private final List<Life> lives;
     private final Map<NodeName, Saved> disk;
-    private final Promises promises;
+    private final NodeTableInvariants invariants;
     private final Consumer<Object> trace;
     private final Map<NodeName, Optional<Saved>> unsaved = new HashMap<>();
     private final Deque<Runnable> inbox = new ArrayDeque<>();
@@ -48,12 +48,12 @@ final class SimulatedPeer {
             VirtualTime time,
             List<Life> lives,
             Map<NodeName, Saved> disk,
-            Promises promises,
+            NodeTableInvariants invariants,
             Consumer<Object> trace) {
         this.time = time;
         this.lives = lives;
         this.disk = disk;
-        this.promises = promises;
+        this.invariants = invariants;
         this.trace = trace;
         this.stalledUntil = time.now;
         long floor =
@@ -71,7 +71,7 @@ final class SimulatedPeer {
 
     void kill() {
         isKilled = true;
-        promises.killed(disk, unsaved.keySet());
+        invariants.killed(disk, unsaved.keySet());
     }
 
     void stall(long millis) {
@@ -98,11 +98,13 @@ final class SimulatedPeer {
     /// requests of disconnected clients, so that they cannot take over a record that no connection
     /// holds.
     private void step(Event event) {
-        if (table.node(event.name()).filter(it -> it.tenure() != Tenure.HELD).isPresent()) {
+        if (table.node(event.name())
+                .filter(it -> it.state() != RegistrationState.HELD)
+                .isPresent()) {
             if (event instanceof Event.Claimed(Claim claim) && claim.holder().hasHungUp()) {
                 return;
             }
-            table.heard(event.name()).stream()
+            table.underReview(event.name()).stream()
                     .filter(it -> it.holder().hasHungUp())
                     .forEach(it ->
                             perform(table.step(new Event.Left(it.name(), it.holder()), now())));
@@ -132,7 +134,7 @@ final class SimulatedPeer {
     private void perform(Effect effect) {
         switch (effect) {
             case Effect.Grant(var holder, var node) -> {
-                promises.granted((Link) holder, node, time.wall());
+                invariants.granted((Link) holder, node, time.wall());
                 holder.granted(node.registration());
                 save(node);
             }
@@ -142,11 +144,11 @@ final class SimulatedPeer {
             }
             case Effect.Dismiss(var holder) -> holder.stopped();
             case Effect.Put(var node) -> {
-                promises.shown(node);
+                invariants.shown(node);
                 save(node);
             }
             case Effect.Remove(var node) -> {
-                promises.removed(node);
+                invariants.removed(node);
                 write(node.name(), Optional.empty());
             }
             case Effect.Log _ -> {}
@@ -158,24 +160,24 @@ final class SimulatedPeer {
                         post(new Event.StillHeld(name, holder, rival));
                     });
             case Effect.Inspect(var node) -> time.soon(() -> inspect(node));
-            case Effect.Look(var node, long question) -> {
-                promises.asking(node, false);
+            case Effect.Look(var node, long probeId) -> {
+                invariants.asking(node, false);
                 time.soon(() ->
                         answer(
                                 node,
-                                new Event.Looked(node.name(), question, listeners(node)),
+                                new Event.Looked(node.name(), probeId, listeners(node)),
                                 Optional.empty()));
             }
             case Effect.Dial dial -> {
-                promises.asking(dial.node(), dial.asksName());
-                Optional<Life> meant = promises.owner(dial.node().name());
+                invariants.asking(dial.node(), dial.asksName());
+                Optional<Life> meant = invariants.owner(dial.node().name());
                 time.soon(() -> dial(dial, meant));
             }
         }
     }
 
     private void refused(Link link) {
-        promises.refused(link, table.node(link.life.name).orElseThrow());
+        invariants.refused(link, table.node(link.life.name).orElseThrow());
     }
 
     private void inspect(NodeRecord node) {
@@ -209,8 +211,8 @@ final class SimulatedPeer {
     private void answer(NodeRecord node, Event result, Optional<Life> declining) {
         time.soon(() ->
                 post(() -> {
-                    promises.answered(node);
-                    declining.ifPresent(promises::declined);
+                    invariants.answered(node);
+                    declining.ifPresent(invariants::declined);
                     step(result);
                 }));
     }
@@ -231,7 +233,7 @@ final class SimulatedPeer {
 
     /// Saves a node's record. Like the real `Recorder`, it adds the inode of a new node's socket.
     private void save(NodeRecord node) {
-        Optional<Life> owner = promises.owner(node.name());
+        Optional<Life> owner = invariants.owner(node.name());
         Optional<Link> holder =
                 table.holder(node.name())
                         .map(Link.class::cast)
@@ -242,7 +244,7 @@ final class SimulatedPeer {
                 new NodeRecord(
                         node.registration(),
                         node.isInOtherNamespace(),
-                        node.tenure(),
+                        node.state(),
                         node.naming(),
                         node.identity(),
                         socket,

@@ -12,7 +12,7 @@ import java.time.Duration;
 /// @param bytesToTarget bytes forwarded to the target so far
 /// @param bytesToSource bytes forwarded to the source so far
 /// @param resumable whether the nodes can resume the connection after a restart of the peers
-/// @param obstacle why the connection is not resumable
+/// @param notResumableReason why the connection is not resumable
 public record CableView(
         String source,
         String target,
@@ -22,7 +22,7 @@ public record CableView(
         long bytesToTarget,
         long bytesToSource,
         boolean resumable,
-        NotResumableReason obstacle) {
+        NotResumableReason notResumableReason) {
     /// Creates a view whose reason for not being resumable is `UNKNOWN`.
     public CableView(
             String source,

@@ -25,13 +25,13 @@ final class OtherKeys {
 
     /// Reports non-members that use a different key. This is only a note, because any host can
     /// connect with any key.
-    static void ofStrangers(List<PeerEntry> members, Status status, CheckResults results) {
-        List<String> strangers = new ArrayList<>(status.network().otherKeys());
-        members.forEach(it -> host(it).ifPresent(strangers::remove));
-        if (!strangers.isEmpty()) {
+    static void reportNonMembers(List<PeerEntry> members, Status status, CheckResults results) {
+        List<String> nonMembers = new ArrayList<>(status.network().otherKeys());
+        members.forEach(it -> host(it).ifPresent(nonMembers::remove));
+        if (!nonMembers.isEmpty()) {
             results.note(
                     "key",
-                    "a different key is in use at " + String.join(", ", strangers),
+                    "a different key is in use at " + String.join(", ", nonMembers),
                     "if that host belongs to this mesh, " + ADVICE);
         }
     }

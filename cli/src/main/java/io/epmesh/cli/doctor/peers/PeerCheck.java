@@ -187,7 +187,7 @@ public final class PeerCheck {
         } else {
             others.forEach(stack::member);
         }
-        OtherKeys.ofStrangers(others, peer.status(), results);
+        OtherKeys.reportNonMembers(others, peer.status(), results);
         DuplicateHostNames.check(peer.peers(), results);
         new PeerNetworks(configuration.epmd().port(), inspector, results).check(peer.peers());
         peer.peers().stream()

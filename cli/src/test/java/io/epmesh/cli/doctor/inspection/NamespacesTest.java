@@ -95,11 +95,11 @@ class NamespacesTest {
         }
     }
 
-    private void process(String id, String command, String inspector, String... arguments)
+    private void process(String id, String command, String namespace, String... arguments)
             throws IOException {
         Path process = proc.resolve(id);
         Files.createDirectories(process.resolve("ns"));
-        Files.createSymbolicLink(process.resolve("ns/net"), Path.of(inspector));
+        Files.createSymbolicLink(process.resolve("ns/net"), Path.of(namespace));
         Files.writeString(process.resolve("comm"), command + "\n");
         Files.writeString(process.resolve("cmdline"), String.join("\0", List.of(arguments)) + "\0");
     }

@@ -128,9 +128,11 @@ class SystemInspectorTest {
                 .isEqualTo(KeyResult.UNREACHABLE);
         try (ServerSocket server = new ServerSocket(0, 50, LOOPBACK)) {
             Thread.ofVirtual().name("stranger").start(() -> closeAll(server));
-            InetSocketAddress stranger = new InetSocketAddress(LOOPBACK, server.getLocalPort());
-            assertThat(inspector.checkKey(stranger, Optional.of(key))).isEqualTo(KeyResult.SILENT);
-            assertThat(inspector.checkKey(stranger, Optional.empty())).isEqualTo(KeyResult.SILENT);
+            InetSocketAddress otherProgram = new InetSocketAddress(LOOPBACK, server.getLocalPort());
+            assertThat(inspector.checkKey(otherProgram, Optional.of(key)))
+                    .isEqualTo(KeyResult.SILENT);
+            assertThat(inspector.checkKey(otherProgram, Optional.empty()))
+                    .isEqualTo(KeyResult.SILENT);
         }
     }
 

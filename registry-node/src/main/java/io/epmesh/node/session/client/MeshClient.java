@@ -313,7 +313,7 @@ public final class MeshClient implements AutoCloseable {
     }
 
     private RuleResult changeRules(Request request) {
-        if (RuleRequests.isNew(request) && (welcome.features() & Welcome.RULE_IDS) == 0) {
+        if (RuleRequests.needsRuleIds(request) && (welcome.features() & Welcome.RULE_IDS) == 0) {
             return RuleResult.refused("the peer is too old for this command. Upgrade it");
         }
         List<Answer.RulesChanged> parts = new ArrayList<>();
@@ -327,7 +327,7 @@ public final class MeshClient implements AutoCloseable {
                         });
         return new RuleResult(
                 outcome,
-                parts.stream().flatMap(it -> it.remarks().stream()).toList(),
+                parts.stream().flatMap(it -> it.warnings().stream()).toList(),
                 parts.stream().findFirst().flatMap(Answer.RulesChanged::report));
     }
 

@@ -44,7 +44,7 @@ final class RuleRequests {
     }
 
     /// Whether the request needs a peer that announces the feature `Welcome.RULE_IDS`.
-    static boolean isNew(Request request) {
+    static boolean needsRuleIds(Request request) {
         return request instanceof Request.Partition
                 || request instanceof Request.FixRule
                 || (request instanceof Request.Slow slow

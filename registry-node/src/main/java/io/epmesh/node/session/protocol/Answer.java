@@ -46,10 +46,10 @@ public sealed interface Answer {
     ///
     /// @param report the same in each part; empty from older peers
     record RulesChanged(
-            boolean more, List<RuleResult.Remark> remarks, Optional<RuleResult.Report> report)
+            boolean more, List<RuleResult.RuleWarning> warnings, Optional<RuleResult.Report> report)
             implements Answer {
-        public RulesChanged(boolean more, List<RuleResult.Remark> remarks) {
-            this(more, remarks, Optional.empty());
+        public RulesChanged(boolean more, List<RuleResult.RuleWarning> warnings) {
+            this(more, warnings, Optional.empty());
         }
     }
 

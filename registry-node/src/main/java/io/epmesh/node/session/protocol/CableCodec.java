@@ -9,7 +9,7 @@ import io.epmesh.names.rules.NodePair;
 import io.epmesh.names.rules.RuleEntry;
 import io.epmesh.names.rules.RuleId;
 import io.epmesh.names.rules.RuleResult;
-import io.epmesh.names.rules.RuleResult.Remark;
+import io.epmesh.names.rules.RuleResult.RuleWarning;
 import io.epmesh.node.report.CableEntry;
 import io.epmesh.relay.listing.CableView;
 import io.epmesh.relay.listing.NotResumableReason;
@@ -24,8 +24,11 @@ final class CableCodec {
             List.of(Request.Cut.Treatment.STALL, Request.Cut.Treatment.RESET);
     private static final List<CableView.State> STATES =
             List.of(CableView.State.WAITING, CableView.State.JOINED, CableView.State.BROKEN);
-    private static final List<Remark.Kind> REMARKS =
-            List.of(Remark.Kind.NO_CABLE, Remark.Kind.UNATTRIBUTED, Remark.Kind.SILENT);
+    private static final List<RuleWarning.Kind> WARNING_KINDS =
+            List.of(
+                    RuleWarning.Kind.NO_CABLE,
+                    RuleWarning.Kind.UNATTRIBUTED,
+                    RuleWarning.Kind.SILENT);
 
     /// Older clients cannot decode the warning kind `OLD_RELAY`, so it is sent as `SILENT` with
     /// this text in the field `other`.
@@ -90,7 +93,7 @@ final class CableCodec {
     }
 
     static void answer(FieldWriter out, Answer.RulesChanged answer) {
-        out.bool(answer.more()).list(answer.remarks(), CableCodec::remark);
+        out.bool(answer.more()).list(answer.warnings(), CableCodec::warning);
         answer.report()
                 .ifPresent(it ->
                         out.optional(it.rule().map(RuleId::toString), FieldWriter::string)
@@ -101,7 +104,7 @@ final class CableCodec {
     static Answer.RulesChanged answer(FieldReader in) {
         return new Answer.RulesChanged(
                 in.bool("more"),
-                in.list("remarks", CableCodec::remark),
+                in.list("remarks", CableCodec::warning),
                 in.hasMore() ? Optional.of(report(in)) : Optional.empty());
     }
 
@@ -129,25 +132,26 @@ final class CableCodec {
         }
     }
 
-    private static void remark(FieldWriter out, Remark remark) {
-        Remark sent =
-                remark.kind() == Remark.Kind.OLD_RELAY
-                        ? new Remark(Remark.Kind.SILENT, remark.one(), OLD)
-                        : remark;
-        out.record(it -> it.choice(sent.kind(), REMARKS).string(sent.one()).string(sent.other()));
+    private static void warning(FieldWriter out, RuleWarning warning) {
+        RuleWarning sent =
+                warning.kind() == RuleWarning.Kind.OLD_RELAY
+                        ? new RuleWarning(RuleWarning.Kind.SILENT, warning.one(), OLD)
+                        : warning;
+        out.record(it ->
+                it.choice(sent.kind(), WARNING_KINDS).string(sent.one()).string(sent.other()));
     }
 
-    private static Remark remark(FieldReader in) {
-        Remark sent =
+    private static RuleWarning warning(FieldReader in) {
+        RuleWarning sent =
                 in.record(
                         "remark",
                         it ->
-                                new Remark(
-                                        it.choice("kind", REMARKS),
+                                new RuleWarning(
+                                        it.choice("kind", WARNING_KINDS),
                                         it.string("one"),
                                         it.string("other")));
-        return sent.kind() == Remark.Kind.SILENT && sent.other().equals(OLD)
-                ? new Remark(Remark.Kind.OLD_RELAY, sent.one(), "")
+        return sent.kind() == RuleWarning.Kind.SILENT && sent.other().equals(OLD)
+                ? new RuleWarning(RuleWarning.Kind.OLD_RELAY, sent.one(), "")
                 : sent;
     }
 
@@ -211,8 +215,8 @@ final class CableCodec {
                 .i64(cable.bytesToSource());
         if (cable.resumable()) {
             out.bool(true);
-        } else if (cable.obstacle() != NotResumableReason.UNKNOWN) {
-            out.bool(false).u8(cable.obstacle().code());
+        } else if (cable.notResumableReason() != NotResumableReason.UNKNOWN) {
+            out.bool(false).u8(cable.notResumableReason().code());
         }
     }
 

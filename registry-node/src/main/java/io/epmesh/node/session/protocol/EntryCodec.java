@@ -14,8 +14,8 @@ import io.epmesh.names.events.EventId;
 import io.epmesh.names.watch.NameVersion;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.disk.UnwrittenFile;
+import io.epmesh.node.report.ConfigurationProblem;
 import io.epmesh.node.report.DivergenceTimes;
-import io.epmesh.node.report.Mistake;
 import io.epmesh.node.report.Readiness;
 import io.epmesh.node.report.RefusedNode;
 import io.epmesh.node.report.Status;
@@ -42,8 +42,11 @@ final class EntryCodec {
                     NodeEntry.Source.STATIC);
     private static final List<NodeEntry.State> STATES =
             List.of(NodeEntry.State.UP, NodeEntry.State.ORPHANED);
-    private static final List<NodeEntry.Standing> STANDINGS =
-            List.of(NodeEntry.Standing.SOLE, NodeEntry.Standing.WINNER, NodeEntry.Standing.LOSER);
+    private static final List<NodeEntry.EntryRank> RANKS =
+            List.of(
+                    NodeEntry.EntryRank.SOLE,
+                    NodeEntry.EntryRank.WINNER,
+                    NodeEntry.EntryRank.LOSER);
     private static final List<PeerEntry.State> PEER_STATES =
             List.of(
                     PeerEntry.State.UP,
@@ -106,12 +109,12 @@ final class EntryCodec {
                     .u16(node.protocol().highestVersion())
                     .u16(node.protocol().lowestVersion())
                     .u8(node.protocol().protocol())
-                    .choice(node.standing(), STANDINGS);
+                    .choice(node.rank(), RANKS);
             if (node.hasExplicitHost()) {
-                fields.bool(node.mayAsk()).string(node.localAddress().orElse("")).bool(true);
+                fields.bool(node.mayProbe()).string(node.localAddress().orElse("")).bool(true);
             } else if (node.localAddress().isPresent()) {
-                fields.bool(node.mayAsk()).string(node.localAddress().get());
-            } else if (node.type() == NodeEntry.Type.NORMAL && !node.mayAsk()) {
+                fields.bool(node.mayProbe()).string(node.localAddress().get());
+            } else if (node.type() == NodeEntry.Type.NORMAL && !node.mayProbe()) {
                 fields.bool(false); // mayAsk, which defaults to true for normal nodes
             }
         });
@@ -142,7 +145,7 @@ final class EntryCodec {
                 f.time("since"),
                 new NodeEntry.Protocol(
                         f.u16("highestVersion"), f.u16("lowestVersion"), f.u8("protocol")),
-                f.choice("standing", STANDINGS),
+                f.choice("standing", RANKS),
                 f.hasMore() ? f.bool("mayAsk") : type == NodeEntry.Type.NORMAL,
                 Optional.of(f.hasMore() ? f.string("localAddress") : "")
                         .filter(it -> !it.isEmpty()),
@@ -243,7 +246,7 @@ final class EntryCodec {
                 .list(readiness.unwritten(), EntryCodec::unwritten)
                 .list(readiness.refused(), EntryCodec::refused)
                 .bool(readiness.hostIsNew())
-                .list(readiness.mistakes(), EntryCodec::mistake);
+                .list(readiness.configurationProblems(), EntryCodec::configurationProblem);
     }
 
     static Readiness readiness(FieldReader in) {
@@ -255,20 +258,20 @@ final class EntryCodec {
                 in.hasMore() ? in.list("unwritten", EntryCodec::unwritten) : List.of(),
                 in.hasMore() ? in.list("refused", EntryCodec::refused) : List.of(),
                 in.hasMore() && in.bool("hostIsNew"),
-                in.hasMore() ? in.list("mistakes", EntryCodec::mistake) : List.of());
+                in.hasMore() ? in.list("mistakes", EntryCodec::configurationProblem) : List.of());
     }
 
-    static void mistake(FieldWriter out, Mistake it) {
+    static void configurationProblem(FieldWriter out, ConfigurationProblem it) {
         out.record(
                 f -> f.string(it.node()).string(it.cause()).string(it.text()).string(it.advice()));
     }
 
-    static Mistake mistake(FieldReader in) {
+    static ConfigurationProblem configurationProblem(FieldReader in) {
         return entry(
                 in,
                 "mistake",
                 f ->
-                        new Mistake(
+                        new ConfigurationProblem(
                                 f.string("node"),
                                 f.string("cause"),
                                 f.string("text"),
@@ -367,7 +370,7 @@ final class EntryCodec {
         }
     }
 
-    private static void rival(FieldWriter out, MappingEntry.Rival rival) {
+    private static void rival(FieldWriter out, MappingEntry.LosingWrite rival) {
         out.record(fields ->
                 fields.string(rival.address())
                         .u16(rival.port())
@@ -375,12 +378,12 @@ final class EntryCodec {
                         .time(rival.when()));
     }
 
-    private static MappingEntry.Rival rival(FieldReader in) {
+    private static MappingEntry.LosingWrite rival(FieldReader in) {
         return entry(
                 in,
                 "rival",
                 f ->
-                        new MappingEntry.Rival(
+                        new MappingEntry.LosingWrite(
                                 f.string("address"),
                                 f.u16("port"),
                                 f.optional("writer", g -> g.string("writer")),

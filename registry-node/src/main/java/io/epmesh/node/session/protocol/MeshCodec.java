@@ -107,8 +107,8 @@ public final class MeshCodec {
                 fields.u32("features"));
     }
 
-    public static Frame encodeStopQuestion() {
-        return new Frame(MessageType.STOP_QUESTION, 0, ByteBuffer.allocate(0));
+    public static Frame encodeStopQuery() {
+        return new Frame(MessageType.STOP_QUERY, 0, ByteBuffer.allocate(0));
     }
 
     public static Frame encodeRequest(long number, Request request) {
@@ -161,7 +161,8 @@ public final class MeshCodec {
                 register.streams().ifPresent(it -> body.u16(it.port()).string(it.ticket()));
             }
             case Request.Stopping(boolean isStopping) -> body.bool(isStopping);
-            case Request.Mistakes(var all) -> body.list(all, EntryCodec::mistake);
+            case Request.ConfigurationProblems(var all) ->
+                    body.list(all, EntryCodec::configurationProblem);
             case Request.Cut cut -> CableCodec.cut(body, cut);
             case Request.Fix(var sides) -> body.optional(sides, CableCodec::sides);
             case Request.Slow slow -> CableCodec.slow(body, slow);
@@ -247,8 +248,9 @@ public final class MeshCodec {
                                     fields.optional("resume", f -> f.string("resume")),
                                     streams(fields));
                     case MessageType.STOPPING -> new Request.Stopping(fields.bool("stopping"));
-                    case MessageType.MISTAKES ->
-                            new Request.Mistakes(fields.list("mistakes", EntryCodec::mistake));
+                    case MessageType.CONFIGURATION_PROBLEMS ->
+                            new Request.ConfigurationProblems(
+                                    fields.list("mistakes", EntryCodec::configurationProblem));
                     case MessageType.CUT -> CableCodec.cut(fields);
                     case MessageType.FIX ->
                             new Request.Fix(fields.optional("sides", CableCodec::sides));
@@ -403,7 +405,7 @@ public final class MeshCodec {
                     MessageType.ANSWER + MessageType.LEAVE,
                     MessageType.ANSWER + MessageType.PING,
                     MessageType.ANSWER + MessageType.STOPPING,
-                    MessageType.ANSWER + MessageType.MISTAKES,
+                    MessageType.ANSWER + MessageType.CONFIGURATION_PROBLEMS,
                     MessageType.ANSWER + MessageType.UNWATCH ->
                     new Answer.Done();
             case MessageType.ANSWER + MessageType.REMOVE_MAPPING ->
@@ -448,7 +450,7 @@ public final class MeshCodec {
             case Request.Unwatch _ -> MessageType.UNWATCH;
             case Request.Register _ -> MessageType.REGISTER;
             case Request.Stopping _ -> MessageType.STOPPING;
-            case Request.Mistakes _ -> MessageType.MISTAKES;
+            case Request.ConfigurationProblems _ -> MessageType.CONFIGURATION_PROBLEMS;
             case Request.Cut _ -> MessageType.CUT;
             case Request.Fix _ -> MessageType.FIX;
             case Request.Slow _ -> MessageType.SLOW;

@@ -23,7 +23,7 @@ public final class MessageType {
     static final int EVENTS = 34;
     static final int REGISTER = 40;
     static final int STOPPING = 41;
-    static final int MISTAKES = 42;
+    static final int CONFIGURATION_PROBLEMS = 42;
     static final int CUT = 48;
     static final int FIX = 49;
     static final int SLOW = 50;
@@ -35,7 +35,7 @@ public final class MessageType {
 
     static final int ANSWER = 128;
     public static final int WELCOME = 128;
-    static final int STOP_QUESTION = 253;
+    static final int STOP_QUERY = 253;
     static final int WARNING = 254;
     public static final int ERROR = 255;
 

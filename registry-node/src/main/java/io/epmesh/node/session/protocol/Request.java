@@ -7,7 +7,7 @@ import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
 import io.epmesh.names.events.EventId;
 import io.epmesh.names.watch.NameVersion;
-import io.epmesh.node.report.Mistake;
+import io.epmesh.node.report.ConfigurationProblem;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -128,7 +128,7 @@ public sealed interface Request {
 
     /// Reports the configuration problems that keep the node from connecting. Replaces the
     /// session's previous report.
-    record Mistakes(List<Mistake> all) implements Report {}
+    record ConfigurationProblems(List<ConfigurationProblem> all) implements Report {}
 
     /// A request that makes or ends rules.
     sealed interface ForRules extends Request {}

@@ -6,14 +6,14 @@ package io.epmesh.node.session.protocol;
 /// @param maxVersion highest protocol version that it speaks, 0..65535
 /// @param node its full node name; empty: not a node
 /// @param token proof that it may write; empty: none
-/// @param features bits: [#WARNINGS] and [#STOP_QUESTION]
+/// @param features bits: [#WARNINGS] and [#STOP_QUERY]
 public record SessionHello(
         int minVersion, int maxVersion, String node, String token, long features) {
     /// The client reads frames with an [Answer.Warning].
     private static final long WARNINGS = 1;
 
     /// The client answers a stopping peer with [Request.Stopping].
-    private static final long STOP_QUESTION = 2;
+    private static final long STOP_QUERY = 2;
 
     public static SessionHello of(String token) {
         return new SessionHello(MeshCodec.VERSION, MeshCodec.VERSION, "", token, WARNINGS);
@@ -23,8 +23,8 @@ public record SessionHello(
         return (features & WARNINGS) != 0;
     }
 
-    public boolean answersStopQuestion() {
-        return (features & STOP_QUESTION) != 0;
+    public boolean answersStopQuery() {
+        return (features & STOP_QUERY) != 0;
     }
 
     /// Without the token, which is a secret.

@@ -303,7 +303,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
                 result ->
                         result.outcome() instanceof WriteOutcome.Done
                                 ? parts(
-                                        result.remarks().iterator(),
+                                        result.warnings().iterator(),
                                         CABLES_PER_PART,
                                         (more, part) ->
                                                 new Answer.RulesChanged(

@@ -2,14 +2,14 @@ package io.epmesh.node.session.server;
 
 import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.base.threads.Deadlines;
-import io.epmesh.epmd.nodes.SourceShares;
+import io.epmesh.epmd.nodes.SourceQuotas;
 import io.epmesh.epmd.requests.Registrar;
 import io.epmesh.names.FullName;
 import io.epmesh.node.cables.PeerRelay;
 import io.epmesh.node.cables.Rules;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.mesh.Mesh;
-import io.epmesh.node.report.Mistake;
+import io.epmesh.node.report.ConfigurationProblem;
 import io.epmesh.node.session.protocol.Answer;
 import io.epmesh.node.session.protocol.ErrorCode;
 import io.epmesh.node.session.protocol.Frame;
@@ -77,15 +77,15 @@ public final class MeshSessions {
     private final Optional<PeerRelay> relay;
     private final ChangeNotifier notifier;
     private final LongAdder open = new LongAdder();
-    private final SourceShares registrants =
-            new SourceShares(MAX_REGISTRANTS, MAX_REGISTRANTS_PER_SOURCE);
-    private final SourceShares readers = new SourceShares(MAX_READERS, MAX_READERS_PER_SOURCE);
+    private final SourceQuotas registrants =
+            new SourceQuotas(MAX_REGISTRANTS, MAX_REGISTRANTS_PER_SOURCE);
+    private final SourceQuotas readers = new SourceQuotas(MAX_READERS, MAX_READERS_PER_SOURCE);
     private final SendScheduler localScheduler = new SendScheduler(MAX_UNREAD_LOCAL);
     private final SendScheduler remoteScheduler = new SendScheduler(MAX_UNREAD_REMOTE);
     private final ChannelGroup remote = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
     private final RefusedNodes refused = new RefusedNodes(System::nanoTime);
     private final StoppingNodes stopping = new StoppingNodes();
-    private final ReportedMistakes mistakes = new ReportedMistakes();
+    private final ReportedProblems problems = new ReportedProblems();
     private int localSessions;
 
     /// @param relay empty if this peer never makes cables
@@ -153,7 +153,7 @@ public final class MeshSessions {
                             + " peer's mesh-read-allow.");
             return;
         }
-        SourceShares shares = registrar.mayRegister() ? registrants : readers;
+        SourceQuotas shares = registrar.mayRegister() ? registrants : readers;
         Optional<String> refusal = isLocal ? countLocal() : countRemote(source, shares);
         if (refusal.isPresent()) {
             refuse(channel, ErrorCode.BUSY, refusal.get());
@@ -170,7 +170,7 @@ public final class MeshSessions {
                         hello.node(),
                         release,
                         refused,
-                        new SessionReports(channel, hello, stopping, mistakes, registrar));
+                        new SessionReports(channel, hello, stopping, problems, registrar));
         channel.pipeline()
                 .addLast(
                         new WriteStallTimeout(),
@@ -240,8 +240,8 @@ public final class MeshSessions {
 
     /// {@return the configuration problems that this peer's nodes have reported} Any thread may
     /// call this.
-    public List<Mistake> mistakes() {
-        return mistakes.list();
+    public List<ConfigurationProblem> problems() {
+        return problems.list();
     }
 
     /// {@return the number of open sessions} Any thread may call this.
@@ -279,7 +279,7 @@ public final class MeshSessions {
         return Optional.empty();
     }
 
-    private static Optional<String> countRemote(InetAddress source, SourceShares shares) {
+    private static Optional<String> countRemote(InetAddress source, SourceQuotas shares) {
         if (!shares.hasRoom(source)) {
             return Optional.of(
                     "too many sessions from %s, or from all other hosts together. Close some, or"

@@ -126,7 +126,8 @@ record NodeAccess(
                     case OPEN_STREAM -> ConnectMode.OPEN_STREAM;
                     case RESUME_STREAM -> ConnectMode.RESUME_STREAM;
                 };
-        PeerRelay.Wanted wanted = new PeerRelay.Wanted(request.node(), purpose, isLocalNode);
+        PeerRelay.CableRequest wanted =
+                new PeerRelay.CableRequest(request.node(), purpose, isLocalNode);
         Runnable detach =
                 () -> {
                     leave.run();

@@ -1,7 +1,7 @@
 package io.epmesh.node.session.server;
 
 import io.epmesh.epmd.requests.Registrar;
-import io.epmesh.node.report.Mistake;
+import io.epmesh.node.report.ConfigurationProblem;
 import io.epmesh.node.session.protocol.Answer;
 import io.epmesh.node.session.protocol.ErrorCode;
 import io.epmesh.node.session.protocol.Request;
@@ -15,7 +15,7 @@ final class SessionReports {
     private final Channel channel;
     private final SessionHello hello;
     private final StoppingNodes stopping;
-    private final ReportedMistakes mistakes;
+    private final ReportedProblems problems;
     private final Registrar registrar;
     private Optional<StoppingNodes.Node> node = Optional.empty();
 
@@ -23,19 +23,19 @@ final class SessionReports {
             Channel channel,
             SessionHello hello,
             StoppingNodes stopping,
-            ReportedMistakes mistakes,
+            ReportedProblems problems,
             Registrar registrar) {
         this.channel = channel;
         this.hello = hello;
         this.stopping = stopping;
-        this.mistakes = mistakes;
+        this.problems = problems;
         this.registrar = registrar;
     }
 
     /// Makes the node available for the stop query at shutdown. This happens only after its
     /// registration, so that no client can report that another node is stopping.
     void registered(String name) {
-        if (hello.answersStopQuestion()) {
+        if (hello.answersStopQuery()) {
             node = Optional.of(stopping.add(name, channel));
         }
     }
@@ -44,18 +44,18 @@ final class SessionReports {
     Answer take(Request.Report report) {
         return switch (report) {
             case Request.Stopping(boolean isStopping) -> stops(isStopping);
-            case Request.Mistakes(List<Mistake> all) -> keep(all);
+            case Request.ConfigurationProblems(List<ConfigurationProblem> all) -> keep(all);
         };
     }
 
     /// Stores the reported configuration problems. The session need not hold a registration,
     /// because its node may register through Erlang's own epmd module.
-    private Answer keep(List<Mistake> all) {
+    private Answer keep(List<ConfigurationProblem> all) {
         if (!registrar.mayRegister()) {
             return Answer.Failure.of(
                     ErrorCode.NOT_ALLOWED, "only clients that may register can report problems");
         }
-        return mistakes.put(channel, all)
+        return problems.put(channel, all)
                 ? new Answer.Done()
                 : Answer.Failure.of(
                         ErrorCode.LIMIT, "too many nodes report problems. Try again later.");

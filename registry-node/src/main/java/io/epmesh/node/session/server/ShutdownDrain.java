@@ -33,11 +33,11 @@ final class ShutdownDrain {
     private static final Duration SIGNAL_SPREAD = Duration.ofMillis(250);
 
     /// The timeout for an answer from the nodes or from the relay.
-    private static final Duration ANSWER = Duration.ofSeconds(1);
+    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(1);
 
     /// The longest wait for stopping nodes. It leaves time to end the streams and to close before
     /// Docker kills the peer after 10 s.
-    private static final Duration STAY = Duration.ofSeconds(6);
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(6);
 
     private static final Duration POLL = Duration.ofMillis(20);
 
@@ -45,8 +45,8 @@ final class ShutdownDrain {
     private final Supplier<CompletionStage<List<CableEntry>>> cables;
     private final Function<Set<String>, CompletionStage<Void>> endStreams;
     private final Ticker clock;
-    private final Duration answer;
-    private final Duration stay;
+    private final Duration answerTimeout;
+    private final Duration drainTimeout;
     private final long began;
 
     /// The nodes seen since the signal, by name. A node stays here after its session has ended,
@@ -68,8 +68,8 @@ final class ShutdownDrain {
         this.endStreams = endStreams;
         this.clock = clock;
         this.began = clock.nanoTime();
-        this.answer = deadlines.of("stop", ANSWER);
-        this.stay = deadlines.of("stay", STAY);
+        this.answerTimeout = deadlines.of("stop", ANSWER_TIMEOUT);
+        this.drainTimeout = deadlines.of("stay", DRAIN_TIMEOUT);
     }
 
     /// Returns when no stopping node has a stream left.
@@ -78,7 +78,7 @@ final class ShutdownDrain {
             if (!withStreams().isEmpty()) {
                 clock.sleepMillis(SIGNAL_SPREAD.toMillis());
                 askAll();
-                stayForStopping();
+                awaitStoppingNodes();
             }
         } catch (ExecutionException | TimeoutException e) {
             LOG.log(
@@ -92,18 +92,18 @@ final class ShutdownDrain {
     private void askAll() throws InterruptedException, ExecutionException, TimeoutException {
         withStreams().values().forEach(StoppingNodes.Node::ask);
         while (nodes.values().stream().anyMatch(StoppingNodes.Node::owesAnswer)
-                && isWithin(answer)) {
+                && isWithin(answerTimeout)) {
             clock.sleepMillis(POLL.toMillis());
         }
     }
 
-    private void stayForStopping()
+    private void awaitStoppingNodes()
             throws InterruptedException, ExecutionException, TimeoutException {
         Set<String> left = stopping();
         if (!left.isEmpty()) {
             LOG.log(Level.INFO, "waiting for nodes that stop too: {0}", String.join(", ", left));
         }
-        while (!left.isEmpty() && isWithin(stay)) {
+        while (!left.isEmpty() && isWithin(drainTimeout)) {
             nodes.values().forEach(StoppingNodes.Node::ask); // more may begin to stop
             clock.sleepMillis(POLL.toMillis());
             left = stopping();
@@ -113,7 +113,7 @@ final class ShutdownDrain {
                     Level.WARNING,
                     "ending the connections of nodes that have not stopped within {0} s: {1}. To"
                             + " give them longer, stop them before the peer",
-                    stay.toSeconds(),
+                    drainTimeout.toSeconds(),
                     String.join(", ", left));
             var _ = result(endStreams.apply(left).thenApply(_ -> true));
         }
@@ -145,7 +145,7 @@ final class ShutdownDrain {
 
     private <T> T result(CompletionStage<T> stage)
             throws InterruptedException, ExecutionException, TimeoutException {
-        return stage.toCompletableFuture().get(answer.toNanos(), TimeUnit.NANOSECONDS);
+        return stage.toCompletableFuture().get(answerTimeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private boolean isWithin(Duration time) {

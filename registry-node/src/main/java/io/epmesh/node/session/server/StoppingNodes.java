@@ -27,7 +27,7 @@ final class StoppingNodes {
                 isAsked = true;
                 var _ =
                         channel.writeAndFlush(
-                                Unpooled.wrappedBuffer(MeshCodec.encodeStopQuestion().encode()));
+                                Unpooled.wrappedBuffer(MeshCodec.encodeStopQuery().encode()));
             }
         }
 

@@ -8,7 +8,7 @@ import io.epmesh.names.rules.NodePair;
 import io.epmesh.names.rules.RuleEntry;
 import io.epmesh.names.rules.RuleId;
 import io.epmesh.names.rules.RuleResult;
-import io.epmesh.names.rules.RuleResult.Remark;
+import io.epmesh.names.rules.RuleResult.RuleWarning;
 import io.epmesh.node.Samples;
 import java.io.IOException;
 import java.time.Instant;
@@ -21,7 +21,7 @@ class CableCodecTest {
     static final Answer RULE =
             new Answer.RulesChanged(
                     false,
-                    List.of(new Remark(Remark.Kind.OLD_RELAY, "h3", "")),
+                    List.of(new RuleWarning(RuleWarning.Kind.OLD_RELAY, "h3", "")),
                     Optional.of(
                             new RuleResult.Report(
                                     Optional.of(Samples.RULE),
@@ -34,7 +34,7 @@ class CableCodecTest {
 
     @Test
     void answers_ofAnOlderPeer_haveNoReport() throws IOException {
-        check("cut", MessageType.CUT, new Answer.RulesChanged(false, Samples.REMARKS));
+        check("cut", MessageType.CUT, new Answer.RulesChanged(false, Samples.WARNINGS));
         check("fix", MessageType.FIX, new Answer.RulesChanged(false, List.of()));
     }
 

@@ -44,7 +44,7 @@ public class MeshCodecTest {
                     Map.entry(55, new Readiness(false, Samples.NOT_JOINED.problems(), true, 258)));
 
     /// The bytes at the end of a status that version 0.1 does not send.
-    private static final int SPELLS_BYTES = 9 + 4 + 9 + 9 + 4;
+    private static final int DIVERGENCE_BYTES = 9 + 4 + 9 + 9 + 4;
 
     /// The encoded size of an empty `otherKeys` list and an absent `stack`.
     private static final int NETWORK_BYTES = Integer.BYTES + 1;
@@ -306,7 +306,8 @@ public class MeshCodecTest {
         for (int length = 0; length < whole.body().remaining(); length++) {
             int missing = whole.body().remaining() - length;
             if (name.equals("status")
-                    && Set.of(0, Integer.BYTES, SPELLS_BYTES).contains(missing - NETWORK_BYTES)) {
+                    && Set.of(0, Integer.BYTES, DIVERGENCE_BYTES)
+                            .contains(missing - NETWORK_BYTES)) {
                 continue; // a whole status of an older peer
             }
             if (name.equals("rule") && missing == CableCodecTest.REPORT_BYTES) {
@@ -373,7 +374,7 @@ public class MeshCodecTest {
     @Test
     void encodeNode_everyEnumValue_roundTrips() {
         for (NodeEntry.Source source : NodeEntry.Source.values()) {
-            for (NodeEntry.Standing standing : NodeEntry.Standing.values()) {
+            for (NodeEntry.EntryRank rank : NodeEntry.EntryRank.values()) {
                 NodeEntry node =
                         new NodeEntry(
                                 Samples.LIVE.node(),
@@ -387,7 +388,7 @@ public class MeshCodecTest {
                                 Samples.LIVE.creation(),
                                 Samples.LIVE.since(),
                                 NodeEntry.Protocol.UNREGISTERED,
-                                standing);
+                                rank);
                 FieldWriter out = new FieldWriter();
                 EntryCodec.node(out, node);
                 assertThat(EntryCodec.node(new FieldReader(out.toBuffer()))).isEqualTo(node);

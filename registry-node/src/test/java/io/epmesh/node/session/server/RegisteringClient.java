@@ -3,8 +3,8 @@ package io.epmesh.node.session.server;
 import static io.epmesh.base.Waits.HANG_MILLIS;
 
 import io.epmesh.names.NodeEntry;
+import io.epmesh.node.report.ConfigurationProblem;
 import io.epmesh.node.report.Endpoint;
-import io.epmesh.node.report.Mistake;
 import io.epmesh.node.session.protocol.Answer;
 import io.epmesh.node.session.protocol.Frame;
 import io.epmesh.node.session.protocol.MeshCodec;
@@ -96,8 +96,8 @@ public final class RegisteringClient implements AutoCloseable {
     }
 
     /// {@return whether the peer takes this report}
-    public boolean reports(Mistake mistake) throws IOException {
-        return ask(new Request.Mistakes(List.of(mistake))) instanceof Answer.Done;
+    public boolean reports(ConfigurationProblem problem) throws IOException {
+        return ask(new Request.ConfigurationProblems(List.of(problem))) instanceof Answer.Done;
     }
 
     Answer ask(Request request) throws IOException {

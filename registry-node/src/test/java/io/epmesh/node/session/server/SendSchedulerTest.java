@@ -68,9 +68,9 @@ class SendSchedulerTest {
         }
     }
 
-    private static void again(SendScheduler turns, EventExecutor loop) {
+    private static void again(SendScheduler scheduler, EventExecutor loop) {
         if (!loop.isShuttingDown()) {
-            turns.enqueue(() -> again(turns, loop), loop);
+            scheduler.enqueue(() -> again(scheduler, loop), loop);
         }
     }
 }

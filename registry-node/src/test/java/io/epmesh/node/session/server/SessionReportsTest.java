@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.node.Samples;
 import io.epmesh.node.config.Operator;
 import io.epmesh.node.mesh.FakeMesh;
-import io.epmesh.node.report.Mistake;
+import io.epmesh.node.report.ConfigurationProblem;
 import io.epmesh.node.session.protocol.Answer;
 import io.epmesh.node.session.protocol.ErrorCode;
 import io.epmesh.node.session.protocol.Frame;
@@ -24,7 +24,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class SessionReportsTest {
-    private static final Mistake COOKIE = new Mistake("a@b", "cookie", "no", "do");
+    private static final ConfigurationProblem COOKIE =
+            new ConfigurationProblem("a@b", "cookie", "no", "do");
 
     private final FakeRegistrar registrar = new FakeRegistrar();
     private final List<SessionClient> clients = new ArrayList<>();
@@ -45,42 +46,46 @@ class SessionReportsTest {
     @Test
     void frames_golden_bothWays() throws IOException {
         assertGolden("stopping", new Request.Stopping(true));
-        assertGolden("mistakes", new Request.Mistakes(List.of(COOKIE)));
-        byte[] question = MeshCodec.encodeStopQuestion().encode();
-        assertThat(question).isEqualTo(golden("stop-question", question));
+        assertGolden("mistakes", new Request.ConfigurationProblems(List.of(COOKIE)));
+        byte[] query = MeshCodec.encodeStopQuery().encode();
+        assertThat(query).isEqualTo(golden("stop-question", query));
     }
 
     @Test
     void problems_atAllLimits_fitAFrame_andEndWithTheirSession() {
-        String longest = Character.toString(0x1f600).repeat(ReportedMistakes.MAX_CHARACTERS);
-        Mistake large = new Mistake("a@b", "cookie", longest, longest);
-        for (int i = 0; i < ReportedMistakes.MAX_SESSIONS; i++) {
-            assertThat(report(nCopies(ReportedMistakes.MAX_PER_SESSION, large)).answer(1))
+        String longest = Character.toString(0x1f600).repeat(ReportedProblems.MAX_CHARACTERS);
+        ConfigurationProblem large = new ConfigurationProblem("a@b", "cookie", longest, longest);
+        for (int i = 0; i < ReportedProblems.MAX_SESSIONS; i++) {
+            assertThat(report(nCopies(ReportedProblems.MAX_PER_SESSION, large)).answer(1))
                     .isEqualTo(new Answer.Done());
         }
-        Answer all = new Answer.ReadinessIs(Samples.NOT_JOINED.withMistakes(sessions.mistakes()));
+        Answer all =
+                new Answer.ReadinessIs(
+                        Samples.NOT_JOINED.withConfigurationProblems(sessions.problems()));
         Frame frame = MeshCodec.encodeAnswer(MessageType.READINESS, 1, all);
         assertThat(frame.fits()).isTrue();
         assertThat(MeshCodec.decodeAnswer(frame)).isEqualTo(all);
         assertThat(report(List.of(COOKIE)).error(1)).isEqualTo(ErrorCode.LIMIT);
 
         close();
-        assertThat(sessions.mistakes()).isEmpty();
+        assertThat(sessions.problems()).isEmpty();
         report(List.of(COOKIE));
-        assertThat(sessions.mistakes()).containsExactly(COOKIE);
+        assertThat(sessions.problems()).containsExactly(COOKIE);
     }
 
     @Test
     void problems_invalid_areRefused() {
-        for (List<Mistake> bad :
+        for (List<ConfigurationProblem> bad :
                 List.of(
                         nCopies(9, COOKIE),
-                        List.of(new Mistake("a", "cookie", "no", "do")),
-                        List.of(new Mistake("a@b", "", "no", "do")),
-                        List.of(new Mistake("a@b", "cookie", "x".repeat(501), "do")))) {
+                        List.of(new ConfigurationProblem("a", "cookie", "no", "do")),
+                        List.of(new ConfigurationProblem("a@b", "", "no", "do")),
+                        List.of(
+                                new ConfigurationProblem(
+                                        "a@b", "cookie", "x".repeat(501), "do")))) {
             assertThat(report(bad).error(1)).isEqualTo(ErrorCode.BAD_ARGUMENT);
         }
-        assertThat(sessions.mistakes()).isEmpty();
+        assertThat(sessions.problems()).isEmpty();
     }
 
     @Test
@@ -90,13 +95,13 @@ class SessionReportsTest {
         assertThat(reader.error(1)).isEqualTo(ErrorCode.NOT_ALLOWED);
         reader.send(2, new Request.Stopping(true));
         assertThat(reader.error(2)).isEqualTo(ErrorCode.NOT_ALLOWED);
-        assertThat(sessions.mistakes()).isEmpty();
+        assertThat(sessions.problems()).isEmpty();
     }
 
-    private SessionClient report(List<Mistake> mistakes) {
+    private SessionClient report(List<ConfigurationProblem> problems) {
         SessionClient client = new SessionClient(sessions, registrar);
         clients.add(client);
-        client.send(1, new Request.Mistakes(mistakes));
+        client.send(1, new Request.ConfigurationProblems(problems));
         return client;
     }
 

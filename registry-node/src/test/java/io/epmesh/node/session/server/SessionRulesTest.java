@@ -23,7 +23,7 @@ class SessionRulesTest extends SessionFixture {
         send(3, new Request.Fix(Optional.of(sides)));
         send(4, new Request.Fix(Optional.empty()));
         for (long request = 1; request <= 4; request++) {
-            assertThat(answer(request)).isEqualTo(new Answer.RulesChanged(false, Samples.REMARKS));
+            assertThat(answer(request)).isEqualTo(new Answer.RulesChanged(false, Samples.WARNINGS));
         }
         assertThat(mesh.writes)
                 .containsExactly(
@@ -36,15 +36,15 @@ class SessionRulesTest extends SessionFixture {
     @Test
     void rules_withManyWarnings_areAnsweredInParts() {
         welcome();
-        RuleResult.Remark remark = Samples.REMARKS.getFirst();
+        RuleResult.RuleWarning warning = Samples.WARNINGS.getFirst();
         mesh.ruleResult =
                 CompletableFuture.completedFuture(
-                        RuleResult.done(Collections.nCopies(150, remark)));
+                        RuleResult.done(Collections.nCopies(150, warning)));
         send(1, new Request.Fix(Optional.empty()));
         assertThat(answer(1))
-                .isEqualTo(new Answer.RulesChanged(true, Collections.nCopies(100, remark)));
+                .isEqualTo(new Answer.RulesChanged(true, Collections.nCopies(100, warning)));
         assertThat(answer(1))
-                .isEqualTo(new Answer.RulesChanged(false, Collections.nCopies(50, remark)));
+                .isEqualTo(new Answer.RulesChanged(false, Collections.nCopies(50, warning)));
         mesh.ruleResult = CompletableFuture.completedFuture(RuleResult.refused("no"));
         send(2, new Request.Fix(Optional.empty()));
         assertFailure(read(), 2, ErrorCode.REFUSED, "no");

@@ -63,7 +63,7 @@ class ShutdownDrainTest {
                                 CompletableFuture.completedStage(
                                         now < endsAt ? List.of(STREAM) : List.of()),
                         left -> CompletableFuture.completedStage(left).thenAccept(ended::addAll),
-                        Deadlines.USUAL,
+                        Deadlines.DEFAULT,
                         clock(answer))
                 .await();
 

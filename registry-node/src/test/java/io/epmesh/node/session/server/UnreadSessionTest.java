@@ -122,11 +122,11 @@ class UnreadSessionTest {
 
     @Test
     void sessions_beyondTheirCommonLimit_waitUntilOthersReadTheirs() {
-        SendScheduler turns = new SendScheduler(1_000);
+        SendScheduler scheduler = new SendScheduler(1_000);
         StalledClient other = new StalledClient("192.0.2.2");
         other.takeAll();
-        SessionOutput first = new SessionOutput(client, turns, SessionHello.of(""));
-        SessionOutput second = new SessionOutput(other, turns, SessionHello.of(""));
+        SessionOutput first = new SessionOutput(client, scheduler, SessionHello.of(""));
+        SessionOutput second = new SessionOutput(other, scheduler, SessionHello.of(""));
         first.write(frame(), new Answer.Nodes(false, FakeMesh.many(100)));
         List<String> sent = new ArrayList<>();
         second.send(frame(), () -> Optional.<Answer>empty(), () -> sent.add("second"));
@@ -144,15 +144,15 @@ class UnreadSessionTest {
     /// until it is sent.
     @Test
     void retainedAnswers_overTheLimit_areRefusedUntilReleased() {
-        SendScheduler turns = new SendScheduler(Long.MAX_VALUE);
-        SessionOutput unread = new SessionOutput(client, turns, SessionHello.of(""));
+        SendScheduler scheduler = new SendScheduler(Long.MAX_VALUE);
+        SessionOutput unread = new SessionOutput(client, scheduler, SessionHello.of(""));
         unread.write(frame(), new Answer.Nodes(false, FakeMesh.many(2_000)));
         for (int i = 0; i < SendScheduler.MAX_RETAINED; i++) {
             unread.send(frame(), new Object(), Optional::empty, () -> {});
         }
         StalledClient other = new StalledClient("192.0.2.2");
         other.takeAll();
-        SessionOutput output = new SessionOutput(other, turns, SessionHello.of(""));
+        SessionOutput output = new SessionOutput(other, scheduler, SessionHello.of(""));
         List<String> sent = new ArrayList<>();
 
         output.send(frame(), new Object(), Optional::empty, () -> sent.add("refused"));
@@ -172,11 +172,11 @@ class UnreadSessionTest {
     void bug_inOneAnswer_endsThatSessionAlone() {
         client.takeAll();
         open(client);
-        SendScheduler turns = new SendScheduler(1_000);
+        SendScheduler scheduler = new SendScheduler(1_000);
         List<String> sent = new ArrayList<>();
-        SessionOutput broken = new SessionOutput(client, turns, SessionHello.of(""));
+        SessionOutput broken = new SessionOutput(client, scheduler, SessionHello.of(""));
         StalledClient bystander = new StalledClient("192.0.2.2");
-        SessionOutput other = new SessionOutput(bystander, turns, SessionHello.of(""));
+        SessionOutput other = new SessionOutput(bystander, scheduler, SessionHello.of(""));
         broken.send(
                 frame(),
                 () -> {

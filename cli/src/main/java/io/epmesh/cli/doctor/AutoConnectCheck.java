@@ -1,0 +1,23 @@
+package io.epmesh.cli.doctor;
+
+import io.epmesh.cli.doctor.inspection.Inspector;
+import io.epmesh.cli.doctor.report.CheckResults;
+import io.epmesh.node.report.ConfigurationProblem;
+import io.epmesh.node.report.Readiness;
+import java.util.List;
+
+/// Shows the configuration problems that local nodes have reported to their peer. `doctor` cannot
+/// detect these itself, because only the nodes know their auto-connect patterns and cookies.
+record AutoConnectCheck(int epmdPort, Inspector inspector, CheckResults results) {
+    static final String STEP = "auto-connect";
+
+    void run() {
+        for (ConfigurationProblem problem :
+                inspector
+                        .readiness(epmdPort)
+                        .map(Readiness::configurationProblems)
+                        .orElse(List.of())) {
+            results.wrong(STEP, problem.text(), problem.advice());
+        }
+    }
+}

@@ -1,0 +1,153 @@
+package io.epmesh.gossip.replica;
+
+import io.epmesh.gossip.Heartbeat;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.StateVersion;
+import io.epmesh.gossip.entries.Owner;
+import io.epmesh.gossip.entries.Owners;
+import io.epmesh.gossip.membership.Member;
+import io.epmesh.gossip.membership.MemberState;
+import io.epmesh.gossip.membership.MemberState.Alive;
+import io.epmesh.gossip.membership.MemberState.Dead;
+import io.epmesh.gossip.membership.MemberState.Left;
+import io.epmesh.gossip.membership.Members;
+import io.epmesh.gossip.membership.Membership;
+import io.epmesh.gossip.wire.Message;
+import io.epmesh.gossip.wire.Message.Header;
+import io.epmesh.gossip.wire.Message.Mark;
+import io.epmesh.gossip.wire.Message.MemberSummary;
+import io.epmesh.gossip.wire.Message.OwnerState;
+import io.epmesh.gossip.wire.Message.Report;
+import io.epmesh.gossip.wire.Outbox;
+import io.epmesh.gossip.wire.VerificationResult;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Reads and writes message headers and member summaries. On the wire, both combine two facts that
+/// this peer stores separately: a member's liveness, and the version of its entries. Owned by the
+/// gossip thread.
+///
+/// The version is always applied first. Otherwise a heartbeat would revive entries that are out of
+/// date.
+final class MemberSummaryMerger {
+    private final Owners owners;
+    private final Members members;
+    private final Membership membership;
+    private final VersionOne versionOne;
+    private final Outbox outbox;
+    private boolean identityTaken;
+
+    MemberSummaryMerger(
+            Owners owners, Membership membership, VersionOne versionOne, Outbox outbox) {
+        this.owners = owners;
+        this.members = owners.members();
+        this.membership = membership;
+        this.versionOne = versionOne;
+        this.outbox = outbox;
+    }
+
+    /// Whether this peer needs a new id, because it was removed from the mesh with `forget`, or
+    /// because another peer uses its id.
+    boolean identityTaken() {
+        return identityTaken;
+    }
+
+    /// Applies a header. Returns whether to read the rest of its message.
+    boolean read(Header header, long now) {
+        PeerId sender = header.sender();
+        if (sender.equals(owners.self())) {
+            checkSelf(header.stateVersion(), header.heartbeat());
+            if (header.heartbeat().incarnation() < membership.heartbeat().incarnation()) {
+                outbox.reply(header, new Message.Alive()); // tells the sender that it was cloned
+            }
+            return false;
+        }
+        if (!members.admit(sender, new Alive(header.heartbeat()), now, now)) {
+            return false;
+        }
+        Owner owner = owners.find(sender).orElseThrow();
+        if (isSuperseded(header, owner)) {
+            outbox.reply(header, new Report(List.of(of(owner, now))));
+            return true;
+        }
+        boolean wasLiving = owner.isLiving();
+        owners.announce(sender, header.stateVersion());
+        versionOne.heard(header);
+        membership.heard(sender, header.heartbeat(), now);
+        if (!wasLiving && owner.isLiving()) {
+            membership.requestDigest(sender, now); // it may have been in another partition
+        }
+        return true;
+    }
+
+    /// Whether the sender's incarnation was replaced by a clone, or removed with `forget`. Such a
+    /// sender must be told in a reply, because no other message goes to it any more.
+    private static boolean isSuperseded(Header header, Owner owner) {
+        return header.heartbeat().incarnation() < owner.heartbeat().incarnation()
+                || (owner.stateVersion().isLeft()
+                        && owner.stateVersion().isAfter(header.stateVersion()));
+    }
+
+    /// Applies what `reporter` says about an owner.
+    void read(Header reporter, MemberSummary memberSummary, long now) {
+        if (memberSummary.owner().equals(owners.self())) {
+            checkSelf(memberSummary.announced(), memberSummary.heartbeat());
+            checkSelf(memberSummary.stateVersion(), memberSummary.heartbeat());
+            membership.reported(reporter.sender(), memberSummary, now);
+        } else if (members.admit(
+                memberSummary.owner(), claim(memberSummary), memberSummary.heardAt(now), now)) {
+            owners.announce(memberSummary.owner(), memberSummary.announced());
+            membership.reported(reporter.sender(), versionOne.read(reporter, memberSummary), now);
+        }
+    }
+
+    private static MemberState claim(MemberSummary memberSummary) {
+        if (memberSummary.stateVersion().isLeft()) {
+            return new Left(memberSummary.heartbeat());
+        }
+        return memberSummary.is(Mark.SUSPECTED)
+                ? new Dead(memberSummary.heartbeat())
+                : new Alive(memberSummary.heartbeat());
+    }
+
+    /// A state under this peer's id that it did not write means that another peer uses the id.
+    private void checkSelf(StateVersion seen, Heartbeat heartbeat) {
+        identityTaken |=
+                seen.isAfter(owners.own().stateVersion())
+                        || heartbeat.isAfter(membership.heartbeat());
+    }
+
+    Header header() {
+        return new Header(
+                owners.self(), membership.heartbeat(), owners.own().stateVersion().version());
+    }
+
+    MemberSummary own() {
+        return new MemberSummary(
+                owners.self(), owners.own().stateVersion(), membership.heartbeat());
+    }
+
+    MemberSummary of(Owner owner, long now) {
+        Member member = members.find(owner.id()).orElseThrow();
+        return versionOne.write(
+                owner.memberSummary(membership.marks(member, now), member.age(now)));
+    }
+
+    /// The summaries of all owners whose entries are known, this peer's own first.
+    List<MemberSummary> all(long now) {
+        List<MemberSummary> summaries = new ArrayList<>(List.of(own()));
+        owners.all().stream()
+                .filter(Owner::isKnown)
+                .forEach(owner -> summaries.add(of(owner, now)));
+        return summaries;
+    }
+
+    OwnerState ownState() {
+        return new OwnerState(own(), owners.own().entries(), VerificationResult.NONE);
+    }
+
+    OwnerState state(Owner owner, long now) {
+        return new OwnerState(
+                of(owner, now), owner.entries(), owner.verification(), owner.description());
+    }
+}

@@ -1,0 +1,356 @@
+package io.epmesh.gossip.replica;
+
+import io.epmesh.gossip.Digest;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.StateVersion;
+import io.epmesh.gossip.UnavailableException;
+import io.epmesh.gossip.entries.Owner;
+import io.epmesh.gossip.entries.Owners;
+import io.epmesh.gossip.mappings.MappingReplica;
+import io.epmesh.gossip.membership.Membership;
+import io.epmesh.gossip.membership.Neighbours;
+import io.epmesh.gossip.survey.Difference;
+import io.epmesh.gossip.survey.PeerReport;
+import io.epmesh.gossip.survey.Reach;
+import io.epmesh.gossip.survey.Vitals;
+import io.epmesh.gossip.wire.Message.MappingsPull;
+import io.epmesh.gossip.wire.Message.Mark;
+import io.epmesh.gossip.wire.Message.MemberSummary;
+import io.epmesh.gossip.wire.Message.OwnersPull;
+import io.epmesh.gossip.wire.Message.Poll;
+import io.epmesh.gossip.wire.Message.PollAnswer;
+import io.epmesh.gossip.wire.Message.Summary;
+import io.epmesh.gossip.wire.Outbox;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/// Queries the status of other peers, and answers their queries. Owned by the gossip thread.
+///
+/// ```
+/// A → B    Summary     its digests, a nonce: the time by A's monotonic clock, to be returned
+/// B → A    Summary     its digests, the nonce, its vitals
+/// B → A    …Pull       where the digests differ: the versions of all that B holds
+/// ```
+///
+/// The pulls are those of [AntiEntropy], which are sent anyway. They show what each peer lacks.
+///
+/// Only neighbours are asked like this, since any other peer would need a new connection. The
+/// others get a [poll][Polls]. Whatever the size and the health of the mesh, one query sends two
+/// polls at most, and asks at most [#DETAIL_REQUESTS] + [#RETRY_REQUESTS] other peers directly.
+/// Queries run independently of each other, so the caller must limit their rate.
+public final class StatusQueryProtocol {
+    /// How long a query waits for answers. It allows for the wait before the retry, plus a round
+    /// trip of a second.
+    public static final long TIMEOUT_NANOS = 1_500_000_000L;
+
+    /// After this time, peers that have not answered are asked again by the other method:
+    /// neighbours by a poll, other peers directly.
+    private static final long RETRY_NANOS = 300_000_000L;
+
+    /// The maximum number of direct requests in a retry. If more peers than this miss a poll, the
+    /// mesh is probably busy, and handshakes would add to its load.
+    private static final int RETRY_REQUESTS = 8;
+
+    /// The maximum number of peers that are asked directly to learn how their state differs, which
+    /// the answer to a poll does not show. Peers with equal digests have the same differences, so
+    /// one peer is asked for each digest that no neighbour has.
+    private static final int DETAIL_REQUESTS = 4;
+
+    private final PeerId self;
+    private final Owners owners;
+    private final Neighbours neighbours;
+    private final Polls polls;
+    private final Barrier barrier;
+    private final MappingReplica mappings;
+    private final AntiEntropy antiEntropy;
+    private final Outbox outbox;
+    private final Supplier<Vitals> vitals;
+    private final List<Round> rounds = new ArrayList<>();
+
+    /// Peers of earlier releases, which answer with only a digest. Queries do not wait for their
+    /// vitals or pulls.
+    private final Set<PeerId> digestOnly = new HashSet<>();
+
+    StatusQueryProtocol(
+            Owners owners,
+            Membership membership,
+            MappingReplica mappings,
+            AntiEntropy antiEntropy,
+            Outbox outbox,
+            Supplier<Vitals> vitals,
+            long now) {
+        this.self = owners.self();
+        this.owners = owners;
+        this.neighbours = membership.neighbours();
+        this.polls = new Polls(self, membership.broadcast(), outbox);
+        this.mappings = mappings;
+        this.antiEntropy = antiEntropy;
+        this.outbox = outbox;
+        this.vitals = vitals;
+        this.barrier =
+                new Barrier(
+                        owners,
+                        neighbours,
+                        mappings,
+                        polls,
+                        (peer, at) -> outbox.send(peer, request(antiEntropy.digest(), at)),
+                        now);
+    }
+
+    /// {@return the read barrier, which uses the same request and answer messages as status
+    /// queries}
+    public Barrier barrier() {
+        return barrier;
+    }
+
+    /// Starts a status query.
+    ///
+    /// @param result gets the status of this peer and of the living peers that `reach` selects,
+    ///   empty for peers that did not answer; completed by [#completeFinished] or [#abandon]
+    public void start(
+            Reach reach, CompletableFuture<Map<PeerId, Optional<PeerReport>>> result, long now) {
+        digestOnly.removeIf(peer -> owners.find(peer).isEmpty());
+        List<PeerId> asked =
+                switch (reach) {
+                    case NEIGHBOURS -> List.copyOf(neighbours.all());
+                    case MESH ->
+                            owners.all().stream()
+                                    .filter(Owner::isLiving)
+                                    .map(Owner::id)
+                                    .sorted()
+                                    .toList();
+                };
+        Round round = new Round(asked, result, now);
+        rounds.add(round);
+        neighbours.all().forEach(peer -> round.askDirectly(peer, now));
+        polls.send(now, asked.stream().filter(peer -> !round.direct.contains(peer)).toList());
+        round.mayRetry = reach == Reach.MESH;
+    }
+
+    /// Completes the queries that have all their answers, or have timed out. Call after each step
+    /// of the replica.
+    public void completeFinished(long now) {
+        barrier.completeFinished(now);
+        for (Round round : List.copyOf(rounds)) {
+            if (now - round.startedAt >= TIMEOUT_NANOS || round.isComplete()) {
+                rounds.remove(round);
+                digestOnly.addAll(round.answers.withDigestOnly());
+                round.result.complete(round.answers.statuses(self, round.living()));
+            }
+        }
+    }
+
+    /// Fails all running queries with an [UnavailableException].
+    public void abandon(String reason) {
+        rounds.forEach(it -> it.result.completeExceptionally(new UnavailableException(reason)));
+        rounds.clear();
+        barrier.abandon(reason);
+    }
+
+    void tick(long now) {
+        rounds.forEach(round -> round.tick(now));
+        barrier.tick(now);
+    }
+
+    long nextTickIn(long now) {
+        long in = barrier.nextTickIn();
+        for (Round round : rounds) {
+            in = Math.min(in, round.nextTickIn(now));
+        }
+        return in;
+    }
+
+    void heard(PeerId sender, Summary theirs, long now) {
+        if (theirs.answerWanted()) {
+            theirs.nonce().ifPresent(request -> outbox.send(sender, answer(request)));
+        } else {
+            if (theirs.vitals().isPresent()) {
+                digestOnly.remove(sender);
+            }
+            rounds.forEach(round -> round.answers.addDirect(sender, theirs, now));
+            barrier.answered(sender, theirs, now);
+        }
+    }
+
+    void heard(PeerId sender, Poll poll, long now) {
+        if (polls.received(sender, poll, now)) {
+            polls.sendBack(new PollAnswer(poll.origin(), self, answer(poll.nonce())));
+        }
+    }
+
+    void heard(PollAnswer answer, long now) {
+        if (answer.origin().equals(self)) {
+            digestOnly.remove(answer.member());
+            rounds.forEach(round -> round.polled(answer.member(), answer.summary(), now));
+            barrier.answered(answer.member(), answer.summary(), now);
+        } else {
+            polls.sendBack(answer);
+        }
+    }
+
+    void heard(PeerId sender, OwnersPull pull, long now) {
+        if (pull.all()) {
+            rounds.forEach(it -> it.answers.addOwners(sender, differences(pull.summaries(), now)));
+        }
+    }
+
+    void heard(PeerId sender, MappingsPull pull) {
+        barrier.pulled(sender, pull.summaries());
+        rounds.forEach(
+                it -> it.answers.addMappings(sender, mappings.now().difference(pull.summaries())));
+    }
+
+    private static Summary request(Digest digest, long now) {
+        return new Summary(true, digest, Optional.of(now), Optional.empty());
+    }
+
+    private Summary answer(long request) {
+        return new Summary(
+                false, antiEntropy.digest(), Optional.of(request), Optional.of(vitals.get()));
+    }
+
+    private List<Difference> differences(List<MemberSummary> summaries, long now) {
+        Map<PeerId, MemberSummary> here = byOwner(antiEntropy.memberSummaries(now));
+        Map<PeerId, MemberSummary> there = byOwner(summaries);
+        Set<PeerId> all = new TreeSet<>(here.keySet());
+        all.addAll(there.keySet());
+        List<Difference> differences = new ArrayList<>();
+        for (PeerId owner : all) {
+            Optional<MemberSummary> ours = Optional.ofNullable(here.get(owner));
+            Optional<MemberSummary> theirs = Optional.ofNullable(there.get(owner));
+            StateVersion held = ours.map(MemberSummary::stateVersion).orElse(StateVersion.NONE);
+            StateVersion known = theirs.map(MemberSummary::stateVersion).orElse(StateVersion.NONE);
+            long missing = changes(known, held);
+            long ahead = changes(held, known);
+            if (missing > 0 || ahead > 0 || !agreeOnStatus(ours, theirs)) {
+                differences.add(new Difference(Optional.of(owner), missing, ahead));
+            }
+        }
+        return differences;
+    }
+
+    private static Map<PeerId, MemberSummary> byOwner(List<MemberSummary> summaries) {
+        Map<PeerId, MemberSummary> byOwner = new HashMap<>();
+        summaries.forEach(memberSummary -> byOwner.put(memberSummary.owner(), memberSummary));
+        return byOwner;
+    }
+
+    /// The number of changes from one state version to a later version. If the incarnations differ,
+    /// only the changes of the later incarnation count.
+    private static long changes(StateVersion from, StateVersion to) {
+        if (!to.isAfter(from)) {
+            return 0;
+        }
+        return to.isLeft()
+                ? 1
+                : to.version() - (to.incarnation() == from.incarnation() ? from.version() : 0);
+    }
+
+    /// Whether both peers agree on an owner's liveness, quarantine and verification. Both summaries
+    /// must have the same state version.
+    private boolean agreeOnStatus(Optional<MemberSummary> ours, Optional<MemberSummary> theirs) {
+        if (ours.isEmpty() || theirs.isEmpty() || ours.get().stateVersion().isLeft()) {
+            return true;
+        }
+        PeerId owner = ours.get().owner();
+        boolean living =
+                owner.equals(self) || owners.find(owner).filter(Owner::isLiving).isPresent();
+        return living != theirs.get().is(Mark.SUSPECTED)
+                && ours.get().is(Mark.QUARANTINED) == theirs.get().is(Mark.QUARANTINED)
+                && ours.get().verification().compareTo(theirs.get().verification()) == 0;
+    }
+
+    /// One running status query.
+    private final class Round {
+        final List<PeerId> asked;
+        final CompletableFuture<Map<PeerId, Optional<PeerReport>>> result;
+        final long startedAt;
+        final StatusAnswers answers;
+
+        /// The peers that were asked directly, rather than only by a poll.
+        final Set<PeerId> direct = new HashSet<>();
+
+        int detailRequests;
+        boolean mayRetry;
+        boolean hasTimedOut;
+
+        Round(
+                List<PeerId> asked,
+                CompletableFuture<Map<PeerId, Optional<PeerReport>>> result,
+                long now) {
+            this.asked = asked;
+            this.result = result;
+            this.startedAt = now;
+            this.answers = new StatusAnswers(antiEntropy.digest(), vitals.get(), now);
+        }
+
+        /// Sends the digest that this peer had when the query started. Answers are compared with
+        /// the same digest, so a pull follows exactly those answers that differ from it.
+        void askDirectly(PeerId peer, long now) {
+            direct.add(peer);
+            outbox.send(peer, request(answers.ownDigest(), now));
+        }
+
+        boolean mayAskDirectly(PeerId peer) {
+            return !direct.contains(peer) && !neighbours.unreachable().contains(peer);
+        }
+
+        void polled(PeerId peer, Summary theirs, long now) {
+            answers.addPolled(peer, theirs, now);
+            if (detailRequests < DETAIL_REQUESTS
+                    && mayAskDirectly(peer)
+                    && answers.hasNewDigest(peer, direct)
+                    && asked.contains(peer)) {
+                detailRequests++;
+                askDirectly(peer, now);
+            }
+        }
+
+        void tick(long now) {
+            hasTimedOut = now - startedAt >= TIMEOUT_NANOS;
+            if (mayRetry && !hasTimedOut && now - startedAt >= RETRY_NANOS) {
+                mayRetry = false;
+                List<PeerId> missing = living().stream().filter(it -> !answers.has(it)).toList();
+                polls.send(now, missing.stream().filter(direct::contains).toList());
+                missing.stream()
+                        .filter(this::mayAskDirectly)
+                        .limit(RETRY_REQUESTS)
+                        .toList()
+                        .forEach(peer -> askDirectly(peer, now));
+            }
+        }
+
+        long nextTickIn(long now) {
+            return hasTimedOut
+                    ? Long.MAX_VALUE
+                    : startedAt + (mayRetry ? RETRY_NANOS : TIMEOUT_NANOS) - now;
+        }
+
+        List<PeerId> living() {
+            return asked.stream().filter(this::isLiving).toList();
+        }
+
+        boolean isLiving(PeerId peer) {
+            return owners.find(peer).filter(Owner::isLiving).isPresent();
+        }
+
+        boolean isComplete() {
+            return asked.stream().allMatch(peer -> isComplete(peer) || !isLiving(peer));
+        }
+
+        boolean isComplete(PeerId peer) {
+            return digestOnly.contains(peer)
+                    ? answers.has(peer)
+                    : answers.hasVitals(peer)
+                            && (!direct.contains(peer) || answers.hasDifferences(peer));
+        }
+    }
+}
