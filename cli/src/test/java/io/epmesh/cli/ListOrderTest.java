@@ -147,7 +147,7 @@ class ListOrderTest {
                 1,
                 0,
                 Optional.empty(),
-                false);
+                false, 0);
     }
 
     private static MappingEntry mapping(String host) {
@@ -159,7 +159,7 @@ class ListOrderTest {
                 Optional.empty(),
                 Samples.AT,
                 List.of(),
-                false);
+                false, Optional.empty());
     }
 
     /// Stalls what `low` sends.
@@ -170,7 +170,7 @@ class ListOrderTest {
                 Effect.open(),
                 Optional.empty(),
                 "h1",
-                Samples.AT);
+                Samples.AT, Optional.empty());
     }
 
     private String output(String... arguments) {

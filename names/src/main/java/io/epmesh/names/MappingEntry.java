@@ -35,19 +35,6 @@ public record MappingEntry(
         conflicts = List.copyOf(conflicts);
     }
 
-    /// Creates an entry as older peers list it, without a target.
-    public MappingEntry(
-            FullName node,
-            Optional<String> host,
-            String address,
-            int port,
-            Optional<String> writer,
-            Instant when,
-            List<LosingWrite> conflicts,
-            boolean override) {
-        this(node, host, address, port, writer, when, conflicts, override, Optional.empty());
-    }
-
     /// Decodes a replicated mapping; empty if this release cannot decode it. Concurrent writes with
     /// the same address and port as the winning write are not listed as conflicts.
     public static Optional<MappingEntry> of(Mapping mapping, PeerHosts hosts) {

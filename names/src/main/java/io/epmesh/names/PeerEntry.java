@@ -48,34 +48,6 @@ public record PeerEntry(
         advertise = List.copyOf(advertise);
     }
 
-    /// A peer without a relay.
-    public PeerEntry(
-            String id,
-            List<String> hosts,
-            State state,
-            List<String> advertise,
-            int epmdPort,
-            String gossipAddress,
-            String version,
-            long incarnation,
-            int names,
-            Optional<Duration> lastHeard,
-            boolean self) {
-        this(
-                id,
-                hosts,
-                state,
-                advertise,
-                epmdPort,
-                gossipAddress,
-                version,
-                incarnation,
-                names,
-                lastHeard,
-                self,
-                0);
-    }
-
     private static boolean isHexDigit(int c) {
         return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f');
     }

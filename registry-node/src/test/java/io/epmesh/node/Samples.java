@@ -1,5 +1,6 @@
 package io.epmesh.node;
 
+import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.base.network.Effect;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.gossip.discovery.JoinProblem;
@@ -100,7 +101,7 @@ public final class Samples {
                                     Effect.stall(),
                                     Optional.of(Duration.ofMillis(599_500)),
                                     "h1",
-                                    Instant.ofEpochMilli(1_763_637_188_000L))),
+                                    Instant.ofEpochMilli(1_763_637_188_000L), Optional.empty())),
                     List.of(
                             new CableEntry(
                                     "h1",
@@ -112,7 +113,7 @@ public final class Samples {
                                             Duration.ofSeconds(7),
                                             258,
                                             65_537,
-                                            false))),
+                                            false, NotResumableReason.UNKNOWN))),
                     List.of("h3 (" + ID_2 + ")"));
 
     /// The peer that answers.
@@ -128,7 +129,7 @@ public final class Samples {
                     7,
                     2,
                     Optional.of(Duration.ZERO),
-                    true);
+                    true, 0);
 
     /// A peer that is up, and that no status lists.
     public static final PeerEntry NEWCOMER =
@@ -143,7 +144,7 @@ public final class Samples {
                     1,
                     0,
                     Optional.of(Duration.ZERO),
-                    false);
+                    false, 0);
 
     /// A peer about which little is known.
     public static final PeerEntry SILENT =
@@ -158,7 +159,7 @@ public final class Samples {
                     1,
                     0,
                     Optional.empty(),
-                    false);
+                    false, 0);
 
     /// A peer that is quarantined because it publishes more data than is allowed.
     public static final PeerEntry QUARANTINED =
@@ -173,7 +174,7 @@ public final class Samples {
                     1,
                     0,
                     Optional.empty(),
-                    false);
+                    false, 0);
 
     /// A mapping in conflict.
     public static final MappingEntry MAPPING =
@@ -187,7 +188,7 @@ public final class Samples {
                     List.of(
                             new MappingEntry.LosingWrite(
                                     "10.0.0.3", 8003, Optional.empty(), Instant.ofEpochMilli(1))),
-                    false);
+                    false, Optional.empty());
 
     /// The status of a mesh whose peers disagree.
     public static final Status DIVERGED =

@@ -27,17 +27,6 @@ public record RelayLimits(
     /// the 7 s after which an Erlang node gives up.
     public static final RelayLimits DEFAULTS = of(Deadlines.DEFAULT);
 
-    /// Creates limits with the default timeouts for calls to other relays and to nodes.
-    public RelayLimits(
-            int cables,
-            long heldBytes,
-            int listeners,
-            Duration listenerIdle,
-            Duration firstMessage,
-            Duration connect) {
-        this(cables, heldBytes, listeners, listenerIdle, firstMessage, connect, Deadlines.DEFAULT);
-    }
-
     /// {@return the [#DEFAULTS], with any timeout overrides from `deadlines` applied}
     public static RelayLimits of(Deadlines deadlines) {
         return new RelayLimits(

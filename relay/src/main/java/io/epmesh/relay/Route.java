@@ -23,17 +23,6 @@ public record Route(
         String fallback,
         PortRange ports,
         NotResumableReason notResumableReason) {
-    /// Creates a route with no known reason why its connections are not resumable.
-    public Route(
-            InetAddress listenOn,
-            String target,
-            Target destination,
-            Optional<String> source,
-            String fallback,
-            PortRange ports) {
-        this(listenOn, target, destination, source, fallback, ports, NotResumableReason.UNKNOWN);
-    }
-
     public Route {
         TunnelCodec.checkName("target", target);
         source.ifPresent(name -> TunnelCodec.checkName("source", name));

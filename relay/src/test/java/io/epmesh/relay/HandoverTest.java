@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 class HandoverTest {
     private static final Duration LONG = Duration.ofSeconds(30);
     private static final RelayLimits ONE_CABLE =
-            new RelayLimits(1, RelayLimits.DEFAULTS.heldBytes(), 1, LONG, LONG, LONG);
+            new RelayLimits(1, RelayLimits.DEFAULTS.heldBytes(), 1, LONG, LONG, LONG, RelayLimits.Deadlines.DEFAULT);
 
     /// Far more than the buffers of four sockets hold.
     private static final long FLOOD_BYTES = 256 << 20;

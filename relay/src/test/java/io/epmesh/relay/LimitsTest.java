@@ -27,7 +27,7 @@ class LimitsTest {
     private Relays relays(long heldBytes) throws Exception {
         Duration minute = Duration.ofMinutes(1);
         return new Relays(
-                Optional.empty(), new RelayLimits(1, heldBytes, 1, minute, minute, minute), keeper);
+                Optional.empty(), new RelayLimits(1, heldBytes, 1, minute, minute, minute, RelayLimits.Deadlines.DEFAULT), keeper);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.epmesh.relay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.base.network.Effect;
 import io.epmesh.relay.listing.CableListing;
 import io.epmesh.relay.listing.CableView;
@@ -28,7 +29,7 @@ class ListingCodecTest {
                     Duration.ofNanos(3),
                     4,
                     5,
-                    false);
+                    false, NotResumableReason.UNKNOWN);
     private static final String BYTES =
             "00 00000036 00000001" // status, length, total
                     + "0030 0000000000000007 0004 61406831 0004 62406832 01"
@@ -116,6 +117,6 @@ class ListingCodecTest {
                 Duration.ofSeconds(1),
                 Long.MAX_VALUE,
                 0,
-                false);
+                false, NotResumableReason.UNKNOWN);
     }
 }

@@ -13,6 +13,7 @@ import static io.epmesh.relay.Nodes.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.base.ManualIoThread;
 import io.epmesh.base.network.Effect;
 import io.epmesh.relay.destination.Target;
@@ -46,7 +47,7 @@ class RelayTest {
                     2,
                     Duration.ofSeconds(30),
                     Duration.ofSeconds(15),
-                    Duration.ofSeconds(5));
+                    Duration.ofSeconds(5), RelayLimits.Deadlines.DEFAULT);
 
     private static final int BLOCK_BYTES = 64 << 10;
 
@@ -387,7 +388,7 @@ class RelayTest {
                         new Target.Direct(List.of(address(target))),
                         Optional.empty(),
                         "unknown@h1",
-                        ports);
+                        ports, NotResumableReason.UNKNOWN);
         return get(relay.open(route));
     }
 

@@ -10,6 +10,7 @@ import static io.epmesh.relay.Nodes.greeting;
 import static io.epmesh.relay.Nodes.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.relay.destination.Target;
 import io.epmesh.relay.listing.CableView;
 import java.io.IOException;
@@ -145,7 +146,7 @@ class SourceAndTargetTest {
                         new Target.Direct(List.of(places)),
                         Optional.empty(),
                         "unknown@h1",
-                        PortRange.ANY);
+                        PortRange.ANY, NotResumableReason.UNKNOWN);
         OpenResult opened = get(relay.open(route));
         return ((OpenResult.Opened) opened).port();
     }

@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.base.ManualIoThread;
 import io.epmesh.base.network.Effect;
 import io.epmesh.relay.destination.Target;
@@ -298,7 +299,7 @@ class TunnelTest {
                                                                     List.of(address(target))),
                                                             Optional.empty(),
                                                             "unknown@h1",
-                                                            PortRange.ANY))))
+                                                            PortRange.ANY, NotResumableReason.UNKNOWN))))
                             .port();
             Socket source = connect(port);
             sockets.add(source);
@@ -410,7 +411,7 @@ class TunnelTest {
                 new Target.Tunnelled(tunnel(far)),
                 Optional.empty(),
                 "unknown@h1",
-                PortRange.ANY);
+                PortRange.ANY, NotResumableReason.UNKNOWN);
     }
 
     private static InetSocketAddress tunnel(Relay relay) {

@@ -181,8 +181,4 @@ public final class ListeningSockets {
         });
         return ports;
     }
-
-    public boolean holds(int port, long inode) {
-        return at(port).stream().anyMatch(listener -> listener.inode() == inode);
-    }
 }

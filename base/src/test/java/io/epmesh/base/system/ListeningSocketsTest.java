@@ -61,8 +61,8 @@ class ListeningSocketsTest {
                 .containsExactly(new Listener(InetAddress.ofLiteral("10.0.0.2"), 502));
         assertThat(sockets.soleInodeAt(0x1112)).hasValue(502);
         assertThat(sockets.at(0x1113)).isEmpty();
-        assertThat(sockets.holds(0x1111, 504)).isTrue();
-        assertThat(sockets.holds(0x1112, 504)).isFalse();
+        assertThat(sockets.at(0x1111)).extracting(Listener::inode).contains(504L);
+        assertThat(sockets.at(0x1112)).extracting(Listener::inode).doesNotContain(504L);
     }
 
     @Test

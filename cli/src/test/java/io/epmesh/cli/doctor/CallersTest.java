@@ -40,7 +40,7 @@ class CallersTest {
         inspector.hosts.put("h2", EPMD.getAddress());
         inspector.hosts.put("192.0.2.2", EPMD.getAddress());
         inspector.ports.put(EPMD, found(9100));
-        inspector.handshakes.put(PORT, new HandshakeResult.Identified("b@h2", OptionalLong.of(1)));
+        inspector.handshakes.put(PORT, new HandshakeResult.Identified("b@h2", OptionalLong.of(1), Optional.empty()));
     }
 
     @Test
@@ -119,7 +119,7 @@ class CallersTest {
                         1,
                         1,
                         Optional.empty(),
-                        isHere);
+                        isHere, 0);
         inspector.atPort =
                 new PortOccupant.Peer(
                         List.of(),

@@ -69,7 +69,7 @@ final class ContainersTest {
                         Optional.of("h2"),
                         Instant.EPOCH,
                         List.of(loser),
-                        false));
+                        false, Optional.empty()));
 
         List<CheckResult> ofHost = results("conflict");
         CheckResults ofNode = new CheckResults();

@@ -28,7 +28,7 @@ final class Entries {
                 1,
                 0,
                 Optional.of(Duration.ZERO),
-                true);
+                true, 0);
     }
 
     static EpmdResult.Found found(int port) {

@@ -480,7 +480,7 @@ class HostCheckTest {
                 1,
                 0,
                 Optional.of(Duration.ZERO),
-                self);
+                self, 0);
     }
 
     private static PortOccupant peer(List<PeerEntry> peers, String allow, boolean converged) {

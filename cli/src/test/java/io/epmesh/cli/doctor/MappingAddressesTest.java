@@ -150,7 +150,7 @@ final class MappingAddressesTest {
                         Optional.of("h2"),
                         Instant.EPOCH,
                         List.of(),
-                        override));
+                        override, Optional.empty()));
         inspector.nodes.put(
                 node,
                 new NodeEntry(
@@ -180,6 +180,6 @@ final class MappingAddressesTest {
                 1,
                 0,
                 Optional.empty(),
-                number == 1);
+                number == 1, 0);
     }
 }

@@ -56,6 +56,6 @@ class MappingPortsTest {
                 Optional.empty(),
                 Instant.ofEpochSecond(number),
                 List.of(),
-                false);
+                false, Optional.empty());
     }
 }

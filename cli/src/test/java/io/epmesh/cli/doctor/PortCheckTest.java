@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class PortCheckTest {
     private static final InetSocketAddress PORT = FakeInspector.at("192.0.2.2", 9100);
     private static final HandshakeResult NODE =
-            new HandshakeResult.Identified("b@h2", OptionalLong.of(1));
+            new HandshakeResult.Identified("b@h2", OptionalLong.of(1), Optional.empty());
 
     private final FakeInspector inspector = new FakeInspector();
     @TempDir private Path directory;

@@ -149,6 +149,6 @@ class RouteFinderTest {
     }
 
     private static HandshakeResult identified(String name, String host) {
-        return new HandshakeResult.Identified(name + "@" + host, OptionalLong.of(1));
+        return new HandshakeResult.Identified(name + "@" + host, OptionalLong.of(1), Optional.empty());
     }
 }

@@ -216,7 +216,7 @@ class BackupTest {
                                 1,
                                 0,
                                 Optional.empty(),
-                                it.getKey().equals(table.snapshot().self())))
+                                it.getKey().equals(table.snapshot().self()), 0))
                 .toList();
     }
 }

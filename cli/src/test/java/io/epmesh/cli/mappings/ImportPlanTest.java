@@ -26,7 +26,7 @@ class ImportPlanTest {
                     1,
                     0,
                     Optional.empty(),
-                    true);
+                    true, 0);
 
     @Test
     void nameOfAPeer_isItsAddress_withoutTheResolver() throws IOException {
@@ -46,7 +46,7 @@ class ImportPlanTest {
                         Optional.of("h2"),
                         Instant.EPOCH,
                         List.of(),
-                        false);
+                        false, Optional.empty());
         String backup =
                 """
                 [{"node": "a@web", "given": "h2", "address": "10.0.0.2", "port": 1}]

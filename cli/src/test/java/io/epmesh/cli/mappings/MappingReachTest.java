@@ -81,7 +81,7 @@ class MappingReachTest implements EpmdResolution.Probes {
                         1,
                         0,
                         Optional.empty(),
-                        false));
+                        false, 0));
         assertThat(add("x@" + host, "10.0.0.9", true)).hasSize(lines);
     }
 

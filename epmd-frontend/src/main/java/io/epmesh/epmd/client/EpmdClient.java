@@ -1,14 +1,11 @@
 package io.epmesh.epmd.client;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.epmesh.epmd.client.EpmdResult.OfAlive;
-import io.epmesh.epmd.client.EpmdResult.OfDump;
 import io.epmesh.epmd.client.EpmdResult.OfKill;
 import io.epmesh.epmd.client.EpmdResult.OfLookup;
 import io.epmesh.epmd.client.EpmdResult.OfNames;
-import io.epmesh.epmd.client.EpmdResult.OfStop;
 import io.epmesh.epmd.protocol.EpmdRequest;
 import io.epmesh.epmd.protocol.EpmdResponse.Alive2Result;
 import io.epmesh.epmd.protocol.EpmdResponse.NamesListing;
@@ -41,7 +38,7 @@ public record EpmdClient(InetSocketAddress server, Duration timeout) {
 
     /// Sends a request and reads the whole reply. Callers report an empty reply as
     /// [EpmdResult.Ignored].
-    private ByteBuf ask(EpmdRequest request) throws IOException {
+    ByteBuf ask(EpmdRequest request) throws IOException {
         long deadline = System.nanoTime() + timeout.toNanos();
         try (Socket socket = send(request)) {
             return read(socket, MAX_REPLY, deadline);
@@ -153,21 +150,6 @@ public record EpmdClient(InetSocketAddress server, Duration timeout) {
         }
     }
 
-    /// Sends DUMP_REQ, which lists the registered names and the recently freed ones.
-    ///
-    /// @return [EpmdResult.Dumped] if the server answered
-    public OfDump dump() {
-        try {
-            ByteBuf reply = ask(new EpmdRequest.Dump());
-            return reply.readableBytes() < 4
-                    ? new EpmdResult.Ignored()
-                    : new EpmdResult.Dumped(
-                            reply.readInt(), reply.toString(UTF_8).replace("\0", ""));
-        } catch (IOException e) {
-            return unavailable(e);
-        }
-    }
-
     /// Asks the server to exit.
     ///
     /// @return [EpmdResult.Killed] or [EpmdResult.LivingNodes] if it answered
@@ -176,24 +158,6 @@ public record EpmdClient(InetSocketAddress server, Duration timeout) {
             return switch (ask(new EpmdRequest.Kill()).toString(US_ASCII)) {
                 case "OK" -> new EpmdResult.Killed();
                 case "NO" -> new EpmdResult.LivingNodes();
-                case "" -> new EpmdResult.Ignored();
-                case String other -> unexpected(other);
-            };
-        } catch (IOException e) {
-            return unavailable(e);
-        }
-    }
-
-    /// Asks the server to drop a registration.
-    ///
-    /// @param name the short name
-    /// @return [EpmdResult.Stopped] or [EpmdResult.NoSuchName] if it answered
-    public OfStop stop(NodeName name) {
-        try {
-            return switch (ask(new EpmdRequest.Stop(name)).toString(US_ASCII)) {
-                case "STOPPED" -> new EpmdResult.Stopped();
-                // For an unknown name, OTP's epmd sends NOEXIST followed by STOPPED.
-                case "NOEXIST", "NOEXISTSTOPPED" -> new EpmdResult.NoSuchName();
                 case "" -> new EpmdResult.Ignored();
                 case String other -> unexpected(other);
             };

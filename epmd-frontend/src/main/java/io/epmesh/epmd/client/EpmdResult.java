@@ -16,24 +16,18 @@ public sealed interface EpmdResult {
     /// Answers to ALIVE2_REQ.
     sealed interface OfAlive extends EpmdResult {}
 
-    /// Answers to DUMP_REQ.
-    sealed interface OfDump extends EpmdResult {}
-
     /// Answers to KILL_REQ.
     sealed interface OfKill extends EpmdResult {}
 
-    /// Answers to STOP_REQ.
-    sealed interface OfStop extends EpmdResult {}
-
-    /// No valid reply came within the timeout. It is not known whether an ALIVE2, KILL or STOP took
+    /// No valid reply came within the timeout. It is not known whether an ALIVE2 or KILL took
     /// effect, unless the connection was refused.
     ///
     /// @param reason a human-readable description of the failure
     record Unavailable(String reason)
-            implements OfNames, OfLookup, OfAlive, OfDump, OfKill, OfStop {}
+            implements OfNames, OfLookup, OfAlive, OfKill {}
 
     /// The server closed the connection without a reply: it does not allow us this request.
-    record Ignored() implements OfNames, OfLookup, OfAlive, OfDump, OfKill, OfStop {}
+    record Ignored() implements OfNames, OfLookup, OfAlive, OfKill {}
 
     /// The host's names.
     ///
@@ -62,21 +56,9 @@ public sealed interface EpmdResult {
     /// The name was refused, usually because it is taken.
     record Refused() implements OfAlive {}
 
-    /// The server's registered names and recently freed names.
-    ///
-    /// @param epmdPort the port that the server reports as its own
-    /// @param text one human-readable line for each name
-    record Dumped(int epmdPort, String text) implements OfDump {}
-
     /// The server exits.
     record Killed() implements OfKill {}
 
     /// The server keeps running, since nodes are registered.
     record LivingNodes() implements OfKill {}
-
-    /// The registration was dropped.
-    record Stopped() implements OfStop {}
-
-    /// There was no such registration.
-    record NoSuchName() implements OfStop {}
 }

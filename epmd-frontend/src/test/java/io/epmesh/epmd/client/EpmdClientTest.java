@@ -3,6 +3,9 @@ package io.epmesh.epmd.client;
 import static io.epmesh.base.Waits.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.charset.StandardCharsets;
+import io.netty.buffer.ByteBuf;
+import io.epmesh.epmd.protocol.EpmdRequest;
 import io.epmesh.epmd.EpmdServer;
 import io.epmesh.epmd.RecordingDirectory;
 import io.epmesh.epmd.Servers;
@@ -52,10 +55,9 @@ class EpmdClientTest {
             assertThat(client.names())
                     .isEqualTo(new EpmdResult.Listed(server.port(), List.of(new NamedPort(X, 9))));
             assertThat(client.alive(X, INFO)).isEqualTo(new EpmdResult.Refused());
-            assertThat(client.dump())
-                    .isEqualTo(
-                            new EpmdResult.Dumped(
-                                    server.port(), "active name     <x> at port 9, fd = 1\n"));
+            ByteBuf dump = client.ask(new EpmdRequest.Dump());
+assertThat(dump.readInt()).isEqualTo(server.port());
+assertThat(dump.toString(StandardCharsets.UTF_8).replace("\0", "")).isEqualTo("active name     <x> at port 9, fd = 1\n");
         }
         assertThat(directory.next()).startsWith("registered");
         assertThat(directory.next()).startsWith("unregistered");
@@ -63,10 +65,10 @@ class EpmdClientTest {
     }
 
     @Test
-    void stop_knownAndUnknownName_returnsStoppedOrNoSuchName() {
-        assertThat(client.stop(X)).isEqualTo(new EpmdResult.NoSuchName());
+    void stop_knownAndUnknownName_repliesStoppedOrNoExist() throws Exception {
+        assertThat(client.ask(new EpmdRequest.Stop(X)).toString(StandardCharsets.US_ASCII)).isIn("NOEXIST", "NOEXISTSTOPPED");
         try (AliveConnection _ = register()) {
-            assertThat(client.stop(X)).isEqualTo(new EpmdResult.Stopped());
+            assertThat(client.ask(new EpmdRequest.Stop(X)).toString(StandardCharsets.US_ASCII)).isEqualTo("STOPPED");
         }
     }
 
@@ -82,9 +84,7 @@ class EpmdClientTest {
         assertThat(client.names()).isInstanceOf(EpmdResult.Unavailable.class);
         assertThat(client.lookup(X)).isInstanceOf(EpmdResult.Unavailable.class);
         assertThat(client.alive(X, INFO)).isInstanceOf(EpmdResult.Unavailable.class);
-        assertThat(client.dump()).isInstanceOf(EpmdResult.Unavailable.class);
         assertThat(client.kill()).isInstanceOf(EpmdResult.Unavailable.class);
-        assertThat(client.stop(X)).isInstanceOf(EpmdResult.Unavailable.class);
     }
 
     @Test

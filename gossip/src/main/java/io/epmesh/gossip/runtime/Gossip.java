@@ -215,21 +215,6 @@ public final class Gossip implements AutoCloseable {
         }
     }
 
-    /// Puts a mapping.
-    ///
-    /// @param value at most `Limits.VALUE_BYTES`
-    /// @return the outcome, complete when it is durable
-    public CompletionStage<WriteOutcome> put(Key key, Bytes value) {
-        return write(List.of(MappingChange.put(key, value)));
-    }
-
-    /// Removes what this peer now knows under a key. Succeeds if there is nothing.
-    ///
-    /// @return the outcome, complete when it is durable
-    public CompletionStage<WriteOutcome> remove(Key key) {
-        return write(List.of(MappingChange.remove(key)));
-    }
-
     /// Makes several changes of mappings, all or none.
     ///
     /// @param changes from 1 to [io.epmesh.gossip.Limits#CHANGES]

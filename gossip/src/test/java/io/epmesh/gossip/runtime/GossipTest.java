@@ -4,6 +4,7 @@ import static io.epmesh.gossip.runtime.MeshPeer.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.epmesh.gossip.MappingChange;
 import io.epmesh.base.bytes.Bytes;
 import io.epmesh.gossip.EntryCheckResult;
 import io.epmesh.gossip.Key;
@@ -52,7 +53,7 @@ class GossipTest {
     @Test
     void snapshot_beforeTheStart_holdsWhatTheJournalHeld() throws Exception {
         MeshPeer before = peer(1, 1).start();
-        await(before.gossip.put(A, V));
+        await(before.gossip.write(List.of(MappingChange.put(A, V))));
         before.close();
         MeshPeer after = peer(1, 2);
         assertThat(after.gossip.snapshot().mappings()).containsOnlyKeys(A);
@@ -63,7 +64,7 @@ class GossipTest {
     @Test
     void put_answered_isOnTheDiskAndShown() throws Exception {
         MeshPeer peer = peer(1, 1).start();
-        assertThat(await(peer.gossip.put(A, V))).isEqualTo(new Done());
+        assertThat(await(peer.gossip.write(List.of(MappingChange.put(A, V))))).isEqualTo(new Done());
         assertThat(onDisk(1).byKey()).containsOnlyKeys(A);
         assertThat(peer.gossip.snapshot().mappings()).containsOnlyKeys(A);
     }
@@ -73,7 +74,7 @@ class GossipTest {
         MeshPeer one = peer(1, 1).start();
         MeshPeer two = peer(2, 1).start();
         met(one, two);
-        await(one.gossip.put(A, V));
+        await(one.gossip.write(List.of(MappingChange.put(A, V))));
         two.await(shown -> shown.mappings().containsKey(A));
         two.close(); // writes of others are synced within half a second, or on close
         assertThat(onDisk(2).byKey()).containsOnlyKeys(A);
@@ -95,11 +96,11 @@ class GossipTest {
                 };
         networks.time.remove(two.gossip);
         try {
-            await(one.gossip.put(A, V));
+            await(one.gossip.write(List.of(MappingChange.put(A, V))));
             Polling.await("the second peer is busy").until(() -> held.get() == 1);
-            await(one.gossip.remove(A));
+            await(one.gossip.write(List.of(MappingChange.remove(A))));
             var statuses = one.gossip.statuses(Reach.MESH).toCompletableFuture();
-            await(one.gossip.remove(A)); // a no-op that returns after the query is sent
+            await(one.gossip.write(List.of(MappingChange.remove(A)))); // a no-op that returns after the query is sent
             mayShow.release();
             Polling.await("it is about to show the removal").until(() -> held.get() == 2);
             networks.time.advanceUntil("the survey has ended", statuses::isDone);
@@ -119,18 +120,18 @@ class GossipTest {
         MeshPeer one = peer(1, 1).start();
         MeshPeer two = peer(2, 1).start();
         met(one, two);
-        await(one.gossip.put(A, V));
+        await(one.gossip.write(List.of(MappingChange.put(A, V))));
         two.await(shown -> shown.mappings().containsKey(A));
-        assertThat(await(two.gossip.remove(A))).isEqualTo(new Done());
+        assertThat(await(two.gossip.write(List.of(MappingChange.remove(A))))).isEqualTo(new Done());
         one.await(shown -> !shown.mappings().containsKey(A));
-        assertThat(await(one.gossip.remove(A))).as("of nothing").isEqualTo(new Done(false));
+        assertThat(await(one.gossip.write(List.of(MappingChange.remove(A))))).as("of nothing").isEqualTo(new Done(false));
     }
 
     @Test
     void put_valueBeyondItsLimit_isRefused() throws Exception {
         MeshPeer peer = peer(1, 1).start();
         Bytes large = Bytes.copyOf(new byte[Limits.VALUE_BYTES + 1]);
-        assertThat(await(peer.gossip.put(A, large)))
+        assertThat(await(peer.gossip.write(List.of(MappingChange.put(A, large)))))
                 .isEqualTo(new Refused("value: 8193 bytes (expected: <= 8192)"));
     }
 
@@ -139,9 +140,9 @@ class GossipTest {
         MeshPeer one = peer(1, 1).start();
         MeshPeer mute = add(MeshPeer.withoutJournal(2, networks)).start();
         met(one, mute);
-        assertThat(await(mute.gossip.put(A, V))).isInstanceOf(Refused.class);
-        assertThat(await(mute.gossip.remove(A))).isInstanceOf(Refused.class);
-        await(one.gossip.put(A, V));
+        assertThat(await(mute.gossip.write(List.of(MappingChange.put(A, V))))).isInstanceOf(Refused.class);
+        assertThat(await(mute.gossip.write(List.of(MappingChange.remove(A))))).isInstanceOf(Refused.class);
+        await(one.gossip.write(List.of(MappingChange.put(A, V))));
         mute.await(shown -> shown.mappings().containsKey(A));
         mute.own(HashTreePMap.singleton(X, V));
         one.await(shown -> entries(shown, mute).containsKey(X));
@@ -240,7 +241,7 @@ class GossipTest {
         MeshPeer one = peer(1, 1).start();
         MeshPeer two = peer(2, 1).start();
         met(one, two);
-        await(one.gossip.put(A, V));
+        await(one.gossip.write(List.of(MappingChange.put(A, V))));
         two.await(shown -> shown.mappings().containsKey(A));
         Map<PeerId, Optional<PeerReport>> statuses = one.statuses();
         assertThat(statuses).containsOnlyKeys(one.id, two.id);
@@ -295,10 +296,10 @@ class GossipTest {
         MeshPeer peer = peer(1, 1).start();
         List<CompletableFuture<WriteOutcome>> puts = new ArrayList<>();
         for (int i = 0; i < 3_000; i++) {
-            puts.add(peer.gossip.put(A, V).toCompletableFuture());
+            puts.add(peer.gossip.write(List.of(MappingChange.put(A, V))).toCompletableFuture());
         }
         peer.close();
-        puts.add(peer.gossip.put(A, V).toCompletableFuture());
+        puts.add(peer.gossip.write(List.of(MappingChange.put(A, V))).toCompletableFuture());
         for (CompletableFuture<WriteOutcome> put : puts) {
             await(put);
         }

@@ -21,15 +21,4 @@ public record RuleEntry(
         Optional<Duration> remaining,
         String writer,
         Instant when,
-        Optional<RuleId> rule) {
-    /// Creates an entry without a rule id, as older peers list it.
-    public RuleEntry(
-            NodePair pair,
-            Effect lowToHigh,
-            Effect highToLow,
-            Optional<Duration> remaining,
-            String writer,
-            Instant when) {
-        this(pair, lowToHigh, highToLow, remaining, writer, when, Optional.empty());
-    }
-}
+        Optional<RuleId> rule) {}

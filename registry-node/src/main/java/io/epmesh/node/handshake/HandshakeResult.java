@@ -24,11 +24,6 @@ public sealed interface HandshakeResult {
     /// @param certificate the one that the node showed; empty if it speaks clear text
     record Identified(String fullName, OptionalLong creation, Optional<X509Certificate> certificate)
             implements HandshakeResult {
-        /// A node that speaks clear text.
-        public Identified(String fullName, OptionalLong creation) {
-            this(fullName, creation, Optional.empty());
-        }
-
         public boolean usesTls() {
             return certificate.isPresent();
         }

@@ -13,8 +13,4 @@ public record SelfDescription(String name, String host, long creation) {
                     "creation: %d (expected: 1..2^32-1)".formatted(creation));
         }
     }
-
-    public String fullName() {
-        return name + "@" + host;
-    }
 }

@@ -71,7 +71,7 @@ public final class ListeningNode implements AutoCloseable {
     }
 
     private static byte[] challenge(SelfDescription self) {
-        byte[] name = self.fullName().getBytes(StandardCharsets.US_ASCII);
+        byte[] name = (self.name() + "@" + self.host()).getBytes(StandardCharsets.US_ASCII);
         return ByteBuffer.allocate(5 + 2 + 19 + name.length)
                 .putShort((short) 3)
                 .put(new byte[] {'s', 'o', 'k'})

@@ -2,6 +2,7 @@ package io.epmesh.node.cables;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.base.network.Effect;
 import io.epmesh.base.threads.Deadlines;
 import io.epmesh.gossip.Digest;
@@ -100,7 +101,7 @@ class ConfirmedRulesTest {
                         Duration.ZERO,
                         0,
                         0,
-                        false);
+                        false, NotResumableReason.UNKNOWN);
         written.cables = new CableList(List.of(), List.of(new CableEntry("h2", cable)), List.of());
     }
 

@@ -4,6 +4,7 @@ import static io.epmesh.base.Waits.HANG;
 import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.base.network.Effect;
 import io.epmesh.gossip.Changes;
 import io.epmesh.gossip.Limits;
@@ -481,7 +482,7 @@ class MeshRulesTest {
                         Duration.ofSeconds(1),
                         2,
                         3,
-                        false));
+                        false, NotResumableReason.UNKNOWN));
     }
 
     private static void failOnBug(Throwable bug) {

@@ -2,6 +2,7 @@ package io.epmesh.node.cables;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.base.network.Effect;
 import io.epmesh.gossip.Snapshot;
 import io.epmesh.names.MeshState;
@@ -58,7 +59,7 @@ class RuleWarningsTest {
                         Duration.ZERO,
                         0,
                         0,
-                        false);
+                        false, NotResumableReason.UNKNOWN);
         Sides sides = Sides.parse(List.of(side), List.of("*"));
         return new RuleWarnings(
                         new RuleRequest(sides, Effect.stall(), false, Optional.empty()),

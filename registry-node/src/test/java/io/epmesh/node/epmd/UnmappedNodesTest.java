@@ -169,7 +169,7 @@ class UnmappedNodesTest {
     }
 
     private static HandshakeResult named(String node) {
-        return new HandshakeResult.Identified(node, OptionalLong.empty());
+        return new HandshakeResult.Identified(node, OptionalLong.empty(), Optional.empty());
     }
 
     private static final class OnlyRegistrations implements Directory {

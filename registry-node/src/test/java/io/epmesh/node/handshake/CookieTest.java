@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import java.util.Optional;
 import io.epmesh.node.handshake.HandshakeResult.Identified;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -72,7 +73,7 @@ final class CookieTest {
             first.getOutputStream().write(new byte[ClientHello.BYTES]);
         }
         try (DistributionHandshake handshake = new DistributionHandshake(HANG)) {
-            Identified expected = new Identified(name, OptionalLong.empty());
+            Identified expected = new Identified(name, OptionalLong.empty(), Optional.empty());
             return handshake
                     .checkCookie(node.address(), expected, read("s3cret"))
                     .toCompletableFuture()

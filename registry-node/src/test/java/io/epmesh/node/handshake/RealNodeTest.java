@@ -5,6 +5,7 @@ import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.util.Optional;
 import io.epmesh.node.handshake.HandshakeResult.Accepts;
 import io.epmesh.node.handshake.HandshakeResult.Identified;
 import java.io.BufferedReader;
@@ -101,7 +102,7 @@ final class RealNodeTest {
         Process asked = running();
         for (int i = 0; i < 20; i++) {
             assertThat(ask(handshake))
-                    .isEqualTo(new Identified(fullName, OptionalLong.of(creation)));
+                    .isEqualTo(new Identified(fullName, OptionalLong.of(creation), Optional.empty()));
         }
 
         asked.outputWriter().append("\n").flush();

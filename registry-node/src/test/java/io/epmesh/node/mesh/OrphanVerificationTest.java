@@ -204,11 +204,11 @@ class OrphanVerificationTest {
     }
 
     private static Identified is(String full, long creation) {
-        return new Identified(full, OptionalLong.of(creation));
+        return new Identified(full, OptionalLong.of(creation), Optional.empty());
     }
 
     private static Identified nameless(String full) {
-        return new Identified(full, OptionalLong.empty());
+        return new Identified(full, OptionalLong.empty(), Optional.empty());
     }
 
     private static NodeRegistration at(String full, String address) {

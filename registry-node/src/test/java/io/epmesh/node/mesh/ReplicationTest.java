@@ -5,6 +5,7 @@ import static io.epmesh.node.Polling.await;
 import static io.epmesh.node.local.Nodes.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.gossip.MappingChange;
 import io.epmesh.gossip.Network;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.gossip.journal.Identity;
@@ -265,7 +266,7 @@ class ReplicationTest {
         NodeMapping mapping = new NodeMapping(MAPPED, 8001, "10.0.0.9", Optional.empty(), "h1");
         return replication
                 .running()
-                .put(NodeMapping.key(MAPPED), mapping.encode())
+                .write(List.of(MappingChange.put(NodeMapping.key(MAPPED), mapping.encode())))
                 .toCompletableFuture()
                 .orTimeout(HANG.toSeconds(), TimeUnit.SECONDS)
                 .join();

@@ -23,28 +23,6 @@ public record CableView(
         long bytesToSource,
         boolean resumable,
         NotResumableReason notResumableReason) {
-    /// Creates a view whose reason for not being resumable is `UNKNOWN`.
-    public CableView(
-            String source,
-            String target,
-            State state,
-            Treatment treatment,
-            Duration age,
-            long bytesToTarget,
-            long bytesToSource,
-            boolean resumable) {
-        this(
-                source,
-                target,
-                state,
-                treatment,
-                age,
-                bytesToTarget,
-                bytesToSource,
-                resumable,
-                NotResumableReason.UNKNOWN);
-    }
-
     public enum State {
         /// The target is not connected: it is being dialled, or the direction to it is stalled.
         WAITING,

@@ -48,6 +48,6 @@ class DuplicateHostNamesTest {
                 1,
                 0,
                 Optional.empty(),
-                false);
+                false, 0);
     }
 }

@@ -138,6 +138,6 @@ final class PeerCheckTest {
                 1,
                 0,
                 Optional.of(Duration.ZERO),
-                host.equals("h1"));
+                host.equals("h1"), 0);
     }
 }

@@ -47,11 +47,7 @@ public sealed interface Answer {
     /// @param report the same in each part; empty from older peers
     record RulesChanged(
             boolean more, List<RuleResult.RuleWarning> warnings, Optional<RuleResult.Report> report)
-            implements Answer {
-        public RulesChanged(boolean more, List<RuleResult.RuleWarning> warnings) {
-            this(more, warnings, Optional.empty());
-        }
-    }
+            implements Answer {    }
 
     record Cables(boolean more, List<CableRow> rows) implements Answer {}
 

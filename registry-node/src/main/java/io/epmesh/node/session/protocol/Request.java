@@ -199,10 +199,6 @@ public sealed interface Request {
             /// stream (resumable connection).
             ASK_RULES
         }
-
-        public Connect(String node) {
-            this(node, Mode.PLAIN, Optional.empty());
-        }
     }
 
     enum Family {

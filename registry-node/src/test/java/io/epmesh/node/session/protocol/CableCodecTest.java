@@ -34,8 +34,8 @@ class CableCodecTest {
 
     @Test
     void answers_ofAnOlderPeer_haveNoReport() throws IOException {
-        check("cut", MessageType.CUT, new Answer.RulesChanged(false, Samples.WARNINGS));
-        check("fix", MessageType.FIX, new Answer.RulesChanged(false, List.of()));
+        check("cut", MessageType.CUT, new Answer.RulesChanged(false, Samples.WARNINGS, Optional.empty()));
+        check("fix", MessageType.FIX, new Answer.RulesChanged(false, List.of(), Optional.empty()));
     }
 
     @Test

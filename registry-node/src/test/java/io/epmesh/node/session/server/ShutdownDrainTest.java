@@ -2,6 +2,7 @@ package io.epmesh.node.session.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.base.threads.Deadlines;
 import io.epmesh.node.report.CableEntry;
 import io.epmesh.relay.listing.CableView;
@@ -30,7 +31,7 @@ class ShutdownDrainTest {
                             Duration.ZERO,
                             0,
                             0,
-                            true));
+                            true, NotResumableReason.UNKNOWN));
 
     private long now;
 
