@@ -96,138 +96,14 @@ public record PeerDescription(
         this(epmdPort, version, gossipAddress, hosts, advertise, 0, true, false);
     }
 
-    /// {@return a copy with another EPMD port}
-    ///
-    /// @param port 1..65535
-    public PeerDescription withEpmdPort(int port) {
-        return new PeerDescription(
-                port,
-                version,
-                gossipAddress,
-                hosts,
-                advertise,
-                relayPort,
-                asksNodes,
-                combinesRules,
-                addresses,
-                sameNamePeers);
-    }
-
-    /// {@return a copy with a relay}
-    ///
-    /// @param port of its tunnel, 1..65535
-    public PeerDescription withRelayPort(int port) {
-        return new PeerDescription(
-                epmdPort,
-                version,
-                gossipAddress,
-                hosts,
-                advertise,
-                port,
-                asksNodes,
-                combinesRules,
-                addresses,
-                sameNamePeers);
-    }
-
-    /// {@return a copy that says that the relay combines all rules for a pair of nodes}
-    public PeerDescription withCombinesRules() {
-        return new PeerDescription(
-                epmdPort,
-                version,
-                gossipAddress,
-                hosts,
-                advertise,
-                relayPort,
-                asksNodes,
-                true,
-                addresses,
-                sameNamePeers);
-    }
-
-    /// {@return a copy that allows or forbids probing the peer's nodes}
-    public PeerDescription withAsksNodes(boolean asks) {
-        return new PeerDescription(
-                epmdPort,
-                version,
-                gossipAddress,
-                hosts,
-                advertise,
-                relayPort,
-                asks,
-                combinesRules,
-                addresses,
-                sameNamePeers);
+    /// {@return a builder that starts with the values of this description}
+    public Builder toBuilder() {
+        return new Builder(this);
     }
 
     /// {@return the address literal at which other peers reach this one}
     public String gossipHost() {
         return HostPort.parse(gossipAddress).map(HostPort::host).orElse(gossipAddress);
-    }
-
-    /// {@return a copy with another gossip address}
-    ///
-    /// @param address `host:port`
-    public PeerDescription withGossipAddress(String address) {
-        return new PeerDescription(
-                epmdPort,
-                version,
-                address,
-                hosts,
-                advertise,
-                relayPort,
-                asksNodes,
-                combinesRules,
-                addresses,
-                sameNamePeers);
-    }
-
-    /// {@return a copy with other names or addresses of the host}
-    ///
-    /// @param names host parts of its nodes, the first one canonical
-    /// @param advertised where its nodes are reached: address literals, at least one
-    public PeerDescription withHost(List<String> names, List<String> advertised) {
-        return new PeerDescription(
-                epmdPort,
-                version,
-                gossipAddress,
-                names,
-                advertised,
-                relayPort,
-                asksNodes,
-                combinesRules,
-                addresses,
-                sameNamePeers);
-    }
-
-    /// {@return a copy with other [#addresses]}
-    public PeerDescription withAddresses(List<String> own) {
-        return new PeerDescription(
-                epmdPort,
-                version,
-                gossipAddress,
-                hosts,
-                advertise,
-                relayPort,
-                asksNodes,
-                combinesRules,
-                own,
-                sameNamePeers);
-    }
-
-    /// {@return a copy with other [#sameNamePeers]}
-    public PeerDescription withSameNamePeers(List<PeerId> others) {
-        return new PeerDescription(
-                epmdPort,
-                version,
-                gossipAddress,
-                hosts,
-                advertise,
-                relayPort,
-                asksNodes,
-                combinesRules,
-                addresses,
-                others);
     }
 
     /// Encodes the description. [#addresses] and [#sameNamePeers] are omitted if the result would
@@ -289,5 +165,92 @@ public record PeerDescription(
 
     private static List<String> read(FieldReader in, String field) {
         return Stream.generate(() -> in.string(field)).limit(in.u16(field)).toList();
+    }
+
+    /// Builds a modified copy of a description. Each setter replaces the component of the same
+    /// name.
+    public static final class Builder {
+        private int epmdPort;
+        private final String version;
+        private String gossipAddress;
+        private List<String> hosts;
+        private List<String> advertise;
+        private int relayPort;
+        private boolean asksNodes;
+        private boolean combinesRules;
+        private List<String> addresses;
+        private List<PeerId> sameNamePeers;
+
+        private Builder(PeerDescription original) {
+            epmdPort = original.epmdPort();
+            version = original.version();
+            gossipAddress = original.gossipAddress();
+            hosts = original.hosts();
+            advertise = original.advertise();
+            relayPort = original.relayPort();
+            asksNodes = original.asksNodes();
+            combinesRules = original.combinesRules();
+            addresses = original.addresses();
+            sameNamePeers = original.sameNamePeers();
+        }
+
+        public Builder epmdPort(int epmdPort) {
+            this.epmdPort = epmdPort;
+            return this;
+        }
+
+        public Builder gossipAddress(String gossipAddress) {
+            this.gossipAddress = gossipAddress;
+            return this;
+        }
+
+        public Builder hosts(List<String> hosts) {
+            this.hosts = hosts;
+            return this;
+        }
+
+        public Builder advertise(List<String> advertise) {
+            this.advertise = advertise;
+            return this;
+        }
+
+        public Builder relayPort(int relayPort) {
+            this.relayPort = relayPort;
+            return this;
+        }
+
+        public Builder asksNodes(boolean asksNodes) {
+            this.asksNodes = asksNodes;
+            return this;
+        }
+
+        public Builder combinesRules(boolean combinesRules) {
+            this.combinesRules = combinesRules;
+            return this;
+        }
+
+        public Builder addresses(List<String> addresses) {
+            this.addresses = addresses;
+            return this;
+        }
+
+        public Builder sameNamePeers(List<PeerId> sameNamePeers) {
+            this.sameNamePeers = sameNamePeers;
+            return this;
+        }
+
+        public PeerDescription build() {
+            return new PeerDescription(
+                    epmdPort,
+                    version,
+                    gossipAddress,
+                    hosts,
+                    advertise,
+                    relayPort,
+                    asksNodes,
+                    combinesRules,
+                    addresses,
+                    sameNamePeers);
+        }
     }
 }

@@ -254,9 +254,9 @@ class MappingTargetTest {
         NameTable own = mesh.table(2);
         mesh.describe(
                 2,
-                own.description(id(2))
-                        .orElseThrow()
-                        .withSameNamePeers(own.peerHosts().sameNamePeersHere()));
+                own.description(id(2)).orElseThrow().toBuilder()
+                        .sameNamePeers(own.peerHosts().sameNamePeersHere())
+                        .build());
 
         mesh.phase(2, Phase.ORPHANED);
         assertAddress(APP, "10.0.0.2");

@@ -71,19 +71,22 @@ class ValueLayoutTest {
     @Test
     void description_addressesAndSameNamePeers_areAppendedIfTheyFit() {
         PeerDescription more =
-                PEER.withAddresses(List.of("::2")).withSameNamePeers(List.of(MeshState.id(2)));
+                PEER.toBuilder()
+                        .addresses(List.of("::2"))
+                        .sameNamePeers(List.of(MeshState.id(2)))
+                        .build();
 
         assertThat(more.encode())
                 .hasToString(
                         PEER.encode() + "000004" + "000100033a3a32" + "00000001" + MeshState.id(2));
         assertThat(PeerDescription.decode(more.encode())).hasValue(more);
-        assertThat(more.withAddresses(Collections.nCopies(2_000, "::2")).encode())
+        assertThat(more.toBuilder().addresses(Collections.nCopies(2_000, "::2")).build().encode())
                 .isEqualTo(PEER.encode());
     }
 
     @Test
     void description_askNodesOff_appendsAFlagAfterTheRelayPort() {
-        PeerDescription off = PEER.withAsksNodes(false);
+        PeerDescription off = PEER.toBuilder().asksNodes(false).build();
         HexFormat hex = HexFormat.of();
 
         assertThat(hex.formatHex(off.encode().toArray()))
@@ -229,10 +232,11 @@ class ValueLayoutTest {
 
     @Test
     void relayPort_isOptionalTrailingField() {
-        Bytes value = PEER.withRelayPort(4372).encode();
+        Bytes value = PEER.toBuilder().relayPort(4372).build().encode();
 
         assertThat(value).hasToString(PEER.encode() + "1114");
-        assertThat(PeerDescription.decode(value)).hasValue(PEER.withRelayPort(4372));
+        assertThat(PeerDescription.decode(value))
+                .hasValue(PEER.toBuilder().relayPort(4372).build());
         assertThat(PeerDescription.decode(PEER.encode()).map(PeerDescription::relayPort))
                 .hasValue(0);
     }

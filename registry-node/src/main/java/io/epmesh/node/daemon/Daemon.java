@@ -278,7 +278,10 @@ public final class Daemon {
                 .ifPresent(tunnel ->
                         registry.nodes()
                                 .describe(it ->
-                                        it.withRelayPort(tunnel.getPort()).withCombinesRules()));
+                                        it.toBuilder()
+                                                .relayPort(tunnel.getPort())
+                                                .combinesRules(true)
+                                                .build()));
 
         Optional<EpmdServer> started;
         try {
@@ -291,7 +294,7 @@ public final class Daemon {
         }
         EpmdServer epmd = started.get();
         relay.attach(name -> epmd.connectionOf(name).join());
-        registry.nodes().describe(it -> it.withEpmdPort(epmd.port()));
+        registry.nodes().describe(it -> it.toBuilder().epmdPort(epmd.port()).build());
 
         HttpPorts http;
         try {

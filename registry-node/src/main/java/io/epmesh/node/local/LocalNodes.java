@@ -118,7 +118,7 @@ public final class LocalNodes {
     /// changed.
     public void publishDuplicateNames(List<PeerId> others) {
         if (!others.equals(state.get().description().sameNamePeers())) {
-            describe(it -> it.withSameNamePeers(others));
+            describe(it -> it.toBuilder().sameNamePeers(others).build());
         }
     }
 

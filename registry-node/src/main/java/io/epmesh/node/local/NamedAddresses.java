@@ -37,7 +37,7 @@ record NamedAddresses(PMap<Key, String> byNode) {
                         .filter(it -> !peer.hosts().contains(it))
                         .sorted();
         List<String> hosts = Stream.concat(peer.hosts().stream(), missing).toList();
-        PeerDescription extended = peer.withHost(hosts, peer.advertise());
+        PeerDescription extended = peer.toBuilder().hosts(hosts).build();
         return extended.encode().length() <= Limits.VALUE_BYTES ? extended : peer;
     }
 }

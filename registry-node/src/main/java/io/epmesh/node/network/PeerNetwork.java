@@ -108,9 +108,11 @@ public final class PeerNetwork {
 
     private PeerDescription withEffectiveHost(PeerDescription description) {
         Configuration now = effective();
-        return description
-                .withHost(now.host().names(), advertised(now))
-                .withAddresses(addresses(now));
+        return description.toBuilder()
+                .hosts(now.host().names())
+                .advertise(advertised(now))
+                .addresses(addresses(now))
+                .build();
     }
 
     /// Creates the gossip network for one identity (peer id and incarnation).
@@ -183,7 +185,8 @@ public final class PeerNetwork {
         }
         effective.updateAndGet(
                 it -> it.movedTo(address, OwnAddresses.nonLoopback()).boundTo(bound.getPort()));
-        nodes.describe(it -> withEffectiveHost(it.withGossipAddress(Addresses.text(listens))));
+        nodes.describe(it ->
+                withEffectiveHost(it.toBuilder().gossipAddress(Addresses.text(listens)).build()));
         listeners.forEach(listener -> listener.accept(address));
     }
 
@@ -195,8 +198,10 @@ public final class PeerNetwork {
                         gossipAddress(configuration),
                         configuration.host().names(),
                         advertised(configuration))
-                .withAsksNodes(configuration.epmd().asksNodes())
-                .withAddresses(addresses(configuration));
+                .toBuilder()
+                        .asksNodes(configuration.epmd().asksNodes())
+                        .addresses(addresses(configuration))
+                        .build();
     }
 
     /// This host's non-loopback addresses, for the peer's description. Empty if `host-name` has its

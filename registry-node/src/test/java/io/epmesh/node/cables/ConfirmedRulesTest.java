@@ -2,7 +2,6 @@ package io.epmesh.node.cables;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.base.network.Effect;
 import io.epmesh.base.threads.Deadlines;
 import io.epmesh.gossip.Digest;
@@ -19,6 +18,7 @@ import io.epmesh.node.mesh.FakeMesh;
 import io.epmesh.node.report.CableEntry;
 import io.epmesh.node.report.CableList;
 import io.epmesh.relay.listing.CableView;
+import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.relay.policy.Treatment;
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 class ConfirmedRulesTest {
     private static final PeerDescription OLD =
             new PeerDescription(4369, "1", "10.0.0.2:4370", List.of("h2"), List.of("10.0.0.2"))
-                    .withRelayPort(4372);
+                    .toBuilder().relayPort(4372).build();
     private static final String H2 = "h2 (%s)".formatted(MeshState.id(2));
     private static final RuleWarning SILENT = new RuleWarning(RuleWarning.Kind.SILENT, H2, "");
 
@@ -44,7 +44,7 @@ class ConfirmedRulesTest {
     private long statusQueryMillis;
 
     ConfirmedRulesTest() {
-        mesh.describe(2, OLD.withCombinesRules());
+        mesh.describe(2, OLD.toBuilder().combinesRules(true).build());
         written.ruleResult = CompletableFuture.completedFuture(RuleResult.done(List.of()));
         treat(Treatment.RESET);
     }
@@ -101,7 +101,8 @@ class ConfirmedRulesTest {
                         Duration.ZERO,
                         0,
                         0,
-                        false, NotResumableReason.UNKNOWN);
+                        false,
+                        NotResumableReason.UNKNOWN);
         written.cables = new CableList(List.of(), List.of(new CableEntry("h2", cable)), List.of());
     }
 

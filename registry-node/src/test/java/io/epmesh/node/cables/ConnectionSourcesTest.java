@@ -63,7 +63,7 @@ class ConnectionSourcesTest {
                                 "10.0.0.2:4370",
                                 List.of("h2", "10.0.0.22"),
                                 List.of("10.0.0.2"))
-                        .withRelayPort(4372));
+                        .toBuilder().relayPort(4372).build());
         mesh.describe(3, "10.0.0.3", "h3");
         try (ConnectionSources sources = sources(List.of(), Map.of(), mesh.table(1))) {
             InetSocketAddress relay =

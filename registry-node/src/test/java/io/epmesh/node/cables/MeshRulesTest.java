@@ -4,7 +4,6 @@ import static io.epmesh.base.Waits.HANG;
 import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.base.network.Effect;
 import io.epmesh.gossip.Changes;
 import io.epmesh.gossip.Limits;
@@ -27,6 +26,7 @@ import io.epmesh.node.mesh.FakeNetwork;
 import io.epmesh.node.mesh.Replication;
 import io.epmesh.node.report.CableEntry;
 import io.epmesh.relay.listing.CableView;
+import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.relay.policy.Treatment;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -149,7 +149,11 @@ class MeshRulesTest {
 
     @Test
     void cut_secondRuleForAPair_warnsOfOldRelays() {
-        mesh.describe(2, mesh.table(1).description(MeshState.id(2)).orElseThrow().withRelayPort(1));
+        mesh.describe(
+                2,
+                mesh.table(1).description(MeshState.id(2)).orElseThrow().toBuilder()
+                        .relayPort(1)
+                        .build());
 
         assertThat(done(cut("a@h1", "b@h2"))).map(RuleWarning::kind).doesNotContain(Kind.OLD_RELAY);
         assertThat(done(cut("a@h1,c@h1", "b@h2"))).map(RuleWarning::kind).contains(Kind.OLD_RELAY);
@@ -482,7 +486,8 @@ class MeshRulesTest {
                         Duration.ofSeconds(1),
                         2,
                         3,
-                        false, NotResumableReason.UNKNOWN));
+                        false,
+                        NotResumableReason.UNKNOWN));
     }
 
     private static void failOnBug(Throwable bug) {

@@ -2,7 +2,6 @@ package io.epmesh.node.cables;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.base.network.Effect;
 import io.epmesh.gossip.Snapshot;
 import io.epmesh.names.MeshState;
@@ -12,6 +11,7 @@ import io.epmesh.names.rules.RuleResult.RuleWarning;
 import io.epmesh.names.rules.Sides;
 import io.epmesh.node.report.CableEntry;
 import io.epmesh.relay.listing.CableView;
+import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.relay.policy.Treatment;
 import java.time.Duration;
 import java.util.List;
@@ -35,7 +35,7 @@ class RuleWarningsTest {
         mesh.describe(
                 3,
                 new PeerDescription(4369, "1", "10.0.0.3:4370", List.of("h3"), List.of("10.0.0.3"))
-                        .withRelayPort(4372));
+                        .toBuilder().relayPort(4372).build());
         mesh.phase(3, Snapshot.Phase.ORPHANED);
         assertThat(warnings("h1")).isEmpty();
 
@@ -59,7 +59,8 @@ class RuleWarningsTest {
                         Duration.ZERO,
                         0,
                         0,
-                        false, NotResumableReason.UNKNOWN);
+                        false,
+                        NotResumableReason.UNKNOWN);
         Sides sides = Sides.parse(List.of(side), List.of("*"));
         return new RuleWarnings(
                         new RuleRequest(sides, Effect.stall(), false, Optional.empty()),

@@ -20,7 +20,7 @@ class DefaultHostNamesTest {
             new DefaultHostNames(
                     nodes,
                     () -> mesh.table(1),
-                    now -> nodes.describe(it -> it.withHost(now, it.advertise())));
+                    now -> nodes.describe(it -> it.toBuilder().hosts(now).build()));
 
     @Test
     void newName_replacesTheOldOnes_andIsAssumedForNewNodes() {

@@ -234,7 +234,7 @@ class LocalNodesTest {
         assertThat(publishedHosts()).containsExactly("h1", "h1.test", own);
 
         nodes.remove(first.name());
-        nodes.describe(it -> it.withRelayPort(4372));
+        nodes.describe(it -> it.toBuilder().relayPort(4372).build());
         assertThat(publishedHosts()).containsExactly("h1", "h1.test", own);
 
         nodes.remove(second.name());
@@ -246,7 +246,7 @@ class LocalNodesTest {
         int room = Limits.VALUE_BYTES - description.encode().length();
         List<String> full = List.of("h1" + "x".repeat(room), "h1.test");
         named(1, ownAddress());
-        nodes.describe(it -> it.withHost(full, it.advertise()));
+        nodes.describe(it -> it.toBuilder().hosts(full).build());
 
         assertThat(publishedHosts()).isEqualTo(full);
     }

@@ -52,7 +52,7 @@ class PredecessorsTest {
         mesh.describe(1, "10.0.0.1", "h1");
         mesh.describe(2, "10.0.0.2", "h1");
         PeerDescription other = mesh.table(1).description(MeshState.id(2)).orElseThrow();
-        mesh.describe(2, other.withSameNamePeers(List.of(MeshState.id(1))));
+        mesh.describe(2, other.toBuilder().sameNamePeers(List.of(MeshState.id(1))).build());
         mesh.phase(2, Phase.ORPHANED);
 
         assertThat(Predecessors.find(mesh.table(1), mesh.changes())).isEmpty();
