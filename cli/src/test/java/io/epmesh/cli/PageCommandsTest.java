@@ -28,6 +28,12 @@ final class PageCommandsTest {
     private static final Pattern PROMPT = Pattern.compile("(?m)^ *h\\d\\$ ");
     private static final Pattern SECTION = Pattern.compile("(?m)^## ");
 
+    /// Matches a Java comment, or a literal (group 1), in which comment markers are only text.
+    private static final Pattern LITERAL_OR_COMMENT =
+            Pattern.compile(
+                    "(?s)(\"\"\".*?\"\"\"|\"(?:\\\\.|[^\"\\\\])*+\"|'(?:\\\\.|[^'\\\\])')"
+                            + "|//[^\\n]*|/\\*.*?\\*/");
+
     private static final Pattern COMMAND =
             Pattern.compile(
                     "([A-Z_]+=\\S+ )*(sudo )?([./]*bin/\\w+|\\(?umask|cat|ch(grp|mod|own)|apt|docker|"
@@ -38,12 +44,12 @@ final class PageCommandsTest {
     @Test
     void everyPageWithPrompts_isFollowed() throws IOException {
         String tests =
-                Files.readString(CHAOS.resolve("manual/PagesTest.java"))
-                        + Files.readString(CHAOS.resolve("manual/RecipesTest.java"))
-                        + Files.readString(CHAOS.resolve("manual/WithoutAPeerTest.java"))
-                        + Files.readString(CHAOS.resolve("scenarios/StacksTest.java"))
-                        + Files.readString(CHAOS.resolve("applications/Application.java"))
-                        + Files.readString(CHAOS.resolve("applications/Applications.java"));
+                codeWithoutComments("manual/PagesTest.java")
+                        + codeWithoutComments("manual/RecipesTest.java")
+                        + codeWithoutComments("manual/WithoutAPeerTest.java")
+                        + codeWithoutComments("scenarios/StacksTest.java")
+                        + codeWithoutComments("applications/Application.java")
+                        + codeWithoutComments("applications/Applications.java");
         List<String> missing = new ArrayList<>();
         for (Path page : pages()) {
             String name = ROOT.relativize(page).toString();
@@ -97,6 +103,10 @@ final class PageCommandsTest {
         assertThat(ROOT.resolve("examples/compose/compose.yaml"))
                 .content()
                 .contains(block.group(1));
+    }
+
+    private static String codeWithoutComments(String file) throws IOException {
+        return LITERAL_OR_COMMENT.matcher(Files.readString(CHAOS.resolve(file))).replaceAll("$1");
     }
 
     private static Stream<List<String>> list() throws IOException {
