@@ -147,7 +147,8 @@ class ListOrderTest {
                 1,
                 0,
                 Optional.empty(),
-                false, 0);
+                false,
+                0);
     }
 
     private static MappingEntry mapping(String host) {
@@ -159,7 +160,8 @@ class ListOrderTest {
                 Optional.empty(),
                 Samples.AT,
                 List.of(),
-                false, Optional.empty());
+                false,
+                Optional.empty());
     }
 
     /// Stalls what `low` sends.
@@ -170,7 +172,8 @@ class ListOrderTest {
                 Effect.open(),
                 Optional.empty(),
                 "h1",
-                Samples.AT, Optional.empty());
+                Samples.AT,
+                Optional.empty());
     }
 
     private String output(String... arguments) {

@@ -1,6 +1,5 @@
 package io.epmesh.node;
 
-import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.base.network.Effect;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.gossip.discovery.JoinProblem;
@@ -22,6 +21,7 @@ import io.epmesh.node.report.Readiness;
 import io.epmesh.node.report.RefusedNode;
 import io.epmesh.node.report.Status;
 import io.epmesh.relay.listing.CableView;
+import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.relay.policy.Treatment;
 import java.time.Duration;
 import java.time.Instant;
@@ -101,7 +101,8 @@ public final class Samples {
                                     Effect.stall(),
                                     Optional.of(Duration.ofMillis(599_500)),
                                     "h1",
-                                    Instant.ofEpochMilli(1_763_637_188_000L), Optional.empty())),
+                                    Instant.ofEpochMilli(1_763_637_188_000L),
+                                    Optional.empty())),
                     List.of(
                             new CableEntry(
                                     "h1",
@@ -113,7 +114,8 @@ public final class Samples {
                                             Duration.ofSeconds(7),
                                             258,
                                             65_537,
-                                            false, NotResumableReason.UNKNOWN))),
+                                            false,
+                                            NotResumableReason.UNKNOWN))),
                     List.of("h3 (" + ID_2 + ")"));
 
     /// The peer that answers.
@@ -129,7 +131,8 @@ public final class Samples {
                     7,
                     2,
                     Optional.of(Duration.ZERO),
-                    true, 0);
+                    true,
+                    0);
 
     /// A peer that is up, and that no status lists.
     public static final PeerEntry NEWCOMER =
@@ -144,7 +147,8 @@ public final class Samples {
                     1,
                     0,
                     Optional.of(Duration.ZERO),
-                    false, 0);
+                    false,
+                    0);
 
     /// A peer about which little is known.
     public static final PeerEntry SILENT =
@@ -159,7 +163,8 @@ public final class Samples {
                     1,
                     0,
                     Optional.empty(),
-                    false, 0);
+                    false,
+                    0);
 
     /// A peer that is quarantined because it publishes more data than is allowed.
     public static final PeerEntry QUARANTINED =
@@ -174,7 +179,8 @@ public final class Samples {
                     1,
                     0,
                     Optional.empty(),
-                    false, 0);
+                    false,
+                    0);
 
     /// A mapping in conflict.
     public static final MappingEntry MAPPING =
@@ -188,7 +194,8 @@ public final class Samples {
                     List.of(
                             new MappingEntry.LosingWrite(
                                     "10.0.0.3", 8003, Optional.empty(), Instant.ofEpochMilli(1))),
-                    false, Optional.empty());
+                    false,
+                    Optional.empty());
 
     /// The status of a mesh whose peers disagree.
     public static final Status DIVERGED =

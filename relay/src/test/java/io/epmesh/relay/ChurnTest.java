@@ -11,10 +11,10 @@ import static io.epmesh.relay.Nodes.read;
 import static io.epmesh.relay.Nodes.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.base.network.Effect;
 import io.epmesh.relay.destination.Target;
 import io.epmesh.relay.listing.CableView;
+import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.relay.policy.Policy;
 import io.epmesh.relay.policy.SourceFinder;
 import io.epmesh.relay.policy.Treatment;
@@ -59,7 +59,8 @@ class ChurnTest {
                         new Target.Direct(List.of(address(target))),
                         Optional.empty(),
                         "unknown@h1",
-                        PortRange.ANY, NotResumableReason.UNKNOWN);
+                        PortRange.ANY,
+                        NotResumableReason.UNKNOWN);
         int port = ((OpenResult.Opened) get(relay.open(route))).port();
         for (int i = 0; i < CABLES; i++) {
             Socket source = connect(port);

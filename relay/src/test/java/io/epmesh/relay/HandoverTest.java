@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.ManualIoThread;
 import io.epmesh.base.network.Effect;
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.relay.destination.ConnectMode;
 import io.epmesh.relay.destination.Target;
 import io.epmesh.relay.listing.NotResumableReason;
@@ -40,7 +41,8 @@ import org.junit.jupiter.api.Test;
 class HandoverTest {
     private static final Duration LONG = Duration.ofSeconds(30);
     private static final RelayLimits ONE_CABLE =
-            new RelayLimits(1, RelayLimits.DEFAULTS.heldBytes(), 1, LONG, LONG, LONG, RelayLimits.Deadlines.DEFAULT);
+            new RelayLimits(
+                    1, RelayLimits.DEFAULTS.heldBytes(), 1, LONG, LONG, LONG, Deadlines.DEFAULT);
 
     /// Far more than the buffers of four sockets hold.
     private static final long FLOOD_BYTES = 256 << 20;

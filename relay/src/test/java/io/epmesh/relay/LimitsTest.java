@@ -7,6 +7,7 @@ import static io.epmesh.relay.Nodes.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.network.Effect;
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.relay.policy.Gatekeeper;
 import io.epmesh.relay.policy.Policy;
 import io.epmesh.relay.policy.Treatment;
@@ -27,7 +28,9 @@ class LimitsTest {
     private Relays relays(long heldBytes) throws Exception {
         Duration minute = Duration.ofMinutes(1);
         return new Relays(
-                Optional.empty(), new RelayLimits(1, heldBytes, 1, minute, minute, minute, RelayLimits.Deadlines.DEFAULT), keeper);
+                Optional.empty(),
+                new RelayLimits(1, heldBytes, 1, minute, minute, minute, Deadlines.DEFAULT),
+                keeper);
     }
 
     @Test

@@ -3,10 +3,10 @@ package io.epmesh.relay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.base.network.Effect;
 import io.epmesh.relay.listing.CableListing;
 import io.epmesh.relay.listing.CableView;
+import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.relay.policy.Treatment;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -29,7 +29,8 @@ class ListingCodecTest {
                     Duration.ofNanos(3),
                     4,
                     5,
-                    false, NotResumableReason.UNKNOWN);
+                    false,
+                    NotResumableReason.UNKNOWN);
     private static final String BYTES =
             "00 00000036 00000001" // status, length, total
                     + "0030 0000000000000007 0004 61406831 0004 62406832 01"
@@ -117,6 +118,7 @@ class ListingCodecTest {
                 Duration.ofSeconds(1),
                 Long.MAX_VALUE,
                 0,
-                false, NotResumableReason.UNKNOWN);
+                false,
+                NotResumableReason.UNKNOWN);
     }
 }

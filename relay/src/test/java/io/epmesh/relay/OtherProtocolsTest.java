@@ -13,10 +13,10 @@ import static io.epmesh.relay.Nodes.read;
 import static io.epmesh.relay.Nodes.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.base.ManualIoThread;
 import io.epmesh.relay.destination.Target;
 import io.epmesh.relay.listing.CableView;
+import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.relay.policy.Gatekeeper.Refusal;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -68,7 +68,13 @@ class OtherProtocolsTest {
                         : near;
         Route route =
                 new Route(
-                        LOOPBACK, "b@h2", destination, Optional.of("a@h1"), "?@h1", PortRange.ANY, NotResumableReason.UNKNOWN);
+                        LOOPBACK,
+                        "b@h2",
+                        destination,
+                        Optional.of("a@h1"),
+                        "?@h1",
+                        PortRange.ANY,
+                        NotResumableReason.UNKNOWN);
         source = Nodes.connect(((OpenResult.Opened) get(here.open(route))).port());
         target = accept(service);
         await("joined")

@@ -13,11 +13,12 @@ import static io.epmesh.relay.Nodes.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.base.ManualIoThread;
 import io.epmesh.base.network.Effect;
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.relay.destination.Target;
 import io.epmesh.relay.listing.CableView;
+import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.relay.policy.Treatment;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -47,7 +48,8 @@ class RelayTest {
                     2,
                     Duration.ofSeconds(30),
                     Duration.ofSeconds(15),
-                    Duration.ofSeconds(5), RelayLimits.Deadlines.DEFAULT);
+                    Duration.ofSeconds(5),
+                    Deadlines.DEFAULT);
 
     private static final int BLOCK_BYTES = 64 << 10;
 
@@ -388,7 +390,8 @@ class RelayTest {
                         new Target.Direct(List.of(address(target))),
                         Optional.empty(),
                         "unknown@h1",
-                        ports, NotResumableReason.UNKNOWN);
+                        ports,
+                        NotResumableReason.UNKNOWN);
         return get(relay.open(route));
     }
 

@@ -3,10 +3,10 @@ package io.epmesh.relay;
 import static io.epmesh.relay.Nodes.LOOPBACK;
 import static io.epmesh.relay.Nodes.get;
 
-import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.base.ManualIoThread;
 import io.epmesh.relay.destination.Target;
 import io.epmesh.relay.listing.CableView;
+import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.relay.policy.Gatekeeper;
 import io.epmesh.relay.policy.Policy;
 import io.epmesh.relay.policy.SourceFinder;
@@ -99,7 +99,13 @@ final class Relays implements AutoCloseable {
                         : new Target.Tunnelled(there.tunnelAddress().orElseThrow());
         Route route =
                 new Route(
-                        LOOPBACK, "b@h2", destination, Optional.of("a@h1"), "?@h1", PortRange.ANY, NotResumableReason.UNKNOWN);
+                        LOOPBACK,
+                        "b@h2",
+                        destination,
+                        Optional.of("a@h1"),
+                        "?@h1",
+                        PortRange.ANY,
+                        NotResumableReason.UNKNOWN);
         sockets.add(Nodes.connect(((OpenResult.Opened) get(here.open(route))).port()));
         return sockets.getLast();
     }

@@ -10,9 +10,9 @@ import static io.epmesh.relay.Nodes.greeting;
 import static io.epmesh.relay.Nodes.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.relay.destination.Target;
 import io.epmesh.relay.listing.CableView;
+import io.epmesh.relay.listing.NotResumableReason;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -146,7 +146,8 @@ class SourceAndTargetTest {
                         new Target.Direct(List.of(places)),
                         Optional.empty(),
                         "unknown@h1",
-                        PortRange.ANY, NotResumableReason.UNKNOWN);
+                        PortRange.ANY,
+                        NotResumableReason.UNKNOWN);
         OpenResult opened = get(relay.open(route));
         return ((OpenResult.Opened) opened).port();
     }

@@ -14,12 +14,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.base.ManualIoThread;
 import io.epmesh.base.network.Effect;
 import io.epmesh.relay.destination.Target;
 import io.epmesh.relay.listing.CableListing;
 import io.epmesh.relay.listing.CableView;
+import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.relay.policy.Policy;
 import io.epmesh.relay.policy.SourceFinder;
 import io.epmesh.relay.policy.Treatment;
@@ -299,7 +299,8 @@ class TunnelTest {
                                                                     List.of(address(target))),
                                                             Optional.empty(),
                                                             "unknown@h1",
-                                                            PortRange.ANY, NotResumableReason.UNKNOWN))))
+                                                            PortRange.ANY,
+                                                            NotResumableReason.UNKNOWN))))
                             .port();
             Socket source = connect(port);
             sockets.add(source);
@@ -411,7 +412,8 @@ class TunnelTest {
                 new Target.Tunnelled(tunnel(far)),
                 Optional.empty(),
                 "unknown@h1",
-                PortRange.ANY, NotResumableReason.UNKNOWN);
+                PortRange.ANY,
+                NotResumableReason.UNKNOWN);
     }
 
     private static InetSocketAddress tunnel(Relay relay) {

@@ -40,7 +40,8 @@ class CallersTest {
         inspector.hosts.put("h2", EPMD.getAddress());
         inspector.hosts.put("192.0.2.2", EPMD.getAddress());
         inspector.ports.put(EPMD, found(9100));
-        inspector.handshakes.put(PORT, new HandshakeResult.Identified("b@h2", OptionalLong.of(1), Optional.empty()));
+        inspector.handshakes.put(
+                PORT, new HandshakeResult.Identified("b@h2", OptionalLong.of(1), Optional.empty()));
     }
 
     @Test
@@ -119,7 +120,8 @@ class CallersTest {
                         1,
                         1,
                         Optional.empty(),
-                        isHere, 0);
+                        isHere,
+                        0);
         inspector.atPort =
                 new PortOccupant.Peer(
                         List.of(),

@@ -69,7 +69,8 @@ final class ContainersTest {
                         Optional.of("h2"),
                         Instant.EPOCH,
                         List.of(loser),
-                        false, Optional.empty()));
+                        false,
+                        Optional.empty()));
 
         List<CheckResult> ofHost = results("conflict");
         CheckResults ofNode = new CheckResults();

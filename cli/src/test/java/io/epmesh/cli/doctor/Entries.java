@@ -28,7 +28,8 @@ final class Entries {
                 1,
                 0,
                 Optional.of(Duration.ZERO),
-                true, 0);
+                true,
+                0);
     }
 
     static EpmdResult.Found found(int port) {

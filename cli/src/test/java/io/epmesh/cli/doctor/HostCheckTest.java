@@ -480,7 +480,8 @@ class HostCheckTest {
                 1,
                 0,
                 Optional.of(Duration.ZERO),
-                self, 0);
+                self,
+                0);
     }
 
     private static PortOccupant peer(List<PeerEntry> peers, String allow, boolean converged) {

@@ -150,7 +150,8 @@ final class MappingAddressesTest {
                         Optional.of("h2"),
                         Instant.EPOCH,
                         List.of(),
-                        override, Optional.empty()));
+                        override,
+                        Optional.empty()));
         inspector.nodes.put(
                 node,
                 new NodeEntry(
@@ -180,6 +181,7 @@ final class MappingAddressesTest {
                 1,
                 0,
                 Optional.empty(),
-                number == 1, 0);
+                number == 1,
+                0);
     }
 }

@@ -56,6 +56,7 @@ class MappingPortsTest {
                 Optional.empty(),
                 Instant.ofEpochSecond(number),
                 List.of(),
-                false, Optional.empty());
+                false,
+                Optional.empty());
     }
 }

@@ -47,7 +47,8 @@ class NodeCheckTest {
         inspector.hosts.put("h2", EPMD.getAddress());
         inspector.hosts.put("192.0.2.2", EPMD.getAddress());
         inspector.ports.put(EPMD, found(9100));
-        inspector.handshakes.put(PORT, new HandshakeResult.Identified("b@h2", OptionalLong.of(1), Optional.empty()));
+        inspector.handshakes.put(
+                PORT, new HandshakeResult.Identified("b@h2", OptionalLong.of(1), Optional.empty()));
     }
 
     @Test
@@ -121,7 +122,8 @@ class NodeCheckTest {
         inspector.handshakes.clear();
         inspector.handshakes.put(
                 FakeInspector.at("127.0.0.1", 9100),
-                new HandshakeResult.Identified("b@localhost", OptionalLong.of(1), Optional.empty()));
+                new HandshakeResult.Identified(
+                        "b@localhost", OptionalLong.of(1), Optional.empty()));
 
         assertThat(
                         NodeCheck.run(
@@ -216,10 +218,13 @@ class NodeCheckTest {
     @Test
     void run_differentNodeOnThePort_isReported() {
         inspector.handshakes.put(
-                PORT, new HandshakeResult.Identified("c@h2", OptionalLong.empty(), Optional.empty()));
+                PORT,
+                new HandshakeResult.Identified("c@h2", OptionalLong.empty(), Optional.empty()));
         assertThat(wrong()).containsExactly("distribution port: the node on port 9100 is c@h2");
         inspector.handshakes.put(
-                PORT, new HandshakeResult.Identified("b@h2.example", OptionalLong.empty(), Optional.empty()));
+                PORT,
+                new HandshakeResult.Identified(
+                        "b@h2.example", OptionalLong.empty(), Optional.empty()));
         assertThat(results()).last().extracting(CheckResult::advice).asString().contains("-sname");
     }
 
@@ -360,7 +365,8 @@ class NodeCheckTest {
                             Effect.stall(),
                             Optional.empty(),
                             "h1",
-                            Instant.EPOCH, Optional.empty()));
+                            Instant.EPOCH,
+                            Optional.empty()));
         }
         assertThat(wrong())
                 .containsExactly(
@@ -376,7 +382,8 @@ class NodeCheckTest {
                         Effect.stall(),
                         Optional.empty(),
                         "h1",
-                        Instant.EPOCH, Optional.empty()));
+                        Instant.EPOCH,
+                        Optional.empty()));
         assertThat(wrong()).singleElement().asString().contains("between *@h2 and *@h10");
     }
 
@@ -438,7 +445,8 @@ class NodeCheckTest {
                         1,
                         1,
                         Optional.empty(),
-                        false, 0);
+                        false,
+                        0);
         inspector.atPort =
                 new PortOccupant.Peer(
                         List.of(), List.of(owner), ((PortOccupant.Peer) inspector.atPort).status());

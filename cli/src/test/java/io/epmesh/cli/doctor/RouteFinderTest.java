@@ -149,6 +149,7 @@ class RouteFinderTest {
     }
 
     private static HandshakeResult identified(String name, String host) {
-        return new HandshakeResult.Identified(name + "@" + host, OptionalLong.of(1), Optional.empty());
+        return new HandshakeResult.Identified(
+                name + "@" + host, OptionalLong.of(1), Optional.empty());
     }
 }

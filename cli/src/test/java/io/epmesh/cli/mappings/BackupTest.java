@@ -216,7 +216,8 @@ class BackupTest {
                                 1,
                                 0,
                                 Optional.empty(),
-                                it.getKey().equals(table.snapshot().self()), 0))
+                                it.getKey().equals(table.snapshot().self()),
+                                0))
                 .toList();
     }
 }

@@ -26,7 +26,8 @@ class ImportPlanTest {
                     1,
                     0,
                     Optional.empty(),
-                    true, 0);
+                    true,
+                    0);
 
     @Test
     void nameOfAPeer_isItsAddress_withoutTheResolver() throws IOException {
@@ -46,7 +47,8 @@ class ImportPlanTest {
                         Optional.of("h2"),
                         Instant.EPOCH,
                         List.of(),
-                        false, Optional.empty());
+                        false,
+                        Optional.empty());
         String backup =
                 """
                 [{"node": "a@web", "given": "h2", "address": "10.0.0.2", "port": 1}]

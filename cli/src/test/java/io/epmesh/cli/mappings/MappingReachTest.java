@@ -81,7 +81,8 @@ class MappingReachTest implements EpmdResolution.Probes {
                         1,
                         0,
                         Optional.empty(),
-                        false, 0));
+                        false,
+                        0));
         assertThat(add("x@" + host, "10.0.0.9", true)).hasSize(lines);
     }
 

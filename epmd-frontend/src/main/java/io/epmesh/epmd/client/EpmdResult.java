@@ -23,8 +23,7 @@ public sealed interface EpmdResult {
     /// effect, unless the connection was refused.
     ///
     /// @param reason a human-readable description of the failure
-    record Unavailable(String reason)
-            implements OfNames, OfLookup, OfAlive, OfKill {}
+    record Unavailable(String reason) implements OfNames, OfLookup, OfAlive, OfKill {}
 
     /// The server closed the connection without a reply: it does not allow us this request.
     record Ignored() implements OfNames, OfLookup, OfAlive, OfKill {}

@@ -3,18 +3,18 @@ package io.epmesh.epmd.client;
 import static io.epmesh.base.Waits.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.charset.StandardCharsets;
-import io.netty.buffer.ByteBuf;
-import io.epmesh.epmd.protocol.EpmdRequest;
 import io.epmesh.epmd.EpmdServer;
 import io.epmesh.epmd.RecordingDirectory;
 import io.epmesh.epmd.Servers;
+import io.epmesh.epmd.protocol.EpmdRequest;
 import io.epmesh.epmd.protocol.NamedPort;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.PortInfo;
+import io.netty.buffer.ByteBuf;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -56,8 +56,9 @@ class EpmdClientTest {
                     .isEqualTo(new EpmdResult.Listed(server.port(), List.of(new NamedPort(X, 9))));
             assertThat(client.alive(X, INFO)).isEqualTo(new EpmdResult.Refused());
             ByteBuf dump = client.ask(new EpmdRequest.Dump());
-assertThat(dump.readInt()).isEqualTo(server.port());
-assertThat(dump.toString(StandardCharsets.UTF_8).replace("\0", "")).isEqualTo("active name     <x> at port 9, fd = 1\n");
+            assertThat(dump.readInt()).isEqualTo(server.port());
+            assertThat(dump.toString(StandardCharsets.UTF_8).replace("\0", ""))
+                    .isEqualTo("active name     <x> at port 9, fd = 1\n");
         }
         assertThat(directory.next()).startsWith("registered");
         assertThat(directory.next()).startsWith("unregistered");
@@ -66,9 +67,11 @@ assertThat(dump.toString(StandardCharsets.UTF_8).replace("\0", "")).isEqualTo("a
 
     @Test
     void stop_knownAndUnknownName_repliesStoppedOrNoExist() throws Exception {
-        assertThat(client.ask(new EpmdRequest.Stop(X)).toString(StandardCharsets.US_ASCII)).isIn("NOEXIST", "NOEXISTSTOPPED");
+        assertThat(client.ask(new EpmdRequest.Stop(X)).toString(StandardCharsets.US_ASCII))
+                .isIn("NOEXIST", "NOEXISTSTOPPED");
         try (AliveConnection _ = register()) {
-            assertThat(client.ask(new EpmdRequest.Stop(X)).toString(StandardCharsets.US_ASCII)).isEqualTo("STOPPED");
+            assertThat(client.ask(new EpmdRequest.Stop(X)).toString(StandardCharsets.US_ASCII))
+                    .isEqualTo("STOPPED");
         }
     }
 

@@ -39,7 +39,7 @@ public sealed interface JoinTarget {
     ///
     /// @param port gossip port of all of them, 1..65535, or 0 as for a [Peer]
     /// @param otherPort where those with another port base listen
-    record DnsName(String name, int port, OptionalInt otherPort) implements JoinTarget {    }
+    record DnsName(String name, int port, OptionalInt otherPort) implements JoinTarget {}
 
     /// The hosts and ports of a name's SRV records.
     ///

@@ -3,9 +3,9 @@ package io.epmesh.gossip.runtime;
 import static io.epmesh.gossip.runtime.MeshPeer.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.gossip.MappingChange;
 import io.epmesh.base.bytes.Bytes;
 import io.epmesh.gossip.Key;
+import io.epmesh.gossip.MappingChange;
 import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.gossip.WriteOutcome;
@@ -75,7 +75,8 @@ class CopiedDirectoryTest {
         MeshPeer peer = start(directory, 1_000);
         put(peer, A);
         Path backup = copy(directory, "backup");
-        assertThat(await(peer.gossip.write(List.of(MappingChange.remove(A))))).isEqualTo(new Done());
+        assertThat(await(peer.gossip.write(List.of(MappingChange.remove(A)))))
+                .isEqualTo(new Done());
         put(peer, B);
         other.await(shown -> shown.mappings().keySet().equals(Set.of(B)));
         peer.close();
@@ -109,7 +110,10 @@ class CopiedDirectoryTest {
         MeshPeer peer = start(directory, 1_000);
         List<CompletableFuture<WriteOutcome>> puts = new ArrayList<>();
         for (int i = 0; i < 400; i++) {
-            puts.add(peer.gossip.write(List.of(MappingChange.put(key("n" + i), V))).toCompletableFuture());
+            puts.add(
+                    peer.gossip
+                            .write(List.of(MappingChange.put(key("n" + i), V)))
+                            .toCompletableFuture());
             if (i % 20 == 0) {
                 Path copy = copy(directory, "copy-" + i).resolve("mappings.journal");
                 Journal.Opened opened = Journal.open(copy);
@@ -142,7 +146,8 @@ class CopiedDirectoryTest {
     }
 
     private static void put(MeshPeer peer, Key key) throws Exception {
-        assertThat(await(peer.gossip.write(List.of(MappingChange.put(key, V))))).isEqualTo(new Done());
+        assertThat(await(peer.gossip.write(List.of(MappingChange.put(key, V)))))
+                .isEqualTo(new Done());
     }
 
     private static Phase phase(Snapshot shown, MeshPeer peer) {

@@ -4,11 +4,11 @@ import static io.epmesh.gossip.runtime.MeshPeer.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.epmesh.gossip.MappingChange;
 import io.epmesh.base.bytes.Bytes;
 import io.epmesh.gossip.EntryCheckResult;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Limits;
+import io.epmesh.gossip.MappingChange;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.Snapshot.Phase;
@@ -64,7 +64,8 @@ class GossipTest {
     @Test
     void put_answered_isOnTheDiskAndShown() throws Exception {
         MeshPeer peer = peer(1, 1).start();
-        assertThat(await(peer.gossip.write(List.of(MappingChange.put(A, V))))).isEqualTo(new Done());
+        assertThat(await(peer.gossip.write(List.of(MappingChange.put(A, V)))))
+                .isEqualTo(new Done());
         assertThat(onDisk(1).byKey()).containsOnlyKeys(A);
         assertThat(peer.gossip.snapshot().mappings()).containsOnlyKeys(A);
     }
@@ -100,7 +101,11 @@ class GossipTest {
             Polling.await("the second peer is busy").until(() -> held.get() == 1);
             await(one.gossip.write(List.of(MappingChange.remove(A))));
             var statuses = one.gossip.statuses(Reach.MESH).toCompletableFuture();
-            await(one.gossip.write(List.of(MappingChange.remove(A)))); // a no-op that returns after the query is sent
+            await(
+                    one.gossip.write(
+                            List.of(
+                                    MappingChange.remove(
+                                            A)))); // a no-op that returns after the query is sent
             mayShow.release();
             Polling.await("it is about to show the removal").until(() -> held.get() == 2);
             networks.time.advanceUntil("the survey has ended", statuses::isDone);
@@ -124,7 +129,9 @@ class GossipTest {
         two.await(shown -> shown.mappings().containsKey(A));
         assertThat(await(two.gossip.write(List.of(MappingChange.remove(A))))).isEqualTo(new Done());
         one.await(shown -> !shown.mappings().containsKey(A));
-        assertThat(await(one.gossip.write(List.of(MappingChange.remove(A))))).as("of nothing").isEqualTo(new Done(false));
+        assertThat(await(one.gossip.write(List.of(MappingChange.remove(A)))))
+                .as("of nothing")
+                .isEqualTo(new Done(false));
     }
 
     @Test
@@ -140,8 +147,10 @@ class GossipTest {
         MeshPeer one = peer(1, 1).start();
         MeshPeer mute = add(MeshPeer.withoutJournal(2, networks)).start();
         met(one, mute);
-        assertThat(await(mute.gossip.write(List.of(MappingChange.put(A, V))))).isInstanceOf(Refused.class);
-        assertThat(await(mute.gossip.write(List.of(MappingChange.remove(A))))).isInstanceOf(Refused.class);
+        assertThat(await(mute.gossip.write(List.of(MappingChange.put(A, V)))))
+                .isInstanceOf(Refused.class);
+        assertThat(await(mute.gossip.write(List.of(MappingChange.remove(A)))))
+                .isInstanceOf(Refused.class);
         await(one.gossip.write(List.of(MappingChange.put(A, V))));
         mute.await(shown -> shown.mappings().containsKey(A));
         mute.own(HashTreePMap.singleton(X, V));

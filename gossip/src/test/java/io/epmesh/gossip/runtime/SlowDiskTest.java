@@ -3,9 +3,9 @@ package io.epmesh.gossip.runtime;
 import static io.epmesh.gossip.runtime.MeshPeer.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.gossip.MappingChange;
 import io.epmesh.base.bytes.Bytes;
 import io.epmesh.gossip.Key;
+import io.epmesh.gossip.MappingChange;
 import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.gossip.WriteOutcome.Done;
@@ -61,10 +61,12 @@ class SlowDiskTest {
     @Test
     void sync_thatHangs_stopsNeitherGossipNorRegistrationsNorOtherPeersMappings() throws Exception {
         disk.hang();
-        CompletableFuture<WriteOutcome> put = slow.gossip.write(List.of(MappingChange.put(A, V))).toCompletableFuture();
+        CompletableFuture<WriteOutcome> put =
+                slow.gossip.write(List.of(MappingChange.put(A, V))).toCompletableFuture();
         slow.own(HashTreePMap.singleton(X, V));
         other.await(shown -> shows(shown, X));
-        assertThat(await(other.gossip.write(List.of(MappingChange.put(B, V))))).isEqualTo(new Done());
+        assertThat(await(other.gossip.write(List.of(MappingChange.put(B, V)))))
+                .isEqualTo(new Done());
         slow.await(shown -> shown.mappings().containsKey(B));
         assertThat(
                         other.statuses()
@@ -81,19 +83,22 @@ class SlowDiskTest {
     @Test
     void sync_thatFails_isAnsweredUnknownAndShownToNobody() throws Exception {
         disk.breakSyncs();
-        assertThat(await(slow.gossip.write(List.of(MappingChange.put(A, V))))).isInstanceOf(Unknown.class);
+        assertThat(await(slow.gossip.write(List.of(MappingChange.put(A, V)))))
+                .isInstanceOf(Unknown.class);
         slow.own(HashTreePMap.singleton(X, V));
         other.await(shown -> shows(shown, X));
         assertThat(other.gossip.snapshot().mappings()).doesNotContainKey(A);
         disk.recover();
-        assertThat(await(slow.gossip.write(List.of(MappingChange.put(B, V))))).isEqualTo(new Done());
+        assertThat(await(slow.gossip.write(List.of(MappingChange.put(B, V)))))
+                .isEqualTo(new Done());
         other.await(shown -> shown.mappings().containsKey(B));
     }
 
     @Test
     void awaitJournal_diskHangs_blocksUntilTheDiskRecovers() throws Exception {
         disk.hang();
-        CompletableFuture<WriteOutcome> put = slow.gossip.write(List.of(MappingChange.put(A, V))).toCompletableFuture();
+        CompletableFuture<WriteOutcome> put =
+                slow.gossip.write(List.of(MappingChange.put(A, V))).toCompletableFuture();
         Polling.await("the write is on its way to the disk").until(disk::hasHung);
         slow.gossip.close();
         assertThat(await(put)).isInstanceOf(Unknown.class);
@@ -116,9 +121,11 @@ class SlowDiskTest {
     @Test
     void disk_thatIsFull_refusesTheWrite() throws Exception {
         disk.fill();
-        assertThat(await(slow.gossip.write(List.of(MappingChange.put(A, V))))).isInstanceOf(Refused.class);
+        assertThat(await(slow.gossip.write(List.of(MappingChange.put(A, V)))))
+                .isInstanceOf(Refused.class);
         disk.recover();
-        assertThat(await(slow.gossip.write(List.of(MappingChange.put(B, V))))).isEqualTo(new Done());
+        assertThat(await(slow.gossip.write(List.of(MappingChange.put(B, V)))))
+                .isEqualTo(new Done());
         other.await(shown -> shown.mappings().containsKey(B));
         assertThat(other.gossip.snapshot().mappings()).doesNotContainKey(A);
     }

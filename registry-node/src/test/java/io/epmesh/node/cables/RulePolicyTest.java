@@ -88,7 +88,14 @@ class RulePolicyTest {
     private static RuleTable table(String one, String other, Effect effect) {
         NodePair pair = NodePair.of(NodePattern.parse(one), NodePattern.parse(other));
         RuleEntry entry =
-                new RuleEntry(pair, effect, effect, Optional.empty(), "h1", Instant.EPOCH, Optional.empty());
+                new RuleEntry(
+                        pair,
+                        effect,
+                        effect,
+                        Optional.empty(),
+                        "h1",
+                        Instant.EPOCH,
+                        Optional.empty());
         Map<Dot, RuleEntry> parts = Map.of(new Dot(new WriterId(1, 1), 1), entry);
         return new RuleTable(List.of(new Rule(new RuleId(1), Links.Form.SIDES, parts, Set.of())));
     }

@@ -3,7 +3,6 @@ package io.epmesh.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import java.util.OptionalInt;
 import io.epmesh.gossip.discovery.JoinTarget;
 import io.epmesh.gossip.stack.StackSettings;
 import io.epmesh.gossip.transport.KeySource;
@@ -19,6 +18,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -229,7 +229,8 @@ class ConfigurationTest {
                                         new JoinTarget.Peer("h2", 14370),
                                         new JoinTarget.Peer("h3", 99),
                                         new JoinTarget.Peer("2001:db8:0:0:0:0:0:3", 98),
-                                        new JoinTarget.DnsName("peers.test", 14370, OptionalInt.empty()),
+                                        new JoinTarget.DnsName(
+                                                "peers.test", 14370, OptionalInt.empty()),
                                         new JoinTarget.Multicast(4370)),
                                 Optional.of(KeySource.of(Path.of("/etc/epmesh/mesh.pem"))),
                                 true,

@@ -36,7 +36,8 @@ final class DistributionHandshakeTest {
     private static final String OK = "0003736f6b";
     private static final String CHALLENGE =
             "0016" + "4e" + "0000000d07df7fbd" + "1a2b3c4d" + "673a1b2c" + "0003" + "614068";
-    private static final HandshakeResult NODE = new Identified("a@h", OptionalLong.of(0x673a1b2cL), Optional.empty());
+    private static final HandshakeResult NODE =
+            new Identified("a@h", OptionalLong.of(0x673a1b2cL), Optional.empty());
 
     private final DistributionHandshake handshake = new DistributionHandshake(HANG);
     private final ManualTimers timers = new ManualTimers();

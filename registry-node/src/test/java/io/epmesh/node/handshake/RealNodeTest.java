@@ -5,7 +5,6 @@ import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.util.Optional;
 import io.epmesh.node.handshake.HandshakeResult.Accepts;
 import io.epmesh.node.handshake.HandshakeResult.Identified;
 import java.io.BufferedReader;
@@ -20,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -102,7 +102,8 @@ final class RealNodeTest {
         Process asked = running();
         for (int i = 0; i < 20; i++) {
             assertThat(ask(handshake))
-                    .isEqualTo(new Identified(fullName, OptionalLong.of(creation), Optional.empty()));
+                    .isEqualTo(
+                            new Identified(fullName, OptionalLong.of(creation), Optional.empty()));
         }
 
         asked.outputWriter().append("\n").flush();

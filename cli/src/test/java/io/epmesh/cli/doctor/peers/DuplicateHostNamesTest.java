@@ -48,6 +48,7 @@ class DuplicateHostNamesTest {
                 1,
                 0,
                 Optional.empty(),
-                false, 0);
+                false,
+                0);
     }
 }

@@ -138,6 +138,7 @@ final class PeerCheckTest {
                 1,
                 0,
                 Optional.of(Duration.ZERO),
-                host.equals("h1"), 0);
+                host.equals("h1"),
+                0);
     }
 }

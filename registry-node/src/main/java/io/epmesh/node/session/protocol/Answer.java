@@ -47,7 +47,7 @@ public sealed interface Answer {
     /// @param report the same in each part; empty from older peers
     record RulesChanged(
             boolean more, List<RuleResult.RuleWarning> warnings, Optional<RuleResult.Report> report)
-            implements Answer {    }
+            implements Answer {}
 
     record Cables(boolean more, List<CableRow> rows) implements Answer {}
 

@@ -34,7 +34,10 @@ class CableCodecTest {
 
     @Test
     void answers_ofAnOlderPeer_haveNoReport() throws IOException {
-        check("cut", MessageType.CUT, new Answer.RulesChanged(false, Samples.WARNINGS, Optional.empty()));
+        check(
+                "cut",
+                MessageType.CUT,
+                new Answer.RulesChanged(false, Samples.WARNINGS, Optional.empty()));
         check("fix", MessageType.FIX, new Answer.RulesChanged(false, List.of(), Optional.empty()));
     }
 

@@ -101,7 +101,10 @@ public class MeshCodecTest {
                                                     new EventId(0x8899aabb, 0x0102030405060708L)),
                                             true)),
                             Map.entry("unwatch", new Request.Unwatch(0xfffffffeL)),
-                            Map.entry("connect", new Request.Connect("b@h2", Request.Connect.Mode.PLAIN, Optional.empty())),
+                            Map.entry(
+                                    "connect",
+                                    new Request.Connect(
+                                            "b@h2", Request.Connect.Mode.PLAIN, Optional.empty())),
                             Map.entry("route", new Request.Route("b@h2", Request.Family.IPV6)),
                             Map.entry(
                                     "register",

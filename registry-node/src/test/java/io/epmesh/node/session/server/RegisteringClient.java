@@ -66,7 +66,12 @@ public final class RegisteringClient implements AutoCloseable {
     /// {@return whether the peer turns this session into a cable to a node, as for `EPMESH_VIA`}
     public boolean becomesCableTo(String node) throws IOException {
         socket.getOutputStream()
-                .write(MeshCodec.encodeRequest(1, new Request.Connect(node, Request.Connect.Mode.PLAIN, Optional.empty())).encode());
+                .write(
+                        MeshCodec.encodeRequest(
+                                        1,
+                                        new Request.Connect(
+                                                node, Request.Connect.Mode.PLAIN, Optional.empty()))
+                                .encode());
         return MeshCodec.decodeAnswer(read()) instanceof Answer.Done;
     }
 

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 
 /// Tests who gets a session, and who may have it connected to a node.
 class SessionAccessTest extends SessionFixture {
-    private static final Request CONNECT = new Request.Connect("b@h2", Request.Connect.Mode.PLAIN, Optional.empty());
+    private static final Request CONNECT =
+            new Request.Connect("b@h2", Request.Connect.Mode.PLAIN, Optional.empty());
     private static final String NOT_ALONE =
             "connect: with other requests (expected: as the only one of its session)";
 

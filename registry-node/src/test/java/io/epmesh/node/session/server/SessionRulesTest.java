@@ -23,7 +23,8 @@ class SessionRulesTest extends SessionFixture {
         send(3, new Request.Fix(Optional.of(sides)));
         send(4, new Request.Fix(Optional.empty()));
         for (long request = 1; request <= 4; request++) {
-            assertThat(answer(request)).isEqualTo(new Answer.RulesChanged(false, Samples.WARNINGS, Optional.empty()));
+            assertThat(answer(request))
+                    .isEqualTo(new Answer.RulesChanged(false, Samples.WARNINGS, Optional.empty()));
         }
         assertThat(mesh.writes)
                 .containsExactly(
@@ -42,9 +43,13 @@ class SessionRulesTest extends SessionFixture {
                         RuleResult.done(Collections.nCopies(150, warning)));
         send(1, new Request.Fix(Optional.empty()));
         assertThat(answer(1))
-                .isEqualTo(new Answer.RulesChanged(true, Collections.nCopies(100, warning), Optional.empty()));
+                .isEqualTo(
+                        new Answer.RulesChanged(
+                                true, Collections.nCopies(100, warning), Optional.empty()));
         assertThat(answer(1))
-                .isEqualTo(new Answer.RulesChanged(false, Collections.nCopies(50, warning), Optional.empty()));
+                .isEqualTo(
+                        new Answer.RulesChanged(
+                                false, Collections.nCopies(50, warning), Optional.empty()));
         mesh.ruleResult = CompletableFuture.completedFuture(RuleResult.refused("no"));
         send(2, new Request.Fix(Optional.empty()));
         assertFailure(read(), 2, ErrorCode.REFUSED, "no");

@@ -2,10 +2,10 @@ package io.epmesh.node.session.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.base.threads.Deadlines;
 import io.epmesh.node.report.CableEntry;
 import io.epmesh.relay.listing.CableView;
+import io.epmesh.relay.listing.NotResumableReason;
 import io.epmesh.relay.policy.Treatment;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.util.concurrent.Ticker;
@@ -31,7 +31,8 @@ class ShutdownDrainTest {
                             Duration.ZERO,
                             0,
                             0,
-                            true, NotResumableReason.UNKNOWN));
+                            true,
+                            NotResumableReason.UNKNOWN));
 
     private long now;
 
