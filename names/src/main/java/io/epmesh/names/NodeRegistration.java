@@ -9,6 +9,7 @@ import io.epmesh.gossip.PeerId;
 import io.epmesh.names.NodeEntry.HostIs;
 import java.net.InetAddress;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -107,6 +108,11 @@ public record NodeRegistration(
     /// @param name the short name, or the full name if the short name is a duplicate
     public static Key key(String name) {
         return new Key(KIND, Bytes.utf8(name));
+    }
+
+    /// {@return how many of a peer's entries are registrations}
+    public static int count(Map<Key, Bytes> entries) {
+        return (int) entries.keySet().stream().filter(key -> key.kind() == KIND).count();
     }
 
     public Key key() {

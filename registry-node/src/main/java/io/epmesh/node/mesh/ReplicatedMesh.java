@@ -1,5 +1,9 @@
 package io.epmesh.node.mesh;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.epmesh.base.bytes.Bytes;
+import io.epmesh.gossip.Key;
 import io.epmesh.gossip.MappingChange;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot.OwnerView;
@@ -16,6 +20,7 @@ import io.epmesh.names.NameReservation;
 import io.epmesh.names.NaturalOrder;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodeMapping;
+import io.epmesh.names.NodeRegistration;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.Scope;
@@ -57,6 +62,11 @@ public final class ReplicatedMesh implements Mesh {
     private final SharedQuery<Status> statusesNearby;
 
     private final ThisPeer self;
+
+    /// Clients poll the list of peers, so a peer's names are counted only once after each change.
+    /// Weak keys are compared by identity, and the maps are immutable.
+    private final Cache<Map<Key, Bytes>, Integer> nameCounts =
+            Caffeine.newBuilder().weakKeys().executor(Runnable::run).build();
 
     /// Read access to the state that [Replication] publishes.
     ///
@@ -392,8 +402,7 @@ public final class ReplicatedMesh implements Mesh {
                 description.map(PeerDescription::gossipAddress).orElse(""),
                 description.map(PeerDescription::version).orElse(""),
                 owner.stateVersion().incarnation(),
-                // All entries but the description. Subtracting avoids a scan of very many entries.
-                owner.entries().size() - (owner.entries().containsKey(PeerDescription.KEY) ? 1 : 0),
+                nameCounts.get(owner.entries(), NodeRegistration::count),
                 isSelf ? Optional.of(Duration.ZERO) : gossip.get().silence(owner.id()),
                 isSelf,
                 description.map(PeerDescription::relayPort).orElse(0));

@@ -15,6 +15,7 @@ import io.epmesh.names.Glob;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.MappingRequest;
 import io.epmesh.names.MeshState;
+import io.epmesh.names.NameReservation;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.names.PeerEntry;
@@ -156,6 +157,7 @@ class ReplicatedMeshTest {
     void peers_listTheirStates_andMarkThisPeer() throws Exception {
         replication.start();
         mesh.register(2, MeshState.verified("a@h2", 1));
+        mesh.write(2, NameReservation.key("b"), NameReservation.value(FullName.parse("b@h2")));
         mesh.phase(2, Phase.ORPHANED);
         mesh.phase(3, Phase.LEFT);
 
