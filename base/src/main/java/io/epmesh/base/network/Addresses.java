@@ -50,7 +50,8 @@ public final class Addresses {
         return dots == 3;
     }
 
-    /// Compresses an IPv6 literal as in RFC 5952: `2001:db8::7`. Other text is returned unchanged.
+    /// Compresses the zero groups of an IPv6 literal from `getHostAddress()` as in RFC 5952:
+    /// `2001:db8::7`. IPv4 literals, host names and compressed literals are returned unchanged.
     public static String compress(String literal) {
         if (literal.indexOf(':') < 0 || literal.contains("::")) {
             return literal;

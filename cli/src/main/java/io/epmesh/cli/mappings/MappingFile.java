@@ -174,8 +174,8 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
         }
         FullName node = FullName.parse(fields.getOrDefault("node", ""));
         Optional<String> address = Optional.ofNullable(fields.get("address"));
-        // In an export, `host` only repeats the name's host part. Without `address` it is the
-        // target host, as in a PUT.
+        // An exported entry has an `address`. Its target host is in `given`, and its `host` only
+        // repeats the name's host part. In an entry without `address`, `host` is the target host.
         String host = fields.getOrDefault("given", address.isEmpty() ? fields.get("host") : null);
         String port = checked("port", fields.getOrDefault("port", ""), "[0-9]{1,9}", "1..65535");
         String override =
