@@ -55,9 +55,9 @@
     <!-- The compiler and the collector of a peer. They also halve the processor time of tests. -->
     <test.jvm.options>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dio.netty.leakDetection.level=paranoid</test.jvm.options>
 
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.4.0</awaitility.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <byte-buddy.version>1.18.17</byte-buddy.version>
     <caffeine.version>3.3.1</caffeine.version>
@@ -67,7 +67,7 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.22.4</jackson.version>
     <jacoco.version>0.8.16</jacoco.version>
-    <kubernetes.version>27.0.0</kubernetes.version>
+    <kubernetes.version>27.0.1</kubernetes.version>
     <gson.version>2.14.0</gson.version>
     <gson-fire.version>1.9.0</gson-fire.version>
     <snakeyaml.version>2.7</snakeyaml.version>
@@ -75,12 +75,12 @@
     <jgroups.version>5.5.7.Final</jgroups.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.5</junit.version>
-    <netty.version>4.2.21.Final</netty.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <pcollections.version>5.0.0</pcollections.version>
     <selenium.version>4.53.0</selenium.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <surefire.version>3.5.4</surefire.version>
+    <surefire.version>3.5.6</surefire.version>
     <testcontainers.version>2.0.5</testcontainers.version>
   </properties>
 
