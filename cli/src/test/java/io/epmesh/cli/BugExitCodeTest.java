@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.cli.peer.Starter;
 import io.epmesh.cli.terminal.Terminal;
+import io.epmesh.cli.terminal.Timing;
 import io.epmesh.node.mesh.FakeMesh;
 import io.epmesh.node.session.server.SessionServer;
 import java.io.ByteArrayOutputStream;
@@ -51,6 +52,6 @@ class BugExitCodeTest {
     }
 
     private int run(Map<String, String> environment, Starter starter, String command) {
-        return Epmesh.run(new Terminal(stream, stream, environment), starter, command);
+        return Epmesh.run(new Terminal(stream, stream, environment, Timing.REAL), starter, command);
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.cli.terminal.Terminal;
+import io.epmesh.cli.terminal.Timing;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +43,7 @@ class CompletionCommandTest {
         assumeTrue(Files.isExecutable(Path.of("/bin/zsh")), "zsh is not installed");
         Files.createFile(directory.resolve("peer.conf"));
         try (PrintStream out = new PrintStream(directory.resolve("script").toFile(), UTF_8)) {
-            Terminal terminal = new Terminal(out, out, Map.of());
+            Terminal terminal = new Terminal(out, out, Map.of(), Timing.REAL);
             assertThat(Epmesh.run(terminal, _ -> 1, "completion", shell)).isZero();
         }
         Process typist =

@@ -13,6 +13,7 @@ import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.Operator;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.mesh.FakeMesh;
+import io.epmesh.node.mesh.RuleResults;
 import io.epmesh.node.session.server.SessionServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -196,7 +197,7 @@ class EpmeshTest {
                         Name unknown@h1 as a side to include such connections. A peer can tell \
                         nodes with TLS apart if each has its own user or systemd unit.
                         """);
-        mesh.ruleResult = CompletableFuture.completedFuture(RuleResult.done(List.of()));
+        mesh.ruleResult = CompletableFuture.completedFuture(RuleResults.done(List.of()));
         assertThat(run("cut", "a@h1", "b@h2", "--one-way", "--for", "ever")).isZero();
         assertThat(out()).isEqualTo("cut 1 pair until fixed\n");
         assertThat(run("cut", "a@h1", "b@h2", "--reset", "--format", "json")).isZero();
@@ -262,7 +263,7 @@ class EpmeshTest {
 
     @Test
     void partition_overlappingGroups_cutsOnlyUnsharedNodes() {
-        mesh.ruleResult = CompletableFuture.completedFuture(RuleResult.done(List.of()));
+        mesh.ruleResult = CompletableFuture.completedFuture(RuleResults.done(List.of()));
         run("partition", "a@h1,h2", "h2,c@h3", "--reset", "--for=100ms");
         assertThat(out()).startsWith("cut 1 pair for 100ms\n");
         assertThat(mesh.writes).containsExactly("reset a@h1,*@h2 | *@h2,c@h3 <-> PT0.1S");
@@ -273,7 +274,7 @@ class EpmeshTest {
         mesh.ruleResult = CompletableFuture.completedFuture(RuleResult.refused("relay: off"));
         assertThat(run("cut", "a@h1", "b@h2")).isEqualTo(1);
         assertThat(err()).isEqualTo("epmesh: refused: relay: off\n");
-        mesh.ruleResult = CompletableFuture.completedFuture(RuleResult.unknown("slow disk"));
+        mesh.ruleResult = CompletableFuture.completedFuture(RuleResults.unknown("slow disk"));
         assertThat(run("fix", "--all")).isEqualTo(3);
         assertThat(err())
                 .isEqualTo(

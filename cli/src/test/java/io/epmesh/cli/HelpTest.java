@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.cli.command.ExitCode;
 import io.epmesh.cli.terminal.Terminal;
+import io.epmesh.cli.terminal.Timing;
 import io.epmesh.node.config.ConfigurationKey;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -201,7 +202,7 @@ class HelpTest {
 
     private static Epmesh program() {
         PrintStream nowhere = new PrintStream(new ByteArrayOutputStream(), true);
-        return new Epmesh(new Terminal(nowhere, nowhere, Map.of()), _ -> STARTED);
+        return new Epmesh(new Terminal(nowhere, nowhere, Map.of(), Timing.REAL), _ -> STARTED);
     }
 
     private int run(String... arguments) {
@@ -211,7 +212,8 @@ class HelpTest {
                 new Terminal(
                         new PrintStream(out, true, StandardCharsets.UTF_8),
                         new PrintStream(err, true, StandardCharsets.UTF_8),
-                        environment),
+                        environment,
+                        Timing.REAL),
                 _ -> STARTED,
                 arguments);
     }

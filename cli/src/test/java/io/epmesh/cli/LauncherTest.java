@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.cli.terminal.Terminal;
+import io.epmesh.cli.terminal.Timing;
 import io.epmesh.node.config.Configuration;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
@@ -219,7 +220,7 @@ class LauncherTest {
         PrintStream nowhere = new PrintStream(new ByteArrayOutputStream(), true, UTF_8);
         int code =
                 Epmesh.run(
-                        new Terminal(nowhere, nowhere, environment),
+                        new Terminal(nowhere, nowhere, environment, Timing.REAL),
                         configuration -> {
                             read.add(configuration);
                             return 0;

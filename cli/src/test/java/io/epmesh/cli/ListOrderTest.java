@@ -14,10 +14,10 @@ import io.epmesh.names.NodePattern;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.rules.NodePair;
 import io.epmesh.names.rules.RuleEntry;
-import io.epmesh.names.rules.RuleResult;
 import io.epmesh.names.rules.RuleResult.RuleWarning;
 import io.epmesh.node.Samples;
 import io.epmesh.node.mesh.FakeMesh;
+import io.epmesh.node.mesh.RuleResults;
 import io.epmesh.node.report.CableEntry;
 import io.epmesh.node.report.CableList;
 import io.epmesh.node.report.DivergenceTimes;
@@ -109,7 +109,7 @@ class ListOrderTest {
     void cut_warnings_useNaturalOrder() {
         mesh.ruleResult =
                 completedFuture(
-                        RuleResult.done(
+                        RuleResults.done(
                                 ofHosts(it -> new RuleWarning(RuleWarning.Kind.SILENT, it, ""))));
         assertThat(output("cut", "h1", "h2")).contains("silent: h2\nsilent: h10");
     }

@@ -3,6 +3,7 @@ package io.epmesh.cli;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.epmesh.cli.terminal.Terminal;
+import io.epmesh.cli.terminal.Timing;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -46,7 +47,7 @@ final class Manual {
 
     static Epmesh program() {
         PrintStream nowhere = new PrintStream(new ByteArrayOutputStream(), true);
-        Terminal terminal = new Terminal(nowhere, nowhere, Map.of());
+        Terminal terminal = new Terminal(nowhere, nowhere, Map.of(), Timing.REAL);
         return new Epmesh(terminal, _ -> fail("nothing is started"));
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.epmesh.cli.command.ExitCode;
 import io.epmesh.cli.terminal.Terminal;
+import io.epmesh.cli.terminal.Timing;
 import io.epmesh.gossip.transport.KeySource;
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.node.config.Configuration;
@@ -191,7 +192,7 @@ class SecretsTest {
         List<String> words = new ArrayList<>(List.of(options));
         words.addFirst(command);
         return Epmesh.run(
-                new Terminal(both, both, environment),
+                new Terminal(both, both, environment, Timing.REAL),
                 configuration -> {
                     started.add(configuration);
                     return ExitCode.OK;

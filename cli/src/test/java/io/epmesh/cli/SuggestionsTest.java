@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.fail;
 
 import io.epmesh.cli.command.ExitCode;
 import io.epmesh.cli.terminal.Terminal;
+import io.epmesh.cli.terminal.Timing;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.Map;
@@ -104,7 +105,8 @@ class SuggestionsTest {
                 new Terminal(
                         new PrintStream(out, true, UTF_8),
                         new PrintStream(err, true, UTF_8),
-                        Map.of("EPMESH_PEER", ":0"));
+                        Map.of("EPMESH_PEER", ":0"),
+                        Timing.REAL);
         assertThat(Epmesh.run(terminal, _ -> fail("nothing is started"), line.split(" ", -1)))
                 .isEqualTo(ExitCode.USAGE);
         assertThat(out.size()).isZero();

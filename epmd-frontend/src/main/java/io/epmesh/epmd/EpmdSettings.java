@@ -27,27 +27,9 @@ public record EpmdSettings(
     /// EPMD's port.
     public static final int DEFAULT_PORT = 4369;
 
-    /// Port 4369 on all addresses, nothing relaxed, access like epmd, default limits.
-    public static final EpmdSettings DEFAULTS =
-            new EpmdSettings(
-                    DEFAULT_PORT,
-                    List.of(),
-                    false,
-                    Access.AS_EPMD,
-                    Duration.ZERO,
-                    EpmdLimits.DEFAULTS);
-
     /// @throws IllegalArgumentException if a number is out of its range
     public EpmdSettings {
         Unsigned.u16("port", port);
         addresses = List.copyOf(addresses);
-    }
-
-    /// The same settings with another port.
-    ///
-    /// @param newPort 0..65535
-    public EpmdSettings withPort(int newPort) {
-        return new EpmdSettings(
-                newPort, addresses, relaxedCommandCheck, access, replyDelay, limits);
     }
 }

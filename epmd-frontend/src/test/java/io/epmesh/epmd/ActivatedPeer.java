@@ -12,8 +12,7 @@ final class ActivatedPeer {
 
     public static void main(String[] arguments) throws InterruptedException {
         Settings settings =
-                new Settings(EpmdSettings.DEFAULTS)
-                        .withLimits(EpmdLimits.DEFAULTS.withPacketTimeout(HANG));
+                Settings.DEFAULTS.withLimits(EpmdLimits.DEFAULTS.withPacketTimeout(HANG));
         StartResult result = EpmdServer.start(settings.value(), new RecordingDirectory(), Map.of());
         if (result instanceof StartResult.Started(EpmdServer server)) {
             server.ready();

@@ -13,7 +13,7 @@ import java.util.Map;
 
 /// Starts servers whose clock stands still, so that no connection times out unless a test says so.
 public final class Servers {
-    public static final Settings ANY_PORT = new Settings(EpmdSettings.DEFAULTS.withPort(0));
+    public static final Settings ANY_PORT = Settings.DEFAULTS.withPort(0);
 
     /// A frozen clock. `close` does not wait for the connections that a test has left open.
     static final ServerTiming STILL = new ServerTiming(() -> 0, Duration.ZERO, HANG);

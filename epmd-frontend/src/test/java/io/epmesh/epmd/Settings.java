@@ -8,8 +8,26 @@ import java.util.List;
 
 /// Builds the settings of a test's server.
 public record Settings(EpmdSettings value) {
+    /// Port 4369 on all addresses, with the access rules of epmd and the default limits.
+    public static final Settings DEFAULTS =
+            new Settings(
+                    new EpmdSettings(
+                            EpmdSettings.DEFAULT_PORT,
+                            List.of(),
+                            false,
+                            Access.AS_EPMD,
+                            Duration.ZERO,
+                            EpmdLimits.DEFAULTS));
+
     public Settings withPort(int port) {
-        return new Settings(value.withPort(port));
+        return new Settings(
+                new EpmdSettings(
+                        port,
+                        value.addresses(),
+                        value.relaxedCommandCheck(),
+                        value.access(),
+                        value.replyDelay(),
+                        value.limits()));
     }
 
     public Settings withAddresses(List<InetAddress> addresses) {

@@ -53,12 +53,6 @@ public record NodeMapping(
         this(node, port, address, host, writer, override, Optional.empty());
     }
 
-    /// Creates a mapping with a fixed address that does not override the node's registration.
-    public NodeMapping(
-            FullName node, int port, String address, Optional<String> host, String writer) {
-        this(node, port, address, host, writer, false);
-    }
-
     /// {@return the mapping to store for a request that was made on the host `writer`}
     public static NodeMapping of(MappingRequest request, MappingTarget target, String writer) {
         return new NodeMapping(

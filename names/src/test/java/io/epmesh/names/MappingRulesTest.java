@@ -121,13 +121,14 @@ class MappingRulesTest {
     }
 
     private static NodeMapping local(String writer, int port) {
-        return new NodeMapping(LOCAL, port, "127.0.0.1", Optional.empty(), writer);
+        return new NodeMapping(LOCAL, port, "127.0.0.1", Optional.empty(), writer, false);
     }
 
     private static Mapping.Candidate put(int writer, int port) {
         return new Mapping.Candidate(
                 new Dot(new WriterId(1, writer), 1),
                 writer,
-                new NodeMapping(B, port, "10.0.0.2", Optional.empty(), "h" + writer).encode());
+                new NodeMapping(B, port, "10.0.0.2", Optional.empty(), "h" + writer, false)
+                        .encode());
     }
 }

@@ -323,7 +323,7 @@ class MappingTargetTest {
             String host, String stored, String expected) {
         mesh.put(
                 NodeMapping.key(APP),
-                new NodeMapping(APP, 9100, stored, Optional.of(host), "h2").encode());
+                new NodeMapping(APP, 9100, stored, Optional.of(host), "h2", false).encode());
         assertAddress(APP, expected);
     }
 

@@ -269,7 +269,7 @@ public final class MeshState {
     /// @param writer the host where it was added
     public void map(String full, String address, int port, String writer) {
         FullName node = FullName.parse(full);
-        NodeMapping mapping = new NodeMapping(node, port, address, Optional.empty(), writer);
+        NodeMapping mapping = new NodeMapping(node, port, address, Optional.empty(), writer, false);
         put(NodeMapping.key(node), mapping.encode());
     }
 

@@ -45,7 +45,12 @@ class ValueLayoutTest {
 
     private static final NodeMapping MAPPING =
             new NodeMapping(
-                    FullName.parse("d@elsewhere"), 8001, "10.0.0.9", Optional.of("db"), "h1");
+                    FullName.parse("d@elsewhere"),
+                    8001,
+                    "10.0.0.9",
+                    Optional.of("db"),
+                    "h1",
+                    false);
 
     private static final PairValue RULE =
             new PairValue(

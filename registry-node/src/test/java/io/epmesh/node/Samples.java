@@ -1,6 +1,9 @@
 package io.epmesh.node;
 
 import io.epmesh.base.network.Effect;
+import io.epmesh.epmd.EpmdSettings;
+import io.epmesh.epmd.admission.Access;
+import io.epmesh.epmd.admission.EpmdLimits;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.names.FullName;
@@ -265,5 +268,11 @@ public final class Samples {
                 it.since(),
                 it.protocol(),
                 it.rank());
+    }
+
+    /// Settings for all addresses, with the access rules of epmd and the default limits.
+    public static EpmdSettings epmdSettings(int port) {
+        return new EpmdSettings(
+                port, List.of(), false, Access.AS_EPMD, Duration.ZERO, EpmdLimits.DEFAULTS);
     }
 }

@@ -72,7 +72,8 @@ final class Users {
                                 operation.port(),
                                 "10.1.0." + operation.index() % 250,
                                 Optional.of("x".repeat(padding)).filter(x -> !x.isEmpty()),
-                                "h" + peer.number);
+                                "h" + peer.number,
+                                false);
                 mesh.write(peer, NodeMapping.key(node), Optional.of(mapping.encode()));
             }
             case REMOVE -> remove(peer, NodeMapping.key(node));

@@ -92,7 +92,12 @@ final class BarrierTest {
     private static void put(SimulatedMesh mesh, SimulatedPeer peer) {
         NodeMapping mapping =
                 new NodeMapping(
-                        FullName.parse("db@x"), 1, "10.0.0.9", Optional.empty(), "h" + peer.number);
+                        FullName.parse("db@x"),
+                        1,
+                        "10.0.0.9",
+                        Optional.empty(),
+                        "h" + peer.number,
+                        false);
         mesh.write(peer, mapping.key(), Optional.of(mapping.encode()));
     }
 }

@@ -14,10 +14,6 @@ public record Terminal(
         environment = Map.copyOf(environment);
     }
 
-    public Terminal(PrintStream out, PrintStream err, Map<String, String> environment) {
-        this(out, err, environment, Timing.REAL);
-    }
-
     public void error(String sentence) {
         err.println("epmesh: " + Table.printable(sentence));
     }

@@ -100,7 +100,7 @@ class BackupTest {
 
     @Test
     void fixedAddress_survivesExportAndImport() throws IOException {
-        NodeMapping fixed = new NodeMapping(APP, 1, "10.0.0.77", Optional.of("h2"), "h2");
+        NodeMapping fixed = new NodeMapping(APP, 1, "10.0.0.77", Optional.of("h2"), "h2", false);
         mesh.put(fixed.key(), fixed.encode());
         String backup = export();
         mesh.unmap(APP.toString());

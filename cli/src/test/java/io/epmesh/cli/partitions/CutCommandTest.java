@@ -9,6 +9,7 @@ import io.epmesh.cli.terminal.Timings;
 import io.epmesh.names.rules.RuleResult;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.mesh.FakeMesh;
+import io.epmesh.node.mesh.RuleResults;
 import io.epmesh.node.session.server.SessionServer;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -42,7 +43,7 @@ class CutCommandTest {
     private static String cut(
             String relay, String left, String right, RuleResult.RuleWarning... warnings) {
         FakeMesh mesh = new FakeMesh();
-        mesh.ruleResult = CompletableFuture.completedFuture(RuleResult.done(List.of(warnings)));
+        mesh.ruleResult = CompletableFuture.completedFuture(RuleResults.done(List.of(warnings)));
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(bytes, true, UTF_8);
         try (SessionServer server =

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.cli.Epmesh;
 import io.epmesh.cli.command.ExitCode;
 import io.epmesh.cli.terminal.Terminal;
+import io.epmesh.cli.terminal.Timing;
 import io.epmesh.gossip.transport.MeshKey;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -49,7 +50,8 @@ class KeysNewCommandTest {
                 new Terminal(
                         new PrintStream(new ByteArrayOutputStream(), true, StandardCharsets.UTF_8),
                         new PrintStream(err, true, StandardCharsets.UTF_8),
-                        Map.of());
+                        Map.of(),
+                        Timing.REAL);
         return Epmesh.run(terminal, _ -> ExitCode.OK, arguments);
     }
 }

@@ -28,12 +28,7 @@ public sealed interface JoinTarget {
     /// @param host name or address literal
     /// @param port gossip port, 1..65535, or 0 for [the default][Seeds#setDefaultPort]
     /// @param otherPort where its peer listens if it has another port base
-    record Peer(String host, int port, OptionalInt otherPort) implements JoinTarget {
-        /// A host that is tried at one port only.
-        public Peer(String host, int port) {
-            this(host, port, OptionalInt.empty());
-        }
-    }
+    record Peer(String host, int port, OptionalInt otherPort) implements JoinTarget {}
 
     /// All addresses of a DNS name, resolved again each time.
     ///

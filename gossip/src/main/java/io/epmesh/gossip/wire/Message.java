@@ -59,11 +59,6 @@ public sealed interface Message {
             Optional<Vitals> vitals,
             Optional<Probe> probe)
             implements Message {
-        /// A summary with only the digest, which is neither a request nor an answer.
-        public Summary(Digest digest) {
-            this(false, digest, Optional.empty());
-        }
-
         /// A probe, or its answer.
         public Summary(boolean answerWanted, Digest digest, Optional<Probe> probe) {
             this(answerWanted, digest, Optional.empty(), Optional.empty(), probe);

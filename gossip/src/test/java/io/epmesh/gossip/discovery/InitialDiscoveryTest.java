@@ -9,12 +9,13 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
 class InitialDiscoveryTest {
     private static final InetSocketAddress OWN = at("240.0.0.1");
     private static final InetSocketAddress OTHER = at("240.0.0.2");
-    private static final JoinTarget SEED = new JoinTarget.Peer("seed", 4370);
+    private static final JoinTarget SEED = new JoinTarget.Peer("seed", 4370, OptionalInt.empty());
     private static final long DAY = Duration.ofDays(1).toNanos();
 
     private final Map<JoinTarget, List<InetSocketAddress>> answers = new HashMap<>();

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -115,8 +116,11 @@ class RefusedKeyTest {
         var join =
                 new NetworkSettings.Join(
                         Stream.of(seeds)
-                                .<JoinTarget>map(
-                                        it -> new JoinTarget.Peer(it.getHostString(), it.getPort()))
+                                .<JoinTarget>map(it ->
+                                        new JoinTarget.Peer(
+                                                it.getHostString(),
+                                                it.getPort(),
+                                                OptionalInt.empty()))
                                 .toList(),
                         Optional.of(directory.resolve("peers")));
         var place = new NetworkSettings.Place(OWN.getAddress(), OWN.getPort(), Optional.empty());

@@ -17,6 +17,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,7 +43,8 @@ class FailingSourcesTest {
                                     url + "a?sslmode=disable&socketTimeout=0", Optional.empty()),
                             new JoinTarget.Database(url + "b", Optional.of(open)),
                             new JoinTarget.Directory(volume),
-                            new JoinTarget.Peer("localhost", one.address().getPort()));
+                            new JoinTarget.Peer(
+                                    "localhost", one.address().getPort(), OptionalInt.empty()));
             try (TestPeer two =
                     TestPeer.start(
                             new NetworkSettings(

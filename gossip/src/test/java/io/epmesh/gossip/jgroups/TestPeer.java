@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -174,7 +175,10 @@ final class TestPeer implements Network.Listener, AutoCloseable {
         return new NetworkSettings.Join(
                 seeds.stream()
                         .<JoinTarget>map(it ->
-                                new JoinTarget.Peer(it.getAddress().getHostAddress(), it.getPort()))
+                                new JoinTarget.Peer(
+                                        it.getAddress().getHostAddress(),
+                                        it.getPort(),
+                                        OptionalInt.empty()))
                         .toList(),
                 Optional.empty());
     }

@@ -21,6 +21,7 @@ import io.epmesh.gossip.wire.VerificationResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
@@ -78,7 +79,7 @@ class NewcomerTest {
     @Test
     void newcomer_asksOneMemberForEverything_andLaterComparesAgain() throws Exception {
         for (int member = 1; member <= MEMBERS; member++) {
-            hear(member, new Summary(new Digest(1, 1)));
+            hear(member, new Summary(false, new Digest(1, 1), Optional.empty()));
         }
         assertThat(pulls()).filteredOn(OwnersPull::all).hasSize(1);
         now += 250 * MILLI;
@@ -89,21 +90,21 @@ class NewcomerTest {
     @Test
     void newcomer_afterFirstEntries_hasCaughtUpOnlyWhenDigestsMatch() {
         hear(1, new OwnerState(memberSummary(1), Map.of(), VerificationResult.NONE));
-        hear(1, new Summary(new Digest(1, 1)));
+        hear(1, new Summary(false, new Digest(1, 1), Optional.empty()));
         assertThat(newcomer.hasCaughtUp()).isFalse();
-        hear(1, new Summary(newcomer.digest()));
+        hear(1, new Summary(false, newcomer.digest(), Optional.empty()));
         assertThat(newcomer.hasCaughtUp()).isTrue();
     }
 
     @Test
     void newcomer_inAMeshThatNeverRests_hasCaughtUpAfterSomeSeconds() {
-        hear(1, new Summary(new Digest(1, 1)));
+        hear(1, new Summary(false, new Digest(1, 1), Optional.empty()));
         now += CatchUp.LIMIT_NANOS;
         hear(1, new OwnerState(memberSummary(1), Map.of(), VerificationResult.NONE));
-        hear(1, new Summary(new Digest(2, 1)));
+        hear(1, new Summary(false, new Digest(2, 1), Optional.empty()));
         assertThat(newcomer.hasCaughtUp()).as("the time counts from the first entries").isFalse();
         now += CatchUp.LIMIT_NANOS;
-        hear(1, new Summary(new Digest(3, 1)));
+        hear(1, new Summary(false, new Digest(3, 1), Optional.empty()));
         assertThat(newcomer.hasCaughtUp()).isTrue();
     }
 
@@ -138,13 +139,13 @@ class NewcomerTest {
         hear(1, new OwnersPull(true, true, mesh));
         sent();
         for (Digest another : List.of(new Digest(1, 1), new Digest(2, 1))) {
-            hear(2, new Summary(another));
+            hear(2, new Summary(false, another, Optional.empty()));
             assertThat(pulls()).isEmpty();
             now += 500 * MILLI;
             newcomer.tick(now, now);
             assertThat(sent()).filteredOn(Summary.class::isInstance).isNotEmpty();
         }
-        hear(2, new Summary(new Digest(2, 1)));
+        hear(2, new Summary(false, new Digest(2, 1), Optional.empty()));
         assertThat(pulls()).filteredOn(OwnersPull::all).hasSize(1);
     }
 

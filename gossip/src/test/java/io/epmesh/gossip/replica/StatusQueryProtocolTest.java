@@ -243,13 +243,13 @@ class StatusQueryProtocolTest {
     void statusQuery_peerThatDoesNotEchoTheNonce_isWaitedForOnce() {
         start(a, Reach.MESH);
         a.ready();
-        a.received(fromB(new Summary(a.digest())), now);
+        a.received(fromB(new Summary(false, a.digest(), Optional.empty())), now);
         assertThat(isComplete()).isFalse();
         assertThat(status().measurement()).isEmpty();
 
         start(a, Reach.MESH);
         a.ready();
-        a.received(fromB(new Summary(a.digest())), now);
+        a.received(fromB(new Summary(false, a.digest(), Optional.empty())), now);
         assertThat(isComplete()).isTrue();
     }
 
@@ -274,7 +274,7 @@ class StatusQueryProtocolTest {
         List<Packet> sent = b.ready().packets();
         assertThat(sent).hasSize(1);
         assertThat(MessageCodec.decode(sent.getFirst().bytes().unsafeArray()).message())
-                .isEqualTo(new Summary(b.digest()));
+                .isEqualTo(new Summary(false, b.digest(), Optional.empty()));
     }
 
     /// Queries B's status from A. The answer arrives after `nanos`.

@@ -17,6 +17,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -55,7 +56,9 @@ class LargeStateTest {
             full.start();
             InetSocketAddress seed = MeshPeer.await(bound);
             List<JoinTarget> seeds =
-                    List.of(new JoinTarget.Peer(seed.getHostString(), seed.getPort()));
+                    List.of(
+                            new JoinTarget.Peer(
+                                    seed.getHostString(), seed.getPort(), OptionalInt.empty()));
             try (Gossip newcomer =
                     peer(NEW, HashTreePMap.empty(), seeds, new CompletableFuture<>(), shown)) {
                 newcomer.start();

@@ -12,6 +12,7 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -42,7 +43,8 @@ final class StackPeer implements Network.Listener, AutoCloseable {
                         InetAddress.ofLiteral("127.0.0.1"), port, Optional.empty());
         List<JoinTarget> targets =
                 IntStream.of(join)
-                        .<JoinTarget>mapToObj(it -> new JoinTarget.Peer("127.0.0.1", it))
+                        .<JoinTarget>mapToObj(
+                                it -> new JoinTarget.Peer("127.0.0.1", it, OptionalInt.empty()))
                         .toList();
         network =
                 Networks.create(

@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.regex.Pattern;
 
 /// A change that one peer has seen, as its log, the mesh session and HTTP report it.
@@ -26,11 +25,6 @@ public record Event(EventId id, Instant at, String kind, List<Field> fields) {
     /// @param key short, in lower-case letters and hyphens
     /// @param value any text; it may be untrusted
     public record Field(String key, String value) {}
-
-    /// {@return the value of a field; empty if the event does not have it}
-    public Optional<String> field(String key) {
-        return fields.stream().filter(f -> f.key().equals(key)).map(Field::value).findFirst();
-    }
 
     /// {@return `kind key=value … id=…`; all values but plain words are quoted}
     @Override

@@ -33,16 +33,8 @@ public record RuleResult(
     /// @param text describes it for people
     public record Remaining(RuleId rule, String text) {}
 
-    public static RuleResult done(List<RuleWarning> warnings) {
-        return new RuleResult(new WriteOutcome.Done(), warnings, Optional.empty());
-    }
-
     public static RuleResult refused(String reason) {
         return new RuleResult(new WriteOutcome.Refused(reason), List.of(), Optional.empty());
-    }
-
-    public static RuleResult unknown(String reason) {
-        return new RuleResult(new WriteOutcome.Unknown(reason), List.of(), Optional.empty());
     }
 
     /// A warning that a rule may not have its full effect.

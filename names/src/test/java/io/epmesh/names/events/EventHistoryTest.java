@@ -68,7 +68,9 @@ class EventHistoryTest {
         assertThat(told).hasSize(EventHistory.MAX_PER_KIND + 2);
         assertThat(told.get(EventHistory.MAX_PER_KIND).kind()).isEqualTo("peer-up");
         assertThat(told.getLast().kind()).isEqualTo("registered");
-        assertThat(told.getLast().field("more")).contains("9950");
+        assertThat(told.getLast().fields())
+                .filteredOn(field -> field.key().equals("more"))
+                .containsExactly(new Event.Field("more", "9950"));
     }
 
     @Test

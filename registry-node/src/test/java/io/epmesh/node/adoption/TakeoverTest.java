@@ -24,6 +24,7 @@ import io.epmesh.epmd.registry.EpmdThread;
 import io.epmesh.epmd.registry.NodeHost;
 import io.epmesh.epmd.requests.Directory;
 import io.epmesh.epmd.sockets.Transport;
+import io.epmesh.node.Samples;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.local.SelfDescription;
 import java.io.File;
@@ -195,7 +196,7 @@ class TakeoverTest {
             assertThat(sockets).isNotEmpty();
             StartResult started =
                     EpmdServer.start(
-                            EpmdSettings.DEFAULTS.withPort(port),
+                            Samples.epmdSettings(port),
                             new NobodyKnown(),
                             Map.of(),
                             EpmdThread.of(Transport.best(), EpmdLimits.DEFAULTS, 0, NodeHost.PLAIN),
@@ -402,7 +403,7 @@ class TakeoverTest {
 
     @Test
     void end_holderIsNotCalledEpmd_isLeftAlone() throws Exception {
-        EpmdSettings settings = EpmdSettings.DEFAULTS.withPort(0);
+        EpmdSettings settings = Samples.epmdSettings(0);
         try (EpmdServer server =
                 ((StartResult.Started) EpmdServer.start(settings, new NobodyKnown(), Map.of()))
                         .server()) {

@@ -11,10 +11,10 @@ import io.epmesh.gossip.survey.PeerReport;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.names.rules.RuleRequest;
-import io.epmesh.names.rules.RuleResult;
 import io.epmesh.names.rules.RuleResult.RuleWarning;
 import io.epmesh.names.rules.Sides;
 import io.epmesh.node.mesh.FakeMesh;
+import io.epmesh.node.mesh.RuleResults;
 import io.epmesh.node.report.CableEntry;
 import io.epmesh.node.report.CableList;
 import io.epmesh.relay.listing.CableView;
@@ -45,7 +45,7 @@ class ConfirmedRulesTest {
 
     ConfirmedRulesTest() {
         mesh.describe(2, OLD.toBuilder().combinesRules(true).build());
-        written.ruleResult = CompletableFuture.completedFuture(RuleResult.done(List.of()));
+        written.ruleResult = CompletableFuture.completedFuture(RuleResults.done(List.of()));
         treat(Treatment.RESET);
     }
 

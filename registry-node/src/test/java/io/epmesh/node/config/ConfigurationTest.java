@@ -226,9 +226,10 @@ class ConfigurationTest {
                                 14370,
                                 Optional.of(new InetSocketAddress(address("192.0.2.8"), 4000)),
                                 List.of(
-                                        new JoinTarget.Peer("h2", 14370),
-                                        new JoinTarget.Peer("h3", 99),
-                                        new JoinTarget.Peer("2001:db8:0:0:0:0:0:3", 98),
+                                        new JoinTarget.Peer("h2", 14370, OptionalInt.empty()),
+                                        new JoinTarget.Peer("h3", 99, OptionalInt.empty()),
+                                        new JoinTarget.Peer(
+                                                "2001:db8:0:0:0:0:0:3", 98, OptionalInt.empty()),
                                         new JoinTarget.DnsName(
                                                 "peers.test", 14370, OptionalInt.empty()),
                                         new JoinTarget.Multicast(4370)),

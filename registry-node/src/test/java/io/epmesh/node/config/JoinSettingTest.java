@@ -7,6 +7,7 @@ import io.epmesh.gossip.discovery.JoinTarget;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,8 +28,8 @@ class JoinSettingTest {
                 .containsExactly(
                         new JoinTarget.Service("_e._tcp.x"),
                         new JoinTarget.Directory(Path.of("/mnt/p")),
-                        new JoinTarget.Peer("srv", 9),
-                        new JoinTarget.Peer("file", 9),
+                        new JoinTarget.Peer("srv", 9, OptionalInt.empty()),
+                        new JoinTarget.Peer("file", 9, OptionalInt.empty()),
                         new JoinTarget.Database(url, Optional.of(Path.of("/p"))));
     }
 

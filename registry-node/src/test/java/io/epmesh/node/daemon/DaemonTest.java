@@ -33,7 +33,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
@@ -117,17 +116,14 @@ class DaemonTest {
     @Test
     void registrationOverTheSession_hasItsFullNameAtOnce_andEndsWithIt() throws Exception {
         start(Map.of());
-        BlockingQueue<NameUpdate> updates = new LinkedBlockingQueue<>();
-        Thread watcher;
-        try (MeshClient watching = MeshClient.connect("127.0.0.1", epmdPort, HANG)) {
-            watcher = Thread.ofPlatform().name("watcher").start(() -> watch(watching, updates));
-            assertThat(next(updates).kind()).isEqualTo(NameUpdate.Kind.SNAPSHOT);
+        try (RegisteringClient watching = new RegisteringClient(epmdPort)) {
+            assertThat(watching.watch().kind()).isEqualTo(NameUpdate.Kind.SNAPSHOT);
             RegisteringClient node = new RegisteringClient(epmdPort);
             assertThat(node.register("a@there.test", 9001, Optional.of(77L), Optional.empty()))
                     .extracting(RegisteringClient.Outcome::creation)
                     .isEqualTo(Optional.of(77L));
 
-            NodeEntry up = next(updates).nodes().getFirst();
+            NodeEntry up = watching.nextUpdate().nodes().getFirst();
             assertThat(up.node()).hasToString("a@there.test");
             assertThat(up.hostIs()).isEqualTo(NodeEntry.HostIs.VERIFIED);
             assertThat(up.creation()).hasValue(77);
@@ -136,9 +132,8 @@ class DaemonTest {
                     .isInstanceOf(EpmdResult.Refused.class);
 
             node.close();
-            assertThat(next(updates).gone()).hasToString("[a@there.test]");
+            assertThat(watching.nextUpdate().gone()).hasToString("[a@there.test]");
         }
-        watcher.join();
     }
 
     @Test
@@ -160,20 +155,6 @@ class DaemonTest {
             assertThat(lookup("a")).hasValue(9001);
         }
         await("a is gone").until(() -> lookup("a").isEmpty());
-    }
-
-    private static void watch(MeshClient client, BlockingQueue<NameUpdate> updates) {
-        try {
-            client.watch(Optional.empty(), updates::add);
-        } catch (MeshClientException closed) {
-            // the test has closed the session
-        }
-    }
-
-    private static NameUpdate next(BlockingQueue<NameUpdate> updates) throws InterruptedException {
-        NameUpdate next = updates.poll(HANG.toSeconds(), TimeUnit.SECONDS);
-        assertThat(next).as("an update in time").isNotNull();
-        return next;
     }
 
     @Test

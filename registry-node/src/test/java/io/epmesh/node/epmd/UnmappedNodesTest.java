@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.network.Addresses;
 import io.epmesh.epmd.EpmdServer;
-import io.epmesh.epmd.EpmdSettings;
 import io.epmesh.epmd.StartResult;
 import io.epmesh.epmd.client.AliveConnection;
 import io.epmesh.epmd.client.EpmdClient;
@@ -17,6 +16,7 @@ import io.epmesh.epmd.requests.Directory;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.PeerDescription;
+import io.epmesh.node.Samples;
 import io.epmesh.node.handshake.HandshakeResult;
 import io.epmesh.node.lookup.Resolution;
 import io.epmesh.relay.destination.Target;
@@ -40,9 +40,7 @@ class UnmappedNodesTest {
     private final EpmdServer epmd =
             ((StartResult.Started)
                             EpmdServer.start(
-                                    EpmdSettings.DEFAULTS.withPort(0),
-                                    new OnlyRegistrations(),
-                                    Map.of()))
+                                    Samples.epmdSettings(0), new OnlyRegistrations(), Map.of()))
                     .server();
     private final MeshState mesh = new MeshState();
     private final List<AliveConnection> registrations = new ArrayList<>();

@@ -9,6 +9,7 @@ import io.epmesh.names.rules.RuleResult;
 import io.epmesh.node.Samples;
 import io.epmesh.node.config.Operator;
 import io.epmesh.node.mesh.FakeMesh;
+import io.epmesh.node.mesh.RuleResults;
 import io.epmesh.node.report.Status;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -352,7 +353,7 @@ class HttpInterfaceTest {
                         "fix all");
         mesh.ruleResult = CompletableFuture.completedFuture(RuleResult.refused("relay: off"));
         assertError(post("fix", "{\"all\":true}"), 409, "relay: off");
-        mesh.ruleResult = CompletableFuture.completedFuture(RuleResult.unknown("slow disk"));
+        mesh.ruleResult = CompletableFuture.completedFuture(RuleResults.unknown("slow disk"));
         assertError(
                 post("fix", "{\"all\":true}"),
                 504,

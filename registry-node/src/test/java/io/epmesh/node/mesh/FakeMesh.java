@@ -61,7 +61,7 @@ public final class FakeMesh implements Mesh, Rules {
 
     /// The result of all commands that make or end rules.
     public volatile CompletionStage<RuleResult> ruleResult =
-            CompletableFuture.completedFuture(RuleResult.done(Samples.WARNINGS));
+            CompletableFuture.completedFuture(RuleResults.done(Samples.WARNINGS));
 
     /// The result of [#history()].
     public volatile NameHistory history = NameHistory.begin(7, NameTable.empty(MeshState.id(1)));

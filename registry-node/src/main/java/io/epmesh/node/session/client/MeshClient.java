@@ -13,7 +13,6 @@ import io.epmesh.names.rules.RuleId;
 import io.epmesh.names.rules.RuleRequest;
 import io.epmesh.names.rules.RuleResult;
 import io.epmesh.names.rules.Sides;
-import io.epmesh.names.watch.NameUpdate;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.report.CableList;
 import io.epmesh.node.report.Endpoint;
@@ -202,19 +201,6 @@ public final class MeshClient implements AutoCloseable {
         }
     }
 
-    /// Watches names without the deadline. The session takes no requests afterwards.
-    ///
-    /// @param glob a pattern as in [io.epmesh.names.Glob]
-    /// @param more takes each part and says whether to continue
-    /// @throws MeshClientException if the session ends, also by [#close] from another thread
-    public void watch(Optional<String> glob, Predicate<NameUpdate> more)
-            throws MeshClientException {
-        deadline = Optional.empty();
-        query(
-                new Request.Watch(glob, Optional.empty()),
-                answer -> more.test(expect(Answer.Watched.class, answer).update()));
-    }
-
     /// {@return the events that the peer has kept, oldest first}
     public List<Event> events() throws MeshClientException {
         return queryList(
@@ -234,10 +220,6 @@ public final class MeshClient implements AutoCloseable {
         query(
                 new Request.Events(Optional.empty(), true),
                 answer -> more.test(expect(Answer.Events.class, answer).events()));
-    }
-
-    public void ping() throws MeshClientException {
-        queryOne(new Request.Ping(), Answer.Done.class);
     }
 
     /// Adds a mapping.

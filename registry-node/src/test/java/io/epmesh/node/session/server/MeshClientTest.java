@@ -12,6 +12,8 @@ import io.epmesh.node.config.Setting;
 import io.epmesh.node.mesh.FakeMesh;
 import io.epmesh.node.session.client.MeshClient;
 import io.epmesh.node.session.client.MeshClientException;
+import io.epmesh.node.session.protocol.Answer;
+import io.epmesh.node.session.protocol.Request;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -47,7 +49,6 @@ class MeshClientTest {
             assertThat(client.mappings()).containsExactly(Samples.MAPPING);
             assertThat(client.status()).isEqualTo(Samples.DIVERGED);
             assertThat(client.settings()).containsExactly(SETTING);
-            client.ping();
             assertThat(client.addMapping("b@h2", Optional.of("db"), 8002))
                     .isEqualTo(new WriteOutcome.Done());
             assertThat(client.removeMapping("b@h2")).isEqualTo(new WriteOutcome.Done());
@@ -55,6 +56,14 @@ class MeshClientTest {
             assertThat(client.leave()).isEqualTo(new WriteOutcome.Done());
             assertThat(mesh.writes)
                     .containsExactly("add b@h2 db 8002", "remove b@h2", "forget h3", "leave");
+        }
+    }
+
+    @Test
+    void ping_overRealSockets_isAnswered() throws Exception {
+        try (SessionServer server = new SessionServer(mesh, List.of(SETTING));
+                RegisteringClient client = new RegisteringClient(server.port())) {
+            assertThat(client.ask(new Request.Ping())).isInstanceOf(Answer.Done.class);
         }
     }
 

@@ -1,8 +1,10 @@
 package io.epmesh.node.session.server;
 
 import static io.epmesh.base.Waits.HANG_MILLIS;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.names.NodeEntry;
+import io.epmesh.names.watch.NameUpdate;
 import io.epmesh.node.report.ConfigurationProblem;
 import io.epmesh.node.report.Endpoint;
 import io.epmesh.node.session.protocol.Answer;
@@ -105,9 +107,26 @@ public final class RegisteringClient implements AutoCloseable {
         return ask(new Request.ConfigurationProblems(List.of(problem))) instanceof Answer.Done;
     }
 
+    /// Starts to watch all names, and returns the first update.
+    public NameUpdate watch() throws IOException {
+        Request request = new Request.Watch(Optional.empty(), Optional.empty());
+        return ((Answer.Watched) ask(request)).update();
+    }
+
+    /// Waits for the next update after [#watch].
+    public NameUpdate nextUpdate() throws IOException {
+        return ((Answer.Watched) answer()).update();
+    }
+
     Answer ask(Request request) throws IOException {
         socket.getOutputStream().write(MeshCodec.encodeRequest(1, request).encode());
-        return MeshCodec.decodeAnswer(read());
+        return answer();
+    }
+
+    private Answer answer() throws IOException {
+        Frame frame = read();
+        assertThat(frame.request()).as("the request number").isEqualTo(1);
+        return MeshCodec.decodeAnswer(frame);
     }
 
     /// {@return the session's connection}

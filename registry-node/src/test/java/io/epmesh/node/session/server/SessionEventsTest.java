@@ -83,6 +83,14 @@ class SessionEventsTest {
 
     private List<String> nodes(long request) {
         return ((Answer.Events) client.answer(request))
-                .events().stream().map(event -> event.field("node").orElseThrow()).toList();
+                .events().stream().map(SessionEventsTest::node).toList();
+    }
+
+    private static String node(Event event) {
+        return event.fields().stream()
+                .filter(field -> field.key().equals("node"))
+                .findFirst()
+                .orElseThrow()
+                .value();
     }
 }

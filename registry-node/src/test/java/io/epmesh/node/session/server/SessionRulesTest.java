@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.names.rules.RuleResult;
 import io.epmesh.node.Samples;
+import io.epmesh.node.mesh.RuleResults;
 import io.epmesh.node.session.protocol.Answer;
 import io.epmesh.node.session.protocol.ErrorCode;
 import io.epmesh.node.session.protocol.Request;
@@ -40,7 +41,7 @@ class SessionRulesTest extends SessionFixture {
         RuleResult.RuleWarning warning = Samples.WARNINGS.getFirst();
         mesh.ruleResult =
                 CompletableFuture.completedFuture(
-                        RuleResult.done(Collections.nCopies(150, warning)));
+                        RuleResults.done(Collections.nCopies(150, warning)));
         send(1, new Request.Fix(Optional.empty()));
         assertThat(answer(1))
                 .isEqualTo(
@@ -53,7 +54,7 @@ class SessionRulesTest extends SessionFixture {
         mesh.ruleResult = CompletableFuture.completedFuture(RuleResult.refused("no"));
         send(2, new Request.Fix(Optional.empty()));
         assertFailure(read(), 2, ErrorCode.REFUSED, "no");
-        mesh.ruleResult = CompletableFuture.completedFuture(RuleResult.unknown("slow"));
+        mesh.ruleResult = CompletableFuture.completedFuture(RuleResults.unknown("slow"));
         send(3, new Request.Fix(Optional.empty()));
         assertFailure(read(), 3, ErrorCode.OUTCOME_UNKNOWN, "slow");
     }
