@@ -12,6 +12,8 @@ import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.HostFacts;
 import io.epmesh.node.config.Sources;
 import io.epmesh.node.local.Nodes;
+import io.epmesh.node.session.client.MeshClient;
+import io.epmesh.node.session.client.MeshClientException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -106,6 +108,11 @@ public final class RunningPeer implements AutoCloseable {
     /// {@return a client for the peer's EPMD server}
     public EpmdClient epmd() {
         return new EpmdClient(new InetSocketAddress(Nodes.LOOPBACK, epmdPort()), HANG);
+    }
+
+    /// Opens a session without the operator's token. The caller must close it.
+    public MeshClient session() throws MeshClientException {
+        return MeshClient.connect("127.0.0.1", epmdPort(), HANG);
     }
 
     /// Sends a GET request, which must be answered with 200.

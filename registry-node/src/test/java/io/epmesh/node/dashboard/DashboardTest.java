@@ -21,14 +21,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /// Tests the dashboard of a mesh of three peers in a real browser.
@@ -37,43 +34,24 @@ import org.openqa.selenium.Keys;
 /// only every 2 s. So each test loads the page once, and uses h2 if it needs neither answer, which
 /// spares the other peers' rate limits.
 @Tag("integration")
-@ExtendWith(SharedBrowser.class)
-class DashboardTest {
+class DashboardTest extends DashboardFixture {
     private static final String HOSTILE = "<img/src=x/onerror=\"window.pwned=1\">'&amp;";
 
-    @TempDir private static Path temp;
-
+    @AutoClose
     @SuppressWarnings("NullAway.Init") // set before all tests
     private static MeshOfThree mesh;
 
-    @SuppressWarnings("NullAway.Init") // set before all tests
-    private static Browser browser;
-
     @BeforeAll
-    static void start(Browser shared) throws Exception {
-        browser = shared;
+    static void start() throws Exception {
         mesh = new MeshOfThree(temp);
         for (String node : List.of("a@h1", "b@h2", "c@h3", "d@h1", "e@h2", "f@h3")) {
             mesh.register(node);
         }
     }
 
-    @AfterAll
-    static void stop() throws Exception {
-
-        if (mesh != null) {
-            mesh.close();
-        }
-    }
-
     @BeforeEach
     void reset() throws Exception {
         browser.clearLog();
-    }
-
-    @AfterEach
-    void assertBrowserLogIsEmpty() {
-        assertThat(browser.logEntries()).isEmpty();
     }
 
     private static void show(String host, String view) throws Exception {
@@ -170,7 +148,7 @@ class DashboardTest {
 
     @Test
     void hostileName_isText_everywhere() throws Exception {
-        try (MeshClient session = MeshClient.connect("127.0.0.1", mesh.peer(0).epmdPort(), HANG)) {
+        try (MeshClient session = mesh.peer(0).session()) {
             String node = HOSTILE + "@h1";
             session.addMapping(node, Optional.of("127.0.0.1"), 8_001);
             show("h2", "/names");
@@ -320,7 +298,7 @@ class DashboardTest {
     }
 
     private static void session(Consumer<MeshClient> does) throws Exception {
-        try (MeshClient session = MeshClient.connect("127.0.0.1", mesh.peer(0).epmdPort(), HANG)) {
+        try (MeshClient session = mesh.peer(0).session()) {
             does.accept(session);
         }
     }
@@ -478,7 +456,7 @@ class DashboardTest {
         browser.until("document.getElementById('link').textContent === ''");
         browser.awaitText("#strip dl", "Hosts4 up");
         browser.leave(); // the browser logs that the peer is away
-        try (MeshClient session = MeshClient.connect("127.0.0.1", again.epmdPort(), HANG)) {
+        try (MeshClient session = again.session()) {
             assertThat(session.leave()).isEqualTo(new WriteOutcome.Done());
         }
         again.awaitEnd();

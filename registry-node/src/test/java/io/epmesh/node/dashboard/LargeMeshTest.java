@@ -3,52 +3,29 @@ package io.epmesh.node.dashboard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.node.daemon.RunningPeer;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /// Tests the dashboard with more hosts than a test can start. One peer serves the page, and
 /// [Scripts#FLEET] answers its requests.
 @Tag("integration")
-@ExtendWith(SharedBrowser.class)
-class LargeMeshTest {
+class LargeMeshTest extends DashboardFixture {
     private static final String FORTY = "hosts('mq', 30, 'rabbit'); hosts('web', 10, 'shop');";
 
-    @TempDir private static Path temp;
-
+    @AutoClose
     @SuppressWarnings("NullAway.Init") // set before all tests
     private static RunningPeer peer;
 
-    @SuppressWarnings("NullAway.Init") // set before all tests
-    private static Browser browser;
-
     @BeforeAll
-    static void start(Browser shared) throws Exception {
-        browser = shared;
+    static void start() throws Exception {
         peer = RunningPeer.start(temp.resolve("data"), Map.of());
         browser.load(peer, "/events");
         browser.awaitText("#strip dl", "Names0");
-    }
-
-    @AfterAll
-    static void stop() {
-
-        if (peer != null) {
-            peer.close();
-        }
-    }
-
-    @AfterEach
-    void assertBrowserLogIsEmpty() {
-        assertThat(browser.logEntries()).isEmpty();
     }
 
     /// Opens a view of a new mesh.

@@ -1,6 +1,5 @@
 package io.epmesh.node.dashboard;
 
-import static io.epmesh.base.Waits.HANG;
 import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,47 +15,24 @@ import io.epmesh.node.session.client.MeshClient;
 import io.epmesh.node.session.server.RegisteringClient;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Tests in a real browser that the dashboard reports what is wrong, and only while it is wrong.
 @Tag("integration")
-@ExtendWith(SharedBrowser.class)
-class NoticesTest {
-    @TempDir private static Path temp;
-
+class NoticesTest extends DashboardFixture {
+    @AutoClose
     @SuppressWarnings("NullAway.Init") // set before all tests
     private static MeshOfThree mesh;
 
-    @SuppressWarnings("NullAway.Init") // set before all tests
-    private static Browser browser;
-
     @BeforeAll
-    static void start(Browser shared) throws Exception {
-        browser = shared;
+    static void start() throws Exception {
         mesh = new MeshOfThree(temp);
-    }
-
-    @AfterAll
-    static void stop() throws Exception {
-
-        if (mesh != null) {
-            mesh.close();
-        }
-    }
-
-    @AfterEach
-    void assertBrowserLogIsEmpty() {
-        assertThat(browser.logEntries()).isEmpty();
     }
 
     /// The text comes from the node, so HTML in it must not be rendered.
@@ -127,7 +103,7 @@ class NoticesTest {
         browser.load(peer, "/");
         browser.awaitText(".map .title", "far");
         RunningPeer joined = mesh.another("h4", Map.of());
-        try (MeshClient session = session(joined)) {
+        try (MeshClient session = joined.session()) {
             for (String view : List.of("/names", "/peers", "/events", "/")) {
                 browser.go(view);
                 browser.awaitText("#strip .alarm", "◆ 2 in conflict");
@@ -138,7 +114,7 @@ class NoticesTest {
 
             map(peer, "db@far", 9003);
             browser.awaitText("#strip .alarm", "◆ 1 in conflict");
-            try (MeshClient here = session(peer)) {
+            try (MeshClient here = peer.session()) {
                 here.removeMapping("mq@far");
             }
             browser.until("!document.querySelector('#strip a[href$=mappings]')");
@@ -150,7 +126,7 @@ class NoticesTest {
     @Test
     void mappingNotes_missingFields_areNotShownAsUndefined() throws Exception {
         mesh.register("both@h1");
-        try (MeshClient session = session(mesh.peerOf("h1"))) {
+        try (MeshClient session = mesh.peerOf("h1").session()) {
             session.addMapping("both@h1", Optional.of("127.0.0.1"), mesh.closedPort());
             session.addMapping("plain@localhost", Optional.empty(), 9001);
             try {
@@ -183,12 +159,8 @@ class NoticesTest {
     }
 
     private static void map(RunningPeer peer, String node, int port) throws Exception {
-        try (MeshClient session = session(peer)) {
+        try (MeshClient session = peer.session()) {
             session.addMapping(node, Optional.of("127.0.0.1"), port);
         }
-    }
-
-    private static MeshClient session(RunningPeer peer) throws Exception {
-        return MeshClient.connect("127.0.0.1", peer.epmdPort(), HANG);
     }
 }

@@ -1,6 +1,5 @@
 package io.epmesh.node.dashboard;
 
-import static io.epmesh.base.Waits.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.epmd.client.EpmdResult;
@@ -14,57 +13,31 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the dashboard of a mesh without relays in a real browser.
 @Tag("integration")
-@ExtendWith(SharedBrowser.class)
-class PlainMeshTest {
+class PlainMeshTest extends DashboardFixture {
     private static final String LONG =
             "a_node_with_a_very_long_name@a-host-with-a-long-name.example";
 
-    @TempDir private static Path temp;
-
+    @AutoClose
     @SuppressWarnings("NullAway.Init") // set before all tests
     private static MeshOfThree mesh;
 
-    @SuppressWarnings("NullAway.Init") // set before all tests
-    private static Browser browser;
-
     @BeforeAll
-    static void start(Browser shared) throws Exception {
-        browser = shared;
+    static void start() throws Exception {
         mesh = MeshOfThree.plain(temp);
         for (String node : List.of("rabbit@h1", "rabbit@h2", "rabbit@h3", "web@h2")) {
             mesh.register(node);
         }
-        try (MeshClient session = session(mesh.peer(0))) {
+        try (MeshClient session = mesh.peer(0).session()) {
             session.addMapping("db@h3", Optional.of("127.0.0.1"), mesh.closedPort());
             session.addMapping(LONG, Optional.of("127.0.0.1"), mesh.closedPort());
         }
-    }
-
-    @AfterAll
-    static void stop() throws Exception {
-
-        if (mesh != null) {
-            mesh.close();
-        }
-    }
-
-    @AfterEach
-    void assertBrowserLogIsEmpty() {
-        assertThat(browser.logEntries()).isEmpty();
-    }
-
-    private static MeshClient session(RunningPeer peer) throws Exception {
-        return MeshClient.connect("127.0.0.1", peer.epmdPort(), HANG);
     }
 
     /// Loads a view and waits for the status. After five status requests in a row a peer answers
@@ -97,7 +70,7 @@ class PlainMeshTest {
                 .asString()
                 .doesNotContain("Cuts in force", "Click hosts");
         RunningPeer fourth = mesh.another("h4", Map.of(ConfigurationKey.RELAY, "all"));
-        try (MeshClient session = session(fourth)) {
+        try (MeshClient session = fourth.session()) {
             browser.click("#pick-h1");
             browser.click("#pick-h2");
             browser.click("#pick-h2");

@@ -4,7 +4,7 @@ import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,6 +41,7 @@ class PollingTest {
 
     @TempDir private static Path temp;
 
+    @AutoClose
     @SuppressWarnings("NullAway.Init") // set before all tests
     private static MeshOfThree mesh;
 
@@ -51,14 +52,6 @@ class PollingTest {
     static void start(Browser shared) throws Exception {
         browser = shared;
         mesh = new MeshOfThree(temp);
-    }
-
-    @AfterAll
-    static void stop() throws Exception {
-
-        if (mesh != null) {
-            mesh.close();
-        }
     }
 
     @Test
