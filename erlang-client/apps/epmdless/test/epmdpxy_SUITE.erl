@@ -24,8 +24,7 @@ suite() ->
     [{timetrap, {seconds, ?CASE_SECONDS}}].
 
 init_per_testcase(Case, Config) ->
-    Dir = filename:join(?config(priv_dir, Config), Case),
-    ok = filelib:ensure_dir(filename:join(Dir, "x")),
+    Dir = epmesh_world:case_dir(Case, Config),
     Port = epmesh_world:free_port(),
     Flags = ["--gossip-port", "0", "--relay", "all", "--relay-port", "0"],
     _ = epmesh_world:peer(Dir, Port, Flags, []),

@@ -34,10 +34,7 @@ suite() ->
     [{timetrap, {seconds, ?CASE_SECONDS}}].
 
 init_per_suite(Config) ->
-    Port = epmesh_world:free_port(),
-    Dir = ?config(priv_dir, Config),
-    {Keeper, _} = epmesh_world:keep(fun() -> epmesh_world:peer(Dir, Port) end),
-    [{port, Port}, {keeper, Keeper} | Config].
+    epmesh_world:suite_peer([], Config).
 
 end_per_suite(Config) ->
     epmesh_world:release(?config(keeper, Config)).

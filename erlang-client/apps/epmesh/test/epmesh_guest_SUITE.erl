@@ -21,11 +21,7 @@ suite() ->
     [{timetrap, {seconds, ?CASE_SECONDS}}].
 
 init_per_suite(Config) ->
-    Port = epmesh_world:free_port(),
-    Flags = ["--gossip-port", "0", "--relay", "module", "--relay-port", "0"],
-    Start = fun() -> epmesh_world:peer(?config(priv_dir, Config), Port, Flags, []) end,
-    {Keeper, _} = epmesh_world:keep(Start),
-    [{port, Port}, {keeper, Keeper} | Config].
+    epmesh_world:suite_peer(["--relay", "module", "--relay-port", "0"], Config).
 
 end_per_suite(Config) ->
     epmesh_world:release(?config(keeper, Config)).

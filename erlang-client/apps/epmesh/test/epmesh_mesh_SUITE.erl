@@ -37,18 +37,13 @@ suite() ->
     [{timetrap, {seconds, ?CASE_SECONDS}}].
 
 init_per_suite(Config) ->
-    Port = epmesh_world:free_port(),
-    Dir = ?config(priv_dir, Config),
-    {Keeper, _} = epmesh_world:keep(fun() -> epmesh_world:peer(Dir, Port) end),
-    [{port, Port}, {keeper, Keeper} | Config].
+    epmesh_world:suite_peer([], Config).
 
 end_per_suite(Config) ->
     epmesh_world:release(?config(keeper, Config)).
 
 init_per_testcase(Case, Config) ->
-    Dir = filename:join(?config(priv_dir, Config), Case),
-    ok = filelib:ensure_dir(filename:join(Dir, "x")),
-    [{dir, Dir} | Config].
+    [{dir, epmesh_world:case_dir(Case, Config)} | Config].
 
 end_per_testcase(_Case, _Config) ->
     epmesh_world:stop_all().

@@ -21,9 +21,7 @@ suite() ->
     [{timetrap, {seconds, ?CASE_SECONDS}}].
 
 init_per_testcase(Case, Config) ->
-    Dir = filename:join(?config(priv_dir, Config), Case),
-    ok = filelib:ensure_dir(filename:join(Dir, "x")),
-    [{dir, Dir} | Config].
+    [{dir, epmesh_world:case_dir(Case, Config)} | Config].
 
 end_per_testcase(_Case, _Config) ->
     epmesh_world:stop_all().

@@ -13,7 +13,7 @@
 -export([c_epmd/1, c_epmd/2, output_until/2, stop_epmd/1, listener/1]).
 -export([node/3, stop/1, stop_all/0, call/2, log/1, crashes/1]).
 -export([is_other_release/0, ebin/0, tests/0, flags/0, tls/1, erl/3]).
--export([spawned/3, until/2, until/1, keep/1, release/1]).
+-export([spawned/3, until/2, until/1, keep/1, release/1, suite_peer/2, case_dir/2]).
 -export([deadlines/1, set_timeouts/1, set_timeouts/2, await_full_name/2, synced_log/1]).
 
 %% The marker line that the wrapper shell prints when its program has exited.
@@ -162,6 +162,20 @@ release(Keeper) ->
     receive
         {'DOWN', Monitor, process, _, _} -> ok
     end.
+
+%% Starts a peer for a whole suite, with additional flags. Adds its `port` to Config, and the
+%% `keeper` that end_per_suite must pass to release/1.
+suite_peer(Flags, Config) ->
+    Port = free_port(),
+    Dir = proplists:get_value(priv_dir, Config),
+    {Keeper, _} = keep(fun() -> peer(Dir, Port, ["--gossip-port", "0" | Flags], []) end),
+    [{port, Port}, {keeper, Keeper} | Config].
+
+%% Creates a directory for the files of one test case, and returns its path.
+case_dir(Case, Config) ->
+    Dir = filename:join(proplists:get_value(priv_dir, Config), Case),
+    ok = filelib:ensure_dir(filename:join(Dir, "x")),
+    Dir.
 
 %% The environment variable that overrides a new VM's client timeouts. The keys are names from
 %% epmesh_times, or `all`. Other timeouts are inherited from this VM's ERL_ZFLAGS.
