@@ -13,26 +13,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Checks that tests run every command in the pages' code blocks. `PagesTest`, `RecipesTest` and
-/// `ApplicationsTest` run those after a prompt as they stand; `commands-run-elsewhere.txt` names
-/// the tests of the others.
+/// Checks that tests run every command in the pages' code blocks. `manual-sections.txt` lists the
+/// sections with prompts, which `chaos-tests` runs as written. `commands-run-elsewhere.txt` names
+/// the tests of the other commands.
 final class PageCommandsTest {
     private static final Path ROOT = Manual.ROOT;
     private static final Path LIST =
             ROOT.resolve("cli/src/test/resources/commands-run-elsewhere.txt");
-    private static final Path CHAOS = ROOT.resolve("chaos-tests/src/test/java/io/epmesh/chaos");
+    private static final Path SECTIONS =
+            ROOT.resolve("chaos-tests/src/test/resources/manual-sections.txt");
 
     /// Run by `epmesh_recipes_SUITE`.
     private static final String RUN_ELSEWHERE = "erlang-client.md";
 
     private static final Pattern PROMPT = Pattern.compile("(?m)^ *h\\d\\$ ");
     private static final Pattern SECTION = Pattern.compile("(?m)^## ");
-
-    /// Matches a Java comment, or a literal (group 1), in which comment markers are only text.
-    private static final Pattern LITERAL_OR_COMMENT =
-            Pattern.compile(
-                    "(?s)(\"\"\".*?\"\"\"|\"(?:\\\\.|[^\"\\\\])*+\"|'(?:\\\\.|[^'\\\\])')"
-                            + "|//[^\\n]*|/\\*.*?\\*/");
 
     private static final Pattern COMMAND =
             Pattern.compile(
@@ -42,29 +37,22 @@ final class PageCommandsTest {
                             + "systemctl)( .*|$)");
 
     @Test
-    void everyPageWithPrompts_isFollowed() throws IOException {
-        String tests =
-                codeWithoutComments("manual/PagesTest.java")
-                        + codeWithoutComments("manual/RecipesTest.java")
-                        + codeWithoutComments("manual/WithoutAPeerTest.java")
-                        + codeWithoutComments("scenarios/StacksTest.java")
-                        + codeWithoutComments("applications/Application.java")
-                        + codeWithoutComments("applications/Applications.java");
+    void everySectionWithPrompts_isListed() throws IOException {
+        List<List<String>> listed = rows(SECTIONS).map(row -> row.subList(1, 3)).toList();
         List<String> missing = new ArrayList<>();
         for (Path page : pages()) {
             String name = ROOT.relativize(page).toString();
             String text = Files.readString(page);
-            if (!PROMPT.matcher(text).find() || tests.contains("read(\"" + name + "\")")) {
+            if (listed.contains(List.of(name, "*"))) {
                 continue;
             }
             SECTION.splitAsStream(text)
                     .filter(section -> PROMPT.matcher(section).find())
                     .map(section -> section.lines().findFirst().orElse(""))
-                    .filter(heading -> !tests.contains("\"" + heading + "\""))
+                    .filter(heading -> !listed.contains(List.of(name, heading)))
                     .forEach(heading -> missing.add(name + ": " + heading));
-            assertThat(tests).contains("\"" + name + "\"");
         }
-        assertThat(missing).isEmpty();
+        assertThat(missing).as("sections that %s lacks", SECTIONS).isEmpty();
     }
 
     @Test
@@ -78,13 +66,13 @@ final class PageCommandsTest {
                     .forEach(shown::add);
         }
         assertThat(shown).isNotEmpty();
-        assertThat(list().map(row -> row.getFirst()).toList())
+        assertThat(rows(LIST).map(row -> row.getFirst()).toList())
                 .containsExactlyInAnyOrderElementsOf(shown.stream().distinct().toList());
     }
 
     @Test
     void whatRunsThem_isThere() throws IOException {
-        for (List<String> row : list().toList()) {
+        for (List<String> row : rows(LIST).toList()) {
             assertThat(row).as("%s", row).hasSize(3);
             assertThat(Files.readString(ROOT.resolve(row.get(1))))
                     .as("%s", row)
@@ -105,12 +93,8 @@ final class PageCommandsTest {
                 .contains(block.group(1));
     }
 
-    private static String codeWithoutComments(String file) throws IOException {
-        return LITERAL_OR_COMMENT.matcher(Files.readString(CHAOS.resolve(file))).replaceAll("$1");
-    }
-
-    private static Stream<List<String>> list() throws IOException {
-        return Files.readString(LIST)
+    private static Stream<List<String>> rows(Path list) throws IOException {
+        return Files.readString(list)
                 .lines()
                 .filter(line -> !line.startsWith("#"))
                 .map(line -> List.of(line.split("\t+", -1)));

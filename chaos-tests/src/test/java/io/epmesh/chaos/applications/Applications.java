@@ -19,6 +19,7 @@ import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.TlsMesh;
 import io.epmesh.chaos.hosts.Workplace;
 import io.epmesh.chaos.manual.Recipe;
+import io.epmesh.chaos.manual.Section;
 import io.epmesh.chaos.programs.Ejabberd;
 import io.epmesh.chaos.programs.RabbitMq;
 import java.io.IOException;
@@ -139,7 +140,7 @@ final class Applications {
                 return; // the recipe from asEpmd() creates the project
             }
             String env = "my_app/rel/env.sh.eex";
-            String recipe = Recipe.read(PAGE, "Phoenix without a list of hosts").file(env);
+            String recipe = Section.PHOENIX_DISCOVERY.read().file(env);
             write(host, env, mode.adapt(recipe).replace("10.0.0.", "10.213.77."));
             String dependency = "";
             if (mode == IntegrationMode.CLIENT) {
@@ -222,7 +223,7 @@ final class Applications {
 
         @Override
         public Optional<Recipe> asEpmd() throws IOException {
-            return Optional.of(Recipe.read(PAGE, "Phoenix and other Elixir releases"));
+            return Optional.of(Section.PHOENIX.read());
         }
     }
 
@@ -299,7 +300,7 @@ final class Applications {
             if (mode == IntegrationMode.EPMD) {
                 return; // the recipe from asEpmd() needs no settings
             }
-            Recipe recipe = Recipe.read(PAGE, "RabbitMQ without a list of hosts");
+            Recipe recipe = Section.RABBITMQ_DISCOVERY.read();
             String env = mode.adapt(recipe.file("rabbitmq-env.conf"));
             if (mode == IntegrationMode.CLIENT) {
                 String line =
@@ -374,7 +375,7 @@ final class Applications {
                                     .formatted(ApplicationHosts.PEER));
             return Optional.of(
                     new Recipe(
-                            Stream.of(Recipe.read(PAGE, "RabbitMQ"), restart)
+                            Stream.of(Section.RABBITMQ.read(), restart)
                                     .flatMap(it -> it.steps().stream())
                                     .toList()));
         }
@@ -399,7 +400,7 @@ final class Applications {
                         case CLIENT -> withClient(host, quote(CLIENT_PAGE, WITH_CLIENT));
                     };
             String file = "ejabberdctl.cfg";
-            write(host, file, Recipe.read(PAGE, "ejabberd").file(file) + line + "\n");
+            write(host, file, Section.EJABBERD.read().file(file) + line + "\n");
         }
 
         @Override
@@ -421,7 +422,7 @@ final class Applications {
 
         @Override
         public Optional<Recipe> asEpmd() throws IOException {
-            return Optional.of(Recipe.read(PAGE, "ejabberd"));
+            return Optional.of(Section.EJABBERD.read());
         }
     }
 }

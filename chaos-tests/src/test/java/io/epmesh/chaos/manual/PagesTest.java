@@ -65,7 +65,7 @@ final class PagesTest {
     @Test
     void tutorial() throws Exception {
         hosts.forgetNames();
-        follow(Recipe.read("docs/tutorial.md"));
+        follow(Section.TUTORIAL.read());
     }
 
     @ParameterizedTest
@@ -74,7 +74,7 @@ final class PagesTest {
         if (!hostsResolve) {
             hosts.forgetNames();
         }
-        List<Recipe.Step> steps = Recipe.read("README.md").steps();
+        List<Recipe.Step> steps = Section.README.read().steps();
         follow(new Recipe(steps.subList(0, steps.size() - 1)));
 
         // RecipeRun would retry the ping, but it must succeed the first time that a reader types
@@ -108,9 +108,9 @@ final class PagesTest {
                                 + " iptables -t nat -A PREROUTING -p tcp --dport 19000 -j REDIRECT"
                                 + " --to-ports 9000")
                 .orFail();
-        follow("docs/mappings.md", "Nodes behind a forwarded port");
-        follow("docs/mappings.md", "Adding a mapping");
-        follow("docs/reference/http.md", "Changing");
+        follow(Section.FORWARDED_PORT.read());
+        follow(Section.ADDING_A_MAPPING.read());
+        follow(Section.HTTP_CHANGES.read());
     }
 
     @Test
@@ -119,8 +119,7 @@ final class PagesTest {
         for (Host host : hosts.all()) {
             RabbitMq.install(host);
         }
-        followInAnUntidyCloud(
-                Recipe.read("docs/applications.md", "RabbitMQ without a list of hosts"));
+        followInAnUntidyCloud(Section.RABBITMQ_DISCOVERY.read());
     }
 
     /// Runs a recipe in a badly configured cloud. As in Debian's images, each `/etc/hosts` lists
@@ -154,9 +153,7 @@ final class PagesTest {
         }
         followInAnUntidyCloud(
                 new Recipe(
-                        Recipe.read("docs/applications.md", "RabbitMQ without a list of hosts")
-                                .steps()
-                                .stream()
+                        Section.RABBITMQ_DISCOVERY.read().steps().stream()
                                 .map(it ->
                                         new Recipe.Step(
                                                 it.kind(),
@@ -169,21 +166,21 @@ final class PagesTest {
     @Test
     void fromEpmd() throws Exception {
         follow(KEY);
-        follow("examples/migrations.md", "From epmd");
+        follow(Section.FROM_EPMD.read());
     }
 
     @Test
     void fromEpmdless() throws Exception {
         Workplace.of(hosts.host(1)).installClient();
         startPeers("");
-        follow("examples/migrations.md", "From epmdless");
+        follow(Section.FROM_EPMDLESS.read());
     }
 
     @Test
     @Timed
     void fromEpmdpxy() throws Exception {
         Workplace.of(hosts.host(1)).installClient();
-        follow("examples/migrations.md", "From epmdpxy");
+        follow(Section.FROM_EPMDPXY.read());
     }
 
     @Test
@@ -193,7 +190,7 @@ final class PagesTest {
             CouchDb.install(host);
         }
         startPeers("");
-        follow("docs/applications.md", "CouchDB");
+        follow(Section.COUCHDB.read());
     }
 
     /// None of the nodes has a relayed connection (a cable), so `cut`, `slow` and `partition`
@@ -277,10 +274,6 @@ final class PagesTest {
                 .map(line -> line.replaceFirst("\\s+#.*", ""))
                 .filter(line -> !line.isBlank())
                 .toList();
-    }
-
-    private void follow(String page, String section) throws Exception {
-        follow(Recipe.read(page, section));
     }
 
     private void follow(String text) throws Exception {

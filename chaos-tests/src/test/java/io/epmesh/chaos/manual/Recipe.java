@@ -49,7 +49,7 @@ public record Recipe(List<Step> steps) {
     /// Reads a page.
     ///
     /// @param page path below the root of the source tree
-    public static Recipe read(String page) throws IOException {
+    static Recipe read(String page) throws IOException {
         return parse(Files.readString(Peer.ROOT.resolve(Path.of(page))));
     }
 
@@ -57,7 +57,7 @@ public record Recipe(List<Step> steps) {
     ///
     /// @param page path below the root of the source tree
     /// @param heading of the section, without its level
-    public static Recipe read(String page, String heading) throws IOException {
+    static Recipe read(String page, String heading) throws IOException {
         String text = Files.readString(Peer.ROOT.resolve(Path.of(page)));
         String section =
                 SECTION.splitAsStream(text)

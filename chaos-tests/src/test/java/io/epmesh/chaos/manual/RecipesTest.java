@@ -16,8 +16,6 @@ import org.junit.jupiter.api.Test;
 /// Runs each command of the recipes for partitions exactly as written, on three hosts with ordinary
 /// nodes.
 final class RecipesTest {
-    private static final String PAGE = "examples/partitions.md";
-
     @SuppressWarnings("NullAway.Init") // set before each test
     private Hosts hosts;
 
@@ -32,14 +30,14 @@ final class RecipesTest {
 
     /// Starts the peers and runs a section. The peers are not started in `@BeforeEach`, so that a
     /// skipped test does not pay for them.
-    private void follow(String section) throws Exception {
-        run.follow(Recipe.read(PAGE, "Three hosts to try it on"));
+    private void follow(Section section) throws Exception {
+        run.follow(Section.PARTITION_SETUP.read());
         for (Host host : hosts.all()) {
             eventually()
                     .untilAsserted(
                             () -> assertThat(host.api("peers").findParents("id")).hasSize(3));
         }
-        run.follow(Recipe.read(PAGE, section));
+        run.follow(section.read());
     }
 
     @AfterEach
@@ -57,13 +55,13 @@ final class RecipesTest {
         assumeTrue(
                 Commands.run("erl", "-noshell", "-eval", lib).exit() == 0,
                 "Mnesia is not installed (Debian: erlang-mnesia)");
-        follow("Mnesia");
+        follow(Section.PARTITION_MNESIA);
     }
 
     @Test
     @Timed
     void globalsGuard() throws Exception {
-        follow("Erlang's own guard");
+        follow(Section.PARTITION_GLOBAL);
     }
 
     @Test
@@ -71,6 +69,6 @@ final class RecipesTest {
         for (Host host : hosts.all()) {
             RabbitMq.installVersion4(host);
         }
-        follow("RabbitMQ");
+        follow(Section.PARTITION_RABBITMQ);
     }
 }

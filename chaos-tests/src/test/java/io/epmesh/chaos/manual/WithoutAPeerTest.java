@@ -77,14 +77,14 @@ final class WithoutAPeerTest {
                 h2$ epmesh start --key-file mesh.pem --join 10.0.0.1 --%s
                 """
                         .formatted(readers));
-        run.follow(Recipe.read(PAGE, "Adding a mapping"));
+        run.follow(Section.ADDING_A_MAPPING.read());
         assertThat(run.node("app").eval("{global:sync(), nodes(hidden)}."))
                 .isEqualTo("{ok,[db@h3]}");
         run.node("app").kill();
         run.node("db").kill();
         assertThat(output(2, "epmesh doctor")).contains("db@h3 does not answer");
 
-        Recipe recipe = Recipe.read(PAGE, "A full member without a peer");
+        Recipe recipe = Section.MEMBER_WITHOUT_A_PEER.read();
         run.follow(recipe);
         assertThat(output(2, "epmesh doctor"))
                 .doesNotContain("runs alone", "db@h3 does not answer");

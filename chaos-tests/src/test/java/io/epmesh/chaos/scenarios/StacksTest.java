@@ -7,6 +7,7 @@ import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Hosts;
 import io.epmesh.chaos.manual.Recipe;
 import io.epmesh.chaos.manual.RecipeRun;
+import io.epmesh.chaos.manual.Section;
 import java.nio.file.Files;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -17,8 +18,6 @@ import org.junit.jupiter.api.Test;
 /// h1 to h3 has a peer and an ordinary node. The nodes of h4 do not register, so they can be found
 /// only through a mapping.
 final class StacksTest {
-    private static final String PAGE = "docs/jgroups.md";
-
     /// With their long names, these make a state of more than 3 MiB.
     private static final int MANY_MAPPINGS = 14_000;
 
@@ -56,7 +55,7 @@ final class StacksTest {
 
     @Test
     void tcp_carriesMappingsThroughFaults_onlyToPeersWithTheKey() throws Exception {
-        run.follow(Recipe.read(PAGE, "# Gossip over a JGroups stack"));
+        run.follow(Section.JGROUPS_TCP.read());
         mappingsWorkOver("tcp", "--key-file mesh.pem --join h1", 3);
         peer_withAnotherKey_getsNothing();
         peer_thatLeaves_isListedAsLeft();
@@ -71,7 +70,7 @@ final class StacksTest {
 
     @Test
     void tunnel_carriesMappingsThroughFaults_onlyToPeersWithTheKey() throws Exception {
-        run.follow(Recipe.read(PAGE, "Through a router"));
+        run.follow(Section.JGROUPS_ROUTER.read());
         mappingsWorkOver("tunnel", "--key-file mesh.pem --join h3:12001", 2, 3);
         peer_withAnotherKey_getsNothing();
         peer_thatLeaves_isListedAsLeft();
