@@ -1,5 +1,5 @@
 # Draws three columns of the table under "## The mesh" as panels of bars, for bin/plot.
-# A row is "| PROGRAM, PEERS | MEDIAN, P99 | ...", in ms; the p99 may be missing.
+# A row is "| PROGRAM, PEERS | MEDIAN, WORST | ...", in ms; the worst time may be missing.
 # The picture has its own background, so it is readable whatever the theme of the page around it.
 
 BEGIN {
@@ -23,8 +23,8 @@ inside && /^[|] (epmesh|Serf), / {
         }
         count = split($(column[titles[p]]), figures, ", ")
         median[p, rows] = number(figures[1])
-        p99[p, rows] = number(figures[count])
-        if (p99[p, rows] > most[p]) most[p] = p99[p, rows]
+        worst[p, rows] = number(figures[count])
+        if (worst[p, rows] > most[p]) most[p] = worst[p, rows]
     }
 }
 
@@ -56,7 +56,7 @@ function panel(p,    x, row, bar, line) {
     text(x, TOP - 12, "bold", titles[p])
     for (row = 1; row <= rows; row++) {
         bar = int(LONGEST * median[p, row] / most[p] + 0.5)
-        line = int(LONGEST * p99[p, row] / most[p] + 0.5)
+        line = int(LONGEST * worst[p, row] / most[p] + 0.5)
         box(x, top(row) + BAR / 2 - 1, line, 2, program[row])
         box(x, top(row), bar, BAR, program[row])
         text(x - 6, top(row) + BAR - 2, "number", duration(median[p, row]))
@@ -84,7 +84,7 @@ END {
     print "</style>"
     box(0, 0, width, height, "page")
     text(12, 24, "bold", "Time until the last host knows (shorter is better)")
-    text(12, 44, "plain", "Bar and number: median. Line: p99. Each panel has its own scale.")
+    text(12, 44, "plain", "Bar and number: median. Line: worst. Each panel has its own scale.")
     box(width - 170, 12, BAR, BAR, "epmesh")
     text(width - 150, 24, "plain", "epmesh")
     box(width - 80, 12, BAR, BAR, "Serf")

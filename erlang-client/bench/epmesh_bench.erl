@@ -17,8 +17,11 @@ main([Pairs, EpmdPort, PeerPort, PeerPid]) ->
     {ok, Host} = inet:gethostname(),
     Node = iolist_to_binary(["n@", Host]),
     ok = filled(Node),
-    lookups(list_to_integer(Pairs), Host),
-    blocking(PeerPid, Node, Host),
+    [_PortOnly, Whole] = lookups(list_to_integer(Pairs), Host),
+    case os:getenv("BENCH_SUMMARY", "") of
+        "" -> blocking(PeerPid, Node, Host);
+        File -> add_to_summary(File, Whole)
+    end,
     halt(0).
 
 register_n(Port) ->
@@ -58,20 +61,29 @@ lookups(Pairs, Host) ->
     ],
     io:format(
         "~b pairs of runs of ~b calls, one process; microseconds a call: median of the runs' means "
-        "[lowest..highest]~n~n"
+        "(min..max)~n~n"
         "| look-up | erl_epmd to epmd | epmesh_epmd | ratio of the pairs |~n|---|---|---|---|~n",
         [Pairs, ?CALLS]
     ),
-    lists:foreach(
+    lists:map(
         fun({What, Theirs, Ours}) ->
             _ = {mean(Theirs), mean(Ours)},
             Results = [{mean(Theirs), mean(Ours)} || _ <- lists:seq(1, Pairs)],
             {T, O} = lists:unzip(Results),
-            Ratios = [A / B || {A, B} <- Results],
-            io:format("| ~s | ~s | ~s | ~s |~n", [What, spread(T), spread(O), spread(Ratios)])
+            Ratios = [B / A || {A, B} <- Results],
+            io:format("| ~s | ~s | ~s | ~s |~n", [What, spread(T), spread(O), spread(Ratios)]),
+            {O, T}
         end,
         Rows
     ).
+
+%% Summary.java in benchmarks defines the line.
+add_to_summary(File, {Ours, Theirs}) ->
+    Line = io_lib:format(
+        "µs for one lookup in a node with the Erlang client\t~s\t`erl_epmd` and epmd\t~s~n",
+        [lists:join(" ", [float_to_list(V) || V <- Values]) || Values <- [Ours, Theirs]]
+    ),
+    ok = file:write_file(File, unicode:characters_to_binary(Line), [append]).
 
 mean(Call) ->
     Start = erlang:monotonic_time(nanosecond),
@@ -86,12 +98,17 @@ repeat(Call, N) ->
 
 spread(Values) ->
     Sorted = lists:sort(Values),
-    io_lib:format("~s [~s..~s]", [
-        figure(lists:nth((length(Sorted) + 1) div 2, Sorted)),
+    io_lib:format("~s (~s..~s)", [
+        figure(median(Sorted)),
         figure(hd(Sorted)),
         figure(lists:last(Sorted))
     ]).
 
+median(Sorted) ->
+    N = length(Sorted),
+    (lists:nth((N + 1) div 2, Sorted) + lists:nth(N div 2 + 1, Sorted)) / 2.
+
+figure(Value) when Value < 0.1 -> io_lib:format("~.4f", [Value]);
 figure(Value) when Value >= 100 -> io_lib:format("~b", [round(Value)]);
 figure(Value) -> io_lib:format("~.2f", [Value]).
 

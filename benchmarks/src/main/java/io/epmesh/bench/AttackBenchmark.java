@@ -13,6 +13,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.HdrHistogram.Histogram;
 
 /// Measures what attacks do to epmd and to a peer while a client on the same host looks names up.
 /// Both are restarted for each attack. `bin/bench attack` runs it in its own network namespace.
@@ -124,14 +125,14 @@ public final class AttackBenchmark {
             Swarm.Tally tally = swarm.join();
             return String.format(
                     Locale.ROOT,
-                    "| %s | %s | %,d | %,d | %,d | %,.0f | %.1f | %,d | %d | %.1f, %.1f, %s | %s |",
+                    "| %s | %s | %,d | %,d | %,d | %,.0f | %s | %,d | %d | %.1f, %.1f, %s | %s |",
                     attack.title(),
                     name,
                     tally.tried(),
                     tally.held(),
                     tally.ended(),
                     client.latency().getTotalCount() / seconds,
-                    client.latency().getValueAtPercentile(99) / 1e6,
+                    p99Cell(client.latency()),
                     client.failures(),
                     kept,
                     before / 1024.0,
@@ -139,6 +140,13 @@ public final class AttackBenchmark {
                     alive ? String.format(Locale.ROOT, "%.1f", after / 1024.0) : "ended",
                     alive ? String.format(Locale.ROOT, "%.0f %%", cpu * 100) : "ended");
         }
+    }
+
+    /// A server under attack may answer so few lookups that the percentile would be the worst one.
+    private static String p99Cell(Histogram nanos) {
+        return nanos.getTotalCount() < 100
+                ? "too few"
+                : String.format(Locale.ROOT, "%.1f", nanos.getValueAtPercentile(99) / 1e6);
     }
 
     /// The server's memory in KiB; 0 if it has ended.

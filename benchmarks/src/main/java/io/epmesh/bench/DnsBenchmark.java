@@ -52,10 +52,12 @@ public final class DnsBenchmark {
                 WARM_UP.toSeconds(),
                 OUTSTANDING,
                 Machine.loadAverage());
-        print("| names | dnsmasq, answers/s | epmesh | ratio |%n|--:|--:|--:|--:|");
+        print("| names | dnsmasq, answers/s | epmesh | ratio (min..max) |%n|--:|--:|--:|--:|");
         benchmark.rates(10);
         benchmark.rates(100_000);
-        benchmark.memory();
+        if (!Summary.isRequested()) {
+            benchmark.memory();
+        }
     }
 
     private void rates(int count) throws IOException, InterruptedException {
@@ -85,19 +87,17 @@ public final class DnsBenchmark {
                     rates[server][pair] = rate(ports[server], duration);
                 }
             }
-            Paired ratio =
-                    Paired.of(
-                            IntStream.range(0, pairs)
-                                    .mapToDouble(i -> rates[1][i] / rates[0][i])
-                                    .toArray());
             print(
-                    "| %,d | %,.0f | %,.0f | %.2f (%.2f to %.2f) |",
+                    "| %,d | %,.0f | %,.0f | %s |",
                     count,
                     Paired.median(rates[0]),
                     Paired.median(rates[1]),
-                    ratio.median(),
-                    ratio.low(),
-                    ratio.high());
+                    Paired.of(rates[1], rates[0]).cell());
+            Summary.add(
+                    String.format(Locale.ROOT, "DNS answers a second, with %,d names", count),
+                    rates[1],
+                    "dnsmasq",
+                    rates[0]);
         }
     }
 

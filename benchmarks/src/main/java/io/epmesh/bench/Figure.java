@@ -1,14 +1,15 @@
 package io.epmesh.bench;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.OptionalLong;
-import org.HdrHistogram.Histogram;
 
-/// One row of measured times.
+/// One row of measured times. There are often too few for a high percentile, so it shows the worst.
 final class Figure {
     private final String what;
     private final String goal;
-    private final Histogram micros = new Histogram(3);
+    private final List<Double> millis = new ArrayList<>();
     private int missed;
 
     /// A figure that is printed as a cell only.
@@ -25,7 +26,7 @@ final class Figure {
     /// Adds the time between two moments; if the second one is earlier, it counts as 0.
     void add(long fromNanos, OptionalLong to) {
         if (to.isPresent()) {
-            micros.recordValue(Math.max(0, (to.getAsLong() - fromNanos) / 1_000));
+            millis.add(Math.max(0, (to.getAsLong() - fromNanos) / 1e6));
         } else {
             missed++;
         }
@@ -36,33 +37,43 @@ final class Figure {
         return missed;
     }
 
-    /// Median and 99th percentile in ms, and how many times there were; empty if there were none.
+    /// The median of the changes that arrived; NaN if none did.
+    double medianMillis() {
+        return millis.isEmpty()
+                ? Double.NaN
+                : Paired.median(millis.stream().mapToDouble(Double::doubleValue).toArray());
+    }
+
+    private double worstMillis() {
+        return millis.stream().max(Double::compare).orElse(Double.NaN);
+    }
+
+    /// Median and worst time in ms, and how many times there were; empty if there were none.
     String cell() {
-        return micros.getTotalCount() + missed == 0
+        return millis.size() + missed == 0
                 ? ""
                 : String.format(
                         Locale.ROOT,
                         "%,.1f, %,.1f (%d%s)",
-                        micros.getValueAtPercentile(50) / 1e3,
-                        micros.getValueAtPercentile(99) / 1e3,
-                        micros.getTotalCount() + missed,
+                        medianMillis(),
+                        worstMillis(),
+                        millis.size() + missed,
                         missed == 0 ? "" : ", %d never".formatted(missed));
     }
 
     static void head() {
-        System.out.println("| what | N | p50 ms | p99 ms | max ms | never | goal |");
-        System.out.println("|---|--:|--:|--:|--:|--:|---|");
+        System.out.println("| what | N | median ms | worst ms | never | goal |");
+        System.out.println("|---|--:|--:|--:|--:|---|");
     }
 
     void print() {
         System.out.printf(
                 Locale.ROOT,
-                "| %s | %d | %,.1f | %,.1f | %,.1f | %d | %s |%n",
+                "| %s | %d | %,.1f | %,.1f | %d | %s |%n",
                 what,
-                micros.getTotalCount() + missed,
-                micros.getValueAtPercentile(50) / 1e3,
-                micros.getValueAtPercentile(99) / 1e3,
-                micros.getMaxValue() / 1e3,
+                millis.size() + missed,
+                medianMillis(),
+                worstMillis(),
                 missed,
                 goal);
     }

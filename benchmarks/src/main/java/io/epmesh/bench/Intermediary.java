@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 
@@ -61,22 +60,27 @@ final class Intermediary {
                 "| %s | %s | %s | %s | %s |%n",
                 name,
                 base.name,
-                ratio(i -> one.get(i) / base.one.get(i)),
-                ratio(i -> many.get(i) / base.many.get(i)),
-                ratio(i ->
-                        (p50.get(i) - nothing.p50.get(i))
-                                / (base.p50.get(i) - nothing.p50.get(i))));
+                Paired.of(values(one), values(base.one)).cell(),
+                Paired.of(values(many), values(base.many)).cell(),
+                Paired.of(addedLatency(nothing), base.addedLatency(nothing)).cell());
     }
 
-    private String ratio(ToDoubleFunction<Integer> value) {
-        Paired ratio =
-                Paired.of(
-                        IntStream.range(0, one.size()).mapToDouble(value::applyAsDouble).toArray());
-        return String.format(
-                Locale.ROOT, "%.2f (%.2f..%.2f)", ratio.median(), ratio.low(), ratio.high());
+    /// The throughput of one connection in each round.
+    double[] mibPerSecond() {
+        return one.stream().mapToDouble(bytes -> bytes / (1 << 20)).toArray();
     }
 
-    private static double median(List<Double> values) {
-        return Paired.median(values.stream().mapToDouble(Double::doubleValue).toArray());
+    private double[] addedLatency(Intermediary nothing) {
+        return IntStream.range(0, p50.size())
+                .mapToDouble(i -> p50.get(i) - nothing.p50.get(i))
+                .toArray();
+    }
+
+    private static double median(List<Double> rounds) {
+        return Paired.median(values(rounds));
+    }
+
+    private static double[] values(List<Double> rounds) {
+        return rounds.stream().mapToDouble(Double::doubleValue).toArray();
     }
 }

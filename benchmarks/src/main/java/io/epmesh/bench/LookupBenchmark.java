@@ -85,9 +85,12 @@ public final class LookupBenchmark {
         List<Comparison> comparisons = new ArrayList<>();
         // The runs with idle connections come first, because a peer closes those after four
         // minutes.
-        for (int n : new int[] {1, 16, 64}) {
-            comparisons.add(
-                    new Comparison("10 names, 10,000 idle", n, few, peerFew, "no idle", peerIdle));
+        if (!Summary.isRequested()) {
+            for (int n : new int[] {1, 16, 64}) {
+                comparisons.add(
+                        new Comparison(
+                                "10 names, 10,000 idle", n, few, peerFew, "no idle", peerIdle));
+            }
         }
         for (int n : new int[] {1, 16, 64}) {
             comparisons.add(new Comparison("10 names", n, few, epmdFew, "epmd", peerFew));
@@ -100,7 +103,7 @@ public final class LookupBenchmark {
             progress(each.title() + ", " + each.connections() + " at a time");
             measure(each, table);
         }
-        if (!peerIdle.holdsAll()) {
+        if (!Summary.isRequested() && !peerIdle.holdsAll()) {
             throw new IOException("idle connections were closed, so the figures are invalid");
         }
         table.print();
@@ -119,6 +122,13 @@ public final class LookupBenchmark {
             }
         }
         table.add(comparison.title(), comparison.connections(), comparison.baseName(), base, other);
+        String clients =
+                comparison.connections() == 1 ? "1 client" : comparison.connections() + " clients";
+        Summary.add(
+                "lookups a second, with %s and %s".formatted(comparison.title(), clients),
+                other.stream().mapToDouble(Run::perSecond).toArray(),
+                comparison.baseName(),
+                base.stream().mapToDouble(Run::perSecond).toArray());
     }
 
     private Run run(Comparison comparison, NameServer server) throws IOException {

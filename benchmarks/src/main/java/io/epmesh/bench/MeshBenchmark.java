@@ -33,11 +33,30 @@ public final class MeshBenchmark {
     private final Duration rest;
     private final Duration window;
 
-    private MeshBenchmark(Lab lab, List<String> parts, Duration rest, Duration window) {
+    MeshBenchmark(Lab lab, List<String> parts, Duration rest, Duration window) {
         this.lab = lab;
         this.parts = parts;
         this.rest = rest;
         this.window = window;
+    }
+
+    /// What each program costs at rest. The packets and bytes are those that it sends in a second.
+    record Cost(
+            double corePercent,
+            double residentMib,
+            double privateMib,
+            double packets,
+            double bytes) {
+        String cells() {
+            return String.format(
+                    Locale.ROOT,
+                    "%.2f | %.1f | %.1f | %.1f | %,.0f ",
+                    corePercent,
+                    residentMib,
+                    privateMib,
+                    packets,
+                    bytes);
+        }
     }
 
     /// Prepares a mesh with its files in a directory.
@@ -106,7 +125,7 @@ public final class MeshBenchmark {
     private void head() throws IOException {
         System.out.printf(
                 "All met: s after the last start (and after the first). At rest: per peer, from %d"
-                        + " s after all have met, over %d s. Known everywhere: ms, median and p99"
+                        + " s after all have met, over %d s. Known everywhere: ms, median and worst"
                         + " (number of changes), with %d s of rest before each fault. Load average"
                         + " before: %s.%n%n",
                 rest.toSeconds(), window.toSeconds(), SETTLE.toSeconds(), Machine.loadAverage());
@@ -150,12 +169,11 @@ public final class MeshBenchmark {
     private String paced(Cluster cluster)
             throws IOException, InterruptedException, TimeoutException {
         String met = cluster.start(SpareTime::await).cell();
-        String cost = parts.contains("rest") ? cost(cluster) : "| | | | ";
+        String cost = parts.contains("rest") ? cost(cluster).cells() : "| | | | ";
         return met + " | " + cost + "| " + changes(cluster);
     }
 
-    /// What each program costs at rest.
-    private String cost(Cluster cluster) throws IOException, InterruptedException {
+    Cost cost(Cluster cluster) throws IOException, InterruptedException {
         int size = cluster.hosts().size();
         TimeUnit.NANOSECONDS.sleep(rest.toNanos());
         Lab.Sent sentBefore = lab.sent(size);
@@ -165,9 +183,7 @@ public final class MeshBenchmark {
         Lab.Sent sent = lab.sent(size);
         cpu += sum(cluster, ProcessFigures::cpuNanos);
         double nanos = (double) (System.nanoTime() - from) * size;
-        return String.format(
-                Locale.ROOT,
-                "%.2f | %.1f | %.1f | %.1f | %,.0f ",
+        return new Cost(
                 100 * cpu / nanos,
                 sum(cluster, ProcessFigures::residentKib) / 1024.0 / size,
                 sum(cluster, ProcessFigures::privateKib) / 1024.0 / size,
@@ -186,9 +202,7 @@ public final class MeshBenchmark {
         Figure killed = new Figure();
         Figure unplugged = new Figure();
         if (parts.contains("names")) {
-            // The first names get their own column, because all peers are still JIT-compiling then.
-            repeat(cluster, window, first, host -> cluster.name(host, first, new Figure()));
-            repeat(cluster, window, known, host -> cluster.name(host, known, ended));
+            names(cluster, first, known, ended);
         }
         if (parts.contains("kills")) {
             faults(cluster, killed, host -> cluster.kill(host, killed));
@@ -198,6 +212,13 @@ public final class MeshBenchmark {
         }
         return String.join(
                 " | ", first.cell(), known.cell(), ended.cell(), killed.cell(), unplugged.cell());
+    }
+
+    /// The first names get their own figure, because all peers are still JIT-compiling then.
+    void names(Cluster cluster, Figure first, Figure known, Figure ended)
+            throws IOException, InterruptedException {
+        repeat(cluster, window, first, host -> cluster.name(host, first, new Figure()));
+        repeat(cluster, window, known, host -> cluster.name(host, known, ended));
     }
 
     private void faults(Cluster cluster, Figure figure, Change fault)

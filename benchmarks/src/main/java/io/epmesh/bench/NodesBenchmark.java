@@ -10,7 +10,6 @@ import java.util.Locale;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Measures messages between two Erlang nodes: directly, through two HAProxys with TLS, and through
@@ -77,10 +76,20 @@ public final class NodesBenchmark {
         }
         System.out.printf(
                 "N = %d interleaved rounds, %d ms per run; medians of the runs. The last row has"
-                        + " ratios within rounds, with their confidence interval (sign test). Load"
+                        + " the ratios within rounds: median (min..max). Load"
                         + " average before: %s.%n%n",
                 rounds, millis, load);
         print(all, peers, proxies);
+        Summary.add(
+                "MiB/s between two nodes, through two peers",
+                peers.values(Work.LARGE, Result::figure),
+                proxies.name(),
+                proxies.values(Work.LARGE, Result::figure));
+        Summary.add(
+                "µs for a round trip between two nodes, through two peers",
+                peers.values(Work.TRIPS, Result::figure),
+                proxies.name(),
+                proxies.values(Work.TRIPS, Result::figure));
     }
 
     private static void print(List<NodePath> all, NodePath peers, NodePath proxies) {
@@ -115,13 +124,7 @@ public final class NodesBenchmark {
     private static String ratio(NodePath path, NodePath base, Work work) {
         double[] ours = path.values(work, Result::figure);
         double[] theirs = base.values(work, Result::figure);
-        Paired ratio =
-                Paired.of(
-                        IntStream.range(0, ours.length)
-                                .mapToDouble(i -> ours[i] / theirs[i])
-                                .toArray());
-        return String.format(
-                Locale.ROOT, "%.2f (%.2f..%.2f)", ratio.median(), ratio.low(), ratio.high());
+        return Paired.of(ours, theirs).cell();
     }
 
     private NodePath direct() throws IOException {

@@ -108,7 +108,7 @@ public final class RelayBenchmark {
                 "| between | MiB/s, 1 connection | MiB/s, %d | p50 | p99 |%n", Intermediary.MANY);
         System.out.println("|---|--:|--:|--:|--:|");
         all.forEach(Intermediary::print);
-        System.out.println("\nRatios within rounds: median and confidence interval (sign test).\n");
+        System.out.println("\nRatios within rounds: median (min..max).\n");
         System.out.printf(
                 "| what | against | throughput, 1 connection | throughput, %d | added median"
                         + " latency |%n",
@@ -117,6 +117,16 @@ public final class RelayBenchmark {
         relay.printAgainst(haproxy, nothing);
         relay.printAgainst(splicing, nothing);
         tunnel.printAgainst(two, nothing);
+        Summary.add(
+                "MiB/s of one connection through the relay",
+                relay.mibPerSecond(),
+                "HAProxy",
+                haproxy.mibPerSecond());
+        Summary.add(
+                "MiB/s of one connection through two relays, with TLS between them",
+                tunnel.mibPerSecond(),
+                "two HAProxys",
+                two.mibPerSecond());
     }
 
     private static String plain(int target) {

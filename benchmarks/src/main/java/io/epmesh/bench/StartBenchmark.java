@@ -19,6 +19,8 @@ public final class StartBenchmark {
     private static final int PEER_PORT = 14_399;
     private static final int EPMD_PORT = 14_398;
     private static final String NODE = "prompt";
+    private static final String EPMD_START = "epmd: start to first answer";
+    private static final String PEER_START = "epmesh start: start to first answer";
     private static final Duration JOIN = Duration.ofSeconds(10);
     private static final int MAX_JOINS = 5;
 
@@ -64,16 +66,13 @@ public final class StartBenchmark {
             System.err.printf("bench: start and commands, round %d of %d%n", round, rounds);
             command("java, hello world", 0, hello());
             try (NameServer epmd =
-                    started(
-                            "epmd: start to first answer",
-                            List.of("epmd", "-port", "" + EPMD_PORT),
-                            EPMD_PORT)) {
+                    started(EPMD_START, List.of("epmd", "-port", "" + EPMD_PORT), EPMD_PORT)) {
                 epmd.register(1);
                 command("epmd -names", 0, List.of("epmd", "-port", "" + EPMD_PORT, "-names"));
             }
             try (NameServer peer =
                     started(
-                            "epmesh start: start to first answer",
+                            PEER_START,
                             List.of(
                                     epmesh,
                                     "start",
@@ -91,8 +90,15 @@ public final class StartBenchmark {
                 command("epmesh --help", 0, List.of(epmesh, "--help"));
             }
         }
+        Summary.add(
+                "ms from the start to the first answer",
+                wallMillis(PEER_START),
+                "epmd",
+                wallMillis(EPMD_START));
         try {
-            joins();
+            if (!Summary.isRequested()) {
+                joins();
+            }
         } finally {
             print();
         }
@@ -189,7 +195,7 @@ public final class StartBenchmark {
         System.out.println("| what | N | median ms | minimum | median CPU ms | minimum |");
         System.out.println("|---|--:|--:|--:|--:|--:|");
         timings.forEach((what, all) -> {
-            double[] wall = all.stream().mapToDouble(StartCost::wallMillis).toArray();
+            double[] wall = wallMillis(what);
             double[] cpu = all.stream().mapToDouble(StartCost::cpuMillis).toArray();
             System.out.printf(
                     Locale.ROOT,
@@ -201,6 +207,15 @@ public final class StartBenchmark {
                     Paired.median(cpu),
                     min(cpu));
         });
+        System.out.printf(
+                "%nStart to first answer, ratios to epmd within rounds, median (min..max): %s.%n",
+                Paired.of(wallMillis(PEER_START), wallMillis(EPMD_START)).cell());
+    }
+
+    private double[] wallMillis(String what) {
+        return timings.getOrDefault(what, List.of()).stream()
+                .mapToDouble(StartCost::wallMillis)
+                .toArray();
     }
 
     private static double min(double... values) {

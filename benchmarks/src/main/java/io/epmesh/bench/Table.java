@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.IntStream;
 
 /// Collects comparisons, and prints them as tables in Markdown.
 final class Table {
@@ -17,7 +16,6 @@ final class Table {
     private final String loadAverage;
     private final List<String> figures = new ArrayList<>();
     private final List<String> ratios = new ArrayList<>();
-    private double confidence;
 
     /// @param loadAverage of the machine before the start; far above 0, the runs are disturbed
     Table(int pairs, Duration duration, String loadAverage) {
@@ -64,17 +62,11 @@ final class Table {
                 runs.stream().mapToLong(Run::failures).sum());
     }
 
-    private String ratio(List<Run> base, List<Run> other, ToDoubleFunction<Run> value) {
-        Paired ratio =
-                Paired.of(
-                        IntStream.range(0, base.size())
-                                .mapToDouble(i ->
-                                        value.applyAsDouble(other.get(i))
-                                                / value.applyAsDouble(base.get(i)))
-                                .toArray());
-        confidence = ratio.confidence();
-        return String.format(
-                Locale.ROOT, "%.2f (%.2f..%.2f)", ratio.median(), ratio.low(), ratio.high());
+    private static String ratio(List<Run> base, List<Run> other, ToDoubleFunction<Run> value) {
+        return Paired.of(
+                        other.stream().mapToDouble(value).toArray(),
+                        base.stream().mapToDouble(value).toArray())
+                .cell();
     }
 
     void print() {
@@ -91,10 +83,7 @@ final class Table {
                         + " | loader's core | RSS MiB | lookups | failed |");
         System.out.println("|---|--:|---|--:|--:|--:|--:|--:|--:|--:|--:|--:|--:|");
         figures.forEach(System.out::println);
-        System.out.printf(
-                Locale.ROOT,
-                "%nRatios within pairs: median and %.1f %% confidence interval (sign test).%n%n",
-                confidence * 100);
+        System.out.println("\nRatios within pairs: median (min..max).\n");
         System.out.println("| load | concurrent | against | rate | p50 | p99 | CPU |");
         System.out.println("|---|--:|---|--:|--:|--:|--:|");
         ratios.forEach(System.out::println);

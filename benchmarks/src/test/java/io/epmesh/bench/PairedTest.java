@@ -1,44 +1,44 @@
 package io.epmesh.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.within;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class PairedTest {
-    private static Paired upTo(int n) {
-        return Paired.of(IntStream.rangeClosed(1, n).mapToDouble(i -> i).toArray());
+    @Test
+    void of_driftingRuns_dividesWithinEachPair() {
+        // The ratio of the two medians would be 1.5.
+        assertThat(Paired.of(new double[] {30, 10, 80}, new double[] {10, 20, 40}))
+                .isEqualTo(new Paired(2, 0.5, 3));
     }
 
     @Test
-    void interval_tenPairs_leavesOutOneAtEachEnd() {
-        Paired paired = upTo(10);
-        assertThat(paired.median()).isEqualTo(5.5);
-        assertThat(paired.low()).isEqualTo(2);
-        assertThat(paired.high()).isEqualTo(9);
-        assertThat(paired.confidence()).isCloseTo(0.9785, within(0.0001));
+    void of_tenPairs_keepsOutliersInTheRange() {
+        double[] ours = {100, 2, 3, 4, 5, 6, 7, 8, 9, 1};
+        double[] theirs = {1, 1, 1, 1, 1, 1, 1, 1, 1, 100};
+        assertThat(Paired.of(ours, theirs)).isEqualTo(new Paired(5.5, 0.01, 100));
     }
 
     @Test
-    void interval_twentyPairs_leavesOutFiveAtEachEnd() {
-        Paired paired = upTo(20);
-        assertThat(paired.low()).isEqualTo(6);
-        assertThat(paired.high()).isEqualTo(15);
-        assertThat(paired.confidence()).isCloseTo(0.9586, within(0.0001));
+    void of_onePair_isItsRatio() {
+        assertThat(Paired.of(new double[] {6}, new double[] {2})).isEqualTo(new Paired(3, 3, 3));
     }
 
     @Test
-    void interval_fivePairs_spansAllValuesWithLowerConfidence() {
-        Paired paired = upTo(5);
-        assertThat(paired.low()).isEqualTo(1);
-        assertThat(paired.high()).isEqualTo(5);
-        assertThat(paired.confidence()).isCloseTo(0.9375, within(0.0001));
+    void of_missingRuns_throws() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Paired.of(new double[1], new double[2]));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Paired.of(new double[0], new double[0]));
     }
 
     @Test
-    void interval_onePair_hasNoConfidence() {
-        assertThat(Paired.of(3)).isEqualTo(new Paired(3, 3, 3, 0));
+    void cell_anyMagnitude_keepsSignificantDigits() {
+        assertThat(new Paired(0.944, 0.00528, 1.4).cell()).isEqualTo("0.94 (0.0053..1.40)");
+        assertThat(new Paired(75.24, -0.5, 1234.4).cell()).isEqualTo("75.2 (-0.50..1,234)");
+        assertThat(new Paired(1, 0, Double.POSITIVE_INFINITY).cell())
+                .isEqualTo("1.00 (0..Infinity)");
     }
 
     @Test
