@@ -75,9 +75,21 @@ is_reset(#{own := Own, other := Other}) ->
         {error, _} -> false
     end.
 
-check_nodes([]) ->
-    #{};
+%% Asks the peer only about nodes that the cache cannot confirm. After a restart, a request for each
+%% waiting stream would compete with the streams' attempts to resume.
 check_nodes(Nodes) ->
+    Confirmed = maps:from_list([
+        {Node, Status}
+     || #{other := Node} <- Nodes,
+        epmesh_watch:is_current(Node),
+        {creation, _} = Status <- [listed(epmesh_names:info(Node), unknown)]
+    ]),
+    Others = [Ends || #{other := Node} = Ends <- Nodes, not is_map_key(Node, Confirmed)],
+    maps:merge(Confirmed, ask_peer(Others)).
+
+ask_peer([]) ->
+    #{};
+ask_peer(Nodes) ->
     Up = peers_that_are_up(),
     Results = [
         {Node, node_status(Node, lists:member(Peer, Up))} || #{other := Node, peer := Peer} <- Nodes
