@@ -7,6 +7,7 @@ module io.epmesh.base {
     requires transitive io.netty.transport;
     requires io.netty.transport.classes.epoll;
     requires java.management;
+    requires jdk.net;
 
     exports io.epmesh.base.bytes;
     exports io.epmesh.base.certificates;

@@ -12,6 +12,10 @@
 
 -import(epmesh_times, [ms/1]).
 
+%% Linux's numbers.
+-define(IPPROTO_TCP, 6).
+-define(TCP_QUICKACK, 12).
+
 %% The address to dial for a node that the mesh lists at Listed.
 -spec address(epmesh_codec:raw(), Listed :: inet:ip_address(), inet:port_number(), inet | inet6) ->
     inet:ip_address().
@@ -64,19 +68,29 @@ system_route(Address, Family) ->
     end.
 
 %% Whether to assume that the node listens on loopback. A C node may not tolerate a test connection
-%% that sends nothing, so it is dialled at loopback only if its listed address has no route.
-listens(#{may_ask := true}, _Route, Address, Port) -> probe(Address, Port) =:= open;
-listens(#{may_ask := false}, Route, _Address, _Port) -> Route =:= none.
+%% that sends nothing, so it is dialled at loopback only if its listed address has no route. A
+%% mapped node may be a C node too, so it is probed only on Linux, where it does not notice.
+listens(#{may_ask := MayAsk, source := Source}, Route, Address, Port) ->
+    case MayAsk andalso (Source =/= mapping orelse is_linux()) of
+        true -> probe(Address, Port) =:= open;
+        false -> Route =:= none
+    end.
+
+is_linux() -> os:type() =:= {unix, linux}.
 
 -spec is_loopback(inet:ip_address()) -> boolean().
 is_loopback({127, _, _, _}) -> true;
 is_loopback({0, 0, 0, 0, 0, 16#ffff, High, _}) -> High bsr 8 =:= 127;
 is_loopback(Address) -> Address =:= {0, 0, 0, 0, 0, 0, 0, 1}.
 
-%% Finds out whether a port accepts connections.
+%% Finds out whether a port accepts connections. With TCP_QUICKACK off, Linux delays the last ACK of
+%% the TCP handshake for 200 ms. The close resets the connection before that, so the listening
+%% program never accepts it.
 -spec probe(inet:ip_address(), inet:port_number()) -> open | closed | silent.
 probe(Address, Port) ->
-    case gen_tcp:connect(Address, Port, [{active, false}], ms(probe)) of
+    Unnoticed = [{raw, ?IPPROTO_TCP, ?TCP_QUICKACK, <<0:32>>}, {linger, {true, 0}}],
+    Options = [{inet_backend, inet}, {active, false} | [It || is_linux(), It <- Unnoticed]],
+    case gen_tcp:connect(Address, Port, Options, ms(probe)) of
         {ok, Socket} ->
             ok = gen_tcp:close(Socket),
             open;

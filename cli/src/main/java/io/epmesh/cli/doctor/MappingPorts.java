@@ -24,7 +24,8 @@ record MappingPorts(Inspector inspector, CheckResults results) {
     private static final String STEP = "mapping";
     private static final int MAX_LISTED = 5;
 
-    /// Connects to the mapped ports, and reports those that do not answer.
+    /// Probes the mapped ports, and reports those that do not answer. Each probe has a platform
+    /// thread, because it must close its socket without waiting behind other probes.
     ///
     /// @param names the mesh's entries, which mark the nodes that must not be probed, such as C
     ///   nodes
@@ -42,7 +43,7 @@ record MappingPorts(Inspector inspector, CheckResults results) {
                         .limit(MAX_DIALLED)
                         .map(it ->
                                 CompletableFuture.supplyAsync(
-                                        () -> problem(it), Thread.ofVirtual().name("dial")::start))
+                                        () -> problem(it), Thread.ofPlatform().name("dial")::start))
                         .toList();
         List<String> problems = dials.stream().flatMap(it -> it.join().stream()).toList();
         for (String problem : problems.stream().limit(MAX_LISTED).toList()) {
@@ -70,7 +71,7 @@ record MappingPorts(Inspector inspector, CheckResults results) {
     private Optional<String> problem(MappingEntry mapping) {
         String place = HostPort.text(Addresses.compress(mapping.address()), mapping.port());
         return Addresses.parseRemote(mapping.address())
-                .flatMap(it -> inspector.connect(new InetSocketAddress(it, mapping.port())))
+                .flatMap(it -> inspector.probePort(new InetSocketAddress(it, mapping.port())))
                 .map(reason ->
                         "%s does not answer this host at %s: %s"
                                 .formatted(mapping.node(), place, reason));

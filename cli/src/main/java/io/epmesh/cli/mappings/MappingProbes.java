@@ -1,6 +1,7 @@
 package io.epmesh.cli.mappings;
 
 import io.epmesh.base.network.Addresses;
+import io.epmesh.base.system.PortProbe;
 import io.epmesh.cli.doctor.inspection.EpmdResolution;
 import io.epmesh.epmd.client.EpmdClient;
 import io.epmesh.epmd.client.EpmdResult;
@@ -10,7 +11,6 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -29,8 +29,8 @@ record MappingProbes(Duration timeout) implements EpmdResolution.Probes {
         if (host.isEmpty()) {
             return false;
         }
-        try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(host.get(), port), (int) TIMEOUT.toMillis());
+        try {
+            PortProbe.check(new InetSocketAddress(host.get(), port), TIMEOUT);
             return false;
         } catch (ConnectException refused) {
             return true;

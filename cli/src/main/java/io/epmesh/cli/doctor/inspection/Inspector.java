@@ -49,6 +49,10 @@ public interface Inspector extends EpmdResolution.Probes {
     /// Connects. Returns the system's message if that fails.
     Optional<String> connect(InetSocketAddress address);
 
+    /// Like [#connect], but with an [io.epmesh.base.system.PortProbe], which a node does not
+    /// notice.
+    Optional<String> probePort(InetSocketAddress address);
+
     /// The program that listens on `port`, unless it also listens on `epmdPort`. Empty if there is
     /// none, or if the system does not show it.
     Optional<String> otherListener(int port, int epmdPort);

@@ -3,6 +3,7 @@ package io.epmesh.cli.doctor.inspection;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.base.system.PortProbe;
 import io.epmesh.base.system.SocketHolders;
 import io.epmesh.base.threads.Deadlines;
 import io.epmesh.epmd.client.EpmdClient;
@@ -212,6 +213,16 @@ public final class SystemInspector implements Inspector, AutoCloseable {
     public Optional<String> connect(InetSocketAddress address) {
         try (Socket socket = new Socket()) {
             socket.connect(address, Math.toIntExact(timeout.toMillis()));
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of(withoutAddress(String.valueOf(e.getMessage())));
+        }
+    }
+
+    @Override
+    public Optional<String> probePort(InetSocketAddress address) {
+        try {
+            PortProbe.check(address, timeout);
             return Optional.empty();
         } catch (IOException e) {
             return Optional.of(withoutAddress(String.valueOf(e.getMessage())));

@@ -137,6 +137,11 @@ public final class FakeInspector implements Inspector {
     }
 
     @Override
+    public Optional<String> probePort(InetSocketAddress address) {
+        return connect(address);
+    }
+
+    @Override
     public Optional<String> otherListener(int port, int epmdPort) {
         return Optional.ofNullable(holders.get(port));
     }
