@@ -12,14 +12,14 @@ import io.netty.channel.epoll.EpollIoOps;
 import io.netty.channel.socket.DuplexChannelConfig;
 import io.netty.util.AttributeKey;
 
-/// Wraps Netty's epoll handler to work around a bug. `HalfCloseSafeEpollTest` will fail once Netty
-/// has fixed the bug. Confined to the event loop.
+/// Wraps Netty's epoll handler, so that a socket can ignore the remote side's half-close until it
+/// has read all data (see [IoThread#deferEndOfInput]). Confined to the event loop.
 ///
-/// After the remote side has half-closed, a socket's set of requested events can become empty.
-/// Netty then removes the socket from epoll and never adds it again, so the next write that has to
-/// wait fails, and the remaining data is lost. This class keeps such a socket in epoll. The socket
-/// is edge-triggered during that time, because a hang-up would otherwise wake the loop
-/// continuously.
+/// While such a socket is not reading, its set of requested events is empty. Netty would then
+/// remove the socket from epoll and never add it again, so the next write that has to wait would
+/// fail, and the remaining data would be lost. Netty prevents that only after it has seen the end
+/// of input. This class keeps the socket in epoll. The socket is edge-triggered during that time,
+/// because a hang-up would otherwise wake the loop continuously.
 final class HalfCloseSafeEpoll implements IoHandler {
     private static final AttributeKey<Registration> REGISTRATION =
             AttributeKey.valueOf(HalfCloseSafeEpoll.class, "registration");

@@ -12,10 +12,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.ChannelInputShutdownReadComplete;
 import java.io.OutputStream;
@@ -38,18 +36,16 @@ class HalfCloseSafeEpollTest {
 
     @Test
     void write_afterTheOtherSideHalfClosed_arrivesWhole() throws Exception {
-        assertThat(received(HalfCloseSafeEpoll.newFactory())).isEqualTo(BYTES);
+        assertThat(received(/* defersEnd= */ false)).isEqualTo(BYTES);
     }
 
     @Test
-    void write_withoutTheWorkaround_isCutShort() throws Exception {
-        assertThat(received(EpollIoHandler.newFactory()))
-                .as("if Netty delivers all bytes, its bug is fixed: remove the workaround")
-                .isLessThan(BYTES);
+    void write_whileNotReadingAndTheEndIsDeferred_arrivesWhole() throws Exception {
+        assertThat(received(/* defersEnd= */ true)).isEqualTo(BYTES);
     }
 
-    private static long received(IoHandlerFactory epoll) throws Exception {
-        EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, epoll);
+    private static long received(boolean defersEnd) throws Exception {
+        EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, HalfCloseSafeEpoll.newFactory());
         EndOfInput end = new EndOfInput();
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Channel writer =
@@ -63,10 +59,13 @@ class HalfCloseSafeEpollTest {
                             .channel();
             try (Socket reader = server.accept()) {
                 reader.setSoTimeout(Waits.HANG_MILLIS);
-                reader.shutdownOutput();
-                assertThat(end.seen.await(Waits.HANG_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
+                if (!defersEnd) {
+                    reader.shutdownOutput();
+                    assertThat(end.seen.await(Waits.HANG_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
+                }
                 loop.submit(
                                 () -> {
+                                    HalfCloseSafeEpoll.deferEndOfInput(writer, defersEnd);
                                     writer.config().setAutoRead(false);
                                     writer.writeAndFlush(Unpooled.wrappedBuffer(new byte[BYTES]))
                                             .addListener(ChannelFutureListener.CLOSE);
