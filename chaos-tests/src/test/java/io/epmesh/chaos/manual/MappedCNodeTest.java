@@ -62,8 +62,9 @@ final class MappedCNodeTest {
 
     private void assertConnects(String node) throws Exception {
         follow("h1$ eval \"$(epmesh env --client)\"\nh1$ erl -sname a");
-        String connect = "erlang:set_cookie(%1$s, chaos), net_kernel:connect_node(%1$s).";
-        assertThat(run.node("a").eval(connect.formatted(node))).isEqualTo("true");
+        String connect =
+                "erlang:set_cookie(%1$s, chaos), net_kernel:connect_node(%1$s).".formatted(node);
+        assertThat(run.node("a").eval(connect)).isEqualTo("true");
     }
 
     private void follow(String lines) throws Exception {
