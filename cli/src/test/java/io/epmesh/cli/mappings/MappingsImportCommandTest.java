@@ -25,7 +25,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -162,14 +161,18 @@ class MappingsImportCommandTest {
     }
 
     @Test
-    @EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux can probe a port unnoticed")
     void addNode_portRefusesConnections_succeedsWithANote() throws Exception {
         try (ServerSocket open = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             assertThat(run(peer, 0, "add-node", "d@here", "127.0.0.1:" + open.getLocalPort()))
                     .doesNotContain("refuses");
         }
-        assertThat(run(peer, 0, "add-node", "d@here", "127.0.0.1:4"))
-                .contains("note: 127.0.0.1:4 refuses connections");
+        String output = run(peer, 0, "add-node", "d@here", "127.0.0.1:4");
+        if (OS.LINUX.isCurrentOs()) {
+            assertThat(output).contains("note: 127.0.0.1:4 refuses connections");
+        } else {
+            // Other systems must not probe, because the node would get a connection.
+            assertThat(output).doesNotContain("refuses");
+        }
     }
 
     @Test
