@@ -304,6 +304,9 @@ stop_whileAPeerIsDown_deliversAll(Config) ->
 %% The node ends between the lookup and the connection. This test plays distribution's part.
 connect_toANodeThatHasJustEnded_awaitsNoPeer(Config) ->
     [A, #{short := Short} = B] = [node(Host, Config) || Host <- [h1, h2]],
+    %% The previous case restarts h1's peer. Until that peer has joined, it cannot know that a node
+    %% has ended, and the connection is right to wait.
+    until(fun() -> call(A, {epmesh_session, has_joined, []}) end),
     await_name(A, B),
     {ok, Address, Port, _} = call(A, {epmesh_epmd, address_please, [Short, "h2", inet]}),
     kill(B),
