@@ -49,10 +49,11 @@ final class Creations {
     }
 
     /// Reconstructs the counter of a node that registered before this server started, such that the
-    /// next registration of the name gets a different creation.
+    /// next registration of the name gets a different creation. The saved creation may be outdated,
+    /// because the log can miss registrations, so the clock is a lower bound here too.
     long recovered(Registration node, Now now) {
         if (node.info().highestVersion() >= 6) {
-            return Math.max(node.creation(), floor);
+            return Math.max(node.creation(), unknown(now));
         }
         long counter = Math.max(LOWEST, unknown(now));
         return counter + Math.floorMod(node.creation() - 1 - counter, 3L);

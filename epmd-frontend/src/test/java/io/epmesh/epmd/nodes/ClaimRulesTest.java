@@ -14,6 +14,8 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Creations, limits and the order of names.
 class ClaimRulesTest {
@@ -56,6 +58,33 @@ class ClaimRulesTest {
         assertThat(new SteppedTable(1, 1, SECONDS + 500).register("a").creation())
                 .isEqualTo(SECONDS + 501);
         assertThat(new SteppedTable(1, 1, 0xFFFF_FFFFL).register("a").creation()).isEqualTo(4);
+    }
+
+    /// The saved creation is outdated if the log missed later registrations, as on a full disk. It
+    /// is 0 for a node that was taken over from another epmd.
+    @ParameterizedTest
+    @ValueSource(longs = {0, SECONDS - 100})
+    void creation_recoveredOneIsBehindTheClock_startsAboveTheClock(long saved) {
+        recoverEndedNode(saved);
+
+        assertThat(nodes.register("a").creation()).isEqualTo(SECONDS + 1);
+    }
+
+    @Test
+    void creation_recoveredOneIsAheadOfTheClock_risesByOne() {
+        recoverEndedNode(SECONDS + 100);
+
+        assertThat(nodes.register("a").creation()).isEqualTo(SECONDS + 101);
+    }
+
+    private void recoverEndedNode(long creation) {
+        NodeRecord node = earlier("a", HERE);
+        Registration old = node.registration();
+        nodes.recover(
+                node.with(
+                        new Registration(
+                                0, old.name(), old.info(), creation, old.since(), old.source())));
+        nodes.reply(new ProbeReply.Named("other", "h", OptionalLong.empty()));
     }
 
     @Test
