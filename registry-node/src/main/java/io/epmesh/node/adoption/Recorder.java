@@ -19,6 +19,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /// Keeps the registration log up to date, in the background: nothing waits for it. A new change of
@@ -37,6 +38,9 @@ public final class Recorder implements AutoCloseable {
     /// The pending write for each name: a record, or its removal.
     private final Map<NodeName, Optional<NodeRecord>> changes = new ConcurrentHashMap<>();
 
+    /// Includes the creations of records that were replaced in `changes` before they were written.
+    private final AtomicLong highestCreation = new AtomicLong();
+
     private final AtomicBoolean scheduled = new AtomicBoolean();
 
     /// @param log owned by the recorder from now on
@@ -51,6 +55,7 @@ public final class Recorder implements AutoCloseable {
     }
 
     public void put(NodeRecord node) {
+        highestCreation.accumulateAndGet(node.registration().creation(), Math::max);
         change(node.name(), Optional.of(node));
     }
 
@@ -87,6 +92,7 @@ public final class Recorder implements AutoCloseable {
                 log.put(saved);
             }
         }
+        log.raiseCreationFloor(highestCreation.get());
     }
 
     /// Whether a live registration has no socket inode yet. The regular inspection may run later,

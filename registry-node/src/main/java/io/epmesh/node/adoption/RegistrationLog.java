@@ -162,6 +162,13 @@ public final class RegistrationLog implements AutoCloseable {
         return floor;
     }
 
+    /// Records that a creation was handed out, even if its registration is never recorded.
+    void raiseCreationFloor(long creation) {
+        if (creation > floor) {
+            change(new LogRecord.Floor(creation));
+        }
+    }
+
     /// Records a registration in place of the last one of its name. This takes a single record, so
     /// a killed peer leaves either the old one or the new one. A different creation moves it to the
     /// end of [#nodes].

@@ -116,6 +116,20 @@ class RecorderTest {
     }
 
     @Test
+    void unregistered_beforeItWasWritten_stillRaisesTheCreationFloor() throws Exception {
+        try (Recorder recorder = recorder()) {
+            for (int id = 1; id <= 1_000; id++) {
+                Registration node = registration(id, "a", 0, "127.0.0.1");
+                recorder.put(Nodes.held(node));
+                recorder.remove(node.name());
+            }
+        }
+        try (RegistrationLog log = log()) {
+            assertThat(log.creationFloor()).isEqualTo(1_100);
+        }
+    }
+
+    @Test
     void unregistered_isWrittenWhileThePeerRuns() throws Exception {
         Registration a = registration(1, "a", 0, "127.0.0.1");
         try (Recorder recorder = recorder()) {
