@@ -38,7 +38,7 @@
     <revision>0.7.0</revision>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.build.outputTimestamp>2027-01-02T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-03T00:00:00Z</project.build.outputTimestamp>
 
     <!-- Comments must be well-formed, but none is required: most would only repeat a signature. -->
     <doclint>all/protected,-missing</doclint>
