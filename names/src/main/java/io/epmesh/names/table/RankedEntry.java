@@ -67,6 +67,9 @@ record RankedEntry(Ref ref, NodeEntry entry, boolean override, boolean shadowed)
                         .map(RankedEntry::entry)
                         .findFirst();
         order.replaceAll(one -> one.ref().owner().isPresent() ? one : one.withKindOf(unprobeable));
+        List<RankedEntry> outdated =
+                order.stream().filter(one -> one.isOutdatedAmong(held, view)).toList();
+        order.sort(Comparator.comparing(outdated::contains));
         if (order.getFirst().ref().owner().filter(view.self()::equals).isEmpty()) {
             order.sort(Comparator.comparing(one -> !one.override()));
         }
@@ -85,6 +88,17 @@ record RankedEntry(Ref ref, NodeEntry entry, boolean override, boolean shadowed)
                         new RankedEntry(
                                 one.ref(), one.entry().as(EntryRank.SOLE), one.override(), true)));
         return List.copyOf(ranked);
+    }
+
+    /// Whether this entry is a mapping whose node has registered elsewhere since, at a peer that is
+    /// now dead. That registration stays the better answer until other peers find that its node has
+    /// stopped, and withdraw it. They would never find that of a node that they may not probe.
+    private boolean isOutdatedAmong(List<RankedEntry> held, EntryDecoder view) {
+        return ref.owner().isEmpty()
+                && held.stream()
+                        .filter(one -> one.entry().state() == NodeEntry.State.ORPHANED)
+                        .filter(one -> one.entry().mayProbe() && !isMappingOf(one, view))
+                        .anyMatch(one -> one.entry().since().isAfter(entry.since()));
     }
 
     private RankedEntry as(EntryRank rank) {

@@ -98,12 +98,33 @@ class NameTableTest {
     }
 
     @Test
-    void conflict_mappingBeforeOrphanedRegistration() {
+    void conflict_laterMappingBeforeOrphanedRegistration() {
+        mesh.register(3, since("a", "x", 2, 10));
         mesh.map("a@x", "10.9.9.9", 1);
-        mesh.register(3, verified("a@x", 2));
         mesh.phase(3, Phase.ORPHANED);
 
         assertRanking("a@x", 1, 2);
+    }
+
+    @Test
+    void conflict_orphanedRegistrationBeforeOlderMapping_untilItsNodeIsGone() {
+        mesh.map("a@x", "10.9.9.9", 1);
+        mesh.register(3, verified("a@x", 2));
+        mesh.phase(3, Phase.ORPHANED);
+        assertRanking("a@x", 2, 1);
+
+        mesh.setCheckResults(3, Map.of("a", EntryCheckResult.GONE));
+        assertThat(port(1, "a@x")).hasValue(1);
+    }
+
+    /// A client would otherwise wait for the dead peer, although the mapping leads to the node.
+    @Test
+    void mapping_withTheEndpointOfAnOrphanedRegistration_standsForIt() {
+        mesh.map("a@h3", "10.0.0.3", 2);
+        mesh.register(3, verified("a@h3", 2));
+        mesh.phase(3, Phase.ORPHANED);
+
+        assertThat(lookup(1, "a@h3").map(NodeEntry::source)).hasValue(Source.MAPPING);
     }
 
     @ParameterizedTest
