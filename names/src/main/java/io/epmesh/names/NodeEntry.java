@@ -103,6 +103,26 @@ public record NodeEntry(
                         hasExplicitHost);
     }
 
+    /// {@return a copy of this entry with the given address}
+    public NodeEntry at(String otherAddress) {
+        return new NodeEntry(
+                node,
+                hostIs,
+                otherAddress,
+                port,
+                type,
+                source,
+                state,
+                peer,
+                creation,
+                since,
+                protocol,
+                rank,
+                mayProbe,
+                localAddress,
+                hasExplicitHost);
+    }
+
     /// {@return a copy of this entry with the given node type and permission to probe}
     public NodeEntry withKind(Type otherType, boolean otherMayProbe) {
         return new NodeEntry(

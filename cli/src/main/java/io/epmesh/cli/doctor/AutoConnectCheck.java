@@ -17,7 +17,8 @@ record AutoConnectCheck(int epmdPort, Inspector inspector, CheckResults results)
                         .readiness(epmdPort)
                         .map(Readiness::configurationProblems)
                         .orElse(List.of())) {
-            results.wrong(STEP, problem.text(), problem.advice());
+            boolean isPermission = problem.cause().equals(ConfigurationProblem.REGISTER_ALLOW);
+            results.wrong(isPermission ? "register-allow" : STEP, problem.text(), problem.advice());
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.epmesh.names.table;
 
+import io.epmesh.base.network.Addresses;
 import io.epmesh.gossip.Changes;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.PeerId;
@@ -8,12 +9,14 @@ import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
+import io.epmesh.names.MappingTarget;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodeEntry.HostIs;
 import io.epmesh.names.NodeRegistration;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.names.PeerHosts;
 import io.epmesh.names.table.RankedEntry.Ref;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -416,6 +419,23 @@ public final class NameTable {
                 .or(() -> peerOfHost(node.host(), _ -> true))
                 .map(PeerDescription::hosts)
                 .orElse(List.of());
+    }
+
+    /// Returns an entry as a client on another host needs it. A peer that gossips only on loopback
+    /// advertises a loopback address, which would lead that client to itself. A mapping that was
+    /// given a loopback address keeps it, because it means each host's own loopback.
+    ///
+    /// @param asked the address of this host to which the client has connected
+    public NodeEntry forRemoteClient(NodeEntry entry, InetAddress asked) {
+        boolean meansThisHost =
+                Addresses.parse(entry.address()).filter(InetAddress::isLoopbackAddress).isPresent()
+                        && (entry.source() != NodeEntry.Source.MAPPING || followsAHost(entry));
+        return meansThisHost ? entry.at(Addresses.text(asked).replaceFirst("%.*", "")) : entry;
+    }
+
+    private boolean followsAHost(NodeEntry mapping) {
+        return mappingsOf(mapping.node()).values().stream()
+                .anyMatch(it -> it.target().flatMap(MappingTarget::follows).isPresent());
     }
 
     /// {@return whether an entry is a registration of this peer}

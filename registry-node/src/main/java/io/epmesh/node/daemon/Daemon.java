@@ -6,6 +6,7 @@ import io.epmesh.base.threads.Deadlines;
 import io.epmesh.base.threads.TaskThread;
 import io.epmesh.epmd.EpmdServer;
 import io.epmesh.gossip.transport.MeshKey;
+import io.epmesh.names.NodeEntry;
 import io.epmesh.node.adoption.PortHolder;
 import io.epmesh.node.cables.PeerRelay;
 import io.epmesh.node.config.Configuration;
@@ -22,6 +23,7 @@ import io.epmesh.node.local.DefaultHostNames;
 import io.epmesh.node.mesh.Convergence;
 import io.epmesh.node.mesh.DataDirectory;
 import io.epmesh.node.mesh.HostNamePropagation;
+import io.epmesh.node.mesh.MappingCheck;
 import io.epmesh.node.mesh.OrphanVerification;
 import io.epmesh.node.mesh.PendingNames;
 import io.epmesh.node.mesh.ReplicatedMesh;
@@ -189,6 +191,9 @@ public final class Daemon {
         PendingNames pending =
                 new PendingNames(
                         replication.published(), registry.nodes(), registry.waits(), deadlines);
+        int version = NodeEntry.Protocol.UNREGISTERED.highestVersion();
+        MappingCheck mappingCheck =
+                new MappingCheck(replication::table, it -> registry.handshake().ask(it, version));
         return new ReplicatedMesh(
                 replication.published(),
                 lookups.resolver(),
@@ -201,6 +206,7 @@ public final class Daemon {
                         task -> Thread.ofVirtual().name("resolve").start(task),
                         readiness,
                         pending::await,
+                        mappingCheck::leadsTo,
                         onLeft,
                         stop));
     }
@@ -365,6 +371,7 @@ public final class Daemon {
 
     private void left() {
         registry.replication().left();
+        sessions.announceLeft();
         schedule(cables.relay()::close, 0);
     }
 

@@ -191,7 +191,10 @@ public final class Resolver {
             return UNKNOWN;
         }
         Optional<NodeEntry> entry = names(table).full(node);
-        if (!fromHere || !isRelayedAt(request.local())) {
+        if (!fromHere) {
+            return direct(entry.map(it -> table.forRemoteClient(it, request.local())));
+        }
+        if (!isRelayedAt(request.local())) {
             return direct(entry);
         }
         Optional<Match> target =

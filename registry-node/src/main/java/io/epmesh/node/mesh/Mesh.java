@@ -52,6 +52,9 @@ public interface Mesh {
     /// {@return whether a running peer has a [io.epmesh.names.NameReservation] for the node}
     boolean isReserved(FullName node);
 
+    /// Checks whether the mapping of a client's node leads to that client; see [MappingCheck].
+    CompletionStage<Boolean> mappingLeadsTo(MappingCheck.Client client);
+
     /// Call this before a lookup. If the lookup would fail while new nodes with the same short name
     /// have unverified host parts, those nodes are probed for their full names now.
     ///

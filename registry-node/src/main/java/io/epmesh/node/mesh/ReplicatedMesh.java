@@ -85,12 +85,14 @@ public final class ReplicatedMesh implements Mesh {
     /// @param hostLookups looks up host names, which may take seconds
     /// @param readiness see [Mesh#readiness]
     /// @param pendingName see [Mesh#pendingName]
+    /// @param mappingCheck see [Mesh#mappingLeadsTo]
     /// @param left called when this peer has left the mesh
     /// @param stop stops the peer, soon
     public record ThisPeer(
             Executor hostLookups,
             Function<Optional<String>, Readiness> readiness,
             Function<String, Optional<CompletionStage<Void>>> pendingName,
+            Function<MappingCheck.Client, CompletionStage<Boolean>> mappingCheck,
             Runnable left,
             Runnable stop) {}
 
@@ -146,6 +148,11 @@ public final class ReplicatedMesh implements Mesh {
         return now.snapshot().owners().values().stream()
                 .filter(owner -> now.isLiving(owner.id()))
                 .anyMatch(owner -> NameReservation.isAmong(owner.entries(), node));
+    }
+
+    @Override
+    public CompletionStage<Boolean> mappingLeadsTo(MappingCheck.Client client) {
+        return self.mappingCheck().apply(client);
     }
 
     @Override

@@ -8,6 +8,9 @@ package io.epmesh.node.report;
 /// @param text what fails, without a full stop
 /// @param advice what to do, in whole sentences
 public record ConfigurationProblem(String node, String cause, String text, String advice) {
+    /// The cause for a node on a host without a peer, which needs this peer's relay.
+    public static final String REGISTER_ALLOW = "register_allow";
+
     /// {@return the text and the advice in one line}
     public String sentence() {
         return text + ". " + advice;

@@ -133,6 +133,11 @@ public final class FakeMesh implements Mesh, Rules {
     }
 
     @Override
+    public CompletionStage<Boolean> mappingLeadsTo(MappingCheck.Client client) {
+        return CompletableFuture.completedStage(false);
+    }
+
+    @Override
     public boolean isReserved(FullName node) {
         return false;
     }

@@ -338,6 +338,7 @@ class ReplicatedMeshTest {
                 Runnable::run,
                 _ -> new Readiness(true, List.of(), false, 0),
                 _ -> Optional.empty(),
+                _ -> CompletableFuture.completedStage(false),
                 leaves::incrementAndGet,
                 stops::incrementAndGet);
     }

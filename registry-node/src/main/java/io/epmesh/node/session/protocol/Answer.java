@@ -74,6 +74,9 @@ public sealed interface Answer {
     /// The answer to a [Request.Reservation].
     record Reserved(boolean isReserved) implements Answer {}
 
+    /// The answer to a [Request.CheckMapping].
+    record MappingChecked(boolean leadsToClient) implements Answer {}
+
     /// Precedes the actual answer if the peer's data may be out of date.
     record Warning(Staleness staleness) implements Answer {}
 

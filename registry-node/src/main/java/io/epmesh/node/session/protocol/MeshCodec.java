@@ -111,6 +111,11 @@ public final class MeshCodec {
         return new Frame(MessageType.STOP_QUERY, 0, ByteBuffer.allocate(0));
     }
 
+    /// Encodes the notice that this peer has left the mesh.
+    public static Frame encodeLeft() {
+        return new Frame(MessageType.LEFT, 0, ByteBuffer.allocate(0));
+    }
+
     public static Frame encodeRequest(long number, Request request) {
         FieldWriter body = new FieldWriter();
         switch (request) {
@@ -118,6 +123,8 @@ public final class MeshCodec {
                     body.choice(scope, SCOPES).optional(glob, FieldWriter::string);
             case Request.Lookup(String node) -> body.string(node);
             case Request.Reservation(String node) -> body.string(node);
+            case Request.CheckMapping(String node, long creation) ->
+                    body.string(node).u32(creation);
             case Request.AddMapping(
                             String node,
                             var host,
@@ -190,6 +197,8 @@ public final class MeshCodec {
                                     fields.optional("glob", f -> f.string("glob")));
                     case MessageType.LOOKUP -> new Request.Lookup(fields.string("node"));
                     case MessageType.RESERVATION -> new Request.Reservation(fields.string("node"));
+                    case MessageType.CHECK_MAPPING ->
+                            new Request.CheckMapping(fields.string("node"), fields.u32("creation"));
                     case MessageType.PEERS -> new Request.Peers();
                     case MessageType.MAPPINGS -> new Request.Mappings();
                     case MessageType.ADD_MAPPING, MessageType.OVERRIDE_MAPPING ->
@@ -333,6 +342,7 @@ public final class MeshCodec {
             case Answer.Route(var route) -> body.optional(route, MeshCodec::endpoint);
             case Answer.Connected outcome -> body.choice(outcome, OUTCOMES);
             case Answer.Reserved(boolean isReserved) -> body.bool(isReserved);
+            case Answer.MappingChecked(boolean leadsToClient) -> body.bool(leadsToClient);
             case Answer.Removed(boolean existed) -> body.bool(existed);
             case Answer.Warning(Staleness it) -> {
                 type = MessageType.WARNING;
@@ -361,6 +371,8 @@ public final class MeshCodec {
                     new Answer.Found(fields.optional("node", EntryCodec::node));
             case MessageType.ANSWER + MessageType.RESERVATION ->
                     new Answer.Reserved(fields.bool("reserved"));
+            case MessageType.ANSWER + MessageType.CHECK_MAPPING ->
+                    new Answer.MappingChecked(fields.bool("leadsToClient"));
             case MessageType.ANSWER + MessageType.PEERS ->
                     new Answer.Peers(fields.bool("more"), fields.list("peers", EntryCodec::peer));
             case MessageType.ANSWER + MessageType.MAPPINGS ->
@@ -432,6 +444,7 @@ public final class MeshCodec {
             case Request.Names _ -> MessageType.NAMES;
             case Request.Lookup _ -> MessageType.LOOKUP;
             case Request.Reservation _ -> MessageType.RESERVATION;
+            case Request.CheckMapping _ -> MessageType.CHECK_MAPPING;
             case Request.Peers _ -> MessageType.PEERS;
             case Request.Mappings _ -> MessageType.MAPPINGS;
             case Request.AddMapping add ->

@@ -18,6 +18,7 @@ public final class MessageType {
     static final int ADD_LATE = 14;
     static final int REMOVE_LATE = 15;
     static final int RESERVATION = 16;
+    static final int CHECK_MAPPING = 17;
     static final int WATCH = 32;
     static final int UNWATCH = 33;
     static final int EVENTS = 34;
@@ -35,6 +36,7 @@ public final class MessageType {
 
     static final int ANSWER = 128;
     public static final int WELCOME = 128;
+    static final int LEFT = 252;
     static final int STOP_QUERY = 253;
     static final int WARNING = 254;
     public static final int ERROR = 255;

@@ -27,6 +27,11 @@ public sealed interface Request {
     /// that may still run, but has not answered its probes.
     record Reservation(String node) implements Request {}
 
+    /// Asks whether a node's mapping leads to the client, as it does through a forwarded port.
+    ///
+    /// @param creation that of the client's node, which tells it from another node of its name
+    record CheckMapping(String node, long creation) implements Request {}
+
     record Peers() implements Request {}
 
     record Mappings() implements Request {}
@@ -225,6 +230,7 @@ public sealed interface Request {
                     GetStatus _,
                     GetReadiness _,
                     Reservation _,
+                    CheckMapping _,
                     Ping _,
                     Report _,
                     Watch _,
@@ -259,6 +265,7 @@ public sealed interface Request {
                     Leave _,
                     ShowConfig _,
                     Reservation _,
+                    CheckMapping _,
                     Ping _,
                     Report _,
                     Watch _,
@@ -288,6 +295,7 @@ public sealed interface Request {
                     GetReadiness _,
                     ShowConfig _,
                     Reservation _,
+                    CheckMapping _,
                     Ping _,
                     Report _,
                     Watch _,

@@ -17,6 +17,7 @@ import io.epmesh.names.rules.RuleResult;
 import io.epmesh.names.watch.NameWatch;
 import io.epmesh.node.cables.Rules;
 import io.epmesh.node.config.Setting;
+import io.epmesh.node.mesh.MappingCheck;
 import io.epmesh.node.mesh.Mesh;
 import io.epmesh.node.session.protocol.Answer;
 import io.epmesh.node.session.protocol.CableRow;
@@ -193,11 +194,19 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
                         ctx,
                         frame,
                         new ListParts<NodeEntry, Answer>(
-                                mesh.names(scope), wanted, NAMES_PER_PART, Answer.Nodes::new));
+                                mesh.names(scope), wanted, NAMES_PER_PART, nodes.entries()::nodes));
             }
             case Request.Lookup(String node) ->
-                    output.write(frame, new Answer.Found(mesh.lookup(node)));
+                    output.write(frame, new Answer.Found(nodes.lookup(node)));
             case Request.Reservation(String node) -> output.write(frame, nodes.reservation(node));
+            case Request.CheckMapping(String node, long creation) ->
+                    await(
+                            ctx,
+                            frame,
+                            mesh.mappingLeadsTo(
+                                    new MappingCheck.Client(
+                                            FullName.parse(node), creation, nodes.remote())),
+                            Answer.MappingChecked::new);
             case Request.Peers _ ->
                     send(ctx, frame, parts(mesh.peers(), OTHERS_PER_PART, Answer.Peers::new));
             case Request.Mappings _ ->
@@ -254,7 +263,8 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
             case Request.Ping _ -> output.write(frame, new Answer.Done());
             case Request.Watch(var glob, var since) -> {
                 NameWatch watch = new NameWatch(mesh::history, glob.map(Glob::parse), since);
-                watches.begin(frame, () -> watch.next().map(Answer.Watched::new), ctx.executor());
+                watches.begin(
+                        frame, () -> watch.next().map(nodes.entries()::watched), ctx.executor());
             }
             case Request.Events(var since, boolean follow) -> {
                 if (follow) {

@@ -167,10 +167,11 @@ public final class MeshSessions {
                         relay,
                         origin(isLocal, registrar),
                         source,
+                        ReachableEntries.forClient(channel, isLocal, mesh),
                         hello.node(),
                         release,
                         refused,
-                        new SessionReports(channel, hello, stopping, problems, registrar));
+                        new SessionReports(channel, hello, stopping, problems, registrar, mesh));
         channel.pipeline()
                 .addLast(
                         new WriteStallTimeout(),
@@ -236,6 +237,12 @@ public final class MeshSessions {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /// Tells this peer's nodes that it has left the mesh, so that a node that stops does not wait
+    /// for it to restart. Any thread may call this.
+    public void announceLeft() {
+        stopping.announceLeft();
     }
 
     /// {@return the configuration problems that this peer's nodes have reported} Any thread may

@@ -2,6 +2,7 @@ package io.epmesh.node.session.server;
 
 import io.epmesh.base.network.Addresses;
 import io.epmesh.names.FullName;
+import io.epmesh.names.NodeEntry;
 import io.epmesh.node.cables.PeerRelay;
 import io.epmesh.node.mesh.Mesh;
 import io.epmesh.node.report.Endpoint;
@@ -35,6 +36,7 @@ record NodeAccess(
         Optional<PeerRelay> relay,
         Origin origin,
         InetAddress remote,
+        ReachableEntries entries,
         String client,
         Runnable release,
         RefusedNodes refused,
@@ -84,7 +86,12 @@ record NodeAccess(
                                 .thenApply(found ->
                                         mayConnect ? found : found.map(Endpoint::withoutStreams)))
                 .orElseGet(() ->
-                        CompletableFuture.completedFuture(mesh.lookup(node).flatMap(Endpoint::of)));
+                        CompletableFuture.completedFuture(lookup(node).flatMap(Endpoint::of)));
+    }
+
+    /// Finds a node, as [Mesh#lookup] does, at an address that the client can use.
+    Optional<NodeEntry> lookup(String node) {
+        return mesh.lookup(node).map(entries.entry());
     }
 
     /// Records whether the registration of this client's node was refused, so that `epmesh doctor`

@@ -55,6 +55,15 @@ final class StoppingNodes {
         return node;
     }
 
+    /// Tells all nodes that this peer has left the mesh.
+    void announceLeft() {
+        for (Node node : byName.values()) {
+            var _ =
+                    node.channel.writeAndFlush(
+                            Unpooled.wrappedBuffer(MeshCodec.encodeLeft().encode()));
+        }
+    }
+
     Map<String, Node> byName() {
         return Map.copyOf(byName);
     }

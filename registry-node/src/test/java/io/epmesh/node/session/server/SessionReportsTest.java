@@ -47,6 +47,11 @@ class SessionReportsTest {
     void frames_golden_bothWays() throws IOException {
         assertGolden("stopping", new Request.Stopping(true));
         assertGolden("mistakes", new Request.ConfigurationProblems(List.of(COOKIE)));
+        assertGolden("check-mapping", new Request.CheckMapping("a@b", 0x80000001L));
+        byte[] left = MeshCodec.encodeLeft().encode();
+        assertThat(left).isEqualTo(golden("left", left));
+        byte[] checked = MeshCodec.encodeAnswer(17, 1, new Answer.MappingChecked(true)).encode();
+        assertThat(checked).isEqualTo(golden("answer-check-mapping", checked));
         byte[] query = MeshCodec.encodeStopQuery().encode();
         assertThat(query).isEqualTo(golden("stop-question", query));
     }
