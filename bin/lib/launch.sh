@@ -177,7 +177,7 @@ launch_program() {
         set -- "@$launch_lib/peer.options" -Xrs "-Depmesh.run=$launch_dir" "$@"
         ;;
     shell) set -- "-Depmesh.exec=$launch_exec" "-Depmesh.terminal=$launch_terminal" "$@" ;;
-    env) set -- "-Depmesh.erlang=$launch_archives/erlang" "$@" ;;
+    env) set -- "-Depmesh.erlang=$launch_archives/erlang" -Depmesh.inetrcs=/var/lib/epmesh-env "$@" ;;
     # It starts its peers and commands with this function.
     demo) set -- "-Depmesh.lib=$launch_lib" "-Depmesh.archives=$launch_archives" "$@" ;;
     esac

@@ -393,14 +393,24 @@ class EpmeshTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"h:0", ":1", "h:70000", "[fe80::1%lo]", "a b", ""})
+    @ValueSource(strings = {"h:0", ":1", "h:70000", "[fe80::1%lo]", "a b", "", ",", "h,h:0"})
     void badPeerVariable_exitsWith2(String peer) {
         environment.put("EPMESH_PEER", peer);
         assertThat(run("names")).isEqualTo(2);
         assertThat(err())
                 .isEqualTo(
-                        "epmesh: EPMESH_PEER: '%s' (expected: HOST[:PORT], port 1..65535)\n"
+                        ("epmesh: EPMESH_PEER: '%s' (expected: HOST[:PORT], port 1..65535, or a"
+                                        + " list of them with commas)\n")
                                 .formatted(peer));
+    }
+
+    @Test
+    void peerVariable_firstOfAListIsDown_warnsAndAsksTheNext() {
+        String down = "127.0.0.1:" + freePort();
+        environment.put("EPMESH_PEER", down + ", 127.0.0.1:" + server.port());
+
+        assertThat(run("names")).isZero();
+        assertThat(err()).contains("trying the next peer: no peer answers at " + down);
     }
 
     /// The file is compared with the peer's settings. Other results are still reported.

@@ -6,9 +6,12 @@ import io.epmesh.node.config.ConfigurationException;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.Sources;
 import io.epmesh.node.config.Syntax;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// A host and a port, as `HOST:PORT`, `[ADDRESS]:PORT`, or with one of them left out.
 ///
@@ -35,32 +38,55 @@ public record EndpointArgument(Optional<String> host, Optional<Integer> port) {
                 .map(it -> new EndpointArgument(Optional.of(it.host()), it.port()));
     }
 
-    /// Finds the peer to ask: `EPMESH_PEER`, or loopback at `epmd-port`.
-    public static EndpointArgument ofPeer(Sources sources, Map<String, String> environment)
+    /// Finds the peers to try in turn: those of `EPMESH_PEER`, or loopback at `epmd-port`. Each has
+    /// a port.
+    public static List<EndpointArgument> ofPeers(Sources sources, Map<String, String> environment)
             throws ConfigurationException {
         String text = environment.get("EPMESH_PEER");
-        Optional<EndpointArgument> given = Optional.empty();
-        if (text != null) {
-            // Kubernetes gives an IPv6 hostIP without brackets.
-            boolean isBareIpv6 = text.matches("[^\\[]*:.*") && Addresses.parse(text).isPresent();
-            given = parseHost(isBareIpv6 ? "[" + text + "]" : text);
-            if (given.isEmpty()) {
-                throw new ConfigurationException(
-                        "EPMESH_PEER: '%s' (expected: HOST[:PORT], port 1..65535)".formatted(text));
-            }
+        List<EndpointArgument> given =
+                text == null
+                        ? List.of(new EndpointArgument(Optional.empty(), Optional.empty()))
+                        : parsePeers(text);
+        List<EndpointArgument> peers = new ArrayList<>();
+        for (EndpointArgument peer : given) {
+            peers.add(
+                    peer.port().isPresent()
+                            ? peer
+                            : new EndpointArgument(peer.host(), Optional.of(epmdPort(sources))));
         }
-        Optional<Integer> port = given.flatMap(EndpointArgument::port);
-        if (port.isEmpty()) {
-            int configured =
-                    sources.value(
-                            ConfigurationKey.EPMD_PORT,
-                            Integer.toString(Configuration.EPMD_PORT),
-                            Syntax.LISTEN_PORT);
-            if (configured == 0) {
-                throw new ConfigurationException("epmd-port: 0 (expected: 1..65535 to ask a peer)");
-            }
-            port = Optional.of(configured);
+        return peers;
+    }
+
+    private static List<EndpointArgument> parsePeers(String text) throws ConfigurationException {
+        List<String> items =
+                Stream.of(text.split(",")).map(String::strip).filter(it -> !it.isEmpty()).toList();
+        List<EndpointArgument> peers =
+                items.stream().flatMap(it -> parseHost(bracketed(it)).stream()).toList();
+        if (peers.isEmpty() || peers.size() < items.size()) {
+            throw new ConfigurationException(
+                    ("EPMESH_PEER: '%s' (expected: HOST[:PORT], port 1..65535, or a list of them"
+                                    + " with commas)")
+                            .formatted(text));
         }
-        return new EndpointArgument(given.flatMap(EndpointArgument::host), port);
+        return peers;
+    }
+
+    /// Kubernetes gives an IPv6 hostIP without brackets.
+    private static String bracketed(String peer) {
+        boolean isBareIpv6 = peer.matches("[^\\[]*:.*") && Addresses.parse(peer).isPresent();
+        return isBareIpv6 ? "[" + peer + "]" : peer;
+    }
+
+    /// The port at which this host's peer is asked.
+    public static int epmdPort(Sources sources) throws ConfigurationException {
+        int port =
+                sources.value(
+                        ConfigurationKey.EPMD_PORT,
+                        Integer.toString(Configuration.EPMD_PORT),
+                        Syntax.LISTEN_PORT);
+        if (port == 0) {
+            throw new ConfigurationException("epmd-port: 0 (expected: 1..65535 to ask a peer)");
+        }
+        return port;
     }
 }

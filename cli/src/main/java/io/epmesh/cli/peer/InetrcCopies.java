@@ -14,8 +14,12 @@ import java.util.UUID;
 ///
 /// A shell keeps the path in `ERL_INETRC` for as long as it runs. So the file goes into the user's
 /// state directory, which unlike the cache is not cleaned up, and later calls reuse the same file
-/// name.
+/// name. Root saves the variables for services, whose users cannot enter its home, so its copies go
+/// into a directory of the system.
 record InetrcCopies(Map<String, String> environment) {
+    /// The launcher's property for the directory of root's copies.
+    private static final String SYSTEM_DIRECTORY = "epmesh.inetrcs";
+
     private static final String PLAIN = "inetrc-plain-";
     private static final String EXTENDED = "inetrc-extended-";
 
@@ -27,14 +31,22 @@ record InetrcCopies(Map<String, String> environment) {
         String name =
                 (own.isEmpty() ? PLAIN : EXTENDED)
                         + UUID.nameUUIDFromBytes((peer + own).getBytes(StandardCharsets.UTF_8));
-        // Not called "epmesh", because that is the default data directory of this user's peer.
-        Path state = base("XDG_STATE_HOME", ".local/state").resolve("epmesh-env");
+        Path state = stateDirectory();
         Path cache = base("XDG_CACHE_HOME", ".cache").resolve("epmesh");
         try {
             return writeIn(isShared(cache) || isOfAnotherUser(state) ? cache : state, name, text);
         } catch (IOException noStateDirectory) {
             return writeIn(cache, name, text);
         }
+    }
+
+    /// It is not called "epmesh", because that is the default data directory of this user's peer.
+    private Path stateDirectory() {
+        String ofSystem = System.getProperty(SYSTEM_DIRECTORY);
+        boolean isRoot = System.getProperty("user.name").equals("root");
+        return ofSystem != null && isRoot && !environment.containsKey("XDG_STATE_HOME")
+                ? Path.of(ofSystem)
+                : base("XDG_STATE_HOME", ".local/state").resolve("epmesh-env");
     }
 
     /// Whether to prefer the cache because it is outside the home directory. The user may have

@@ -30,8 +30,11 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -233,7 +236,7 @@ public final class PeerOptions {
 
     /// The EPMD port of this host's peer.
     public int port() throws ConfigurationException {
-        return EndpointArgument.ofPeer(sources(), Map.of()).port().orElseThrow();
+        return EndpointArgument.epmdPort(sources());
     }
 
     /// The configuration of this host's peer; empty if none is running.
@@ -274,9 +277,30 @@ public final class PeerOptions {
         }
     }
 
+    /// Opens a session with the first peer that grants one, or reports why the last has not. This
+    /// host's own peer is tried first, because only it accepts writes.
     private MeshClient connect(Sources sources, Duration timeout, String token)
             throws ConfigurationException, MeshClientException {
-        EndpointArgument address = EndpointArgument.ofPeer(sources, terminal.environment());
+        List<EndpointArgument> peers =
+                new ArrayList<>(EndpointArgument.ofPeers(sources, terminal.environment()));
+        peers.sort(Comparator.comparing(it -> !isOnThisHost(it)));
+        for (EndpointArgument peer : peers.subList(0, peers.size() - 1)) {
+            try {
+                return connect(peer, timeout, token);
+            } catch (MeshClientException e) {
+                terminal.error("warning: trying the next peer: " + e.getMessage());
+            }
+        }
+        return connect(peers.getLast(), timeout, token);
+    }
+
+    private static boolean isOnThisHost(EndpointArgument peer) {
+        String host = peer.host().orElseGet(PeerOptions::loopback);
+        return OwnAddresses.containsLiteral(host) || HostFacts.readNames().contains(host);
+    }
+
+    private static MeshClient connect(EndpointArgument address, Duration timeout, String token)
+            throws MeshClientException {
         return MeshClient.connect(
                 address.host().orElseGet(PeerOptions::loopback),
                 address.port().orElseThrow(),

@@ -15,7 +15,7 @@ final class PeerVariableTest {
     void ipv6_hasAPortOnlyAfterBrackets(String text, String host, int port) throws Exception {
         Sources none = Sources.read(Map.of(), Optional.empty(), Map.of());
 
-        assertThat(EndpointArgument.ofPeer(none, Map.of("EPMESH_PEER", text)))
-                .isEqualTo(new EndpointArgument(Optional.of(host), Optional.of(port)));
+        assertThat(EndpointArgument.ofPeers(none, Map.of("EPMESH_PEER", text)))
+                .containsExactly(new EndpointArgument(Optional.of(host), Optional.of(port)));
     }
 }
