@@ -90,7 +90,7 @@ by_name(_Name, _Host, _Family, _Fallback, NotInMesh) ->
 %% Whether the lookup returned a listener of the local relay, which must not be bypassed. Those
 %% listeners are on loopback, and their ports differ from the node's registered port.
 is_relay({ok, Address, Port, _}, #{port := Listed}) ->
-    Port =/= Listed andalso epmesh_direct:is_loopback(Address).
+    Port =/= Listed andalso epmdless_compat:is_loopback(Address).
 
 against_name(#{source := mapping}, _Host, _Family, none, InMesh) ->
     InMesh;
@@ -152,7 +152,7 @@ await(Query, Timeout) ->
 %% Waits for the slow name server, and warns if the name resolves to an address other than the one
 %% that was used, because that may be in another network.
 check_late_answer(Host, Family, {ok, Dialled, _, _}) ->
-    case epmesh_resolver:address(Host, Family, ms(resolve_required)) of
+    case epmdless_compat:resolve(Host, Family) of
         {ok, Named} when Named =/= Dialled ->
             warn(Host, ["the name server was too slow to answer with ", inet:ntoa(Named)], Dialled);
         _SameOrNone ->
@@ -163,7 +163,7 @@ check_late_answer(Host, Family, {ok, Dialled, _, _}) ->
 warn(Host, Why, Address) ->
     IsRemote = not epmesh_container:is_own_address(Address),
     _ =
-        IsRemote andalso epmesh_shared_state:is_first_warning({fall_back, Host, Address}) andalso
+        IsRemote andalso epmdless_compat:is_first_warning({fall_back, Host, Address}) andalso
             logger:warning(
                 "epmesh: using ~s for a node on ~0tp, because ~s. That may be another network. "
                 "If a node must be reached in one network only, let it listen only there.",
@@ -317,7 +317,7 @@ means_the_same(#{before := Before}, Entry) -> Entry =/= Before.
 %% If the peer has a relay, the mesh's address is preferred, so that cuts and delays apply. The
 %% relay may also reach an address that this node cannot.
 either(Host, Own, InMesh) ->
-    HasRelay = epmesh_shared_state:asks_for_routes(),
+    HasRelay = epmesh_kept:asks_for_routes(),
     TakesMesh =
         case HasRelay of
             true -> probe(InMesh) =:= open orelse probe(Own) =/= open;
@@ -339,7 +339,7 @@ should_fall_back(Preferred, Other) ->
         silent -> probe(Other) =:= open
     end.
 
-probe({ok, Address, Port, _Version}) -> epmesh_direct:probe(Address, Port);
+probe({ok, Address, Port, _Version}) -> epmdless_compat:probe(Address, Port);
 probe({error, _}) -> closed.
 
 %% Without an explicit host, resolve the node's host name again for each connection, as epmdless

@@ -176,8 +176,8 @@ cables() ->
 -spec info() -> #{atom() => term()}.
 info() ->
     Peer =
-        case epmesh_connector:peer() of
-            {ok, {[Host | _], Port}} -> {Host, Port};
+        case epmesh_connector:peers() of
+            {ok, [{[Host | _], Port} | _]} -> {Host, Port};
             {error, Reason} -> Reason
         end,
     maps:merge(

@@ -13,7 +13,8 @@
 %% Called by net_kernel while it starts.
 -spec connect() -> ok.
 connect() ->
-    _ = (is_wanted() orelse ignored_modules() =/= []) andalso start_holding(self()),
+    HasWork = is_wanted() orelse ignored_modules() =/= [] orelse is_ignored_by_escript(),
+    _ = HasWork andalso start_holding(self()),
     ok.
 
 %% Starts epmesh_autoconnect if it is wanted and not running yet. The epmesh application calls this
@@ -27,7 +28,10 @@ ensure_connecting() ->
 
 is_wanted() ->
     epmesh_auto_variable:is_on() andalso
-        epmesh_self:listener() =/= undefined andalso not epmesh_self:is_tool().
+        epmesh_self:listener() =/= undefined andalso not epmesh_situation:is_tool().
+
+is_ignored_by_escript() ->
+    epmesh_auto_variable:is_on() andalso epmesh_situation:is_users_escript().
 
 start_holding(Kernel) ->
     {Holder, Monitor} = spawn_monitor(fun() -> hold(Kernel) end),
@@ -48,13 +52,22 @@ hold(Kernel) ->
 
 before_applications() ->
     lists:foreach(fun report_ignored/1, ignored_modules()),
+    _ = is_ignored_by_escript() andalso report_escript(),
     epmesh_autoconnect:await(ensure_connecting()).
+
+%% Bypasses the logger, which would write into the script's output.
+report_escript() ->
+    io:put_chars(
+        standard_error,
+        "epmesh: an escript ignores EPMESH_AUTO_CONNECT. To connect it, start the application "
+        "epmesh with the setting auto_connect, and unset the variable.\n"
+    ).
 
 %% Lists the -epmd_module flags that have no effect. Erlang uses only the first, from ERL_AFLAGS.
 ignored_modules() ->
     Given = lists:usort([Module || {epmd_module, [Module | _]} <- init:get_arguments()]),
     Running = ["epmesh_epmd", atom_to_list(net_kernel:epmd_module())],
-    [Module || not epmesh_self:is_tool(), Module <- Given -- Running].
+    [Module || not epmesh_situation:is_tool(), Module <- Given -- Running].
 
 report_ignored(Module) ->
     logger:warning(

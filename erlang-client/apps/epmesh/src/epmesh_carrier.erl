@@ -26,8 +26,13 @@
 -compile({no_auto_import, [spawn/2]}).
 
 %% is_broken: the stream has lost its cable, and waits for a peer to come back.
+%% peer: the id of the other node's peer, if known.
 -type progress() :: #{
-    read := integer(), delivered := integer(), is_paused := boolean(), is_broken := boolean()
+    read := integer(),
+    delivered := integer(),
+    is_paused := boolean(),
+    is_broken := boolean(),
+    peer := binary() | undefined
 }.
 %% forwarded: the other node reaches its peer through a forwarded port (EPMESH_VIA).
 -type identity() :: #{
@@ -134,13 +139,17 @@ handle_call(progress, _From, #state{copied = Copied, far = Far} = State) ->
 handle_call(abandon, _From, State) ->
     {stop, normal, ended, State}.
 
-progress(Read, Held, #state{near = Near, resume = Resume, stream = Stream}) ->
+progress(Read, Held, #state{near = Near, resume = Resume, stream = Stream, ends = Ends}) ->
     #{
         read => Read,
         delivered => Read - Held,
         is_paused => epmesh_socket:is_paused(Near),
-        is_broken => epmesh_resume:status(Resume) =:= broken orelse is_resuming(Stream)
+        is_broken => epmesh_resume:status(Resume) =:= broken orelse is_resuming(Stream),
+        peer => other_peer(Ends)
     }.
+
+other_peer(#{peer := Peer}) -> Peer;
+other_peer(_Unknown) -> undefined.
 
 handle_cast({offered, Far, Number, Input}, State) ->
     next(step({offered, Far, Number, {none, Input}}, State));

@@ -43,6 +43,7 @@
     | readiness
     | {lookup, Node :: binary()}
     | {reservation, Node :: binary()}
+    | {check_mapping, Node :: binary(), Creation :: non_neg_integer()}
     | {add_mapping, Node :: binary(), Host :: binary() | undefined, inet:port_number()}
     | {remove_mapping, Node :: binary()}
     %% Made: when the node made the change, in milliseconds since 1970.
@@ -111,7 +112,12 @@
 }.
 
 -type peer() :: #{
-    id := binary(), hosts := [binary()], advertise := [binary()], state := atom(), self := boolean()
+    id := binary(),
+    hosts := [binary()],
+    advertise := [binary()],
+    state := atom(),
+    self := boolean(),
+    has_relay => true
 }.
 
 %% A warning about nodes or peers on which a new cut or delay has no effect yet.
@@ -170,12 +176,14 @@
     %% Precedes the answer of a peer whose data may be stale.
     | {warning, Text :: binary(), lag()}
     | stop_query
+    | left
     | {unknown, Type :: byte()}.
 
 -type answer() ::
     ok
     | {joined, boolean()}
     | {reserved, boolean()}
+    | {leads_here, boolean()}
     | {found, node_record() | undefined}
     | {part, More :: boolean(), [node_record()] | [peer()] | [mapping()] | [row()]}
     | {part, More :: boolean(), [epmesh_cable_codec:outcome()]}
@@ -210,6 +218,8 @@ body({lookup, Node}) ->
     {2, string(Node)};
 body({reservation, Node}) ->
     {16, string(Node)};
+body({check_mapping, Node, Creation}) ->
+    {17, <<(string(Node))/binary, Creation:32>>};
 body(peers) ->
     {3, <<>>};
 body(mappings) ->
@@ -312,6 +322,8 @@ message(?ANSWER, 0, Body) ->
         streams => Features band ?STREAMS =/= 0,
         replaces_plain => Features band ?REPLACES_PLAIN =/= 0
     }};
+message(252, 0, _Body) ->
+    left;
 message(253, 0, _Body) ->
     stop_query;
 message(254, _Number, Body) ->
@@ -345,6 +357,9 @@ answer(13, Body) ->
 answer(16, Body) ->
     {IsReserved, _} = bool(Body),
     {reserved, IsReserved};
+answer(17, Body) ->
+    {LeadsHere, _} = bool(Body),
+    {leads_here, LeadsHere};
 answer(32, Body) ->
     {Kind, B1} = choice(Body, [changes, snapshot]),
     {More, B2} = bool(B1),

@@ -2,34 +2,48 @@
 %% accept queue blocks the caller. The result is the process's exit reason.
 -module(epmesh_connector).
 
--export([start/1, peer/0, describe/0, parse/2, epmd_port/0]).
+-export([start/1, start/2, peers/0, is_on_this_host/1, describe/0, describe/1]).
+-export([check_setting/0, parse_list/2, parse/2, epmd_port/0]).
 
 -export_type([peer/0, result/0]).
 
 -import(epmesh_times, [ms/1]).
 
-%% Names or addresses to try in turn.
+%% The names or addresses of one peer, to try in turn.
 -type peer() :: {[inet:ip_address() | inet:hostname()], inet:port_number()}.
 -type result() :: {connected, gen_tcp:socket()} | {unreachable, term()}.
 
-%% Connects to the peer. The caller gets {'DOWN', Monitor, process, _, result()} and the socket.
+%% Connects to the first of peers/0 that accepts the connection. The caller gets
+%% {'DOWN', Monitor, process, _, result()} and the socket.
 -spec start(inet | inet6) -> {pid(), Monitor :: reference()}.
 start(Family) ->
+    start(Family, any).
+
+%% Like start/1. With `first`, the other peers are not tried.
+-spec start(inet | inet6, any | first) -> {pid(), Monitor :: reference()}.
+start(Family, Which) ->
     Owner = self(),
-    {_, _} = spawn_opt(fun() -> exit(connect(Owner, Family)) end, [
+    {_, _} = spawn_opt(fun() -> exit(connect(Owner, Family, Which)) end, [
         monitor, process_info(Owner, priority)
     ]).
 
-connect(Owner, Family) ->
-    case peer() of
-        {ok, {Hosts, Port}} ->
-            case try_hosts(preferred(Family, Hosts), Port, no_address) of
+connect(Owner, Family, Which) ->
+    case peers() of
+        {ok, Peers} ->
+            Endpoints = [
+                {Host, Port}
+             || {Hosts, Port} <- chosen(Which, Peers), Host <- preferred(Family, Hosts)
+            ],
+            case try_hosts(Endpoints, no_address) of
                 {ok, Socket} -> hand_over(Socket, Owner);
                 {error, Reason} -> {unreachable, Reason}
             end;
         {error, Reason} ->
             {unreachable, Reason}
     end.
+
+chosen(any, Peers) -> Peers;
+chosen(first, [First | _]) -> [First].
 
 hand_over(Socket, Owner) ->
     case gen_tcp:controlling_process(Socket, Owner) of
@@ -41,50 +55,120 @@ hand_over(Socket, Owner) ->
 preferred(inet, Hosts) -> Hosts;
 preferred(inet6, Hosts) -> lists:reverse(Hosts).
 
-try_hosts([], _Port, Reason) ->
+try_hosts([], Reason) ->
     {error, Reason};
-try_hosts([Host | Others], Port, _) ->
+try_hosts([{Host, Port} | Others], _) ->
     Options = [binary, {active, false}, {nodelay, true}, {send_timeout, ms(connect)}],
     %% Force the inet backend, because epmesh_socket needs the socket to be an Erlang port.
     Kind = [{inet_backend, inet} | family(Host)],
     case epmesh_resolver:connect(Host, Port, Kind ++ Options, ms(connect)) of
         {ok, Socket} -> {ok, Socket};
-        {error, Reason} -> try_hosts(Others, Port, Reason)
+        {error, Reason} -> try_hosts(Others, Reason)
     end.
 
 family(Host) when tuple_size(Host) =:= 8 -> [inet6];
 family(_) -> [].
 
-%% Where the peer is: EPMESH_VIA, EPMESH_PEER, or this host at epmd's port.
--spec peer() -> {ok, peer()} | {error, {bad_peer, string()}}.
-peer() ->
-    case configured() of
-        "" -> {ok, {[{127, 0, 0, 1}, {0, 0, 0, 0, 0, 0, 0, 1}], epmd_port()}};
-        Text -> parse(Text, epmd_port())
+%% The peers to ask: that of EPMESH_VIA, those of EPMESH_PEER, or this host's at epmd's port. The
+%% list begins with the peer that the session uses, or tries next.
+-spec peers() -> {ok, [peer(), ...]} | {error, {bad_peer, string()}}.
+peers() ->
+    case configured(epmd_port()) of
+        {ok, [_, _ | _] = Several} -> {ok, in_turn(own_or_all(Several))};
+        OneOrMalformed -> OneOrMalformed
     end.
 
-configured() ->
+configured(Port) ->
+    case variable() of
+        {_, ""} -> {ok, [{[{127, 0, 0, 1}, {0, 0, 0, 0, 0, 0, 0, 1}], Port}]};
+        {"EPMESH_PEER", Text} -> parse_list(Text, Port);
+        {"EPMESH_VIA", Text} -> parse_all([Text], Text, Port)
+    end.
+
+variable() ->
     case os:getenv("EPMESH_VIA", "") of
-        "" -> os:getenv("EPMESH_PEER", "");
-        Via -> Via
+        "" -> {"EPMESH_PEER", os:getenv("EPMESH_PEER", "")};
+        Via -> {"EPMESH_VIA", Via}
     end.
 
-%% The peer's address as text, for log messages.
+%% All hosts may get the same list. A host that is in it must not move to another host's peer, which
+%% would not register its nodes.
+own_or_all(Peers) ->
+    case lists:filter(fun is_on_this_host/1, Peers) of
+        [] -> Peers;
+        Own -> Own
+    end.
+
+in_turn(Peers) ->
+    {Tried, Next} = lists:split(epmesh_shared_state:skipped_peers() rem length(Peers), Peers),
+    Next ++ Tried.
+
+%% Whether a peer is known to be on this host, without asking DNS.
+-spec is_on_this_host(peer()) -> boolean().
+is_on_this_host({[Address | _], _Port}) when is_tuple(Address) ->
+    epmesh_this_host:is_own_address(Address);
+is_on_this_host({[Name], _Port} = Peer) ->
+    epmesh_this_host:is_own_host(unicode:characters_to_binary(Name)) orelse
+        lists:member(Peer, epmesh_shared_state:peers_on_host()).
+
+%% The peer's address as text, for log messages. Of a list, it is the peer that the session uses, or
+%% the whole list if none answers.
 -spec describe() -> string().
 describe() ->
-    case configured() of
-        "" -> "127.0.0.1:" ++ integer_to_list(epmd_port());
-        Text -> Text ++ inherited_port(parse(Text, 4369), peer())
+    case {variable(), configured(epmd_port())} of
+        {{_, ""}, _} -> "127.0.0.1:" ++ integer_to_list(epmd_port());
+        {{_, Text}, {ok, [_, _ | _]}} -> describe_list(Text, epmesh_shared_state:outage());
+        {{_, Text}, Parsed} -> Text ++ inherited_port(configured(4369), Parsed)
     end.
+
+describe_list(_Text, _Outage = undefined) ->
+    {ok, [Peer | _]} = peers(),
+    describe(Peer);
+describe_list(Text, _Outage) ->
+    Text.
+
+-spec describe(peer()) -> string().
+describe({[Host | _], Port}) ->
+    lists:concat([host_text(Host), ":", Port]).
+
+host_text({_, _, _, _} = Address) -> inet:ntoa(Address);
+host_text(Address) when is_tuple(Address) -> "[" ++ inet:ntoa(Address) ++ "]";
+host_text(Name) -> Name.
 
 inherited_port(Same, Same) -> "";
 inherited_port(_, _) -> ":" ++ integer_to_list(epmd_port()) ++ " (the port of ERL_EPMD_PORT)".
 
+%% Logs a malformed EPMESH_PEER. epmesh_via reports a malformed EPMESH_VIA with each connection.
+-spec check_setting() -> ok.
+check_setting() ->
+    case {variable(), configured(epmd_port())} of
+        {{"EPMESH_PEER", Text}, {error, _}} ->
+            Format =
+                "epmesh: EPMESH_PEER=~ts is not valid (expected: HOST[:PORT], or a list of them "
+                "with commas, such as 10.0.0.1,[fd00::2]:4369). This node asks no peer.",
+            epmesh_self:after_kernel_start(fun() -> logger:error(Format, [Text]) end);
+        _ ->
+            ok
+    end.
+
+%% Parses one peer, or several with commas between them.
+-spec parse_list(string(), inet:port_number()) ->
+    {ok, [peer(), ...]} | {error, {bad_peer, string()}}.
+parse_list(Text, DefaultPort) ->
+    Items = [string:trim(Item) || Item <- string:lexemes(Text, ",")],
+    parse_all([Item || Item <- Items, Item =/= ""], Text, DefaultPort).
+
+parse_all(Items, Text, DefaultPort) ->
+    case [Peer || Item <- Items, {ok, Peer} <- [parse(Item, DefaultPort)]] of
+        [_ | _] = Peers when length(Peers) =:= length(Items) -> {ok, Peers};
+        _ -> {error, {bad_peer, Text}}
+    end.
+
 %% Parses HOST or [ADDRESS], with or without :PORT. An IPv6 address without brackets has no port.
 -spec parse(string(), inet:port_number()) -> {ok, peer()} | {error, {bad_peer, string()}}.
 parse(Text, DefaultPort) ->
-    Pattern = "^(?:\\[([0-9A-Fa-f:.]+)\\]|([^\\s:\\[\\]]+))(?::([0-9]{1,5}))?$",
-    case re:run(Text, Pattern, [{capture, all_but_first, list}]) of
+    Pattern = "^(?:\\[([0-9A-Fa-f:.]+)\\]|([-.\\w]+))(?::([0-9]{1,5}))?$",
+    case re:run(Text, Pattern, [unicode, {capture, all_but_first, list}]) of
         {match, [V6, Name]} -> peer(Text, V6 ++ Name, DefaultPort);
         {match, [V6]} -> peer(Text, V6, DefaultPort);
         {match, [V6, Name, Port]} -> peer(Text, V6 ++ Name, list_to_integer(Port));

@@ -1,57 +1,20 @@
-%% Finds the nodes of this node's own container, without asking the peer (the epmesh daemon).
+%% Finds the nodes of this node's own container, without asking the peer (the epmesh daemon). The
+%% same applies on a host without a peer, so "container" stands for both in this module.
 %%
-%% A node counts as being in a container if EPMESH_PEER names an address or host that is not its
-%% own. The node then also registers with the epmd on its loopback (epmesh_local_registration). EPMD
-%% knows only the part of a name before the @, so the registration's Extra field holds the full name
-%% and the address to connect to.
+%% Such a node also registers with the epmd on its loopback (epmesh_local_registration). EPMD knows
+%% only the part of a name before the @, so the registration's Extra field holds the full name and
+%% the address to connect to.
 -module(epmesh_container).
 
--export([is_inside/0, detect/0, is_own_host/1, is_own_address/1, addresses/0]).
 -export([extra/1, find/1, is_reserved/1, is_private_name/1, names/0, connect/0]).
+-export([is_own_address/1]).
 
 -import(epmesh_times, [ms/1]).
 
--spec is_inside() -> boolean().
-is_inside() ->
-    case epmesh_shared_state:in_container() of
-        unknown -> detect();
-        Is -> Is
-    end.
-
-%% Whether this VM is in a container. Avoids DNS, which may hang while the peer's container is down.
--spec detect() -> boolean().
-detect() ->
-    IsNamed = os:getenv("EPMESH_PEER", "") =/= "" andalso not epmesh_self:is_forwarded(),
-    case IsNamed andalso epmesh_connector:peer() of
-        {ok, {[Address], _}} when is_tuple(Address) -> not is_own_address(Address);
-        {ok, {[Name], _}} -> not is_own_host(unicode:characters_to_binary(Name));
-        _ -> false
-    end.
-
-%% Whether the system itself has this host name or address.
--spec is_own_host(binary()) -> boolean().
-is_own_host(Host) ->
-    Text = binary_to_list(Host),
-    case inet:parse_strict_address(Text) of
-        {ok, Address} ->
-            is_own_address(Address);
-        {error, einval} ->
-            {ok, Name} = inet:gethostname(),
-            lists:member(Text, ["localhost", Name, net_adm:localhost()])
-    end.
-
+%% The epmdless library calls the function by this name, which every version of the client has.
 -spec is_own_address(inet:ip_address()) -> boolean().
-is_own_address({127, _, _, _}) -> true;
-is_own_address({0, 0, 0, 0}) -> true;
-is_own_address(Address) -> lists:member(Address, addresses()).
-
-%% The addresses of all network interfaces, or only ::1 if a sandbox forbids listing them.
--spec addresses() -> [inet:ip_address()].
-addresses() ->
-    case inet:getifaddrs() of
-        {ok, Interfaces} -> [Address || {_, Options} <- Interfaces, {addr, Address} <- Options];
-        {error, _} -> [{0, 0, 0, 0, 0, 0, 0, 1}]
-    end.
+is_own_address(Address) ->
+    epmesh_this_host:is_own_address(Address).
 
 %% Builds the Extra field of this node's EPMD registration: its full name, a space and its address.
 -spec extra(Node :: binary()) -> binary().
@@ -84,7 +47,7 @@ address(_Node, [_OtherNode, _]) -> false;
 address(Node, _WithoutTheClient) -> has_own_host(Node) andalso {ok, {127, 0, 0, 1}}.
 
 has_own_host(Node) ->
-    is_own_host(lists:last(binary:split(Node, <<"@">>))).
+    epmesh_this_host:is_own_host(lists:last(binary:split(Node, <<"@">>))).
 
 %% Whether Node must be looked up only in this container. A tool, such as a release's rpc command,
 %% targets its own container's node even while that node is down. Release scripts name a tool after
@@ -94,7 +57,7 @@ is_reserved(Node) ->
     IsNamedAfter = lists:suffix(
         [$- | binary_to_list(Node)], binary_to_list(epmesh_self:name())
     ),
-    epmesh_self:is_tool() andalso
+    epmesh_situation:is_tool() andalso
         (has_own_host(Node) orelse IsNamedAfter andalso not runs_with_another_host(Node)).
 
 %% Whether this container has a node with the same short name but another host part. If so, the user
@@ -113,7 +76,8 @@ runs_with_another_host(Node) ->
 %% the same name.
 -spec is_private_name(binary()) -> boolean().
 is_private_name(Node) ->
-    is_inside() andalso epmesh_hosts:is_loopback(lists:last(binary:split(Node, <<"@">>))).
+    epmesh_situation:has_remote_peer() andalso
+        epmesh_hosts:is_loopback(lists:last(binary:split(Node, <<"@">>))).
 
 %% Lists the container's nodes. If no epmd listens, there are none, because the first node would
 %% have started one.

@@ -56,13 +56,9 @@ with_container(#{cause := Cause, node := Node} = Facts) ->
 
 %% Whether the node is registered with a remote peer (Owner) whose host does not have Address.
 is_foreign(Address, Owner) ->
-    IsSame = fun(Text) -> inet:parse_strict_address(binary_to_list(Text)) =:= {ok, Address} end,
-    Lacks = fun(#{id := Id, self := Self, hosts := Hosts, advertise := Advertised}) ->
-        Id =:= Owner andalso not Self andalso not lists:any(IsSame, Advertised ++ Hosts)
-    end,
-    case epmesh_session:request(peers, ms(request)) of
-        {ok, Peers} -> lists:any(Lacks, Peers);
-        {error, _} -> false
+    case is_binary(Owner) andalso epmesh_directory:peer(Owner) of
+        {ok, #{self := false} = Peer} -> not epmesh_directory:has_address(Peer, Address);
+        _ -> false
     end.
 
 -spec pang(epmesh_causes:cause(), map()) -> no_return().
@@ -229,7 +225,7 @@ ask_epmd(Epmd, Node, Name, Address) ->
 %% type, and the mesh does not know the nodes of hosts without a peer.
 check_type(Name, Address) ->
     Endpoint = {Address, epmesh_connector:epmd_port()},
-    case not epmesh_self:is_forwarded() andalso epmesh_epmd_query:node_type(Endpoint, Name) of
+    case not epmesh_situation:is_forwarded() andalso epmesh_epmd_query:node_type(Endpoint, Name) of
         hidden -> unknown(not_beam, #{});
         _ -> ok
     end.
@@ -268,7 +264,7 @@ check_via(Node) ->
     end.
 
 is_carried(Node) ->
-    epmesh_self:is_forwarded() orelse
+    epmesh_situation:is_forwarded() orelse
         (epmesh_self:is_relayed() andalso epmesh_via:carries(entry(Node))).
 
 %% Checks whether a node that did not answer TLS speaks clear text. The handshake expects an empty

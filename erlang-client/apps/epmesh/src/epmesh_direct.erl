@@ -2,7 +2,8 @@
 %% than the mesh. Runs in the process that connects, and may wait.
 %%
 %% A node of this host is dialled at loopback if its host name resolves there, as on Debian. Such a
-%% connection survives the loss of the network, and some nodes listen nowhere else.
+%% connection survives the loss of the network, and some nodes listen nowhere else. DNS may be down,
+%% so it is asked only if the node cannot be reached without its answer.
 %%
 %% While this node's peer is down, the cached port of a node may be from before that node's restart.
 %% So the EPMD port of the node's host is asked first.
@@ -25,10 +26,10 @@ address(Record, Listed, Port, Family) ->
         false -> prefer_loopback(epmesh_entry_codec:node_info(Record), Listed, Port, Family)
     end.
 
-prefer_loopback(#{node := Node} = Entry, Listed, Port, Family) ->
+prefer_loopback(Entry, Listed, Port, Family) ->
     Route = route(Entry, Listed, Family),
-    [_Name, Host] = binary:split(Node, <<"@">>),
-    case Route =/= remote andalso epmesh_resolver:address(Host, Family, ms(resolve_local)) of
+    MayUseLoopback = Route =/= remote andalso not is_bound_to_device(),
+    case MayUseLoopback andalso named(Entry, Route, {Listed, Port}, Family) of
         {ok, Named} ->
             case is_loopback(Named) andalso listens(Entry, Route, Named, Port) of
                 true -> Named;
@@ -38,6 +39,34 @@ prefer_loopback(#{node := Node} = Entry, Listed, Port, Family) ->
             Listed
     end.
 
+%% The address of the host in the node's name. If only DNS could tell, and the node accepts
+%% connections at its listed address, that address will do.
+named(#{node := Node} = Entry, Route, {Listed, Port}, Family) ->
+    [_Name, Host] = binary:split(Node, <<"@">>),
+    case needs_dns(Host, Family) andalso accepts(Entry, Route, Listed, Port) of
+        true -> without_dns(Host, Family);
+        false -> epmesh_resolver:address(Host, Family, ms(resolve_local))
+    end.
+
+needs_dns(Host, Family) ->
+    Literal = [Address || {ok, Address} <- [inet:parse_strict_address(binary_to_list(Host))]],
+    Known = Literal ++ epmesh_this_host:in_hosts_file(Host),
+    not lists:any(fun(Address) -> (tuple_size(Address) =:= 4) =:= (Family =:= inet) end, Known).
+
+%% If DNS does not know this host's own name, Erlang resolves it to loopback. 127.0.1.1 is used in
+%% place of 127.0.0.1, because another program may have the node's port there.
+without_dns(Host, Family) ->
+    case Family =:= inet andalso is_linux() andalso epmesh_this_host:is_own_host(Host) of
+        true -> {ok, {127, 0, 1, 1}};
+        false -> unknown
+    end.
+
+%% Whether distribution connects through one network device only, and so cannot reach loopback.
+is_bound_to_device() ->
+    Keys = [inet_dist_connect_options, inet_default_connect_options],
+    Options = [application:get_env(kernel, Key, []) || Key <- Keys],
+    [Name || {bind_to_device, Name} <- lists:flatten(Options), Name =/= <<"lo">>] =/= [].
+
 %% Whether the node's address is `local`, `remote`, or has no route (`none`). Two cases count as
 %% remote so that they are never changed to loopback: a mapping with an explicit host, and any
 %% lookup from a container, whose loopback is not the host's.
@@ -45,7 +74,7 @@ route(#{explicit_host := true}, _Address, _Family) ->
     remote;
 route(#{source := Source, peer := Peer}, Address, Family) ->
     MayBeHere = Source =:= mapping orelse Peer =:= epmesh_shared_state:peer_id(),
-    case MayBeHere andalso not epmesh_container:is_inside() of
+    case MayBeHere andalso not epmesh_situation:has_remote_peer() of
         true -> system_route(Address, Family);
         false -> remote
     end.
@@ -70,11 +99,18 @@ system_route(Address, Family) ->
 %% Whether to assume that the node listens on loopback. A C node may not tolerate a test connection
 %% that sends nothing, so it is dialled at loopback only if its listed address has no route. A
 %% mapped node may be a C node too, so it is probed only on Linux, where it does not notice.
-listens(#{may_ask := MayAsk, source := Source}, Route, Address, Port) ->
-    case MayAsk andalso (Source =/= mapping orelse is_linux()) of
+listens(Entry, Route, Address, Port) ->
+    case may_probe(Entry) of
         true -> probe(Address, Port) =:= open;
         false -> Route =:= none
     end.
+
+%% Whether to assume that the node accepts connections at its listed address.
+accepts(_Entry, none, _Listed, _Port) -> false;
+accepts(Entry, local, Listed, Port) -> not may_probe(Entry) orelse probe(Listed, Port) =:= open.
+
+may_probe(#{may_ask := MayAsk, source := Source}) ->
+    MayAsk andalso (Source =/= mapping orelse is_linux()).
 
 is_linux() -> os:type() =:= {unix, linux}.
 

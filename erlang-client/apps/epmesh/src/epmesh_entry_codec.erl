@@ -97,8 +97,12 @@ peer(Bytes) ->
     {_Incarnation, R8} = i64(R7),
     {_Names, R9} = u32(R8),
     {_LastHeard, R10} = optional_field(R9, fun epmesh_fields:i64/1),
-    {Self, _} = bool(R10),
-    {#{id => Id, hosts => Hosts, advertise => Advertise, state => State, self => Self}, Rest}.
+    {Self, R11} = bool(R10),
+    Peer = #{id => Id, hosts => Hosts, advertise => Advertise, state => State, self => Self},
+    case R11 of
+        <<RelayPort:16, _/bits>> when RelayPort > 0 -> {Peer#{has_relay => true}, Rest};
+        _ -> {Peer, Rest}
+    end.
 
 -spec mapping(binary()) -> {epmesh_codec:mapping(), Rest :: binary()}.
 mapping(Bytes) ->

@@ -26,9 +26,10 @@ start_link() ->
 not_loaded(non_existing) -> {error, {epmesh_client_removed, "restart this VM with its new path"}};
 not_loaded(_File) -> halt_unsupported().
 
+%% Unlike code:ensure_loaded/1, code:ensure_modules_loaded/1 also works in embedded mode.
 load() ->
     restore_path(),
-    code:ensure_loaded(epmesh_sup) =:= {module, epmesh_sup} andalso epmesh_sup:load_whole() =:= ok.
+    code:ensure_modules_loaded([epmesh_sup]) =:= ok andalso epmesh_sup:load_whole() =:= ok.
 
 %% Mix removes the client's directory from the code path before it runs a project's code.
 restore_path() ->

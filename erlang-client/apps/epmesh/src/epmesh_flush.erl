@@ -141,7 +141,7 @@ flush(Carrier) ->
             ended
     end.
 
-flush(Carrier, #{delivered := Before} = Last, Goal, MovedAt, Deadline) ->
+flush(Carrier, Last, Goal, MovedAt, Deadline) ->
     timer:sleep(ms(flush_poll)),
     Now = now_ms(),
     IsStuck = Now - MovedAt > ms(flush_stuck),
@@ -152,22 +152,33 @@ flush(Carrier, #{delivered := Before} = Last, Goal, MovedAt, Deadline) ->
             delivered;
         _ when Now > Deadline ->
             epmesh_carrier:abandon(Carrier);
-        #{delivered := Delivered} = Next ->
-            case Delivered =/= Before orelse awaits_restart(Next) of
+        Next ->
+            case has_moved(Last, Next) orelse (IsStuck andalso awaits_restart(Next)) of
                 true -> flush(Carrier, Next, goal(Last, Next, Goal), Now, Deadline);
                 false when IsStuck -> epmesh_carrier:abandon(Carrier);
                 false -> flush(Carrier, Next, goal(Last, Next, Goal), MovedAt, Deadline)
             end
     end.
 
-awaits_restart(#{is_broken := IsBroken}) ->
-    IsBroken andalso not is_host_shutting_down().
+has_moved(#{is_broken := true}, #{is_broken := false}) -> true;
+has_moved(#{delivered := Before}, #{delivered := Delivered}) -> Delivered =/= Before.
+
+awaits_restart(#{is_broken := IsBroken, peer := Peer}) ->
+    IsBroken andalso not is_host_shutting_down() andalso
+        not epmesh_shared_state:has_peer_left() andalso not has_left(Peer).
+
+%% Whether the other node's peer has left the mesh, and so will not come back.
+has_left(Peer) ->
+    case is_binary(Peer) andalso epmesh_directory:peer(Peer) of
+        {ok, #{state := State}} -> State =:= left;
+        _ -> false
+    end.
 
 %% During a shutdown of the host, the relay will not come back. systemd and sysvinit create
 %% /run/nologin when a shutdown begins. A container cannot see that file, so there the signs are a
 %% SIGTERM and a lost session with the peer.
 is_host_shutting_down() ->
-    case epmesh_container:is_inside() of
+    case epmesh_situation:has_remote_peer() of
         true -> epmesh_signal:is_told_to_stop() andalso epmesh_shared_state:outage() =/= undefined;
         false -> element(1, file:read_file_info("/run/nologin", [raw])) =:= ok
     end.

@@ -1,5 +1,5 @@
-%% The epmdless library of version 0.6.0 calls epmesh_shared_state by this name. A release that
-%% bundles that library may be started with a newer client on its code path.
+%% The epmdless library calls epmesh_shared_state by this name, which every version of the client
+%% has. A release that bundles the library may be started with another version on its code path.
 -module(epmesh_kept).
 
 -export([asks_for_routes/0]).

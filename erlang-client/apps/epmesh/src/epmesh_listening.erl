@@ -26,7 +26,7 @@ register_node(Name, Port, Driver) ->
     end.
 
 register_own(Node, Port, Family, Creation) ->
-    case {epmesh_self:is_forwarded(), self() =:= whereis(net_kernel)} of
+    case {epmesh_situation:is_forwarded(), self() =:= whereis(net_kernel)} of
         {true, _} -> {ok, -1};
         {false, true} -> register_starting(Node, Port, Family, Creation);
         {false, false} -> epmesh_registration:register(Node, Port, Family, on_taken())
@@ -37,8 +37,8 @@ register_starting(Node, Port, Family, Creation) ->
         node => Node, port => Port, family => Family, creation => Creation
     }),
     Result =
-        case epmesh_container:is_inside() of
-            true -> register_in_container(Node, Port, Family, epmesh_self:is_tool());
+        case epmesh_situation:has_remote_peer() of
+            true -> register_in_container(Node, Port, Family, epmesh_situation:is_tool());
             false -> epmesh_registration:register(Node, Port, Family, on_taken())
         end,
     _ = element(1, Result) =:= ok andalso epmesh_boot:connect(),

@@ -2,14 +2,15 @@
 %% container. The bytes are in docs/internals/epmd-protocol.md.
 %%
 %% Loopback is not enough: erl_call and RabbitMQ ask at the address of the container's host name.
-%% So it listens at the container's addresses too, but only for callers from the same address.
+%% So it listens at the container's addresses too, but only for callers from the same address. On
+%% a host, that name may also have its own loopback address, such as Debian's 127.0.1.1.
 %%
 %% It never waits inside a callback, since a purge of old code kills a process that does.
 -module(epmesh_local_epmd).
 
 -behaviour(gen_server).
 
--export([start_link/1]).
+-export([start_link/2]).
 -export([init/1, handle_call/3, handle_cast/2, handle_info/2]).
 
 -import(epmesh_times, [ms/1]).
@@ -27,12 +28,14 @@
 %% Serves until the caller exits. If two nodes try at once, the node that binds 127.0.0.1 wins.
 %% Failures to bind other addresses, such as ::1 without IPv6, are ignored, because no client can
 %% use those addresses either.
--spec start_link(inet:port_number()) -> ok | {error, term()}.
-start_link(Port) ->
+-spec start_link(Host :: binary(), inet:port_number()) -> ok | {error, term()}.
+start_link(Host, Port) ->
     case listen({127, 0, 0, 1}, Port) of
         {ok, First} ->
-            Own = [A || {Net, _, _, _} = A <- epmesh_container:addresses(), Net =/= 127],
-            Others = [L || A <- [{0, 0, 0, 0, 0, 0, 0, 1} | Own], {ok, L} <- [listen(A, Port)]],
+            Own = [A || {Net, _, _, _} = A <- epmesh_this_host:addresses(), Net =/= 127],
+            Named = [A || {127, _, _, _} = A <- epmesh_this_host:in_hosts_file(Host)],
+            Addresses = lists:usort([{0, 0, 0, 0, 0, 0, 0, 1} | Own ++ Named]) -- [{127, 0, 0, 1}],
+            Others = [L || A <- Addresses, {ok, L} <- [listen(A, Port)]],
             {ok, _} = gen_server:start_link(?MODULE, [First | Others], []),
             ok;
         {error, _} = Error ->
@@ -118,6 +121,7 @@ admit(Socket, Clients) ->
 is_local(Socket) ->
     case {inet:peername(Socket), inet:sockname(Socket)} of
         {{ok, {Address, _}}, {ok, {Address, _}}} -> true;
+        {{ok, {{127, _, _, _}, _}}, {ok, {{127, _, _, _}, _}}} -> true;
         _ -> false
     end.
 

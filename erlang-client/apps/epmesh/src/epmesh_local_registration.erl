@@ -1,5 +1,6 @@
-%% Keeps a node in a container registered with the epmd on its loopback, so that the container's
-%% tools find it. If there is no epmd, this node serves as one (epmesh_local_epmd).
+%% Keeps a node in a container, or on a host without a peer, registered with the epmd on its
+%% loopback, so that local tools find it. If there is no epmd, this node serves as one
+%% (epmesh_local_epmd).
 -module(epmesh_local_registration).
 
 -behaviour(gen_server).
@@ -40,7 +41,7 @@ handle_cast(register, State) ->
 handle_info({tcp_closed, Socket}, #state{socket = Socket}) ->
     {noreply, retry_after(ms(local_again))};
 handle_info({timeout, Timer, retry}, #state{retry = Timer}) ->
-    {noreply, attempt(epmesh_self:listener())};
+    {noreply, attempt(epmesh_self:listener(), may_replace_epmd())};
 handle_info(_, State) ->
     {noreply, State}.
 
@@ -52,25 +53,33 @@ begin_registration(#state{socket = undefined, retry = undefined} = State) ->
         undefined ->
             State;
         Listener ->
-            case resolves_to_this_host() orelse is_peer_on_loopback() of
+            {ok, [Asked | _] = Peers} = epmesh_connector:peers(),
+            Own = lists:filter(fun resolves_to_this_host/1, Peers),
+            case Own =/= [] orelse is_peer_on_loopback() of
                 true ->
-                    ok = epmesh_shared_state:set_on_host(),
+                    ok = epmesh_shared_state:set_on_host(Own),
+                    _ = Own =:= [] orelse hd(Own) =:= Asked orelse epmesh_session:reconnect(),
                     State;
                 false ->
-                    attempt(Listener)
+                    attempt(Listener, true)
             end
     end;
 begin_registration(State) ->
     State.
 
-%% Whether the peer (the epmesh daemon) is configured to be on this host. The node must then never
+%% Whether a peer (the epmesh daemon) is configured to be on this host. The node must then never
 %% bind the EPMD port, not even while the peer is down.
-resolves_to_this_host() ->
-    {ok, {[Host | _], _Port}} = epmesh_connector:peer(),
+resolves_to_this_host({[Host | _], _Port}) ->
     case epmesh_resolver:address(Host, inet, ms(resolve)) of
-        {ok, Address} -> epmesh_container:is_own_address(Address);
+        {ok, Address} -> epmesh_this_host:is_own_address(Address);
         {error, _} -> false
     end.
+
+%% Whether this node takes the port of an epmd that has ended. A host restarts its epmd, which then
+%% needs the port, and which unlike this node answers other hosts.
+may_replace_epmd() ->
+    epmesh_situation:place() =:= container orelse
+        lists:member({start_epmd, ["false"]}, init:get_arguments()).
 
 %% Whether an epmesh peer listens at the local EPMD port. Registering there would give this node a
 %% second entry in the mesh. A peer answers the hello, and a plain epmd does not.
@@ -85,10 +94,10 @@ is_peer_on_loopback() ->
             false
     end.
 
-attempt(undefined) ->
+attempt(undefined, _MayServe) ->
     #state{};
-attempt(#{node := Node, port := Port}) ->
-    case connect() of
+attempt(#{node := Node, port := Port}, MayServe) ->
+    case connect(Node, MayServe) of
         {ok, Socket} ->
             Own = #{node => Node, port => Port, highest => 6, lowest => 5},
             _ = gen_tcp:send(Socket, epmesh_alive:request(Own, epmesh_container:extra(Node))),
@@ -103,11 +112,12 @@ attempt(#{node := Node, port := Port}) ->
             retry_after(ms(register_again))
     end.
 
-connect() ->
+connect(Node, MayServe) ->
     case epmesh_container:connect() of
-        {error, econnrefused} ->
+        {error, econnrefused} when MayServe ->
+            Host = lists:last(binary:split(Node, <<"@">>)),
             %% This fails if another node has just started an epmd, which this node then uses.
-            _ = epmesh_local_epmd:start_link(epmesh_connector:epmd_port()),
+            _ = epmesh_local_epmd:start_link(Host, epmesh_connector:epmd_port()),
             epmesh_container:connect();
         Result ->
             Result

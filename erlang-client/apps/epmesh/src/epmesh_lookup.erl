@@ -67,6 +67,7 @@ corrected({ok, Address, Port, Version} = Found, {_, {_, Port, _}, Record}, Famil
         true ->
             Found;
         false ->
+            ok = epmesh_relay_permission:check(Record, Address),
             Current = epmesh_direct:port(Record, Address, Port),
             {ok, epmesh_direct:address(Record, Address, Current, Family), Current, Version}
     end;
@@ -74,7 +75,7 @@ corrected(Found, _Listed, _Family) ->
     Found.
 
 find(Name, Host, Family) ->
-    case {epmesh_text:full_name(Name, Host), epmesh_self:is_forwarded()} of
+    case {epmesh_text:full_name(Name, Host), epmesh_situation:is_forwarded()} of
         {{ok, Node}, true} ->
             via(Node, Family);
         {{ok, Node}, false} ->
@@ -104,7 +105,7 @@ on_this_host(Node) ->
 
 %% Looks for the node in this container. net_kernel skips this, because it must not block.
 in_container(Node) ->
-    Asks = epmesh_container:is_inside() andalso self() =/= whereis(net_kernel),
+    Asks = epmesh_situation:has_remote_peer() andalso self() =/= whereis(net_kernel),
     case Asks andalso epmesh_container:find(Node) of
         false ->
             elsewhere;
@@ -123,10 +124,10 @@ in_container(Node) ->
 %% Cuts and delays also apply between two nodes of one container. So they connect through the relay,
 %% provided that the mesh's entry for the name is this container's node.
 is_relayed(Node, {_, Port, _}) ->
-    MayBe = epmesh_self:is_relayed() andalso not epmesh_self:is_tool(),
+    MayBe = epmesh_self:is_relayed() andalso not epmesh_situation:is_tool(),
     case MayBe andalso {epmesh_session:info(), epmesh_names:info(Node)} of
         {#{peer := Peer}, #{peer := Peer, port := Port, address := At, conflicting := false}} ->
-            lists:member(At, epmesh_container:addresses());
+            lists:member(At, epmesh_this_host:addresses());
         _ ->
             false
     end.
@@ -217,7 +218,7 @@ follow({plain, {Address, Port}}, _Node, Family, {ok, _, _, Version}) ->
 follow({Kind, Listener}, Node, Family, Direct) when Kind =:= stream; Kind =:= last ->
     {stream, Node, follow({plain, Listener}, Node, Family, Direct)};
 follow({outage, _Whose, Route} = Outage, Node, Family, Direct) ->
-    case epmesh_shared_state:asks_for_routes() andalso not epmesh_container:is_inside() of
+    case epmesh_shared_state:asks_for_routes() andalso not epmesh_situation:has_remote_peer() of
         true -> {outage, Node, Outage, Direct};
         false -> follow(Route, Node, Family, Direct)
     end;
@@ -326,7 +327,7 @@ plain(Host) -> Host.
 %% The names of a host in the mesh, or of any other host with an epmd.
 -spec names(host()) -> {ok, [{string(), inet:port_number()}]} | {error, address | term()}.
 names(Host) ->
-    case epmesh_container:is_inside() andalso epmesh_container:is_own_host(host_text(Host)) of
+    case epmesh_situation:has_remote_peer() andalso epmesh_this_host:is_own_host(host_text(Host)) of
         true -> epmesh_container:names();
         false -> names_in_mesh(Host)
     end.

@@ -18,14 +18,17 @@
 %% - taken: another node holds the name at this node's peer.
 %% - lost: a node at another peer holds the name, as last seen at that monotonic time.
 %% - doubtful: this node held the name, but since that time has had to regain it.
-%% - mapped: this node is not registered, and its mapping points to another address or port.
+%% - published: this node is not registered, and its mapping leads here through a forwarded port.
+%% - mapped: this node is not registered, and its mapping leads elsewhere, as checked at that time.
 -type status() ::
     unknown
     | member
     | taken
     | {doubtful | lost, integer()}
     | {refused, term(), binary()}
-    | {mapped, inet:ip_address(), inet:port_number()}.
+    | {published, endpoint()}
+    | {mapped, endpoint(), integer()}.
+-type endpoint() :: {inet:ip_address(), inet:port_number()}.
 
 -spec start_link() -> {ok, pid()} | {error, term()}.
 start_link() ->
@@ -97,8 +100,11 @@ check(#{node := Node} = Listener) ->
     #{registered := Registered} = epmesh_registration:info(),
     Now = next_status(Registered, epmesh_session:info(), Node, Before),
     ok = epmesh_shared_state:set_name_status({Listener, Now}),
-    _ = Now =:= Before orelse epmesh_self:is_tool() orelse report(Before, Now, Node),
-    Now =:= member.
+    _ = Now =:= Before orelse epmesh_situation:is_tool() orelse report(Before, Now, Node),
+    holds_name(Now).
+
+holds_name({published, _}) -> true;
+holds_name(Status) -> Status =:= member.
 
 -spec next_status(term(), map(), binary(), status()) -> status().
 next_status(mesh, #{peer := Peer}, Node, {doubtful, Since} = Before) ->
@@ -109,29 +115,47 @@ next_status(mesh, #{peer := Peer}, Node, {doubtful, Since} = Before) ->
         {ok, undefined} -> member;
         _ -> Before
     end;
-next_status(mesh, #{peer := Peer}, Node, Before) -> by_winner(epmesh:lookup(Node), Peer, Before);
+next_status(mesh, #{peer := Peer}, Node, Before) ->
+    by_winner(epmesh_directory:lookup(Node), Peer, Before);
 next_status(epmd, _, _, _) -> member;
 next_status(_, #{outage := {not_allowed, Text}}, _, _) -> {refused, not_allowed, Text};
 next_status({no, duplicate_name}, _, _, Before) -> taken(Before, now_ms());
 next_status({no, {not_allowed, Text}}, #{link := up}, Node, Before) ->
-    by_mapping(epmesh:lookup(Node), Text, Before);
+    by_mapping(epmesh_directory:lookup(Node), Text, Before);
 next_status({no, {Code, Text}}, #{link := up}, _, _) when is_binary(Text) -> {refused, Code, Text};
 next_status(_, #{link := up}, _, Before) -> Before;
 next_status(_, _, _, Before) -> without_peer(epmesh_self:is_relayed(), Before).
 
 %% A node that may not register still holds its name if a mapping points to it. A mapping that
 %% points elsewhere may belong to another node with the same name.
-by_mapping({ok, #{source := mapping, address := Address, port := Port}}, _Refusal, _Before) when
+by_mapping({ok, #{source := mapping, address := Address, port := Port}}, _Refusal, Before) when
     is_tuple(Address)
 ->
-    case {epmesh_container:is_own_address(Address), epmesh_self:listener()} of
+    case {epmesh_this_host:is_own_address(Address), epmesh_self:listener()} of
         {true, #{port := Port}} -> member;
-        _ -> {mapped, Address, Port}
+        _ -> by_peers_check({Address, Port}, Before)
     end;
 by_mapping({error, Reason}, _Refusal, Before) when Reason =/= not_found ->
     Before;
 by_mapping(_, Refusal, _Before) ->
     {refused, not_allowed, Refusal}.
+
+%% Only the peer can tell whether a port is forwarded here, because such a port is often unreachable
+%% from the inside. The check connects to the mapped node, so it is not repeated every time.
+by_peers_check(Endpoint, {published, Endpoint} = Before) ->
+    Before;
+by_peers_check(Endpoint, {mapped, Endpoint, CheckedAt} = Before) ->
+    case now_ms() - CheckedAt < ms(connect_again) of
+        true -> Before;
+        false -> by_peers_check(Endpoint, unknown)
+    end;
+by_peers_check(Endpoint, Before) ->
+    Request = {check_mapping, epmesh_self:name(), erlang:system_info(creation)},
+    case is_alive() andalso epmesh_session:request(Request, ms(request)) of
+        false -> Before;
+        {ok, {leads_here, true}} -> {published, Endpoint};
+        _ElsewhereOrUnknown -> {mapped, Endpoint, now_ms()}
+    end.
 
 %% While the peer is down, a node that depends on its relay is unreachable, so another node may take
 %% over the name.
@@ -173,6 +197,8 @@ by_winner(_, _Peer, {lost, _} = Before) ->
 by_winner(_, _Peer, _Before) ->
     member.
 
+report(Before, {published, _}, Node) ->
+    report(Before, member, Node);
 report(unknown, member, Node) ->
     report_unreachable(Node);
 report({doubtful, _}, member, _Node) ->
@@ -187,10 +213,12 @@ report(_, {lost, _}, Node) ->
     report_taken(Node, "a node on another host");
 report(_, taken, Node) ->
     report_taken(Node, ["another node at the peer (", epmesh_connector:describe(), ")"]);
-report(_, {mapped, Address, Port}, Node) ->
+report({mapped, Endpoint, _}, {mapped, Endpoint, _}, _Node) ->
+    ok;
+report(_, {mapped, {Address, Port}, _}, Node) ->
     logger:notice(
-        "epmesh: the mapping of ~ts leads to port ~b of ~s, where this node does not listen, so "
-        "auto_connect does not apply to it. Unless that port is forwarded here, correct the "
+        "epmesh: the mapping of ~ts leads to port ~b of ~s, where the peer does not find this "
+        "node, so auto_connect does not apply to it. Forward that port here, or correct the "
         "mapping with \"epmesh add-node\".",
         [Node, Port, inet:ntoa(Address)]
     );
@@ -203,7 +231,7 @@ report(_, {refused, Code, Text}, _Node) ->
 
 report_unreachable(Node) ->
     Interface = application:get_env(kernel, inet_dist_use_interface, any),
-    epmesh_container:is_inside() andalso is_loopback(Interface) andalso
+    epmesh_situation:has_remote_peer() andalso is_loopback(Interface) andalso
         logger:warning(
             "epmesh: ~ts listens only on its container's loopback, so other nodes cannot connect "
             "to it, and global may disconnect them from each other. Remove "

@@ -83,7 +83,7 @@ diagnosed(_Monitor, _Reason, Search) ->
 %% reports nothing, because scripts parse its output.
 -spec review([target()], Connected :: [node()], search()) -> search().
 review(Targets, Connected, #search{has_matched = HasMatched} = Before) ->
-    case is_alive() andalso not epmesh_self:is_tool() of
+    case is_alive() andalso not epmesh_situation:is_tool() of
         true ->
             Refusing = [
                 {{hd(Names), Entry}, min(Refusals, ?MAX_DIAGNOSES)}

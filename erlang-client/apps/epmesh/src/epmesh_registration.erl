@@ -234,13 +234,16 @@ creation(#{creation := Given}) ->
     end.
 
 asked({ok, {registered, Creation, Resume}}, #state{own = Own} = State) ->
+    ok = epmesh_shared_state:set_may_register(true),
     succeeded(Own#{resume := Resume}, session, Creation, State);
 asked({error, {taken, _}}, State) ->
+    ok = epmesh_shared_state:set_may_register(true),
     taken(State#state{is_duplicate = true});
 asked({error, {unknown_type, _}}, #state{family = Family} = State) ->
     {_, Mon} = epmesh_connector:start(Family),
     State#state{phase = {connecting, Mon}};
 asked({error, {not_allowed, _} = Reason}, State) ->
+    ok = epmesh_shared_state:set_may_register(false),
     retry_later(Reason, answer({ok, -1}, State));
 asked({error, Reason}, State) ->
     retry_later(Reason, State).

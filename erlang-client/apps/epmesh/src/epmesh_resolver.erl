@@ -20,15 +20,39 @@ addresses(Host, Family, Timeout) when is_binary(Host) ->
 addresses(Host, Family, Timeout) ->
     within(Timeout, fun() -> inet:getaddrs(Host, Family) end).
 
-%% Like gen_tcp:connect/4. The timeout applies to each address of a name.
+%% Like gen_tcp:connect/4, but also reaches a name that has only IPv6. The timeout applies to each
+%% address of a name.
 -spec connect(host(), inet:port_number(), list(), timeout()) ->
     {ok, gen_tcp:socket()} | {error, term()}.
 connect(Address, Port, Options, Timeout) when is_tuple(Address) ->
     gen_tcp:connect(Address, Port, Options, Timeout);
 connect(Name, Port, Options, Timeout) ->
-    case addresses(Name, family(), ms(resolve_required)) of
+    case connect_in(family(), Name, Port, Options, Timeout) of
+        {error, Reason} when Reason =:= nxdomain; Reason =:= enetunreach ->
+            connect_in_other_family(Name, Port, Options, Timeout, Reason);
+        Result ->
+            Result
+    end.
+
+connect_in(Family, Name, Port, Options, Timeout) ->
+    case addresses(Name, Family, ms(resolve_required)) of
         {ok, Addresses} -> connect_first(Addresses, Port, Options, Timeout);
         {error, _} = Error -> Error
+    end.
+
+%% The name or this host may have only the other family. But the name may also have appeared since
+%% the first query, as that of a starting container does. So the usual family gets another try,
+%% because the peer's permissions may cover only that one.
+connect_in_other_family(Name, Port, Options, Timeout, Reason) ->
+    [Other] = [inet, inet6] -- [family()],
+    case addresses(Name, Other, ms(resolve_required)) of
+        {ok, Addresses} ->
+            case connect_in(family(), Name, Port, Options, Timeout) of
+                {error, Reason} -> connect_first(Addresses, Port, Options, Timeout);
+                Result -> Result
+            end;
+        {error, _} ->
+            {error, Reason}
     end.
 
 %% gen_tcp resolves names to IPv6 addresses if the inetrc has {tcp, inet6_tcp}.

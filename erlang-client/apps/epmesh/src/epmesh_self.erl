@@ -1,10 +1,9 @@
-%% Facts about this node: its name and port, how it reaches other nodes, whether it is a
-%% command-line tool, and whether it is starting or stopping. No function here calls a server of the
-%% client.
+%% Facts about this node: its name and port, how it reaches other nodes, and whether it is starting
+%% or stopping. No function here calls a server of the client.
 -module(epmesh_self).
 
 -export([name/0, remember/1, listener/0, listen_port/0, is_forwarded/0, is_relayed/0]).
--export([needs_peer/0, is_kernel_started/0, is_stopping/0, is_tool/0, is_epmdless/0]).
+-export([is_kernel_started/0, after_kernel_start/1, is_stopping/0, is_epmdless/0]).
 -export([dials_fixed_port/0]).
 
 -export_type([listener/0]).
@@ -60,6 +59,8 @@ dials_fixed_port() ->
             _ -> false
         end.
 
+%% The client asks epmesh_situation. The epmdless library calls the function by this name, which
+%% every version of the client has.
 -spec is_forwarded() -> boolean().
 is_forwarded() ->
     os:getenv("EPMESH_VIA", "") =/= "".
@@ -69,10 +70,6 @@ is_forwarded() ->
 -spec is_relayed() -> boolean().
 is_relayed() ->
     epmesh_shared_state:is_relayed().
-
--spec needs_peer() -> boolean().
-needs_peer() ->
-    is_forwarded() orelse is_relayed().
 
 %% Whether the kernel application has finished starting. Before that, processes that a connection
 %% needs are missing, and log messages appear twice. Also returns false if the application
@@ -89,6 +86,20 @@ is_kernel_started() ->
         exit:terminating -> false
     end.
 
+%% Calls Log in a new process as soon as log messages no longer appear twice.
+-spec after_kernel_start(Log :: fun(() -> ok)) -> ok.
+after_kernel_start(Log) ->
+    _ = spawn(fun Await() ->
+        case is_kernel_started() of
+            true ->
+                Log();
+            false ->
+                timer:sleep(ms(boot_poll)),
+                Await()
+        end
+    end),
+    ok.
+
 -spec is_stopping() -> boolean().
 is_stopping() ->
     element(1, init:get_status()) =:= stopping.
@@ -97,23 +108,3 @@ is_stopping() ->
 -spec is_epmdless() -> boolean().
 is_epmdless() ->
     lists:member(net_kernel:epmd_module(), [epmdless_client, epmdless_static]).
-
-%% Whether this VM runs a command-line tool, such as a release's rpc or rabbitmqctl. Tools need
-%% special handling: they inherit the variables meant for the application's node, and scripts parse
-%% their output.
--spec is_tool() -> boolean().
-is_tool() ->
-    Plain = init:get_plain_arguments(),
-    has_flag(hidden, []) orelse has_flag(hidden, ["true"]) orelse
-        has_flag(dist_listen, ["false"]) orelse init:get_argument(remsh) =/= error orelse
-        lists:any(fun(Argument) -> lists:member(Argument, Plain) end, [
-            "--remsh", "--rpc-eval", os:getenv("ESCRIPT_NAME")
-        ]) orelse is_helper_of_rabbitmq(listener()).
-
-has_flag(Flag, Values) ->
-    lists:member({Flag, Values}, init:get_arguments()).
-
-%% RabbitMQ's short-lived helper nodes can be recognised only by their names.
-is_helper_of_rabbitmq(#{node := <<"epmd-starter-", _/bits>>}) -> true;
-is_helper_of_rabbitmq(#{node := <<"rabbit_prelaunch_", _/bits>>}) -> true;
-is_helper_of_rabbitmq(_) -> false.

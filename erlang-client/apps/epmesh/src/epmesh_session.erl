@@ -1,6 +1,7 @@
 %% The session with the peer (the epmesh daemon). This server maintains one connection (the link),
 %% sends requests, and passes name updates to epmesh_watch. While the peer restarts, hangs or is
-%% down, the server keeps reconnecting, and the cached names stay.
+%% down, the server keeps reconnecting, and the cached names stay. If EPMESH_PEER lists several
+%% peers, each attempt tries them in turn, and fails only if none of them welcomes the node.
 %%
 %% The socket is in active mode, so reads never block. Code that runs in net_kernel never calls this
 %% server.
@@ -41,6 +42,8 @@
         | {connecting, reference()}
         | {greeting, gen_tcp:socket()}
         | {up, gen_tcp:socket()},
+    %% How many more peers the current attempt may try.
+    untried = 0 :: non_neg_integer(),
     welcome = #{} :: map(),
     %% Why the link was last down; undefined once it is up.
     outage :: term(),
@@ -154,6 +157,7 @@ call(Call) ->
     end.
 
 init([]) ->
+    ok = epmesh_connector:check_setting(),
     {ok, #state{watch = epmesh_watch:new()}, {continue, connect}}.
 
 handle_continue(connect, State) ->
@@ -195,11 +199,12 @@ handle_info({tcp, Socket, Data}, #state{link = {_, Socket}, received = Before} =
     {noreply, frames(State#state{received = <<Before/binary, Data/binary>>, heard = true})};
 handle_info({tcp_closed, Socket}, #state{link = {greeting, Socket}, received = <<>>} = State) ->
     %% A close before the welcome normally means a C epmd, which is retried only slowly. But there
-    %% are three exceptions, which keep the fast retries: a hanging peer may have been killed; a
-    %% forwarded port closes like this while the peer behind it restarts; and so may a stopping
-    %% peer, which open streams (resumable connections) need back quickly.
+    %% are four exceptions, which keep the fast retries: a hanging peer may have been killed; a
+    %% forwarded port closes like this while the peer behind it restarts; so may a stopping peer,
+    %% which open streams (resumable connections) need back quickly; and another peer may return.
     HasHung = lists:member(State#state.outage, [hangs, {lost, hangs}]),
-    case HasHung orelse epmesh_self:is_forwarded() orelse epmesh_streams_api:exist() of
+    IsAwaited = epmesh_situation:is_forwarded() orelse epmesh_streams_api:exist(),
+    case HasHung orelse IsAwaited orelse other_peers() > 0 of
         true -> {noreply, fail(closed, State)};
         false -> {noreply, fail(plain_epmd, State)}
     end;
@@ -249,9 +254,17 @@ connect(#state{unanswered = Socket} = State) when Socket =/= undefined ->
     ok = gen_tcp:close(Socket),
     connect(State#state{unanswered = undefined});
 connect(State) ->
-    {_Pid, Mon} = epmesh_connector:start(inet),
-    Connecting = State#state{link = {connecting, Mon}, probe = undefined, probes = 0},
-    announce(stop_timer(Connecting)).
+    announce(dial(State#state{untried = other_peers(), probe = undefined, probes = 0})).
+
+dial(State) ->
+    {_Pid, Mon} = epmesh_connector:start(inet, first),
+    stop_timer(State#state{link = {connecting, Mon}, received = <<>>}).
+
+other_peers() ->
+    case epmesh_connector:peers() of
+        {ok, [_ | Others]} -> length(Others);
+        {error, _} -> 0
+    end.
 
 greet(Socket, State) ->
     _ = inet:setopts(Socket, [{active, once}]),
@@ -310,10 +323,17 @@ welcome(Welcome, #state{link = {greeting, Socket}, forget = Forget} = State) ->
     ),
     ping(announce(Sent)).
 
-%% Takes the link down until the next attempt.
+%% Tries the next peer, or takes the link down until the next attempt.
 fail(_Reason, #state{link = {down, _}} = State) ->
     State;
+fail(Cause, #state{link = {Was, Socket}, untried = Untried} = State) when Was =/= up, Untried > 0 ->
+    _ = is_reference(Socket) orelse gen_tcp:close(Socket),
+    ok = report_skipped(Cause),
+    ok = epmesh_shared_state:skip_peer(),
+    dial(State#state{untried = Untried - 1, unanswered = undefined});
 fail(Cause, #state{link = {Was, Socket}, requests = Requests, retry_ms = Ms} = State) ->
+    %% A peer that has closed the link is tried first again, because it still knows this node.
+    _ = (Was =/= up orelse Cause =:= hangs) andalso epmesh_shared_state:skip_peer(),
     %% If the link was up, requests fail with `closed`, because the peer may have executed them.
     {Reason, Failure} =
         case Was of
@@ -336,6 +356,20 @@ fail(Cause, #state{link = {Was, Socket}, requests = Requests, retry_ms = Ms} = S
         plain_epmd -> start_timer(ms(plain_retry), probe_epmd, forget_later(Down));
         _ -> start_timer(hurried(Ms), connect, Down#state{retry_ms = min(2 * Ms, ms(last_retry))})
     end).
+
+%% A refusal is a missing permission, which would otherwise show only when the other peers fail.
+report_skipped({not_allowed, Text}) ->
+    {ok, [Peer | _]} = epmesh_connector:peers(),
+    case not epmesh_situation:is_tool() andalso epmesh_shared_state:is_first_warning(Peer) of
+        true ->
+            Format = "epmesh: the peer at ~ts refuses this node, which asks the next one: ~ts",
+            Log = fun() -> logger:warning(Format, [epmesh_connector:describe(Peer), Text]) end,
+            epmesh_self:after_kernel_start(Log);
+        false ->
+            ok
+    end;
+report_skipped(_Outage) ->
+    ok.
 
 hurried(RetryMs) ->
     case epmesh_streams_api:are_waiting() of
@@ -446,8 +480,8 @@ frames(#state{received = Received, link = {_, Socket}} = State) ->
     case epmesh_codec:split(Received) of
         {ok, Frame, Rest} ->
             case message(epmesh_codec:decode(Frame), State#state{received = Rest}) of
-                #state{link = {down, _}} = Down -> Down;
-                Next -> frames(Next)
+                #state{link = {_, Socket}} = Next -> frames(Next);
+                Closed -> Closed
             end;
         more ->
             _ = inet:setopts(Socket, [{active, once}]),
@@ -481,16 +515,19 @@ message({warning, Text, _Lag}, State) ->
     State;
 message(stop_query, State) ->
     tell({stopping, epmesh_self:is_stopping() orelse epmesh_signal:is_told_to_stop()}, State);
+message(left, State) ->
+    ok = epmesh_shared_state:set_left(),
+    State;
 message(_Unknown, State) ->
     %% A message from a newer peer. The protocol allows clients to ignore unknown types.
     State.
 
-%% Uses host-local addresses for the nodes of the peer's own host, which may listen only there. A
-%% container cannot reach those addresses.
+%% Uses host-local addresses for the nodes of the peer's own host, which may listen only there.
+%% Other hosts and containers cannot reach those addresses.
 from_here(Nodes, #state{welcome = #{peer := Peer}}) ->
-    case epmesh_shared_state:in_container() of
+    case epmesh_situation:has_remote_peer() of
         true -> Nodes;
-        _ -> [epmesh_entry_codec:local_endpoint(Node, Peer) || Node <- Nodes]
+        false -> [epmesh_entry_codec:local_endpoint(Node, Peer) || Node <- Nodes]
     end.
 
 %% Unless all names are watched, watches each name that was looked up.

@@ -7,7 +7,9 @@
 -export([set_peer/1, asks_for_routes/0, is_relayed/0, replaces_plain/0, stream_address/0]).
 -export([peer_id/0, set_outage/1, outage/0, is_first_warning/1]).
 -export([set_current_generation/1, current_generation/0]).
--export([set_in_container/1, set_on_host/0, in_container/0]).
+-export([set_left/0, has_peer_left/0, skip_peer/0, skipped_peers/0]).
+-export([set_has_remote_peer/1, set_on_host/1, has_remote_peer/0, peers_on_host/0]).
+-export([set_may_register/1, may_register/0]).
 -export([set_host/2, host/1, set_registration/1, registration/0]).
 -export([set_name_status/1, name_status/0, set_problems/1, problems/0]).
 -export([count_resumption/0, resumptions/0, add_subscriber/2, remove_subscriber/1, subscribers/0]).
@@ -17,7 +19,8 @@
     ask_for_routes := boolean(),
     through_peer := boolean(),
     replaces_plain := boolean(),
-    stream_address := inet:ip_address() | undefined
+    stream_address := inet:ip_address() | undefined,
+    has_left => true
 }.
 -type registration() :: {epmesh_codec:registration() | undefined, inet | inet6}.
 -type name_status() :: {epmesh_self:listener(), epmesh_name_status:status()}.
@@ -54,6 +57,13 @@ replaces_plain() -> of_peer(replaces_plain, false).
 -spec stream_address() -> inet:ip_address() | undefined.
 stream_address() -> of_peer(stream_address, undefined).
 
+%% The peer has said that it leaves the mesh. The next set_peer/1 clears this.
+-spec set_left() -> ok.
+set_left() -> set(peer, (get(peer, #{}))#{has_left => true}).
+
+-spec has_peer_left() -> boolean().
+has_peer_left() -> of_peer(has_left, false).
+
 of_peer(Key, Default) -> maps:get(Key, get(peer, #{}), Default).
 
 %% Why there is no connection to the peer, or undefined if there is one. Written by epmesh_session.
@@ -70,18 +80,38 @@ outage() -> get(outage, undefined).
 is_first_warning(Subject) ->
     ets:whereis(?MODULE) =:= undefined orelse ets:insert_new(?MODULE, {{warning, Subject}, true}).
 
-%% Whether EPMESH_PEER suggests that this node is in a container. Written by epmesh_sup.
+%% How often the session has moved on to the next peer in EPMESH_PEER. Written by epmesh_session.
 
--spec set_in_container(boolean()) -> ok.
-set_in_container(Is) -> set(in_container, Is).
+-spec skip_peer() -> ok.
+skip_peer() -> set(skipped_peers, skipped_peers() + 1).
 
-%% Overrides set_in_container/1: epmesh_local_registration has found the peer on this node's host.
+-spec skipped_peers() -> non_neg_integer().
+skipped_peers() -> get(skipped_peers, 0).
 
--spec set_on_host() -> ok.
-set_on_host() -> set(on_host, true).
+%% Whether EPMESH_PEER seems to name only other hosts. Written by epmesh_sup.
 
--spec in_container() -> boolean() | unknown.
-in_container() -> not get(on_host, false) andalso get(in_container, unknown).
+-spec set_has_remote_peer(boolean()) -> ok.
+set_has_remote_peer(Has) -> set(has_remote_peer, Has).
+
+%% Overrides set_has_remote_peer/1: epmesh_local_registration has found a peer on this node's host.
+%% Peers are the items of EPMESH_PEER that resolve to this host, which may be none.
+
+-spec set_on_host(Peers :: [epmesh_connector:peer()]) -> ok.
+set_on_host(Peers) -> set(on_host, Peers).
+
+-spec peers_on_host() -> [epmesh_connector:peer()].
+peers_on_host() -> get(on_host, []).
+
+-spec has_remote_peer() -> boolean() | unknown.
+has_remote_peer() -> get(on_host, false) =:= false andalso get(has_remote_peer, unknown).
+
+%% Whether the last peer that answered lets this node register. Written by epmesh_registration.
+
+-spec set_may_register(boolean()) -> ok.
+set_may_register(May) -> set(may_register, May).
+
+-spec may_register() -> boolean().
+may_register() -> get(may_register, false).
 
 %% The host part of the node name with which distribution starts. Written by epmesh_listening.
 

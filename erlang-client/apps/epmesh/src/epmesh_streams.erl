@@ -37,7 +37,7 @@ start_link() ->
     gen_server:start_link({local, ?MODULE}, ?MODULE, [], [{spawn_opt, [{priority, max}]}]).
 
 init([]) ->
-    self() ! check,
+    ok = epmesh_streams_api:check_setting(),
     %% After a restart of this server, renew the session so that the peer learns the new port.
     _ = epmesh_shared_state:stream_address() =:= undefined orelse epmesh_session:reconnect(),
     {ok, #state{}}.
@@ -119,10 +119,6 @@ handle_info({timeout, Timer, wake}, #state{timer = Timer} = State) ->
     {noreply, step(wake, State)};
 handle_info({timeout, Timer, given_up}, #state{given_up = GivenUp} = State) ->
     {noreply, State#state{given_up = maps:filter(fun(_, Its) -> Its =/= Timer end, GivenUp)}};
-handle_info(check, State) ->
-    IsUndecided = epmesh_streams_api:check_setting() =:= later,
-    _ = IsUndecided andalso erlang:send_after(ms(poll), self(), check),
-    {noreply, State};
 handle_info(accept, State) ->
     {noreply, accept(State)};
 handle_info(_, State) ->

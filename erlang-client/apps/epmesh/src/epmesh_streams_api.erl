@@ -23,7 +23,7 @@ setting() ->
         "false" ->
             {false, 'EPMESH_RESUME'};
         _ ->
-            case epmesh_self:needs_peer() orelse not epmesh_self:is_tool() of
+            case epmesh_situation:needs_peer() orelse not epmesh_situation:is_tool() of
                 true -> true;
                 false -> {false, tool}
             end
@@ -32,19 +32,14 @@ setting() ->
 -spec is_on() -> boolean().
 is_on() -> setting() =:= true.
 
-%% Logs an invalid EPMESH_RESUME. Returns `later` until the kernel application has started, because
-%% the message would appear twice before that.
--spec check_setting() -> ok | later.
+%% Logs an invalid EPMESH_RESUME.
+-spec check_setting() -> ok.
 check_setting() ->
+    Format = "epmesh: ignoring EPMESH_RESUME=~ts (expected: true or false).",
     case lists:member(variable(), ["", "true", "false"]) of
         true -> ok;
-        false -> log_invalid(epmesh_self:is_kernel_started())
+        false -> epmesh_self:after_kernel_start(fun() -> logger:error(Format, [variable()]) end)
     end.
-
-log_invalid(true) ->
-    logger:error("epmesh: ignoring EPMESH_RESUME=~ts (expected: true or false).", [variable()]);
-log_invalid(false) ->
-    later.
 
 variable() -> os:getenv("EPMESH_RESUME", "").
 

@@ -13,15 +13,15 @@ start_link() ->
     supervisor:start_link({local, ?MODULE}, ?MODULE, []).
 
 init([]) ->
-    InContainer = epmesh_container:detect(),
-    ok = epmesh_shared_state:set_in_container(InContainer),
+    HasRemotePeer = epmesh_situation:detect_remote_peer(),
+    ok = epmesh_shared_state:set_has_remote_peer(HasRemotePeer),
     Servers =
         [epmesh_streams, epmesh_session, epmesh_registration, epmesh_name_status] ++
-            [epmesh_local_registration || InContainer],
+            [epmesh_local_registration || HasRemotePeer],
     Children = resolver() ++ lists:map(fun epmesh_restarter:child_spec/1, Servers),
     {ok, {#{strategy => one_for_one, intensity => 1000000, period => 1}, Children}}.
 
-%% Starts OTP's native resolver if the peer is given by host name and the node is still booting.
+%% Starts OTP's native resolver if a peer is given by host name and the node is still booting.
 %% Otherwise OTP would start the resolver on first use under net_sup. But net_sup is blocked until
 %% the node has registered, and registering needs the peer's address.
 resolver() ->
@@ -29,7 +29,8 @@ resolver() ->
         #{id => resolver, start => {inet_gethost_native, start_link, []}, restart => temporary}
      || whereis(kernel_safe_sup) =:= undefined,
         whereis(inet_gethost_native_sup) =:= undefined,
-        {ok, {[[_ | _] = _Name], _Port}} <- [epmesh_connector:peer()]
+        {ok, Peers} <- [epmesh_connector:peers()],
+        lists:any(fun({[Host | _], _Port}) -> is_list(Host) end, Peers)
     ].
 
 %% Loads all modules of the client, and of the epmdless library if that is on the code path. Loading

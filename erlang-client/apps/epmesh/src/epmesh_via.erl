@@ -17,9 +17,9 @@
 %% entry comes from a static-port rule, or has only a host name for the container to resolve.
 -spec carries(epmesh:entry() | undefined) -> boolean().
 carries(#{source := Source, address := Address}) when Source =/= static, is_tuple(Address) ->
-    epmesh_self:needs_peer();
+    epmesh_situation:needs_peer();
 carries(_) ->
-    epmesh_self:is_forwarded().
+    epmesh_situation:is_forwarded().
 
 %% Whether the peer reaches a node's port.
 -spec check(Node :: binary()) -> ok | {error, epmesh_session:failure()}.
@@ -71,7 +71,8 @@ join(Near, Node) ->
     case open(Own, Node, NewKey) of
         {stream, Far, Early, Key} ->
             Creation = erlang:system_info(creation),
-            Caller = #{node => Own, creation => Creation, forwarded => epmesh_self:is_forwarded()},
+            IsForwarded = epmesh_situation:is_forwarded(),
+            Caller = #{node => Own, creation => Creation, forwarded => IsForwarded},
             %% If sending fails, the carrier sees the socket close.
             _ = gen_tcp:send(Far, epmesh_stream_auth:first(Key, Caller)),
             Ends = #{role => caller, own => Own, other => Node},
@@ -90,7 +91,7 @@ join(Near, Node) ->
 %% A node that can only connect through its peer tries once. Other nodes wait for a restarting peer,
 %% and can fall back to another route.
 open(Own, Node, Key) ->
-    case epmesh_self:needs_peer() of
+    case epmesh_situation:needs_peer() of
         true ->
             connect(Own, Node, Key);
         false ->
@@ -161,7 +162,7 @@ join_ms() ->
 %% written anything. A container prints nothing, since it may retry for days; epmesh:diagnose/1
 %% gives the reason there.
 report(Node, Reason) ->
-    case epmesh_self:is_forwarded() of
+    case epmesh_situation:is_forwarded() of
         true -> io:put_chars(standard_error, [explain(Node, Reason), $\n]);
         false -> ok
     end.
@@ -170,7 +171,7 @@ report(Node, Reason) ->
 -spec explain(Node :: binary(), epmesh_session:failure() | {listen, term()}) -> unicode:chardata().
 explain(Node, Reason) ->
     {Variable, Text} =
-        case epmesh_self:is_forwarded() of
+        case epmesh_situation:is_forwarded() of
             true -> {"EPMESH_VIA", reason(Reason)};
             false -> {"EPMESH_PEER", container_reason(Reason)}
         end,

@@ -89,6 +89,14 @@ stopQuery_andItsAnswer_areGolden_test() ->
     ?assertEqual(stop_query, decoded("stop-question")),
     ?assertEqual(golden("request-stopping"), epmesh_codec:request(?NUMBER, {stopping, true})).
 
+left_isRead_test() ->
+    ?assertEqual(left, decoded("left")).
+
+checkMapping_andItsAnswer_areGolden_test() ->
+    Request = {check_mapping, <<"a@b">>, 16#80000001},
+    ?assertEqual(golden("request-check-mapping"), epmesh_codec:request(?NUMBER, Request)),
+    ?assertEqual({answer, 1, {leads_here, true}}, decoded("answer-check-mapping")).
+
 problems_areGolden_test() ->
     Request = {problems, <<"a@b">>, [{cookie, <<"no">>, <<"do">>}]},
     ?assertEqual(golden("request-mistakes"), epmesh_codec:request(?NUMBER, Request)).

@@ -21,3 +21,16 @@ peer_malformed_isRefused_test_() ->
         ?_assertEqual({error, {bad_peer, Text}}, epmesh_connector:parse(Text, 4369))
      || Text <- [":::", "peer:", "peer:0", "peer:65536", "peer:http", ":4369", "a b", "[::1]4369"]
     ].
+
+list_isRead_test_() ->
+    Both = [{["h1"], 4369}, {[{16#fd00, 0, 0, 0, 0, 0, 0, 2}], 99}],
+    [
+        ?_assertEqual({ok, Both}, epmesh_connector:parse_list(Text, 4369))
+     || Text <- ["h1,[fd00::2]:99", "h1, [fd00::2]:99", " h1 ,[fd00::2]:99,"]
+    ].
+
+list_malformed_isRefusedAsAWhole_test_() ->
+    [
+        ?_assertEqual({error, {bad_peer, Text}}, epmesh_connector:parse_list(Text, 4369))
+     || Text <- [",", "h1 h2", "h1;h2", "h1,h2:port", "\"h1,h2\"", [$h, 16#4e00, $:]]
+    ].

@@ -50,6 +50,7 @@ erlang_commands() ->
     [
         erl("", "whereis(epmesh_sup)"),
         erl("-mode embedded", "ok"),
+        erl("-mode embedded", ?START "net_adm:ping(absent@localhost)"),
         erl("plain -sname n$$@localhost", "init:get_plain_arguments()"),
         erl("", ?PRUNE ?START "net_adm:ping(absent@localhost)"),
         erl("", ?PRUNE "{ok, _} = net_adm:names(localhost), ok"),

@@ -72,7 +72,7 @@ nodes_of(Name, Env) ->
 
 purge_ofTheContainersEpmd_keepsItsNames(Config) ->
     Port = epmesh_world:free_port(),
-    ok = epmesh_local_epmd:start_link(Port),
+    ok = epmesh_local_epmd:start_link(<<"localhost">>, Port),
     A = start(Config, a, #{port => Port, flags => ["-start_epmd", "false"]}),
     {module, _} = code:load_file(epmesh_local_epmd),
     {port, Listens, _} = call(A, {erl_epmd, port_please, ["a", "localhost"]}),

@@ -14,7 +14,9 @@ all() ->
         rebar3Release_asDocumented_registers,
         epmdless_oneLineForRebar3_bringsTheClient,
         epmdless_oneLineForMix_bringsTheClient,
-        rabbitMq_isFoundByItsTools
+        rabbitMq_isFoundByItsTools,
+        rebar3Shell_withAutoConnect_connects,
+        escript_withAutoConnect_saysThatItIgnoresIt
     ].
 
 suite() ->
@@ -53,6 +55,36 @@ rebar3(Dir) ->
     ],
     ?assertMatch({0, _}, run(Script, ["stop"], App, [{"USE_NODETOOL", "1"} | Env])),
     ended(Release).
+
+rebar3Shell_withAutoConnect_connects(Config) ->
+    Dir = ?config(dir, Config),
+    #{port := Port} = epmesh_world:peer(Dir, epmesh_world:free_port()),
+    Other = epmesh_world:node(Dir, other, #{port => Port}),
+    Args = ["shell", "--sname", "app@localhost", "--setcookie", "epmesh"],
+    Shell = spawned("rebar3", Args, Dir, auto_connect(Port)),
+    epmesh_world:until(fun() ->
+        epmesh_world:call(Other, {erlang, nodes, []}) =:= [app@localhost]
+    end),
+    ok = epmesh_world:call(Other, {erpc, cast, [app@localhost, erlang, halt, []]}),
+    ended(Shell).
+
+%% The scripts of a release are escripts too, and their output must stay as it is.
+escript_withAutoConnect_saysThatItIgnoresIt(Config) ->
+    Dir = ?config(dir, Config),
+    Run = fun(Name) ->
+        write(Dir, Name, "#!\nmain(_) -> {ok, _} = net_kernel:start([s@localhost, shortnames]).\n"),
+        run("escript", [Name], Dir, auto_connect(epmesh_world:free_port()))
+    end,
+    ?assertMatch({0, <<"epmesh: an escript ignores EPMESH_AUTO_CONNECT", _/bits>>}, Run("job")),
+    ?assertEqual({0, <<>>}, Run("nodetool")).
+
+auto_connect(Port) ->
+    Client = "-pa " ++ epmesh_world:ebin() ++ " -start_epmd false -epmd_module epmesh_epmd ",
+    [
+        {"ERL_AFLAGS", Client ++ os:getenv("ERL_AFLAGS", "")},
+        {"ERL_EPMD_PORT", integer_to_list(Port)},
+        {"EPMESH_AUTO_CONNECT", "other@*"}
+    ].
 
 %% Simulates a migration: the release lists only epmdless, and rebar.lock still pins the original
 %% epmdless library.

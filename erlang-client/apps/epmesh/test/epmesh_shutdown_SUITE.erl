@@ -15,7 +15,9 @@ all() ->
     [
         node_stopsWithItsPeer_isRelayedUntilItExits,
         node_stopsTooSlowly_countsAsEnded,
-        node_drainsInItsOwnSignalHandler_countsAsStopping
+        node_drainsInItsOwnSignalHandler_countsAsStopping,
+        stop_afterTheOtherPeerHasLeft_awaitsNoRestart,
+        stop_afterItsOwnPeerHasLeft_awaitsNoRestart
     ].
 
 suite() ->
@@ -44,6 +46,28 @@ node_stopsTooSlowly_countsAsEnded(Config) ->
 
 node_drainsInItsOwnSignalHandler_countsAsStopping(Config) ->
     shut_down(?SHORT, trap_sigterm, Config, fun(_Peer, _Observer, _Stopping) -> ok end).
+
+stop_afterTheOtherPeerHasLeft_awaitsNoRestart(Config) ->
+    stop_after_leave(fun(Staying, Leaving) -> {Staying, Leaving} end, Config).
+
+stop_afterItsOwnPeerHasLeft_awaitsNoRestart(Config) ->
+    stop_after_leave(fun(Staying, Leaving) -> {Leaving, Staying} end, Config).
+
+%% A node stops with a message that it cannot deliver. It would wait for a restart of the peer for
+%% longer than the test waits for the node.
+stop_after_leave(Roles, Config) ->
+    Peer = peer(["--gossip-port", "0", "--join", ?config(seed, Config)], [], Config),
+    {Sender, #{node := Receiver}} = Roles(node(?config(other, Config), Config), node(Peer, Config)),
+    connect(Sender, Receiver),
+    ?assertMatch(#{streams := 1}, call(Sender, {epmesh, info, []})),
+    Leave = ["leave", "--epmd-port", integer_to_list(maps:get(port, Peer))],
+    {0, _} = epmesh_project:run(filename:join(epmesh_tree:root(), "bin/epmesh"), Leave, ".", []),
+    ok = epmesh_world:gone(Peer),
+    ok = epmesh_world:set_timeouts(Sender, #{flush_stuck => ?SHORT, flush => 2 * ?HANG}),
+    last = call(Sender, {erlang, send, [{sink, Receiver}, last]}),
+    unlink(maps:get(control, Sender)),
+    ok = peer:cast(maps:get(control, Sender), init, stop, []),
+    ok = epmesh_world:gone(Sender).
 
 %% Stops a peer and one of its two nodes. The other node must neither delay the peer's exit nor lose
 %% its connection.

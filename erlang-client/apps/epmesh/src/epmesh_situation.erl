@@ -1,0 +1,88 @@
+%% Decides where this VM runs in relation to its peer (the epmesh daemon), and whether it is a node
+%% or a command-line tool. The client's README has a table of what follows from each answer. No
+%% function here calls a server of the client or asks DNS, which may hang while the peer is down.
+-module(epmesh_situation).
+
+-export([place/0, has_remote_peer/0, detect_remote_peer/0, is_forwarded/0, needs_peer/0]).
+-export([is_tool/0, is_users_escript/0]).
+
+-export_type([place/0]).
+
+-type place() :: host_with_peer | container | host_without_peer | forwarded_port.
+
+%% A container and a host without a peer have the same settings. They differ in that a peer accepts
+%% a container's registration, so a container is recognised only after a peer has answered.
+-spec place() -> place().
+place() ->
+    case {is_forwarded(), has_remote_peer(), epmesh_shared_state:may_register()} of
+        {true, _, _} -> forwarded_port;
+        {false, false, _} -> host_with_peer;
+        {false, true, true} -> container;
+        {false, true, false} -> host_without_peer
+    end.
+
+%% Whether the place is a container or a host without a peer. Both have their own epmd, and do not
+%% share their loopback with the peer.
+-spec has_remote_peer() -> boolean().
+has_remote_peer() ->
+    case epmesh_shared_state:has_remote_peer() of
+        unknown -> detect_remote_peer();
+        Has -> Has
+    end.
+
+%% Like has_remote_peer/0, but ignores the saved answer.
+-spec detect_remote_peer() -> boolean().
+detect_remote_peer() ->
+    case not is_forwarded() andalso epmesh_connector:peers() of
+        {ok, Peers} -> not lists:any(fun epmesh_connector:is_on_this_host/1, Peers);
+        _ForwardedOrMalformed -> false
+    end.
+
+-spec is_forwarded() -> boolean().
+is_forwarded() ->
+    epmesh_self:is_forwarded().
+
+%% Whether this VM can connect to other nodes only through its peer.
+-spec needs_peer() -> boolean().
+needs_peer() ->
+    is_forwarded() orelse epmesh_self:is_relayed().
+
+%% Whether this VM runs a command-line tool, such as a release's rpc or rabbitmqctl. Tools need
+%% special handling: they inherit the variables meant for the application's node, and scripts parse
+%% their output.
+-spec is_tool() -> boolean().
+is_tool() ->
+    has_flags_of_a_tool() orelse escript() =/= none orelse
+        is_helper_of_rabbitmq(epmesh_self:listener()).
+
+%% Whether this VM counts as a tool only because it runs an escript, which may be meant as a node.
+-spec is_users_escript() -> boolean().
+is_users_escript() ->
+    not has_flags_of_a_tool() andalso
+        not lists:member(escript(), [none, "nodetool", "install_upgrade.escript"]).
+
+has_flags_of_a_tool() ->
+    has_flag(hidden, []) orelse has_flag(hidden, ["true"]) orelse
+        has_flag(dist_listen, ["false"]) orelse init:get_argument(remsh) =/= error orelse
+        has_argument("--remsh") orelse has_argument("--rpc-eval").
+
+%% The name of the escript that this VM runs. "rebar3 shell" does not count, because it runs the
+%% user's application as erl would.
+escript() ->
+    Script = os:getenv("ESCRIPT_NAME"),
+    case has_argument(Script) andalso {filename:basename(Script), has_argument("shell")} of
+        false -> none;
+        {"rebar3", true} -> none;
+        {Name, _} -> Name
+    end.
+
+has_flag(Flag, Values) ->
+    lists:member({Flag, Values}, init:get_arguments()).
+
+has_argument(Argument) ->
+    lists:member(Argument, init:get_plain_arguments()).
+
+%% RabbitMQ's short-lived helper nodes can be recognised only by their names.
+is_helper_of_rabbitmq(#{node := <<"epmd-starter-", _/bits>>}) -> true;
+is_helper_of_rabbitmq(#{node := <<"rabbit_prelaunch_", _/bits>>}) -> true;
+is_helper_of_rabbitmq(_) -> false.

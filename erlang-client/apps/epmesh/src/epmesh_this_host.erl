@@ -1,0 +1,57 @@
+%% The names and addresses of this host or container. No function here asks DNS.
+-module(epmesh_this_host).
+
+-export([is_own_host/1, is_own_address/1, addresses/0, in_hosts_file/1]).
+
+%% Whether the system itself has this host name or address.
+-spec is_own_host(binary()) -> boolean().
+is_own_host(Host) ->
+    Text = binary_to_list(Host),
+    case inet:parse_strict_address(Text) of
+        {ok, Address} ->
+            is_own_address(Address);
+        {error, einval} ->
+            {ok, Name} = inet:gethostname(),
+            lists:member(Text, ["localhost", Name, net_adm:localhost()])
+    end.
+
+-spec is_own_address(inet:ip_address()) -> boolean().
+is_own_address({127, _, _, _}) -> true;
+is_own_address({0, 0, 0, 0}) -> true;
+is_own_address(Address) -> lists:member(Address, addresses()).
+
+%% The addresses of all network interfaces, or only ::1 if a sandbox forbids listing them.
+-spec addresses() -> [inet:ip_address()].
+addresses() ->
+    case inet:getifaddrs() of
+        {ok, Interfaces} -> [Address || {_, Options} <- Interfaces, {addr, Address} <- Options];
+        {error, _} -> [{0, 0, 0, 0, 0, 0, 0, 1}]
+    end.
+
+%% The addresses that /etc/hosts gives a name.
+-spec in_hosts_file(Host :: binary()) -> [inet:ip_address()].
+in_hosts_file(Host) ->
+    Name = re:replace(Host, "\\W", "\\\\&", [global]),
+    Line = ["^[ \\t]*+([^#\\s]++)[^#\\n]*[ \\t]", Name, "(?![^#\\s])"],
+    case re:run(hosts_file(), Line, [global, multiline, caseless, {capture, [1], list}]) of
+        {match, Found} -> [A || [Text] <- Found, {ok, A} <- [inet:parse_strict_address(Text)]];
+        nomatch -> []
+    end.
+
+%% Opens the file raw, because distribution starts before the file server. As for the system's
+%% resolver, a file that cannot be read has no names.
+hosts_file() ->
+    case file:open("/etc/hosts", [read, raw, binary]) of
+        {ok, File} ->
+            Text = read_all(File),
+            ok = file:close(File),
+            Text;
+        {error, _} ->
+            []
+    end.
+
+read_all(File) ->
+    case file:read(File, 65536) of
+        {ok, Part} -> [Part | read_all(File)];
+        _EndOrError -> []
+    end.

@@ -1,0 +1,108 @@
+%% Tests EPMESH_PEER with several peers (the epmesh daemons), of which the first fails.
+-module(epmesh_peer_list_SUITE).
+
+-include_lib("common_test/include/ct.hrl").
+-include_lib("stdlib/include/assert.hrl").
+-include("epmesh_test.hrl").
+
+-compile([export_all, nowarn_export_all]).
+
+-import(epmesh_world, [call/2, until/1]).
+
+all() ->
+    [
+        firstPeer_isDown_nodeUsesTheSecondAtOnce,
+        firstPeer_isErlangsEpmd_nodeUsesTheSecondAtOnce,
+        firstPeer_refusesTheNode_nodeSaysSoAndUsesTheSecond,
+        firstPeer_hangs_nodeUsesTheSecond,
+        firstPeer_isKilled_nodeMovesToTheSecond,
+        allPeers_areDown_nodeUsesTheFirstThatStarts,
+        malformedList_isLoggedOnce
+    ].
+
+suite() ->
+    [{timetrap, {seconds, ?CASE_SECONDS}}].
+
+init_per_suite(Config) ->
+    epmesh_world:suite_peer([], Config).
+
+end_per_suite(Config) ->
+    epmesh_world:release(?config(keeper, Config)).
+
+end_per_testcase(_Case, _Config) ->
+    epmesh_world:stop_all().
+
+firstPeer_isDown_nodeUsesTheSecondAtOnce(Config) ->
+    _ = uses_second_at_once(epmesh_world:free_port(), Config).
+
+firstPeer_isErlangsEpmd_nodeUsesTheSecondAtOnce(Config) ->
+    #{port := Port} = epmesh_world:c_epmd(epmesh_world:free_port()),
+    _ = uses_second_at_once(Port, Config).
+
+firstPeer_refusesTheNode_nodeSaysSoAndUsesTheSecond(Config) ->
+    Text = <<"may not read the mesh">>,
+    NotAllowed = <<255, 0:32, 4:16, 1, (byte_size(Text)):16, Text/binary>>,
+    Refuse = fun(Socket) ->
+        {ok, _Hello} = gen_tcp:recv(Socket, 0),
+        ok = gen_tcp:send(Socket, <<(byte_size(NotAllowed)):32, NotAllowed/binary>>)
+    end,
+    Node = uses_second_at_once(epmesh_world:listener(Refuse), Config),
+    until(fun() -> logged(Node, Text) =:= 1 end).
+
+firstPeer_hangs_nodeUsesTheSecond(Config) ->
+    Silent = epmesh_world:listener(fun(_Socket) -> timer:sleep(?HANG) end),
+    Node = start([Silent, ?config(port, Config)], #{welcome => 1000}, Config),
+    until(fun() -> registered_at(Node) =:= ?config(port, Config) end).
+
+firstPeer_isKilled_nodeMovesToTheSecond(Config) ->
+    First = epmesh_world:free_port(),
+    Peer = epmesh_world:peer(?config(priv_dir, Config), First),
+    Node = start([First, ?config(port, Config)], #{}, Config),
+    ?assertEqual(First, registered_at(Node)),
+    epmesh_world:kill(Peer),
+    until(fun() -> registered_at(Node) =:= ?config(port, Config) end),
+    ?assertEqual([], epmesh_world:crashes(Node)).
+
+allPeers_areDown_nodeUsesTheFirstThatStarts(Config) ->
+    [_, Second, _] = Ports = [epmesh_world:free_port() || _ <- [1, 2, 3]],
+    Node = start(Ports, #{}, Config),
+    ?assertEqual(none, registered_at(Node)),
+    _ = epmesh_world:peer(?config(priv_dir, Config), Second),
+    until(fun() -> registered_at(Node) =:= Second end).
+
+malformedList_isLoggedOnce(Config) ->
+    Node = start_with("10.0.0.1;10.0.0.2:port", #{}, Config),
+    Line = <<"EPMESH_PEER=10.0.0.1;10.0.0.2:port is not valid (expected: HOST[:PORT], or a list">>,
+    until(fun() -> logged(Node, Line) =:= 1 end).
+
+%% Nothing here waits, so a node must have found the second peer by the end of its boot.
+uses_second_at_once(First, Config) ->
+    Second = ?config(port, Config),
+    #{node := Other} = epmesh_world:node(?config(priv_dir, Config), unique(), #{port => Second}),
+    Node = start([First, Second], #{}, Config),
+    ?assertEqual(Second, registered_at(Node)),
+    ?assertEqual(pong, call(Node, {net_adm, ping, [Other]})),
+    %% A write opens a connection of its own, which must go to the same peer.
+    ?assertEqual(ok, call(Node, {epmesh, add_node, [mapped@localhost, 8002]})),
+    Node.
+
+start(Ports, Deadlines, Config) ->
+    Peers = ["127.0.0.1:" ++ integer_to_list(Port) || Port <- Ports],
+    start_with(lists:append(lists:join(",", Peers)), Deadlines, Config).
+
+start_with(Variable, Deadlines, Config) ->
+    epmesh_world:node(?config(priv_dir, Config), unique(), #{
+        port => epmesh_world:free_port(), env => [{"EPMESH_PEER", Variable}], deadlines => Deadlines
+    }).
+
+unique() ->
+    list_to_atom("n" ++ integer_to_list(erlang:unique_integer([positive]))).
+
+registered_at(Node) ->
+    case call(Node, {epmesh, info, []}) of
+        #{asks := {_, Port}, registration := #{registered := mesh}} -> Port;
+        _ -> none
+    end.
+
+logged(Node, Text) ->
+    length(binary:matches(epmesh_world:synced_log(Node), Text)).
