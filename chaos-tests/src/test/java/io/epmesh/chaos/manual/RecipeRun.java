@@ -61,7 +61,7 @@ public final class RecipeRun {
     /// The nodes that a page starts with a short `net_ticktime`; see [Ticks].
     private final List<ErlangNode> ticking = new ArrayList<>();
 
-    /// What `eval` has exported on each host, as shell code.
+    /// What `eval` and `export` have exported on each host, as shell code.
     private final Map<Host, String> exported = new HashMap<>();
 
     /// Each of the hosts must have a [Workplace].
@@ -188,6 +188,10 @@ public final class RecipeRun {
             if (eval.group(3) != null) {
                 start(host, exported.get(host) + eval.group(3));
             }
+            return "";
+        }
+        if (step.text().startsWith("export ")) {
+            exported.merge(host, withAddresses(step.text()) + "\n", String::concat);
             return "";
         }
         String command = exported.getOrDefault(host, "") + withAddresses(step.text());
