@@ -74,16 +74,18 @@ record RankedEntry(Ref ref, NodeEntry entry, boolean override, boolean shadowed)
             order.sort(Comparator.comparing(one -> !one.override()));
         }
         RankedEntry winner = order.removeFirst();
-        Optional<RankedEntry> duplicate =
-                order.stream()
-                        .filter(one ->
-                                one.isMappingOf(winner, view) || winner.isMappingOf(one, view))
-                        .findFirst();
-        duplicate.ifPresent(order::remove);
+        List<RankedEntry> duplicates =
+                new ArrayList<>(order.stream().filter(one -> one.isLeftBehindBy(winner)).toList());
+        order.removeAll(duplicates);
+        order.stream()
+                .filter(one -> one.isMappingOf(winner, view) || winner.isMappingOf(one, view))
+                .findFirst()
+                .ifPresent(duplicates::add);
+        order.removeAll(duplicates);
         List<RankedEntry> ranked = new ArrayList<>(held.size());
         ranked.add(winner.as(order.isEmpty() ? EntryRank.SOLE : EntryRank.WINNER));
         order.forEach(one -> ranked.add(one.as(EntryRank.LOSER)));
-        duplicate.ifPresent(one ->
+        duplicates.forEach(one ->
                 ranked.add(
                         new RankedEntry(
                                 one.ref(), one.entry().as(EntryRank.SOLE), one.override(), true)));
@@ -99,6 +101,19 @@ record RankedEntry(Ref ref, NodeEntry entry, boolean override, boolean shadowed)
                         .filter(one -> one.entry().state() == NodeEntry.State.ORPHANED)
                         .filter(one -> one.entry().mayProbe() && !isMappingOf(one, view))
                         .anyMatch(one -> one.entry().since().isAfter(entry.since()));
+    }
+
+    /// Whether this is the former registration of a node that has moved to the winner's peer, as a
+    /// node with several peers in `EPMESH_PEER` does.
+    private boolean isLeftBehindBy(RankedEntry winner) {
+        NodeEntry now = winner.entry();
+        boolean isConnected =
+                entry.source() == NodeEntry.Source.LIVE && entry.state() == NodeEntry.State.UP;
+        return !isConnected
+                && entry.creation().isPresent()
+                && entry.creation().equals(now.creation())
+                && entry.address().equals(now.address())
+                && entry.port() == now.port();
     }
 
     private RankedEntry as(EntryRank rank) {
