@@ -19,8 +19,8 @@
 start(Family) ->
     start(Family, any).
 
-%% Like start/1. With `first`, the other peers are not tried.
--spec start(inet | inet6, any | first) -> {pid(), Monitor :: reference()}.
+%% Like start/1, but tries only the first peer, or the given one.
+-spec start(inet | inet6, any | first | peer()) -> {pid(), Monitor :: reference()}.
 start(Family, Which) ->
     Owner = self(),
     {_, _} = spawn_opt(fun() -> exit(connect(Owner, Family, Which)) end, [
@@ -43,7 +43,8 @@ connect(Owner, Family, Which) ->
     end.
 
 chosen(any, Peers) -> Peers;
-chosen(first, [First | _]) -> [First].
+chosen(first, [First | _]) -> [First];
+chosen(Peer, _Peers) -> [Peer].
 
 hand_over(Socket, Owner) ->
     case gen_tcp:controlling_process(Socket, Owner) of

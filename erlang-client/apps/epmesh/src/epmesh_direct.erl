@@ -1,15 +1,16 @@
-%% Corrects the endpoint of a direct connection in the two cases in which plain Erlang knows better
-%% than the mesh. Runs in the process that connects, and may wait.
+%% Corrects the endpoint of a direct connection in the cases in which plain Erlang knows better than
+%% the mesh. Runs in the process that connects, and may wait.
 %%
 %% A node of this host is dialled at loopback if its host name resolves there, as on Debian. Such a
 %% connection survives the loss of the network, and some nodes listen nowhere else. DNS may be down,
-%% so it is asked only if the node cannot be reached without its answer.
+%% so it is not asked for the host's own name, and not awaited for a name that has timed out.
 %%
 %% While this node's peer is down, the cached port of a node may be from before that node's restart.
-%% So the EPMD port of the node's host is asked first.
+%% So the EPMD port of the node's host is asked first. It is also asked for a node that the mesh
+%% does not list, if only mappings say where its host is.
 -module(epmesh_direct).
 
--export([address/4, port/3, probe/2, is_loopback/1]).
+-export([address/4, port/3, beside_mappings/1, probe/2, is_loopback/1]).
 
 -import(epmesh_times, [ms/1]).
 
@@ -29,7 +30,7 @@ address(Record, Listed, Port, Family) ->
 prefer_loopback(Entry, Listed, Port, Family) ->
     Route = route(Entry, Listed, Family),
     MayUseLoopback = Route =/= remote andalso not is_bound_to_device(),
-    case MayUseLoopback andalso named(Entry, Route, {Listed, Port}, Family) of
+    case MayUseLoopback andalso named(Entry, Route, Port, Family) of
         {ok, Named} ->
             case is_loopback(Named) andalso listens(Entry, Route, Named, Port) of
                 true -> Named;
@@ -39,26 +40,35 @@ prefer_loopback(Entry, Listed, Port, Family) ->
             Listed
     end.
 
-%% The address of the host in the node's name. If only DNS could tell, and the node accepts
-%% connections at its listed address, that address will do.
-named(#{node := Node} = Entry, Route, {Listed, Port}, Family) ->
+%% The address of the host in the node's name. If DNS does not know this host's own name, Erlang
+%% resolves it to loopback, so a node that listens on all addresses is dialled there at once. That
+%% is tested at 127.0.1.1, because another program may have the node's port at 127.0.0.1.
+named(#{node := Node} = Entry, Route, Port, Family) ->
     [_Name, Host] = binary:split(Node, <<"@">>),
-    case needs_dns(Host, Family) andalso accepts(Entry, Route, Listed, Port) of
-        true -> without_dns(Host, Family);
-        false -> epmesh_resolver:address(Host, Family, ms(resolve_local))
+    Loopback = {127, 0, 1, 1},
+    IsOwnName = Family =:= inet andalso is_linux() andalso is_own_name_without_address(Host),
+    case IsOwnName andalso listens(Entry, Route, Loopback, Port) of
+        true -> {ok, Loopback};
+        false -> by_resolver(Host, Family)
     end.
 
-needs_dns(Host, Family) ->
-    Literal = [Address || {ok, Address} <- [inet:parse_strict_address(binary_to_list(Host))]],
-    Known = Literal ++ epmesh_this_host:in_hosts_file(Host),
-    not lists:any(fun(Address) -> (tuple_size(Address) =:= 4) =:= (Family =:= inet) end, Known).
+is_own_name_without_address(Host) ->
+    epmesh_this_host:is_own_name(Host) andalso
+        [Address || {_, _, _, _} = Address <- epmesh_this_host:in_hosts_file(Host)] =:= [].
 
-%% If DNS does not know this host's own name, Erlang resolves it to loopback. 127.0.1.1 is used in
-%% place of 127.0.0.1, because another program may have the node's port there.
-without_dns(Host, Family) ->
-    case Family =:= inet andalso is_linux() andalso epmesh_this_host:is_own_host(Host) of
-        true -> {ok, {127, 0, 1, 1}};
-        false -> unknown
+%% After a timeout, the name is resolved in the background until an answer comes in time again.
+by_resolver(Host, Family) ->
+    Ask = fun() ->
+        Answer = epmesh_resolver:address(Host, Family, ms(resolve_local)),
+        ok = epmesh_shared_state:set_slow_name(Host, Answer =:= {error, timeout}),
+        Answer
+    end,
+    case epmesh_shared_state:is_slow_name(Host) of
+        true ->
+            _ = spawn(Ask),
+            {error, timeout};
+        false ->
+            Ask()
     end.
 
 %% Whether distribution connects through one network device only, and so cannot reach loopback.
@@ -99,18 +109,11 @@ system_route(Address, Family) ->
 %% Whether to assume that the node listens on loopback. A C node may not tolerate a test connection
 %% that sends nothing, so it is dialled at loopback only if its listed address has no route. A
 %% mapped node may be a C node too, so it is probed only on Linux, where it does not notice.
-listens(Entry, Route, Address, Port) ->
-    case may_probe(Entry) of
+listens(#{may_ask := MayAsk, source := Source}, Route, Address, Port) ->
+    case MayAsk andalso (Source =/= mapping orelse is_linux()) of
         true -> probe(Address, Port) =:= open;
         false -> Route =:= none
     end.
-
-%% Whether to assume that the node accepts connections at its listed address.
-accepts(_Entry, none, _Listed, _Port) -> false;
-accepts(Entry, local, Listed, Port) -> not may_probe(Entry) orelse probe(Listed, Port) =:= open.
-
-may_probe(#{may_ask := MayAsk, source := Source}) ->
-    MayAsk andalso (Source =/= mapping orelse is_linux()).
 
 is_linux() -> os:type() =:= {unix, linux}.
 
@@ -156,6 +159,21 @@ port(Record, Address, Cached) ->
 %% that is down, unless Erlang's epmd has replaced it.
 has_epmd(Peer, Outage) ->
     Peer =/= epmesh_shared_state:peer_id() orelse Outage =:= plain_epmd.
+
+%% Asks for a node at the epmd of the host to which all mappings with the node's host part lead.
+-spec beside_mappings(Node :: binary()) -> {ok, inet:ip_address(), inet:port_number()} | error.
+beside_mappings(Node) ->
+    [_Name, Host] = binary:split(Node, <<"@">>),
+    Mapped = [At || #{source := mapping, address := At} <- epmesh_names:of_host(Host)],
+    case lists:usort(Mapped) of
+        [Address] when is_tuple(Address) ->
+            case not is_loopback(Address) andalso ask_epmd(Node, Address) of
+                {port, Port} -> {ok, Address, Port};
+                _NoAnswer -> error
+            end;
+        _NoneOrSeveral ->
+            error
+    end.
 
 %% Asks for the full name first: a peer then answers with the node's real port, even if it has a
 %% relay. Erlang's epmd knows only the short name, which is tried next.

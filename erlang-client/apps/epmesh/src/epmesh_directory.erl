@@ -1,7 +1,7 @@
 %% The entries of the mesh: from this node's table if that has the answer, otherwise from the peer.
 -module(epmesh_directory).
 
--export([names/0, lookup/1, cached/1, peer/1, has_address/2]).
+-export([names/0, lookup/1, cached/1, ask/2, peer/1, has_address/2]).
 
 -import(epmesh_times, [ms/1]).
 
@@ -53,6 +53,25 @@ confirm_mapping(Node) ->
             end;
         {error, _} ->
             epmesh_names:find(Node)
+    end.
+
+%% Asks for a node that is not cached. The session needs seconds to notice that its peer hangs or is
+%% unplugged, and a failed connection can make `global` disconnect the node. So if that peer is
+%% late, all peers in EPMESH_PEER are asked.
+-spec ask(Node :: binary(), Timeout :: pos_integer()) ->
+    {ok, epmesh_codec:node_record() | undefined} | {error, epmesh_session:failure()}.
+ask(Node, Timeout) ->
+    case epmesh_session:request({lookup, Node}, Timeout) of
+        {error, Late} = Error when Late =:= timeout; Late =:= closed ->
+            case epmesh_connector:peers() of
+                {ok, [_, _ | _] = Peers} ->
+                    ok = epmesh_session:hurry(),
+                    epmesh_exchange:ask_all(Peers, {lookup, Node}, ms(other_peers));
+                _ ->
+                    Error
+            end;
+        Answer ->
+            Answer
     end.
 
 %% Asks for a peer of the mesh by its id.

@@ -3,7 +3,8 @@
 %% nodes, or not yet.
 -module(epmesh_exchange).
 
--export([ask/3, ask_with_lag/3, ask_as_node/2, ask_over/3, hold/4, connect/2, stream/4]).
+-export([ask/3, ask_with_lag/3, ask_as_node/2, ask_over/3, ask_all/3]).
+-export([hold/4, connect/2, stream/4]).
 
 -export_type([check/0]).
 
@@ -54,6 +55,31 @@ ask_over(Socket, Request, Timeout) ->
             end;
         Error ->
             Error
+    end.
+
+%% Sends a request to all these peers at once, and returns the first answer.
+-spec ask_all([epmesh_connector:peer()], epmesh_codec:request(), Timeout :: pos_integer()) ->
+    {ok, term()} | {error, no_peer}.
+ask_all(Peers, Request, Timeout) ->
+    Ask = fun(Peer) -> spawn_monitor(fun() -> exit(ask_at(Peer, Request, Timeout)) end) end,
+    first_answer(maps:from_list([{Monitor, Pid} || {Pid, Monitor} <- lists:map(Ask, Peers)])).
+
+ask_at(Peer, Request, Timeout) ->
+    {_, Monitor} = epmesh_connector:start(inet, Peer),
+    receive
+        {'DOWN', Monitor, process, _, {connected, Socket}} -> ask_over(Socket, Request, Timeout);
+        {'DOWN', Monitor, process, _, _} -> {error, no_peer}
+    end.
+
+first_answer(Asking) when map_size(Asking) =:= 0 ->
+    {error, no_peer};
+first_answer(Asking) ->
+    receive
+        {'DOWN', Monitor, process, _, {ok, _} = Answer} when is_map_key(Monitor, Asking) ->
+            _ = [{demonitor(It, [flush]), exit(Pid, kill)} || {It, Pid} <- maps:to_list(Asking)],
+            Answer;
+        {'DOWN', Monitor, process, _, _} when is_map_key(Monitor, Asking) ->
+            first_answer(maps:remove(Monitor, Asking))
     end.
 
 %% Like ask/3, but the connection stays open, and belongs to the caller.

@@ -54,7 +54,7 @@ begin_registration(#state{socket = undefined, retry = undefined} = State) ->
             State;
         Listener ->
             {ok, [Asked | _] = Peers} = epmesh_connector:peers(),
-            Own = lists:filter(fun resolves_to_this_host/1, Peers),
+            Own = on_this_host(Peers),
             case Own =/= [] orelse is_peer_on_loopback() of
                 true ->
                     ok = epmesh_shared_state:set_on_host(Own),
@@ -66,6 +66,17 @@ begin_registration(#state{socket = undefined, retry = undefined} = State) ->
     end;
 begin_registration(State) ->
     State.
+
+%% Resolves all names at once, because the node's start waits for this.
+on_this_host(Peers) ->
+    Ask = fun(Peer) -> spawn_monitor(fun() -> exit(resolves_to_this_host(Peer)) end) end,
+    Queries = [{Peer, Ask(Peer)} || Peer <- Peers],
+    [Peer || {Peer, {_, Monitor}} <- Queries, exit_reason(Monitor) =:= true].
+
+exit_reason(Monitor) ->
+    receive
+        {'DOWN', Monitor, process, _, Reason} -> Reason
+    end.
 
 %% Whether a peer (the epmesh daemon) is configured to be on this host. The node must then never
 %% bind the EPMD port, not even while the peer is down.

@@ -235,10 +235,23 @@ unknown(Node, Host, Family) ->
         true ->
             {ok, any(Family)};
         false ->
-            case epmesh_session:request({lookup, Node}, ms(ask)) of
+            case epmesh_directory:ask(Node, ms(ask)) of
                 {ok, {_, Endpoint, _} = Listed} -> {listed, Listed, known(Node, Endpoint, Family)};
-                _ -> resolve(Host, Family)
+                _ -> unlisted(Node, resolve(Host, Family), Family)
             end
+    end.
+
+%% A host without a peer can have nodes without a mapping, such as a remote shell. If the system
+%% does not know that host, the mappings of its other nodes say where its epmd is. A peer's hosts
+%% file does not count: its addresses in 127.128.0.0/9 lead only to the mapped nodes.
+unlisted(_Node, {ok, Address} = Resolved, _Family) when
+    element(1, Address) =/= 127; element(2, Address) < 128
+->
+    Resolved;
+unlisted(Node, Unresolved, Family) ->
+    case epmesh_direct:beside_mappings(Node) of
+        {ok, Address, Port} -> reach({Address, Port, 6}, Family);
+        error -> Unresolved
     end.
 
 any(inet) -> {0, 0, 0, 0};
@@ -304,7 +317,7 @@ port_in_mesh(Node, Name, Host, Timeout) ->
         {_, {Address, Port, Version}, Record} ->
             {port, epmesh_direct:port(Record, Address, Port), Version};
         undefined ->
-            case epmesh_session:request({lookup, Node}, min(Timeout, ms(ask))) of
+            case epmesh_directory:ask(Node, min(Timeout, ms(ask))) of
                 {ok, {_, {_, Port, Version}, _}} -> {port, Port, Version};
                 _ -> plain_port(Name, Host, Timeout)
             end

@@ -181,8 +181,11 @@ by_winner({ok, #{peer := Peer, conflicting := true}}, Peer, {lost, At} = Before)
 by_winner({ok, #{peer := Other, state := up, source := live} = Entry}, Peer, Before) when
     Other =/= Peer
 ->
-    case Entry of
-        #{conflicting := true} -> {lost, now_ms()};
+    Creation = erlang:system_info(creation),
+    case {Entry, epmesh_self:listener()} of
+        %% This node has just moved from that peer, which the others still believe to be up.
+        {#{creation := Creation, port := Port}, #{port := Port}} -> member;
+        {#{conflicting := true}, _} -> {lost, now_ms()};
         %% No conflict is listed, so the cache does not have this node's registration yet.
         _ -> Before
     end;
@@ -218,8 +221,8 @@ report({mapped, Endpoint, _}, {mapped, Endpoint, _}, _Node) ->
 report(_, {mapped, {Address, Port}, _}, Node) ->
     logger:notice(
         "epmesh: the mapping of ~ts leads to port ~b of ~s, where the peer does not find this "
-        "node, so auto_connect does not apply to it. Forward that port here, or correct the "
-        "mapping with \"epmesh add-node\".",
+        "node, so auto_connect does not apply to it. Correct the mapping with "
+        "\"epmesh add-node\". If that port is forwarded here, the peer must be newer than 0.7.0.",
         [Node, Port, inet:ntoa(Address)]
     );
 report(_, {refused, Code, Text}, _Node) ->

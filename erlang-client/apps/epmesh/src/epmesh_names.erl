@@ -6,7 +6,7 @@
 -module(epmesh_names).
 
 -export([put/2, remove/1, sweep/1, clear/0, find/1, endpoint/1, info/1, all/0, size/0]).
--export([generation/1, create/0, delete/0]).
+-export([of_host/1, generation/1, create/0, delete/0]).
 
 -export_type([endpoint/0]).
 
@@ -90,6 +90,17 @@ generation(Node) ->
 all() ->
     Records = ets:select(?NAMES, [{{'_', '_', '$1', '_'}, [], ['$1']}]),
     lists:map(fun epmesh_entry_codec:node_info/1, Records).
+
+%% The entries whose names have this host part.
+-spec of_host(Host :: binary()) -> [epmesh_codec:node_info()].
+of_host(Host) ->
+    try ets:select(?NAMES, [{{'$1', '_', '_', '_'}, [], ['$1']}]) of
+        Nodes ->
+            Own = [Node || Node <- Nodes, tl(binary:split(Node, <<"@">>)) =:= [Host]],
+            [Info || #{} = Info <- lists:map(fun info/1, Own)]
+    catch
+        error:badarg -> []
+    end.
 
 -spec size() -> non_neg_integer().
 size() ->

@@ -1,19 +1,21 @@
 %% The names and addresses of this host or container. No function here asks DNS.
 -module(epmesh_this_host).
 
--export([is_own_host/1, is_own_address/1, addresses/0, in_hosts_file/1]).
+-export([is_own_host/1, is_own_name/1, is_own_address/1, addresses/0, in_hosts_file/1]).
 
 %% Whether the system itself has this host name or address.
 -spec is_own_host(binary()) -> boolean().
 is_own_host(Host) ->
-    Text = binary_to_list(Host),
-    case inet:parse_strict_address(Text) of
-        {ok, Address} ->
-            is_own_address(Address);
-        {error, einval} ->
-            {ok, Name} = inet:gethostname(),
-            lists:member(Text, ["localhost", Name, net_adm:localhost()])
+    case inet:parse_strict_address(binary_to_list(Host)) of
+        {ok, Address} -> is_own_address(Address);
+        {error, einval} -> Host =:= <<"localhost">> orelse is_own_name(Host)
     end.
+
+%% Whether this is the system's host name, with or without its domain.
+-spec is_own_name(binary()) -> boolean().
+is_own_name(Host) ->
+    {ok, Name} = inet:gethostname(),
+    lists:member(binary_to_list(Host), [Name, net_adm:localhost()]).
 
 -spec is_own_address(inet:ip_address()) -> boolean().
 is_own_address({127, _, _, _}) -> true;

@@ -51,6 +51,8 @@ default(last_retry) -> {pause, 2000};
 default(hurried_retry) -> {pause, 100};
 %% Timeout for a request to the peer during connection setup, which can continue without the answer.
 default(ask) -> {limit, 1000};
+%% Timeout for asking all peers of a list, after the session's own has been late.
+default(other_peers) -> {limit, 1000};
 %% Timeout for a request to the peer that a program or person waits for.
 default(request) -> {limit, 5000};
 %% How long cached names are kept after the peer has restarted, since it may not know them until it

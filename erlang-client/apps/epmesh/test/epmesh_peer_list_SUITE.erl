@@ -15,6 +15,7 @@ all() ->
         firstPeer_isErlangsEpmd_nodeUsesTheSecondAtOnce,
         firstPeer_refusesTheNode_nodeSaysSoAndUsesTheSecond,
         firstPeer_hangs_nodeUsesTheSecond,
+        firstPeer_hangs_lookupAsksTheSecondMeanwhile,
         firstPeer_isKilled_nodeMovesToTheSecond,
         allPeers_areDown_nodeUsesTheFirstThatStarts,
         malformedList_isLoggedOnce
@@ -53,6 +54,14 @@ firstPeer_hangs_nodeUsesTheSecond(Config) ->
     Silent = epmesh_world:listener(fun(_Socket) -> timer:sleep(?HANG) end),
     Node = start([Silent, ?config(port, Config)], #{welcome => 1000}, Config),
     until(fun() -> registered_at(Node) =:= ?config(port, Config) end).
+
+%% The session waits for the first peer throughout, as that of a tool does for its only lookup.
+firstPeer_hangs_lookupAsksTheSecondMeanwhile(Config) ->
+    Second = ?config(port, Config),
+    #{node := Other} = epmesh_world:node(?config(priv_dir, Config), unique(), #{port => Second}),
+    Silent = epmesh_world:listener(fun(_Socket) -> timer:sleep(?HANG) end),
+    Node = start([Silent, Second], #{boot => ?SHORT, ask => ?SHORT}, Config),
+    ?assertEqual(pong, call(Node, {net_adm, ping, [Other]})).
 
 firstPeer_isKilled_nodeMovesToTheSecond(Config) ->
     First = epmesh_world:free_port(),

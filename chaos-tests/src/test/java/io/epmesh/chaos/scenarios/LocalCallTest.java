@@ -1,5 +1,6 @@
 package io.epmesh.chaos.scenarios;
 
+import static io.epmesh.chaos.hosts.Polling.HANG_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.ErlangNode;
@@ -44,6 +45,36 @@ final class LocalCallTest {
 
         assertThat(a.reaches("b@h1")).isTrue();
         assertThat(a.eval("whereis(inet_gethost_native_sup).")).isEqualTo("undefined");
+    }
+
+    @Test
+    void alias_isOnLoopbackOutsideTheHostsFile_isDialledThere() throws Exception {
+        ErlangNode _ = ErlangNode.start(host, "c@alias", 9002);
+        ErlangNode a = caller("");
+        a.eval("inet_db:set_lookup([file]), inet_db:add_host({127,0,0,1}, [\"alias\"]).");
+        a.eval(timeouts(HANG_MILLIS));
+
+        assertThat(a.reaches("c@alias")).isTrue();
+        assertThat(a.eval("net_kernel:node_info(c@alias, address).")).contains("{127,0,0,1}");
+    }
+
+    /// The second call would wait for DNS for longer than the test waits for its answer.
+    @Test
+    void alias_dnsIsSilent_isNotAwaitedAgain() throws Exception {
+        ErlangNode _ = ErlangNode.start(host, "c@alias", 9002);
+        hosts.write(host, "resolv.conf", "nameserver 127.0.0.1\noptions timeout:30 attempts:5\n");
+        host.run("iptables -w -I INPUT -p udp --dport 53 -j DROP".split(" ")).orFail();
+        ErlangNode a = caller("");
+        a.eval(timeouts(1));
+        assertThat(a.reaches("c@alias")).isTrue();
+
+        a.eval("disconnect_node(c@alias), " + timeouts(2 * HANG_MILLIS));
+        assertThat(a.reaches("c@alias")).isTrue();
+    }
+
+    private static String timeouts(int resolveMillis) {
+        return "application:set_env(epmesh, times, [{resolve_local, %d}, {all, %d}])."
+                .formatted(resolveMillis, HANG_MILLIS);
     }
 
     @Test

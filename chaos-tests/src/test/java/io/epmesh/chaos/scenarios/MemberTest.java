@@ -1,5 +1,6 @@
 package io.epmesh.chaos.scenarios;
 
+import static io.epmesh.chaos.hosts.Polling.HANG_MILLIS;
 import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -127,6 +128,57 @@ final class MemberTest {
         ErlangNode node = node(h2, h1.address() + "," + h2.address(), "a", "");
 
         assertThat(node.eval("maps:get(asks, epmesh:info()).")).isEqualTo("{{10,213,77,2},4369}");
+    }
+
+    /// The peer's hosts file gives h3 an alias until the peer has noticed the epmd there.
+    @Test
+    void unmappedNode_onTheMembersHost_isReachedWithoutDns() throws Exception {
+        Peer.first(h1).awaitHttp();
+        map("db@h3", h3.address());
+        Process _ = startEpmd();
+        ErlangNode _ = ErlangNode.start(h3, "first", 9001, "-hidden");
+        ErlangNode _ = ErlangNode.start(h3, "second", 9002, "-hidden");
+        ErlangNode a = member(h1, "a", "");
+        a.eval("application:set_env(epmesh, times, [{all, %d}]).".formatted(HANG_MILLIS));
+        eventually().until(() -> a.eval("epmesh_names:size().").equals("2"));
+
+        assertThat(a.reaches("first@h3")).isTrue();
+        a.eval("inet_db:set_lookup([file]), inet_db:add_host({127,200,1,1}, [\"h3\"]).");
+        assertThat(a.reaches("second@h3")).isTrue();
+        assertThat(a.reaches("absent@h3")).isFalse();
+    }
+
+    @Test
+    void registeredMember_movesBetweenPeers_doesNotConflictWithItself() throws Exception {
+        Host h2 = hosts.host(2);
+        String allowed = "\nrelay = module\nregister-allow = " + h3.address();
+        Peer first = Peer.start(h1, "gossip-address = " + h1.address() + allowed);
+        Peer second = Peer.start(h2, "join = " + h1.address() + allowed);
+        List.of(first, second).forEach(Peer::awaitHttp);
+        ErlangNode db = node(h3, h1.address() + "," + h2.address(), "db", FIXED_PORT);
+        awaitOnlyEntry(db, h1, h2);
+
+        first.stop();
+        awaitOnlyEntry(db, h2, h2);
+        first.restart();
+        awaitOnlyEntry(db, h2, h1);
+        second.stop();
+        awaitOnlyEntry(db, h1, h1);
+
+        assertThat(db.eval("epmesh_name_status:belongs().")).isEqualTo("true");
+        assertThat(db.logged()).noneMatch(it -> it.contains("is taken"));
+    }
+
+    /// Waits until the node is registered at `owner`, and `observer` lists only that entry.
+    private static void awaitOnlyEntry(ErlangNode node, Host owner, Host observer) {
+        eventually()
+                .untilAsserted(() -> {
+                    String id = owner.api("status").path("self").asText();
+                    assertThat(node.eval("epmesh:info().")).contains(id, "registered => mesh");
+                    assertThat(observer.api("names?scope=mesh").findParents("node"))
+                            .singleElement()
+                            .satisfies(it -> assertThat(it.path("peer").asText()).isEqualTo(id));
+                });
     }
 
     @Test
