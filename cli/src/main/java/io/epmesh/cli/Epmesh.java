@@ -41,6 +41,7 @@ import io.epmesh.node.config.Secrets;
 import io.epmesh.node.config.SoftwareVersion;
 import io.epmesh.node.daemon.Daemon;
 import io.epmesh.node.log.PeerLogManager;
+import io.epmesh.node.tls.NodeTls;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -281,7 +282,11 @@ public final class Epmesh {
         commands.put("demo", DemoCommand::new);
         commands.put("start", terminal -> StartCommand.start(terminal, starter));
         commands.put("takeover", terminal -> StartCommand.takeover(terminal, starter));
-        commands.put("import", terminal -> StartCommand.importing(terminal, EpmdImport::run));
+        commands.put(
+                "import",
+                terminal ->
+                        StartCommand.importing(
+                                terminal, it -> EpmdImport.run(it, NodeTls.storedClient(it))));
         commands.put("wait", WaitCommand::new);
         commands.put("env", EnvCommand::new);
         commands.put("keys new", KeysNewCommand::new);

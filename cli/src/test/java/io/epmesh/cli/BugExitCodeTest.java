@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.cli.peer.Starter;
 import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.cli.terminal.Timing;
-import io.epmesh.node.mesh.FakeMesh;
+import io.epmesh.node.cables.FakeRelayMesh;
 import io.epmesh.node.session.server.SessionServer;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -42,7 +42,7 @@ class BugExitCodeTest {
 
     @Test
     void bugInThePeer_exitsWith70() {
-        FakeMesh mesh = new FakeMesh();
+        FakeRelayMesh mesh = new FakeRelayMesh();
         mesh.status = CompletableFuture.failedFuture(new IllegalStateException("broken"));
         try (SessionServer server = new SessionServer(mesh, List.of())) {
             Map<String, String> peer = Map.of("EPMESH_PEER", "127.0.0.1:" + server.port());

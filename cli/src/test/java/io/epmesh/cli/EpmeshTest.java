@@ -9,11 +9,11 @@ import io.epmesh.cli.terminal.Timings;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.rules.RuleResult;
 import io.epmesh.node.Samples;
+import io.epmesh.node.cables.CableSamples;
+import io.epmesh.node.cables.FakeRelayMesh;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.Operator;
 import io.epmesh.node.config.Setting;
-import io.epmesh.node.mesh.FakeMesh;
-import io.epmesh.node.mesh.RuleResults;
 import io.epmesh.node.session.server.SessionServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class EpmeshTest {
-    private final FakeMesh mesh = new FakeMesh();
+    private final FakeRelayMesh mesh = new FakeRelayMesh();
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private final Map<String, String> environment = new HashMap<>();
@@ -197,14 +197,14 @@ class EpmeshTest {
                         Name unknown@h1 as a side to include such connections. A peer can tell \
                         nodes with TLS apart if each has its own user or systemd unit.
                         """);
-        mesh.ruleResult = CompletableFuture.completedFuture(RuleResults.done(List.of()));
+        mesh.ruleResult = CompletableFuture.completedFuture(CableSamples.done(List.of()));
         assertThat(run("cut", "a@h1", "b@h2", "--one-way", "--for", "ever")).isZero();
         assertThat(out()).isEqualTo("cut 1 pair until fixed\n");
         assertThat(run("cut", "a@h1", "b@h2", "--reset", "--format", "json")).isZero();
         assertThat(out()).isEqualTo("{\"result\":\"done\",\"remarks\":[]}\n");
         assertThat(run("cut", "a@h1", "b@h2", "--stall", "--for=90s")).isZero();
         assertThat(run("slow", "a@h1", "b@h2", "--latency=50ms", "--jitter", "5ms")).isZero();
-        mesh.ruleResult = Samples.fixed(1);
+        mesh.ruleResult = CableSamples.fixed(1);
         assertThat(run("fix", "b@h2", "a@h1")).isZero();
         assertThat(out()).endsWith("fixed b@h2 | a@h1\n");
         assertThat(run("fix", "--all")).isZero();
@@ -252,18 +252,19 @@ class EpmeshTest {
 
     @Test
     void fix_saysWhetherARuleEnded_andWhichRemain() {
-        mesh.ruleResult = Samples.fixed(0);
+        mesh.ruleResult = CableSamples.fixed(0);
         assertThat(run("fix", "--rule", "fedcba9876543210")).isZero();
         assertThat(out()).isEqualTo("nothing to fix: no such rule is in force\n");
         assertThat(mesh.writes).containsExactly("end fedcba9876543210");
-        mesh.ruleResult = Samples.fixed(1, new RuleResult.Remaining(Samples.RULE, "wide"));
+        mesh.ruleResult =
+                CableSamples.fixed(1, new RuleResult.Remaining(CableSamples.RULE, "wide"));
         assertThat(run("fix", "h1", "h2")).isZero();
         assertThat(out()).isEqualTo("fixed *@h1 | *@h2\nremains: fedcba9876543210 wide\n");
     }
 
     @Test
     void partition_overlappingGroups_cutsOnlyUnsharedNodes() {
-        mesh.ruleResult = CompletableFuture.completedFuture(RuleResults.done(List.of()));
+        mesh.ruleResult = CompletableFuture.completedFuture(CableSamples.done(List.of()));
         run("partition", "a@h1,h2", "h2,c@h3", "--reset", "--for=100ms");
         assertThat(out()).startsWith("cut 1 pair for 100ms\n");
         assertThat(mesh.writes).containsExactly("reset a@h1,*@h2 | *@h2,c@h3 <-> PT0.1S");
@@ -274,7 +275,7 @@ class EpmeshTest {
         mesh.ruleResult = CompletableFuture.completedFuture(RuleResult.refused("relay: off"));
         assertThat(run("cut", "a@h1", "b@h2")).isEqualTo(1);
         assertThat(err()).isEqualTo("epmesh: refused: relay: off\n");
-        mesh.ruleResult = CompletableFuture.completedFuture(RuleResults.unknown("slow disk"));
+        mesh.ruleResult = CompletableFuture.completedFuture(CableSamples.unknown("slow disk"));
         assertThat(run("fix", "--all")).isEqualTo(3);
         assertThat(err())
                 .isEqualTo(

@@ -16,8 +16,8 @@ import io.epmesh.names.rules.NodePair;
 import io.epmesh.names.rules.RuleEntry;
 import io.epmesh.names.rules.RuleResult.RuleWarning;
 import io.epmesh.node.Samples;
-import io.epmesh.node.mesh.FakeMesh;
-import io.epmesh.node.mesh.RuleResults;
+import io.epmesh.node.cables.CableSamples;
+import io.epmesh.node.cables.FakeRelayMesh;
 import io.epmesh.node.report.CableEntry;
 import io.epmesh.node.report.CableList;
 import io.epmesh.node.report.DivergenceTimes;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 /// A peer sends its lists in lexical order, with h10 before h2. Tables must use natural order, with
 /// h2 first.
 class ListOrderTest {
-    private final FakeMesh mesh = new FakeMesh();
+    private final FakeRelayMesh mesh = new FakeRelayMesh();
     private final SessionServer server = new SessionServer(mesh, List.of());
 
     @AfterEach
@@ -94,7 +94,8 @@ class ListOrderTest {
                 new CableList(
                         List.of(stall("h10", "h3"), stall("h2", "h4")),
                         ofHosts(it ->
-                                new CableEntry(it, Samples.CABLES.cables().getFirst().cable())),
+                                new CableEntry(
+                                        it, CableSamples.CABLES.cables().getFirst().cable())),
                         ofHosts(it -> it));
         assertThat(output("cables").replaceAll(" +", " "))
                 .containsSubsequence(
@@ -109,7 +110,7 @@ class ListOrderTest {
     void cut_warnings_useNaturalOrder() {
         mesh.ruleResult =
                 completedFuture(
-                        RuleResults.done(
+                        CableSamples.done(
                                 ofHosts(it -> new RuleWarning(RuleWarning.Kind.SILENT, it, ""))));
         assertThat(output("cut", "h1", "h2")).contains("silent: h2\nsilent: h10");
     }

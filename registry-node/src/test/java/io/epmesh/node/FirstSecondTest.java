@@ -12,6 +12,7 @@ import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.Scope;
 import io.epmesh.node.adoption.ListeningNode;
+import io.epmesh.node.cables.CableRequests;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.daemon.RunningPeer;
 import io.epmesh.node.local.Nodes;
@@ -162,7 +163,7 @@ class FirstSecondTest {
             }
             case VIA -> {
                 try (RegisteringClient client = new RegisteringClient(peer.epmdPort())) {
-                    yield client.becomesCableTo(node);
+                    yield CableRequests.becomesCableTo(client, node);
                 }
             }
             case HTTP -> peer.get("/api/v1/nodes/" + node).contains(node);

@@ -33,7 +33,7 @@ class LayeringTest {
         mayKnow("disk");
         mayKnow("config");
         mayKnow("handshake");
-        mayKnow("tls", "config", "handshake", "disk");
+        mayKnow("tls", "config", "handshake", "disk", "network");
         mayKnow("local", "config", "handshake");
         mayKnow("lookup", "config", "local");
         mayKnow("hosts", "disk", "local", "lookup");
@@ -49,14 +49,23 @@ class LayeringTest {
                 "local",
                 "mesh",
                 "session.client",
-                "session.protocol",
-                "tls");
+                "session.protocol");
         mayKnow("report", "disk");
         mayKnow("json", "config", "disk", "report");
         mayKnow("session.protocol", "config", "disk", "report");
         mayKnow("session.client", "config", "report", "session.protocol");
         mayKnow("session.server", "cables", "config", "mesh", "report", "session.protocol");
-        mayKnow("http", "json", "report", "cables", "config", "disk", "mesh", "session.server");
+        mayKnow(
+                "http",
+                "json",
+                "report",
+                "cables",
+                "config",
+                "disk",
+                "mesh",
+                "session.server",
+                "core",
+                "local");
         mayKnow("network", "config", "disk", "local", "session.client", "session.protocol");
         mayKnow(
                 "epmd",

@@ -21,6 +21,7 @@ import io.epmesh.node.report.Status;
 import io.epmesh.node.report.Status.PeerRef;
 import io.epmesh.node.session.client.MeshClient;
 import io.epmesh.node.session.client.MeshClientException;
+import io.epmesh.node.session.client.RelayClient;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,7 +86,7 @@ record StatusSummary(
         lines.add(line("mappings", mappings.size() + inConflict(contested, "mappings")));
 
         client.extendDeadline();
-        List<RuleEntry> rules = SortedRules.of(client.cables().rules());
+        List<RuleEntry> rules = SortedRules.of(new RelayClient(client).cables().rules());
         lines.add(
                 line(
                         "cuts",

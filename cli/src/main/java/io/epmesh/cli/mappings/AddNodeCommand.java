@@ -19,6 +19,7 @@ import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.report.Readiness;
 import io.epmesh.node.session.client.MeshClient;
 import io.epmesh.node.session.client.MeshClientException;
+import io.epmesh.node.session.protocol.MappingCalls;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -121,7 +122,8 @@ public final class AddNodeCommand implements Command {
         } catch (MeshClientException e) {
             hidesRegistration = false; // not known, so the note is printed
         }
-        return client.overrideMapping(name, request.host(), request.port());
+        return client.write(
+                MappingCalls.OVERRIDE, new MappingCalls.Add(name, request.host(), request.port()));
     }
 
     private MappingReach reach(MeshClient client) throws MeshClientException {

@@ -17,6 +17,7 @@ import io.epmesh.node.report.CableEntry;
 import io.epmesh.node.report.CableList;
 import io.epmesh.node.report.Status;
 import io.epmesh.node.report.Status.PeerRef;
+import io.epmesh.node.session.client.RelayClient;
 import io.epmesh.relay.listing.CableView;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -52,7 +53,7 @@ public final class CablesCommand implements Command {
     @Override
     public int run() throws IOException {
         return peer.query(client -> {
-            CableList list = client.cables();
+            CableList list = new RelayClient(client).cables();
             List<PeerRef> orphaned = Status.orphaned(client.peers().iterator());
             switch (peer.format) {
                 case TABLE -> print(list, orphaned);

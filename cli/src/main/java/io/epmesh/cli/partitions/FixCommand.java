@@ -10,6 +10,7 @@ import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.names.rules.RuleId;
 import io.epmesh.names.rules.RuleResult;
 import io.epmesh.names.rules.Sides;
+import io.epmesh.node.session.client.RelayClient;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -56,7 +57,8 @@ public final class FixCommand implements Command {
             throw new UsageException("name two sides to fix, or use --rule or --all alone");
         }
         if (id != null) {
-            return peer.changeRules(it -> text(it, "rule " + id), client -> client.end(id));
+            return peer.changeRules(
+                    it -> text(it, "rule " + id), client -> new RelayClient(client).end(id));
         }
         Optional<Sides> sides =
                 all
@@ -64,7 +66,7 @@ public final class FixCommand implements Command {
                         : Optional.of(Arguments.checked(() -> Sides.parse(left, right)));
         return peer.changeRules(
                 it -> text(it, sides.map(Sides::toString).orElse("all")),
-                client -> client.fix(sides));
+                client -> new RelayClient(client).fix(sides));
     }
 
     private String text(RuleResult result, String what) {

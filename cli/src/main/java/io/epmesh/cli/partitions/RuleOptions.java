@@ -12,6 +12,7 @@ import io.epmesh.names.rules.Partition;
 import io.epmesh.names.rules.RuleRequest;
 import io.epmesh.names.rules.RuleResult;
 import io.epmesh.names.rules.Sides;
+import io.epmesh.node.session.client.RelayClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,7 +95,8 @@ final class RuleOptions {
                         new RuleRequest(
                                 links.get(), effect.get(), oneWay, RuleRequest.lasts(duration)));
         return peer.changeRules(
-                result -> headline(done, request, result), client -> client.cut(request));
+                result -> headline(done, request, result),
+                client -> new RelayClient(client).cut(request));
     }
 
     /// The first line of the output. It counts only the node pairs that have a cable (a relayed

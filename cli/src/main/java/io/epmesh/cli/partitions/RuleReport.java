@@ -7,6 +7,7 @@ import io.epmesh.names.events.Event;
 import io.epmesh.names.rules.RuleEntry;
 import io.epmesh.node.session.client.MeshClient;
 import io.epmesh.node.session.client.MeshClientException;
+import io.epmesh.node.session.client.RelayClient;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -24,7 +25,7 @@ final class RuleReport {
     static void print(int port, Terminal terminal) {
         try (MeshClient client =
                 MeshClient.connect(PeerOptions.loopback(), port, terminal.timing().session())) {
-            List<RuleEntry> rules = client.cables().rules();
+            List<RuleEntry> rules = new RelayClient(client).cables().rules();
             if (!rules.isEmpty()) {
                 terminal.error("the command failed with these cuts in force:");
                 CablesCommand.table(rules).print(terminal.err());

@@ -14,8 +14,8 @@ import io.epmesh.node.config.ConfigurationException;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.HostFacts;
 import io.epmesh.node.config.Sources;
-import io.epmesh.node.daemon.Daemon;
 import io.epmesh.node.daemon.EmbeddedPeer;
+import io.epmesh.node.daemon.Preload;
 import io.epmesh.node.log.DaemonLog;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -96,7 +96,7 @@ public final class RunCommand implements Command {
         if (property == null) {
             throw new UsageException("it needs the launcher. Run 'epmesh run', not 'java -jar'");
         }
-        Daemon.load();
+        Preload.start();
         Path token = Path.of(property, "operator");
         try {
             createToken(token);

@@ -4,6 +4,7 @@ import io.epmesh.cli.command.Command;
 import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Terminal;
+import io.epmesh.node.session.protocol.PeerCalls;
 import java.io.IOException;
 
 /// The command `forget`.
@@ -24,6 +25,7 @@ public final class ForgetCommand implements Command {
 
     @Override
     public int run() throws IOException {
-        return peer.write("forgot " + forgotten, client -> client.forget(forgotten));
+        return peer.write(
+                "forgot " + forgotten, client -> client.write(PeerCalls.FORGET, forgotten));
     }
 }

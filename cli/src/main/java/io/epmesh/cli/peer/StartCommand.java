@@ -15,7 +15,7 @@ import io.epmesh.node.config.PortBase;
 import io.epmesh.node.config.Secrets;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.config.Sources;
-import io.epmesh.node.daemon.Daemon;
+import io.epmesh.node.daemon.Preload;
 import io.epmesh.node.log.DaemonLog;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -108,7 +108,7 @@ public final class StartCommand implements Command {
 
     @Override
     public int run() throws Exception {
-        Daemon.load();
+        Preload.start();
         Configuration configuration;
         try {
             HostFacts facts = HostFacts.read(terminal.environment());

@@ -11,7 +11,7 @@ import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.cli.terminal.Timings;
 import io.epmesh.names.events.Event;
 import io.epmesh.node.Samples;
-import io.epmesh.node.mesh.FakeMesh;
+import io.epmesh.node.cables.FakeRelayMesh;
 import io.epmesh.node.session.server.SessionServer;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
 class EventsCommandTest {
-    private final FakeMesh mesh = new FakeMesh();
+    private final FakeRelayMesh mesh = new FakeRelayMesh();
     private final SessionServer server = new SessionServer(mesh, List.of());
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();

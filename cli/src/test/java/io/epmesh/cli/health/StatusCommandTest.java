@@ -8,7 +8,7 @@ import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.cli.terminal.Timings;
 import io.epmesh.gossip.discovery.NetworkReport;
 import io.epmesh.node.Samples;
-import io.epmesh.node.mesh.FakeMesh;
+import io.epmesh.node.cables.FakeRelayMesh;
 import io.epmesh.node.report.DivergenceTimes;
 import io.epmesh.node.report.Status;
 import io.epmesh.node.session.server.SessionServer;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class StatusCommandTest {
-    private final FakeMesh mesh = new FakeMesh();
+    private final FakeRelayMesh mesh = new FakeRelayMesh();
     private final SessionServer server = new SessionServer(mesh, List.of());
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 

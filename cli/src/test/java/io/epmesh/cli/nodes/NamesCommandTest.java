@@ -9,7 +9,7 @@ import io.epmesh.cli.terminal.Timings;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.node.Samples;
-import io.epmesh.node.mesh.FakeMesh;
+import io.epmesh.node.cables.FakeRelayMesh;
 import io.epmesh.node.session.server.SessionServer;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -23,7 +23,7 @@ final class NamesCommandTest {
     @ValueSource(strings = {"names", "lookup app@3f2a"})
     void nodeInAContainer_isShownWithItsHost(String command) {
         NodeEntry live = Samples.LIVE;
-        FakeMesh mesh = new FakeMesh();
+        FakeRelayMesh mesh = new FakeRelayMesh();
         mesh.names =
                 List.of(
                         live,

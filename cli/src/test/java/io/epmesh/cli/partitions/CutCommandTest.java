@@ -7,9 +7,9 @@ import io.epmesh.cli.Epmesh;
 import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.cli.terminal.Timings;
 import io.epmesh.names.rules.RuleResult;
+import io.epmesh.node.cables.CableSamples;
+import io.epmesh.node.cables.FakeRelayMesh;
 import io.epmesh.node.config.Setting;
-import io.epmesh.node.mesh.FakeMesh;
-import io.epmesh.node.mesh.RuleResults;
 import io.epmesh.node.session.server.SessionServer;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -42,8 +42,8 @@ class CutCommandTest {
 
     private static String cut(
             String relay, String left, String right, RuleResult.RuleWarning... warnings) {
-        FakeMesh mesh = new FakeMesh();
-        mesh.ruleResult = CompletableFuture.completedFuture(RuleResults.done(List.of(warnings)));
+        FakeRelayMesh mesh = new FakeRelayMesh();
+        mesh.ruleResult = CompletableFuture.completedFuture(CableSamples.done(List.of(warnings)));
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(bytes, true, UTF_8);
         try (SessionServer server =

@@ -8,8 +8,8 @@ import io.epmesh.cli.command.ExitCode;
 import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.cli.terminal.Timings;
 import io.epmesh.gossip.transport.MeshKey;
+import io.epmesh.node.cables.FakeRelayMesh;
 import io.epmesh.node.config.Setting;
-import io.epmesh.node.mesh.FakeMesh;
 import io.epmesh.node.session.server.SessionServer;
 import io.epmesh.node.tls.MeshKeys;
 import java.io.ByteArrayOutputStream;
@@ -124,7 +124,7 @@ class EnvCommandTest {
                 List.of(
                         new Setting("data-dir", data.toString(), "flag"),
                         new Setting("dns", "127.0.0.1:5353", "flag"));
-        try (SessionServer peer = new SessionServer(new FakeMesh(), settings)) {
+        try (SessionServer peer = new SessionServer(new FakeRelayMesh(), settings)) {
             Map<String, String> variables =
                     new HashMap<>(Map.of("HOME", "" + home, "EPMESH_EPMD_PORT", "" + peer.port()));
             if (!named.isEmpty()) {

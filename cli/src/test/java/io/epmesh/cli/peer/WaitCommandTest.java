@@ -7,7 +7,7 @@ import io.epmesh.cli.Epmesh;
 import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.cli.terminal.Timings;
 import io.epmesh.node.Samples;
-import io.epmesh.node.mesh.FakeMesh;
+import io.epmesh.node.cables.FakeRelayMesh;
 import io.epmesh.node.report.Readiness;
 import io.epmesh.node.session.server.SessionServer;
 import java.io.ByteArrayOutputStream;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class WaitCommandTest {
     private static final Readiness HOSTS_PENDING = new Readiness(true, List.of(), true, 0);
 
-    private final FakeMesh mesh = new FakeMesh();
+    private final FakeRelayMesh mesh = new FakeRelayMesh();
     private final SessionServer server = new SessionServer(mesh, List.of());
     private final AtomicLong nanos = new AtomicLong();
     private final int port = server.port();

@@ -6,7 +6,6 @@ import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.mesh.DataDirectory;
-import io.epmesh.node.tls.TlsFiles;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -30,18 +29,20 @@ public final class EpmdImport {
 
     /// Reads the names from the epmd and saves them.
     ///
+    /// @param tls the context with which nodes that use TLS are probed
     /// @return exit code: 0 if the names were saved or there is no epmd; 1 otherwise, with a
     ///   sentence in the log
-    public static int run(Configuration configuration) throws InterruptedException {
-        return run(configuration, Deadlines.ofThisProcess());
+    public static int run(Configuration configuration, Optional<SslContext> tls)
+            throws InterruptedException {
+        return run(configuration, tls, Deadlines.ofThisProcess());
     }
 
-    static int run(Configuration configuration, Deadlines deadlines) throws InterruptedException {
+    static int run(Configuration configuration, Optional<SslContext> tls, Deadlines deadlines)
+            throws InterruptedException {
         int port = configuration.epmd().port();
         if (port == 0) {
             return refuse("epmd-port: 0 (expected: the port of the other epmd)");
         }
-        Optional<SslContext> tls = tls(configuration);
         DistributionHandshake handshake =
                 new DistributionHandshake(
                         deadlines.of(DistributionHandshake.DEFAULT_DEADLINE), () -> tls);
@@ -72,19 +73,6 @@ public final class EpmdImport {
             };
         } finally {
             handshake.close();
-        }
-    }
-
-    /// Loads the client certificate that a peer has left in the data directory. Nodes that use TLS
-    /// reveal their names only to a client with a certificate.
-    private static Optional<SslContext> tls(Configuration configuration) {
-        if (!configuration.nodeTls()) {
-            return Optional.empty();
-        }
-        try {
-            return Optional.of(new TlsFiles(configuration.dataDir()).read().forClient());
-        } catch (IOException noPeerHasRunYet) {
-            return Optional.empty();
         }
     }
 

@@ -49,7 +49,7 @@ import java.util.stream.Collectors;
 
 /// The rules of the mesh as this peer knows them. Applies them to its relay, and removes those that
 /// have ended. The thread `rules` owns the mutable state; any thread may call.
-public final class MeshRules implements Rules, AutoCloseable {
+public final class MeshRules implements Rules, RelayStatistics, AutoCloseable {
     private static final Logger LOG = System.getLogger(MeshRules.class.getName());
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final int SWEEP_TICKS = 30;
@@ -214,17 +214,17 @@ public final class MeshRules implements Rules, AutoCloseable {
         return CompletableFuture.completedFuture(new MeshCables(List.of(), List.of()));
     }
 
-    /// {@return the rules that apply, sorted by pair}
+    @Override
     public List<RuleEntry> entries() {
         return table.entries();
     }
 
-    /// {@return how many connections this peer's relay has reset at a limit}
+    @Override
     public long resets(Gatekeeper.Limit limit) {
         return control.map(it -> it.resets(limit)).orElse(0L);
     }
 
-    /// {@return the cables of this peer's relay}
+    @Override
     public CompletionStage<List<CableEntry>> ownCables() {
         return control.map(CableControl::cables)
                 .orElseGet(() -> CompletableFuture.completedFuture(List.of()));

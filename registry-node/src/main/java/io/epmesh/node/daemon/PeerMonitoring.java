@@ -1,7 +1,12 @@
 package io.epmesh.node.daemon;
 
+import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.base.threads.Deadlines;
+import io.epmesh.epmd.EpmdServer;
+import io.epmesh.node.cables.RelayStatistics;
+import io.epmesh.node.core.Core;
+import io.epmesh.node.dns.PeerDns;
 import io.epmesh.node.http.Monitoring;
 import io.epmesh.node.metrics.PeerMetrics;
 import io.epmesh.node.session.client.MeshClient;
@@ -14,7 +19,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /// Provides the readiness check and metrics for the HTTP interface. The check connects to the
 /// peer's own EPMD port, as a node would. Thread-safe.
-final class PeerMonitoring implements Monitoring {
+public final class PeerMonitoring implements Monitoring {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private final int epmdPort;
@@ -26,17 +31,22 @@ final class PeerMonitoring implements Monitoring {
     private final AtomicReference<CompletableFuture<Boolean>> check =
             new AtomicReference<>(CompletableFuture.completedFuture(false));
 
-    /// @param replyDelay how long the port waits before it reads a connection
-    PeerMonitoring(
-            int epmdPort,
-            Duration replyDelay,
-            PeerMetrics metrics,
-            Optional<String> dns,
-            Deadlines deadlines) {
-        this.epmdPort = epmdPort;
-        this.timeout = deadlines.of(TIMEOUT).plus(replyDelay);
-        this.metrics = metrics;
-        this.dns = dns;
+    public PeerMonitoring(
+            Core core, EpmdServer epmd, PeerDns dns, RelayStatistics relay, Deadlines deadlines) {
+        this.epmdPort = epmd.port();
+        // The port waits for the reply delay before it reads a connection.
+        this.timeout = deadlines.of(TIMEOUT).plus(core.configuration.epmd().replyDelay());
+        this.dns = dns.address().map(Addresses::text);
+        this.metrics =
+                new PeerMetrics(
+                        new PeerMetrics.Sources(
+                                core.mesh,
+                                relay,
+                                epmd::statistics,
+                                () -> core.registry.replication().running().statistics(),
+                                core.registry.network()::current,
+                                core.sessions::open,
+                                dns::statistics));
     }
 
     @Override

@@ -3,16 +3,11 @@ package io.epmesh.node.http;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.node.cables.Rules;
 import io.epmesh.node.config.Configuration;
-import io.epmesh.node.config.Operator;
-import io.epmesh.node.mesh.Mesh;
+import io.epmesh.node.core.Core;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /// The servers for the keys `http` and `metrics`; empty if turned off. Each has its own thread and
 /// limits, so remote monitoring cannot starve local clients.
@@ -20,30 +15,24 @@ public record HttpPorts(Optional<HttpInterface> http, Optional<HttpInterface> me
         implements AutoCloseable {
     /// Starts the servers that are not off.
     ///
-    /// @param hostNames the current values of `host-name`
-    /// @param readers which other hosts may read the mesh
     /// @throws IOException if an address cannot be bound; neither runs then
-    public static HttpPorts start(
-            Configuration configuration,
-            Mesh mesh,
-            Rules rules,
-            Operator operator,
-            Supplier<List<String>> hostNames,
-            Predicate<InetAddress> readers,
-            Monitoring monitoring)
+    public static HttpPorts start(Core core, Rules rules, Monitoring monitoring)
             throws IOException {
+        Configuration configuration = core.configuration;
         Optional<HttpInterface> http = Optional.empty();
         if (configuration.http().isPresent()) {
             InetSocketAddress address = configuration.http().get();
-            var local = AccessPolicy.Local.of(address.getAddress(), operator);
+            var local = AccessPolicy.Local.of(address.getAddress(), core.operator);
             AccessPolicy policy =
                     address.getAddress().isLoopbackAddress()
                             ? local
                             : new AccessPolicy.Published(
                                     local,
-                                    hostNames,
-                                    it -> readers.test(it) || OwnAddresses.contains(it));
-            http = Optional.of(HttpInterface.start(address, mesh, rules, policy, monitoring));
+                                    core.registry.nodes()::hosts,
+                                    it ->
+                                            core.lookups.access().isMeshReader(it)
+                                                    || OwnAddresses.contains(it));
+            http = Optional.of(HttpInterface.start(address, core.mesh, rules, policy, monitoring));
         }
         if (configuration.metrics().isEmpty()) {
             return new HttpPorts(http, Optional.empty());
@@ -52,7 +41,7 @@ public record HttpPorts(Optional<HttpInterface> http, Optional<HttpInterface> me
             HttpInterface metrics =
                     HttpInterface.start(
                             configuration.metrics().get(),
-                            mesh,
+                            core.mesh,
                             rules,
                             new AccessPolicy.Monitoring(),
                             monitoring);

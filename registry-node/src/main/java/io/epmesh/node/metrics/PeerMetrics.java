@@ -10,7 +10,7 @@ import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.Scope;
 import io.epmesh.names.rules.RuleEntry;
-import io.epmesh.node.cables.MeshRules;
+import io.epmesh.node.cables.RelayStatistics;
 import io.epmesh.node.config.SoftwareVersion;
 import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.dns.DnsStatistics;
@@ -46,7 +46,7 @@ public final class PeerMetrics {
     /// The sources read at each scrape.
     public record Sources(
             Mesh mesh,
-            MeshRules rules,
+            RelayStatistics relay,
             Supplier<EpmdStatistics> epmd,
             Supplier<GossipStatistics> gossip,
             Supplier<Optional<MeshNetwork>> network,
@@ -64,7 +64,7 @@ public final class PeerMetrics {
         return sources.mesh()
                 .statusNearby()
                 .thenCombineAsync(
-                        sources.rules().ownCables(),
+                        sources.relay().ownCables(),
                         (status, cables) -> {
                             Exposition out = new Exposition();
                             build(out);
@@ -335,13 +335,13 @@ public final class PeerMetrics {
                         "epmesh_cable_orders",
                         MetricType.GAUGE,
                         "Pairs of nodes that are cut or slowed.")
-                .sample(sources.rules().entries().stream().map(RuleEntry::pair).distinct().count());
+                .sample(sources.relay().entries().stream().map(RuleEntry::pair).distinct().count());
         out.metric(
                 "epmesh_cable_resets_total",
                 MetricType.COUNTER,
                 "Connections that the relay reset at a limit.");
         for (Gatekeeper.Limit limit : Gatekeeper.Limit.values()) {
-            out.sample(sources.rules().resets(limit), "limit", lower(limit));
+            out.sample(sources.relay().resets(limit), "limit", lower(limit));
         }
     }
 

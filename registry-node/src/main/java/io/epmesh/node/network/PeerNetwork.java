@@ -49,6 +49,7 @@ public final class PeerNetwork {
     private final SelectedAddresses forGossip;
     private final SelectedAddresses forNodes;
     private final List<Consumer<InetAddress>> listeners = new CopyOnWriteArrayList<>();
+    private final List<Consumer<MeshKey>> keyListeners = new CopyOnWriteArrayList<>();
 
     /// The configuration, with defaults that follow this host's names and addresses.
     private final AtomicReference<Configuration> effective;
@@ -68,6 +69,11 @@ public final class PeerNetwork {
     /// Calls `listener` with this host's address whenever the gossip port is bound.
     public void onBound(Consumer<InetAddress> listener) {
         listeners.add(listener);
+    }
+
+    /// Calls `listener` whenever the key file has changed.
+    public void onNewKey(Consumer<MeshKey> listener) {
+        keyListeners.add(listener);
     }
 
     public Optional<MeshNetwork> current() {
@@ -116,9 +122,8 @@ public final class PeerNetwork {
     }
 
     /// Creates the gossip network for one identity (peer id and incarnation).
-    ///
-    /// @param onNewKey called when the key file has changed
-    public Network create(Identity identity, Consumer<MeshKey> onNewKey) {
+    public Network create(Identity identity) {
+        Consumer<MeshKey> onNewKey = key -> keyListeners.forEach(it -> it.accept(key));
         Configuration.Gossip gossip = configuration.gossip();
         NetworkSettings settings =
                 new NetworkSettings(

@@ -123,7 +123,7 @@ class EpmdImportTest {
     }
 
     private int run(int port, Map<ConfigurationKey, String> more) throws Exception {
-        return EpmdImport.run(configuration(port, more), _ -> HANG);
+        return EpmdImport.run(configuration(port, more), Optional.empty(), _ -> HANG);
     }
 
     private Configuration configuration(int port, Map<ConfigurationKey, String> more)

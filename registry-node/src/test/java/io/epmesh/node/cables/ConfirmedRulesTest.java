@@ -13,8 +13,6 @@ import io.epmesh.names.PeerDescription;
 import io.epmesh.names.rules.RuleRequest;
 import io.epmesh.names.rules.RuleResult.RuleWarning;
 import io.epmesh.names.rules.Sides;
-import io.epmesh.node.mesh.FakeMesh;
-import io.epmesh.node.mesh.RuleResults;
 import io.epmesh.node.report.CableEntry;
 import io.epmesh.node.report.CableList;
 import io.epmesh.relay.listing.CableView;
@@ -38,14 +36,14 @@ class ConfirmedRulesTest {
     private static final RuleWarning SILENT = new RuleWarning(RuleWarning.Kind.SILENT, H2, "");
 
     private final MeshState mesh = new MeshState();
-    private final FakeMesh written = new FakeMesh();
+    private final FakeRelayMesh written = new FakeRelayMesh();
     private long millis;
     private long arrivalMillis;
     private long statusQueryMillis;
 
     ConfirmedRulesTest() {
         mesh.describe(2, OLD.toBuilder().combinesRules(true).build());
-        written.ruleResult = CompletableFuture.completedFuture(RuleResults.done(List.of()));
+        written.ruleResult = CompletableFuture.completedFuture(CableSamples.done(List.of()));
         treat(Treatment.RESET);
     }
 

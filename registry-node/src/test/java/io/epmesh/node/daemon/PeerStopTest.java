@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.epmesh.epmd.client.EpmdResult;
+import io.epmesh.node.cables.CableRequests;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.local.Nodes;
 import io.epmesh.node.session.server.RegisteringClient;
@@ -33,9 +34,9 @@ class PeerStopTest {
                 RegisteringClient container = new RegisteringClient(peer.epmdPort(), "a@here")) {
             node.setSoTimeout(HANG_MILLIS);
             owner.register("b@here", node.getLocalPort(), Optional.empty(), Optional.empty());
-            assertThat(container.becomesCableTo("b@here")).isTrue();
+            assertThat(CableRequests.becomesCableTo(container, "b@here")).isTrue();
             try (Socket first = node.accept();
-                    Socket source = owner.connectTo("b@here");
+                    Socket source = CableRequests.connectTo(owner, "b@here");
                     Socket second = node.accept()) {
                 assertThat(peer.epmd().kill()).isEqualTo(new EpmdResult.Killed());
                 assertReset(first);

@@ -14,6 +14,8 @@ import io.epmesh.names.rules.Sides;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.daemon.RunningPeer;
 import io.epmesh.node.session.client.MeshClient;
+import io.epmesh.node.session.client.RelayClient;
+import io.epmesh.node.session.protocol.PeerCalls;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -250,7 +252,7 @@ class DashboardTest extends DashboardFixture {
             browser.awaitText(".map title", "h2 and h6: cables unknown");
             browser.awaitText(".panel", "No answer from h6, so there may be more cables");
         } finally {
-            session(it -> it.forget("h6"));
+            session(it -> it.write(PeerCalls.FORGET, "h6"));
         }
         browser.until("!document.querySelector('.map .cable.unknown')");
     }
@@ -333,7 +335,7 @@ class DashboardTest extends DashboardFixture {
             browser.click(".rules button");
             browser.awaitTexts(".rules .pair", "✂ a@h1, d@h1 and b@h2");
         } finally {
-            session(it -> it.fix(Optional.empty()));
+            session(it -> new RelayClient(it).fix(Optional.empty()));
         }
     }
 
@@ -346,7 +348,7 @@ class DashboardTest extends DashboardFixture {
                         Effect.stall(),
                         false,
                         RuleRequest.lasts("179s")); // the longest time that is shown in seconds
-        session(it -> it.cut(cut));
+        session(it -> new RelayClient(it).cut(cut));
         try {
             show("h1", "/");
             String left = "document.querySelector('.rules small')?.textContent";
@@ -357,7 +359,7 @@ class DashboardTest extends DashboardFixture {
             browser.until(left + " !== " + Browser.quote(String.valueOf(before)));
             assertThat(browser.eval("document.activeElement.textContent")).isEqualTo("fix");
         } finally {
-            session(it -> it.fix(Optional.empty()));
+            session(it -> new RelayClient(it).fix(Optional.empty()));
         }
     }
 

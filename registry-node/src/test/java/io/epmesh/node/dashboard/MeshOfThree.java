@@ -8,6 +8,7 @@ import io.epmesh.epmd.client.AliveConnection;
 import io.epmesh.epmd.client.EpmdResult;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.PortInfo;
+import io.epmesh.node.cables.CableRequests;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.daemon.RunningPeer;
 import io.epmesh.node.handshake.DistributionHandshake;
@@ -150,7 +151,7 @@ final class MeshOfThree implements AutoCloseable {
         await("%s knows %s".formatted(source, target)).until(() -> knows(source, target));
 
         RegisteringClient client = new RegisteringClient(peerOf(source).epmdPort(), source);
-        Socket near = client.connectTo(target);
+        Socket near = CableRequests.connectTo(client, target);
         return new Connection(client::close, near, shakeHands(source, near, listener));
     }
 

@@ -3,6 +3,7 @@ package io.epmesh.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.gossip.UnavailableException;
+import io.epmesh.node.cables.FakeRelayMesh;
 import io.epmesh.node.config.Operator;
 import io.epmesh.node.json.MeshJson;
 import io.epmesh.node.mesh.FakeMesh;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class ApiHandlerTest {
-    private final FakeMesh mesh = new FakeMesh();
+    private final FakeRelayMesh mesh = new FakeRelayMesh();
     private final EmbeddedChannel channel = new EmbeddedChannel();
 
     ApiHandlerTest() {

@@ -6,8 +6,8 @@ import io.epmesh.names.MeshState;
 import io.epmesh.names.events.Event;
 import io.epmesh.names.events.EventHistory;
 import io.epmesh.node.Samples;
+import io.epmesh.node.cables.FakeRelayMesh;
 import io.epmesh.node.config.Operator;
-import io.epmesh.node.mesh.FakeMesh;
 import io.epmesh.node.session.server.WriteStallTimeout;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -29,7 +29,7 @@ class EventStreamTest {
             "id: 00000007-1\ndata: {\"id\":\"00000007-1\",\"at\":\"2025-11-20T11:13:08.123Z\","
                     + "\"kind\":\"registered\",\"node\":\"a@h1\",\"port\":\"40001\"}\n\n";
 
-    private final FakeMesh mesh = new FakeMesh();
+    private final FakeRelayMesh mesh = new FakeRelayMesh();
     private final EventStreams streams = new EventStreams(mesh);
     private final EmbeddedChannel channel = open();
 

@@ -2,8 +2,8 @@ package io.epmesh.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.node.cables.FakeRelayMesh;
 import io.epmesh.node.config.Operator;
-import io.epmesh.node.mesh.FakeMesh;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -25,7 +25,7 @@ class HeadTest {
         try (HttpInterface http =
                         LocalHttp.start(
                                 ANY_PORT,
-                                new FakeMesh(),
+                                new FakeRelayMesh(),
                                 Operator.ANY_USER,
                                 new FakeMonitoring(new AtomicBoolean(true)));
                 HttpClient client = HttpClient.newHttpClient()) {

@@ -3,8 +3,8 @@ package io.epmesh.node.http;
 import static io.epmesh.base.Waits.HANG_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.node.cables.FakeRelayMesh;
 import io.epmesh.node.config.Operator;
-import io.epmesh.node.mesh.FakeMesh;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -28,7 +28,7 @@ class HttpCloseTest {
             HttpInterface http =
                     LocalHttp.start(
                             new InetSocketAddress(loopback, 0),
-                            new FakeMesh(),
+                            new FakeRelayMesh(),
                             Operator.ANY_USER,
                             new FakeMonitoring(new AtomicBoolean(true)));
             try (Socket client = new Socket(loopback, http.address().getPort())) {

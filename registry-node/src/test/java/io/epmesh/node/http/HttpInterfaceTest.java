@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.epmesh.names.rules.RuleResult;
 import io.epmesh.node.Samples;
+import io.epmesh.node.cables.CableSamples;
+import io.epmesh.node.cables.FakeRelayMesh;
 import io.epmesh.node.config.Operator;
-import io.epmesh.node.mesh.FakeMesh;
-import io.epmesh.node.mesh.RuleResults;
 import io.epmesh.node.report.Status;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -49,7 +49,7 @@ class HttpInterfaceTest {
             "winner":false,"conflicting":true}\
             """;
 
-    private final FakeMesh mesh = new FakeMesh();
+    private final FakeRelayMesh mesh = new FakeRelayMesh();
     private final AtomicBoolean ready = new AtomicBoolean(true);
     private final FakeMonitoring health = new FakeMonitoring(ready);
     private HttpInterface http;
@@ -353,7 +353,7 @@ class HttpInterfaceTest {
                         "fix all");
         mesh.ruleResult = CompletableFuture.completedFuture(RuleResult.refused("relay: off"));
         assertError(post("fix", "{\"all\":true}"), 409, "relay: off");
-        mesh.ruleResult = CompletableFuture.completedFuture(RuleResults.unknown("slow disk"));
+        mesh.ruleResult = CompletableFuture.completedFuture(CableSamples.unknown("slow disk"));
         assertError(
                 post("fix", "{\"all\":true}"),
                 504,

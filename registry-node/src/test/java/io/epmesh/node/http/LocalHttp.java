@@ -1,7 +1,7 @@
 package io.epmesh.node.http;
 
+import io.epmesh.node.cables.FakeRelayMesh;
 import io.epmesh.node.config.Operator;
-import io.epmesh.node.mesh.FakeMesh;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 
@@ -10,7 +10,7 @@ final class LocalHttp {
     private LocalHttp() {}
 
     static HttpInterface start(
-            InetSocketAddress address, FakeMesh mesh, Operator operator, Monitoring monitoring)
+            InetSocketAddress address, FakeRelayMesh mesh, Operator operator, Monitoring monitoring)
             throws IOException {
         return HttpInterface.start(
                 address,

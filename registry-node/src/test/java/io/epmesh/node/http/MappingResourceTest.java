@@ -3,8 +3,8 @@ package io.epmesh.node.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.node.cables.FakeRelayMesh;
 import io.epmesh.node.config.Operator;
-import io.epmesh.node.mesh.FakeMesh;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -22,7 +22,7 @@ class MappingResourceTest {
     private static final String TOKEN = "0123456789abcdef";
     private static final String ALLOWED = "X-Epmesh: 1\r\nAuthorization: Bearer " + TOKEN;
 
-    private final FakeMesh mesh = new FakeMesh();
+    private final FakeRelayMesh mesh = new FakeRelayMesh();
 
     @TempDir private Path directory;
 

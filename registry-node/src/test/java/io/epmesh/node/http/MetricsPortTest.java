@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.epmesh.node.Samples;
-import io.epmesh.node.mesh.FakeMesh;
+import io.epmesh.node.cables.FakeRelayMesh;
 import io.epmesh.node.report.Readiness;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class MetricsPortTest {
-    private final FakeMesh mesh = new FakeMesh();
+    private final FakeRelayMesh mesh = new FakeRelayMesh();
     private final HttpInterface server = start(0);
 
     MetricsPortTest() throws IOException {}

@@ -3,7 +3,7 @@ package io.epmesh.node.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.node.mesh.FakeMesh;
+import io.epmesh.node.cables.FakeRelayMesh;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Optional;
@@ -19,7 +19,7 @@ class ServicesJsonTest {
 
     private static String json(Optional<String> dns) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        ServicesJson.write(out, new FakeMesh().history().table(), dns);
+        ServicesJson.write(out, new FakeRelayMesh().history().table(), dns);
         return out.toString(UTF_8);
     }
 }

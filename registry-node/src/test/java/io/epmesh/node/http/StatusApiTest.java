@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
 import io.epmesh.node.Samples;
+import io.epmesh.node.cables.FakeRelayMesh;
 import io.epmesh.node.config.Operator;
-import io.epmesh.node.mesh.FakeMesh;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class StatusApiTest {
     @Test
     void status_peerComesUpAfterTheQuery_isListedAsSilent() throws IOException {
-        FakeMesh mesh = new FakeMesh();
+        FakeRelayMesh mesh = new FakeRelayMesh();
         mesh.peers = List.of(Samples.SELF, Samples.NEWCOMER);
         var anyPort = new InetSocketAddress(LOOPBACK_V4, 0);
         var health = new FakeMonitoring(new AtomicBoolean(true));

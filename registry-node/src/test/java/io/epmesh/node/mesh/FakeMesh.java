@@ -10,19 +10,16 @@ import io.epmesh.names.PeerEntry;
 import io.epmesh.names.Scope;
 import io.epmesh.names.events.Event;
 import io.epmesh.names.events.EventHistory;
-import io.epmesh.names.rules.RuleId;
-import io.epmesh.names.rules.RuleRequest;
-import io.epmesh.names.rules.RuleResult;
-import io.epmesh.names.rules.Sides;
 import io.epmesh.names.table.NameTable;
 import io.epmesh.names.watch.NameHistory;
 import io.epmesh.node.Samples;
-import io.epmesh.node.cables.Rules;
-import io.epmesh.node.report.CableList;
 import io.epmesh.node.report.Readiness;
 import io.epmesh.node.report.Staleness;
 import io.epmesh.node.report.Status;
-import java.time.Duration;
+import io.epmesh.node.session.server.Handlers;
+import io.epmesh.node.session.server.Session;
+import io.epmesh.node.session.server.SessionHooks;
+import io.epmesh.relay.destination.StreamPort;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -35,7 +32,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// A mesh that answers what a test sets, and records what is written.
-public final class FakeMesh implements Mesh, Rules {
+public class FakeMesh implements Mesh {
     /// Names of the mesh; those of host h1 are local.
     public volatile List<NodeEntry> names = List.of(Samples.LIVE, Samples.MAPPED);
 
@@ -48,9 +45,6 @@ public final class FakeMesh implements Mesh, Rules {
     /// The result of [#mappings()].
     public volatile List<MappingEntry> mappings = List.of(Samples.MAPPING);
 
-    /// The result of [#cables()].
-    public volatile CableList cables = Samples.CABLES;
-
     /// The result of [#status()].
     public volatile CompletionStage<Status> status =
             CompletableFuture.completedFuture(Samples.DIVERGED);
@@ -58,10 +52,6 @@ public final class FakeMesh implements Mesh, Rules {
     /// The result of all writes.
     public volatile CompletionStage<WriteOutcome> result =
             CompletableFuture.completedFuture(new WriteOutcome.Done());
-
-    /// The result of all commands that make or end rules.
-    public volatile CompletionStage<RuleResult> ruleResult =
-            CompletableFuture.completedFuture(RuleResults.done(Samples.WARNINGS));
 
     /// The result of [#history()].
     public volatile NameHistory history = NameHistory.begin(7, NameTable.empty(MeshState.id(1)));
@@ -91,6 +81,24 @@ public final class FakeMesh implements Mesh, Rules {
 
     /// Creates a mesh with the samples.
     public FakeMesh() {}
+
+    /// {@return hooks that add nothing to a session}
+    public SessionHooks hooks() {
+        return new SessionHooks() {
+            @Override
+            public void addHandlers(Handlers handlers) {}
+
+            @Override
+            public long features(Session session) {
+                return 0;
+            }
+
+            @Override
+            public Runnable registered(String node, int port, StreamPort streamPort) {
+                return () -> {};
+            }
+        };
+    }
 
     @Override
     public Iterator<NodeEntry> names(Scope scope) {
@@ -202,40 +210,6 @@ public final class FakeMesh implements Mesh, Rules {
     @Override
     public CompletionStage<WriteOutcome> removeLate(FullName node, Instant made) {
         return write("remove %s as of %s".formatted(node, made));
-    }
-
-    @Override
-    public CompletionStage<CableList> cables() {
-        return CompletableFuture.completedFuture(cables);
-    }
-
-    @Override
-    public CompletionStage<RuleResult> hold(RuleRequest request, CompletionStage<Void> released) {
-        return cut(request);
-    }
-
-    @Override
-    public CompletionStage<RuleResult> cut(RuleRequest request) {
-        writes.add(
-                "%s %s %s %s"
-                        .formatted(
-                                request.effect(),
-                                request.links(),
-                                request.oneWay() ? "->" : "<->",
-                                request.lasts().map(Duration::toString).orElse("ever")));
-        return ruleResult;
-    }
-
-    @Override
-    public CompletionStage<RuleResult> end(RuleId rule) {
-        writes.add("end " + rule);
-        return ruleResult;
-    }
-
-    @Override
-    public CompletionStage<RuleResult> fix(Optional<Sides> sides) {
-        writes.add("fix " + sides.map(Sides::toString).orElse("all"));
-        return ruleResult;
     }
 
     @Override

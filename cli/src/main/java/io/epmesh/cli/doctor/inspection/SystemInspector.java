@@ -8,6 +8,7 @@ import io.epmesh.base.system.SocketHolders;
 import io.epmesh.base.threads.Deadlines;
 import io.epmesh.epmd.client.EpmdClient;
 import io.epmesh.epmd.client.EpmdResult;
+import io.epmesh.epmd.sockets.Transport;
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.NaturalOrder;
@@ -25,6 +26,7 @@ import io.epmesh.node.report.CableEntry;
 import io.epmesh.node.report.Readiness;
 import io.epmesh.node.session.client.MeshClient;
 import io.epmesh.node.session.client.MeshClientException;
+import io.epmesh.node.session.client.RelayClient;
 import io.epmesh.node.tls.NodeClient;
 import io.epmesh.node.tls.TlsFiles;
 import io.netty.handler.ssl.SslContext;
@@ -126,7 +128,7 @@ public final class SystemInspector implements Inspector, AutoCloseable {
 
     @Override
     public Optional<InetSocketAddress> relayTo(int port, String node) {
-        return query(port, client -> client.route(node))
+        return query(port, client -> new RelayClient(client).route(node))
                 .flatMap(to ->
                         Addresses.parse(to.address())
                                 .filter(InetAddress::isLoopbackAddress)
@@ -191,7 +193,7 @@ public final class SystemInspector implements Inspector, AutoCloseable {
 
     @Override
     public List<RuleEntry> rules(int port) {
-        return query(port, client -> SortedRules.of(client.cables().rules()));
+        return query(port, client -> SortedRules.of(new RelayClient(client).cables().rules()));
     }
 
     @Override
@@ -248,7 +250,7 @@ public final class SystemInspector implements Inspector, AutoCloseable {
 
     @Override
     public List<CableEntry> cables(int port) {
-        return query(port, client -> client.cables().cables());
+        return query(port, client -> new RelayClient(client).cables().cables());
     }
 
     @Override

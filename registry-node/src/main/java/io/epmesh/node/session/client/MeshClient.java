@@ -9,22 +9,19 @@ import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.Scope;
 import io.epmesh.names.events.Event;
-import io.epmesh.names.rules.RuleId;
-import io.epmesh.names.rules.RuleRequest;
-import io.epmesh.names.rules.RuleResult;
-import io.epmesh.names.rules.Sides;
 import io.epmesh.node.config.Setting;
-import io.epmesh.node.report.CableList;
-import io.epmesh.node.report.Endpoint;
 import io.epmesh.node.report.Readiness;
 import io.epmesh.node.report.Staleness;
 import io.epmesh.node.report.Status;
-import io.epmesh.node.session.protocol.Answer;
-import io.epmesh.node.session.protocol.CableRow;
+import io.epmesh.node.session.protocol.Call;
+import io.epmesh.node.session.protocol.Failure;
 import io.epmesh.node.session.protocol.Frame;
+import io.epmesh.node.session.protocol.MappingCalls;
 import io.epmesh.node.session.protocol.MeshCodec;
-import io.epmesh.node.session.protocol.MessageType;
-import io.epmesh.node.session.protocol.Request;
+import io.epmesh.node.session.protocol.NameCalls;
+import io.epmesh.node.session.protocol.Nothing;
+import io.epmesh.node.session.protocol.Part;
+import io.epmesh.node.session.protocol.PeerCalls;
 import io.epmesh.node.session.protocol.SessionHello;
 import io.epmesh.node.session.protocol.Welcome;
 import java.io.DataInputStream;
@@ -41,7 +38,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
@@ -138,55 +134,77 @@ public final class MeshClient implements AutoCloseable {
         return warning;
     }
 
+    /// Sends a request that reads, and returns its answer.
+    public <Q, A> A ask(Call<Q, A> call, Q request) throws MeshClientException {
+        List<A> answers = new ArrayList<>();
+        query(call, request, keepOne(answers));
+        return answers.getFirst();
+    }
+
+    /// Sends a request for a list, and joins the parts of the answer.
+    public <Q, T> List<T> list(Call<Q, Part<T>> call, Q request) throws MeshClientException {
+        List<T> all = new ArrayList<>();
+        query(
+                call,
+                request,
+                part -> {
+                    all.addAll(part.elements());
+                    return part.more();
+                });
+        return all;
+    }
+
+    /// Sends a request that changes the mesh. If the answer is lost, the outcome is unknown.
+    public <Q> WriteOutcome write(Call<Q, Nothing> call, Q request) {
+        return write(call, request, _ -> false);
+    }
+
+    /// Sends a request that changes the mesh, and whose answer has fields.
+    ///
+    /// @param more takes an answer and says whether another one follows
+    public <Q, A> WriteOutcome write(Call<Q, A> call, Q request, Predicate<A> more) {
+        try {
+            return exchange(call, request, more)
+                    .<WriteOutcome>map(error ->
+                            error.definite()
+                                    ? new WriteOutcome.Refused(error.text())
+                                    : new WriteOutcome.Unknown(error.text()))
+                    .orElseGet(WriteOutcome.Done::new);
+        } catch (IOException | MalformedException e) {
+            return new WriteOutcome.Unknown("no answer from %s: %s".formatted(where, reason(e)));
+        }
+    }
+
     /// Lists the nodes that match a pattern.
     ///
     /// @param glob a pattern as in [io.epmesh.names.Glob]
     public List<NodeEntry> names(Scope scope, Optional<String> glob) throws MeshClientException {
-        return queryList(
-                new Request.Names(scope, glob),
-                Answer.Nodes.class,
-                Answer.Nodes::more,
-                Answer.Nodes::nodes);
+        return list(NameCalls.LIST, new NameCalls.Query(scope, glob));
     }
 
     /// Looks up one node.
     ///
     /// @param node full name, or short name of the peer's host
     public Optional<NodeEntry> lookup(String node) throws MeshClientException {
-        return queryOne(new Request.Lookup(node), Answer.Found.class).node();
-    }
-
-    /// {@return where a node with `epmesh_epmd` would connect, over IPv4} That may be a relay's
-    /// port.
-    public Optional<Endpoint> route(String node) throws MeshClientException {
-        return queryOne(new Request.Route(node, Request.Family.IPV4), Answer.Route.class).route();
+        return ask(NameCalls.LOOKUP, node);
     }
 
     public List<PeerEntry> peers() throws MeshClientException {
-        return queryList(
-                new Request.Peers(), Answer.Peers.class, Answer.Peers::more, Answer.Peers::peers);
+        return list(PeerCalls.LIST, Nothing.NOTHING);
     }
 
     public List<MappingEntry> mappings() throws MeshClientException {
-        return queryList(
-                new Request.Mappings(),
-                Answer.Mappings.class,
-                Answer.Mappings::more,
-                Answer.Mappings::mappings);
+        return list(MappingCalls.LIST, Nothing.NOTHING);
     }
 
     /// {@return all values of the peer's configuration, with their origins}
     public List<Setting> settings() throws MeshClientException {
-        return queryList(
-                new Request.ShowConfig(),
-                Answer.Settings.class,
-                Answer.Settings::more,
-                Answer.Settings::settings);
+        return list(PeerCalls.CONFIG, Nothing.NOTHING);
     }
 
     /// Reports whether all peers agree.
     public Status status() throws MeshClientException {
-        return queryOne(new Request.GetStatus(), Answer.StatusIs.class).status();
+        return ask(PeerCalls.STATUS, Nothing.NOTHING);
     }
 
     /// Reports whether the peer has joined; empty if the peer is too old to know the request.
@@ -194,8 +212,7 @@ public final class MeshClient implements AutoCloseable {
     /// @param host the host to check in the hosts file; empty: the hosts of all peers
     public Optional<Readiness> readiness(Optional<String> host) throws MeshClientException {
         try {
-            return Optional.of(
-                    queryOne(new Request.GetReadiness(host), Answer.ReadinessIs.class).readiness());
+            return Optional.of(ask(PeerCalls.READINESS, host));
         } catch (MeshClientException.Refused unknownType) {
             return Optional.empty();
         }
@@ -203,11 +220,7 @@ public final class MeshClient implements AutoCloseable {
 
     /// {@return the events that the peer has kept, oldest first}
     public List<Event> events() throws MeshClientException {
-        return queryList(
-                new Request.Events(Optional.empty(), false),
-                Answer.Events.class,
-                Answer.Events::more,
-                Answer.Events::events);
+        return list(NameCalls.EVENTS, new NameCalls.Events(Optional.empty(), false));
     }
 
     /// Follows the events without the deadline, starting with those that the peer has kept. The
@@ -218,8 +231,9 @@ public final class MeshClient implements AutoCloseable {
     public void events(Predicate<List<Event>> more) throws MeshClientException {
         deadline = Optional.empty();
         query(
-                new Request.Events(Optional.empty(), true),
-                answer -> more.test(expect(Answer.Events.class, answer).events()));
+                NameCalls.EVENTS,
+                new NameCalls.Events(Optional.empty(), true),
+                part -> more.test(part.elements()));
     }
 
     /// Adds a mapping.
@@ -228,13 +242,27 @@ public final class MeshClient implements AutoCloseable {
     /// @param host where the node listens; empty: the peer derives it
     /// @param port distribution port, 1..65535
     public WriteOutcome addMapping(String node, Optional<String> host, int port) {
-        return write(new Request.AddMapping(node, host, port));
+        return write(MappingCalls.ADD, new MappingCalls.Add(node, host, port));
     }
 
-    /// Adds a mapping that other hosts prefer to the node's registration, as [#addMapping].
-    public WriteOutcome overrideMapping(String node, Optional<String> host, int port) {
+    /// Adds a mapping whose host may already be resolved to an address.
+    public WriteOutcome importMapping(MappingRequest it) {
+        String node = it.node().toString();
         return write(
-                new Request.AddMapping(node, host, port, true, Optional.empty(), Optional.empty()));
+                it.override() ? MappingCalls.OVERRIDE : MappingCalls.ADD,
+                new MappingCalls.Add(node, it.host(), it.port(), it.address(), it.target()));
+    }
+
+    /// Removes the mapping of a full name.
+    public WriteOutcome removeMapping(String node) {
+        List<Boolean> existed = new ArrayList<>();
+        WriteOutcome outcome = write(MappingCalls.REMOVE, node, keepOne(existed));
+        return existed.isEmpty() ? outcome : new WriteOutcome.Done(existed.getFirst());
+    }
+
+    /// Makes the peer leave the mesh and shut down.
+    public WriteOutcome leave() {
+        return write(PeerCalls.LEAVE, Nothing.NOTHING);
     }
 
     /// Gives the next requests at least half a minute: the peer may have 100,000 mappings to work
@@ -242,80 +270,6 @@ public final class MeshClient implements AutoCloseable {
     public void extendDeadline() {
         long soonest = nanoTime.getAsLong() + Duration.ofSeconds(30).toNanos();
         deadline = deadline.map(it -> it - soonest > 0 ? it : soonest);
-    }
-
-    /// Adds a mapping whose host may already be resolved to an address.
-    public WriteOutcome importMapping(MappingRequest it) {
-        String node = it.node().toString();
-        return write(
-                new Request.AddMapping(
-                        node, it.host(), it.port(), it.override(), it.address(), it.target()));
-    }
-
-    /// Removes the mapping of a full name.
-    public WriteOutcome removeMapping(String node) {
-        List<Answer.Removed> answers = new ArrayList<>();
-        WriteOutcome outcome =
-                write(new Request.RemoveMapping(node), only(Answer.Removed.class, answers));
-        return answers.isEmpty() ? outcome : new WriteOutcome.Done(answers.getFirst().existed());
-    }
-
-    /// Forgets a peer.
-    ///
-    /// @param peer id, unique prefix of an id, or host name
-    public WriteOutcome forget(String peer) {
-        return write(new Request.Forget(peer));
-    }
-
-    /// Lists the cables, and the cuts in force.
-    public CableList cables() throws MeshClientException {
-        return CableRow.list(
-                queryList(
-                        new Request.Cables(),
-                        Answer.Cables.class,
-                        Answer.Cables::more,
-                        Answer.Cables::rows));
-    }
-
-    /// Cuts or slows cables.
-    public RuleResult cut(RuleRequest request) {
-        return changeRules(RuleRequests.add(request));
-    }
-
-    /// Opens cables.
-    ///
-    /// @param sides which ones; empty: all that are cut or slowed
-    public RuleResult fix(Optional<Sides> sides) {
-        return changeRules(RuleRequests.fix(sides));
-    }
-
-    /// Ends one rule.
-    public RuleResult end(RuleId rule) {
-        return changeRules(new Request.FixRule(rule.toString()));
-    }
-
-    private RuleResult changeRules(Request request) {
-        if (RuleRequests.needsRuleIds(request) && (welcome.features() & Welcome.RULE_IDS) == 0) {
-            return RuleResult.refused("the peer is too old for this command. Upgrade it");
-        }
-        List<Answer.RulesChanged> parts = new ArrayList<>();
-        WriteOutcome outcome =
-                write(
-                        request,
-                        answer -> {
-                            Answer.RulesChanged part = expect(Answer.RulesChanged.class, answer);
-                            parts.add(part);
-                            return part.more();
-                        });
-        return new RuleResult(
-                outcome,
-                parts.stream().flatMap(it -> it.warnings().stream()).toList(),
-                parts.stream().findFirst().flatMap(Answer.RulesChanged::report));
-    }
-
-    /// Makes the peer leave the mesh and shut down.
-    public WriteOutcome leave() {
-        return write(new Request.Leave());
     }
 
     /// Waits until the peer closes the session, as it does when it ends, or until the deadline.
@@ -340,71 +294,28 @@ public final class MeshClient implements AutoCloseable {
     private Welcome handshake(String token) throws IOException, MeshClientException {
         socket.getOutputStream().write(MeshCodec.encodeHello(SessionHello.of(token)));
         Frame frame = read();
-        if (frame.type() == MessageType.ERROR) {
-            Answer.Failure failure = expect(Answer.Failure.class, MeshCodec.decodeAnswer(frame));
-            throw MeshClientException.of(failure);
-        }
-        if (frame.type() != MessageType.WELCOME) {
-            throw new MalformedException(
-                    "type: %d (expected: %d)".formatted(frame.type(), MessageType.WELCOME));
+        if (frame.type() == Frame.ERROR) {
+            throw MeshClientException.of(Failure.decode(frame));
         }
         return MeshCodec.decodeWelcome(frame);
     }
 
-    private WriteOutcome write(Request request) {
-        return write(request, only(Answer.Done.class, new ArrayList<>()));
-    }
-
-    private WriteOutcome write(Request request, Predicate<Answer> parts) {
-        try {
-            return exchange(request, parts)
-                    .<WriteOutcome>map(error ->
-                            error.definite()
-                                    ? new WriteOutcome.Refused(error.text())
-                                    : new WriteOutcome.Unknown(error.text()))
-                    .orElseGet(WriteOutcome.Done::new);
-        } catch (IOException | MalformedException e) {
-            return new WriteOutcome.Unknown("no answer from %s: %s".formatted(where, reason(e)));
-        }
-    }
-
-    private <A extends Answer> A queryOne(Request request, Class<A> type)
-            throws MeshClientException {
-        List<A> answers = new ArrayList<>();
-        query(request, only(type, answers));
-        return answers.getFirst();
-    }
-
-    /// A handler for a single-part answer, which adds that answer to `answers`.
-    private static <A extends Answer> Predicate<Answer> only(Class<A> type, List<A> answers) {
+    /// Takes an answer that has only one part, and adds it to `answers`.
+    private static <A> Predicate<A> keepOne(List<A> answers) {
         return answer -> {
-            answers.add(expect(type, answer));
+            answers.add(answer);
             return false;
         };
-    }
-
-    /// Requests a list, and joins its parts.
-    private <A extends Answer, T> List<T> queryList(
-            Request request, Class<A> type, Predicate<A> more, Function<A, List<T>> part)
-            throws MeshClientException {
-        List<T> all = new ArrayList<>();
-        query(
-                request,
-                answer -> {
-                    A expected = expect(type, answer);
-                    all.addAll(part.apply(expected));
-                    return more.test(expected);
-                });
-        return all;
     }
 
     /// Sends a read request.
     ///
     /// @param more takes an answer and says whether another one follows
-    private void query(Request request, Predicate<Answer> more) throws MeshClientException {
-        Optional<Answer.Failure> failure;
+    private <Q, A> void query(Call<Q, A> call, Q request, Predicate<A> more)
+            throws MeshClientException {
+        Optional<Failure> failure;
         try {
-            failure = exchange(request, more);
+            failure = exchange(call, request, more);
         } catch (IOException e) {
             throw new MeshClientException.Unreachable(
                     "no answer from %s: %s".formatted(where, reason(e)));
@@ -418,23 +329,22 @@ public final class MeshClient implements AutoCloseable {
     }
 
     /// Returns the error that ended the answer, if any.
-    private Optional<Answer.Failure> exchange(Request request, Predicate<Answer> more)
+    private <Q, A> Optional<Failure> exchange(Call<Q, A> call, Q request, Predicate<A> more)
             throws IOException {
         long number = ++lastRequest;
-        socket.getOutputStream().write(MeshCodec.encodeRequest(number, request).encode());
+        socket.getOutputStream().write(call.encodeRequest(number, request).encode());
         while (true) {
             Frame frame = read();
             if (frame.request() != number) {
                 throw new MalformedException(
                         "request: %d (expected: %d)".formatted(frame.request(), number));
             }
-            Answer answer = MeshCodec.decodeAnswer(frame);
-            if (answer instanceof Answer.Failure failure) {
-                return Optional.of(failure);
+            if (frame.type() == Frame.ERROR) {
+                return Optional.of(Failure.decode(frame));
             }
-            if (answer instanceof Answer.Warning(Staleness it)) {
-                warning = Optional.of(it);
-            } else if (!more.test(answer)) {
+            if (frame.type() == Frame.WARNING) {
+                warning = Optional.of(MeshCodec.decodeWarning(frame));
+            } else if (!more.test(call.decodeAnswer(frame))) {
                 return Optional.empty();
             }
         }
@@ -444,15 +354,6 @@ public final class MeshClient implements AutoCloseable {
         byte[] bytes = new byte[Frame.checkLength(in.readInt(), Frame.MAX_ANSWER)];
         in.readFully(bytes);
         return Frame.decode(ByteBuffer.wrap(bytes));
-    }
-
-    private static <A extends Answer> A expect(Class<A> type, Answer answer) {
-        if (!type.isInstance(answer)) {
-            throw new MalformedException(
-                    "answer: %s (expected: %s)"
-                            .formatted(answer.getClass().getSimpleName(), type.getSimpleName()));
-        }
-        return type.cast(answer);
     }
 
     private static String reason(Exception e) {

@@ -1,7 +1,7 @@
 package io.epmesh.node.session.client;
 
-import io.epmesh.node.session.protocol.Answer;
 import io.epmesh.node.session.protocol.ErrorCode;
+import io.epmesh.node.session.protocol.Failure;
 
 /// Says in one sentence why a [MeshClient] failed.
 public abstract sealed class MeshClientException extends Exception {
@@ -11,7 +11,7 @@ public abstract sealed class MeshClientException extends Exception {
         super(message);
     }
 
-    static MeshClientException of(Answer.Failure failure) {
+    static MeshClientException of(Failure failure) {
         return failure.code() == ErrorCode.INTERNAL.number()
                 ? new Bug(failure.text())
                 : new Refused(failure.text());

@@ -18,10 +18,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// Codec for cables in requests and answers; records as in [EntryCodec].
+/// Codec for the cables and rules in answers. Each is a record, `size:32` and fields; later
+/// versions append fields.
 final class CableCodec {
-    private static final List<Request.Cut.Treatment> TREATMENTS =
-            List.of(Request.Cut.Treatment.STALL, Request.Cut.Treatment.RESET);
     private static final List<CableView.State> STATES =
             List.of(CableView.State.WAITING, CableView.State.JOINED, CableView.State.BROKEN);
     private static final List<RuleWarning.Kind> WARNING_KINDS =
@@ -36,63 +35,7 @@ final class CableCodec {
 
     private CableCodec() {}
 
-    static void partition(FieldWriter out, Request.Partition partition) {
-        out.list(partition.groups(), (group, nodes) -> group.list(nodes, FieldWriter::string))
-                .bool(partition.oneWay())
-                .choice(partition.treatment(), TREATMENTS)
-                .optional(partition.lastsMillis(), FieldWriter::i64);
-    }
-
-    static Request.Partition partition(FieldReader in) {
-        return new Request.Partition(
-                in.list("groups", group -> group.list("group", f -> f.string("node"))),
-                in.bool("oneWay"),
-                in.choice("treatment", TREATMENTS),
-                in.optional("lasts", f -> f.i64("lasts")));
-    }
-
-    static void cut(FieldWriter out, Request.Cut cut) {
-        sides(out, cut.sides());
-        out.bool(cut.oneWay())
-                .choice(cut.treatment(), TREATMENTS)
-                .optional(cut.lastsMillis(), FieldWriter::i64);
-    }
-
-    static Request.Cut cut(FieldReader in) {
-        return new Request.Cut(
-                sides(in),
-                in.bool("oneWay"),
-                in.choice("treatment", TREATMENTS),
-                in.optional("lasts", f -> f.i64("lasts")));
-    }
-
-    static void slow(FieldWriter out, Request.Slow slow) {
-        sides(out, slow.sides());
-        out.bool(slow.oneWay())
-                .u32(slow.latencyMillis())
-                .u32(slow.jitterMillis())
-                .optional(slow.lastsMillis(), FieldWriter::i64);
-    }
-
-    static Request.Slow slow(FieldReader in) {
-        return new Request.Slow(
-                sides(in),
-                in.bool("oneWay"),
-                in.u32("latency"),
-                in.u32("jitter"),
-                in.optional("lasts", f -> f.i64("lasts")));
-    }
-
-    static void sides(FieldWriter out, Request.Sides sides) {
-        out.list(sides.left(), FieldWriter::string).list(sides.right(), FieldWriter::string);
-    }
-
-    static Request.Sides sides(FieldReader in) {
-        return new Request.Sides(
-                in.list("left", f -> f.string("left")), in.list("right", f -> f.string("right")));
-    }
-
-    static void answer(FieldWriter out, Answer.RulesChanged answer) {
+    static void changed(FieldWriter out, RuleCalls.Changed answer) {
         out.bool(answer.more()).list(answer.warnings(), CableCodec::warning);
         answer.report()
                 .ifPresent(it ->
@@ -101,8 +44,8 @@ final class CableCodec {
                                 .list(it.remaining(), CableCodec::remaining));
     }
 
-    static Answer.RulesChanged answer(FieldReader in) {
-        return new Answer.RulesChanged(
+    static RuleCalls.Changed changed(FieldReader in) {
+        return new RuleCalls.Changed(
                 in.bool("more"),
                 in.list("remarks", CableCodec::warning),
                 in.hasMore() ? Optional.of(report(in)) : Optional.empty());

@@ -1,5 +1,6 @@
 package io.epmesh.node.session.protocol;
 
+import io.epmesh.base.bytes.FieldReader;
 import io.epmesh.base.bytes.MalformedException;
 import java.nio.ByteBuffer;
 
@@ -16,6 +17,15 @@ import java.nio.ByteBuffer;
 /// @param body the fields; its position and content must not change
 public record Frame(int type, long request, ByteBuffer body) {
     public static final int LENGTH_BYTES = 4;
+
+    /// An answer's type is the type of its [Call] plus this number.
+    static final int ANSWER = 128;
+
+    static final int WELCOME = 128;
+    static final int LEFT = 252;
+    static final int STOP_QUERY = 253;
+    public static final int WARNING = 254;
+    public static final int ERROR = 255;
 
     /// The length of a frame with an empty body: its type and request number.
     static final int MIN_LENGTH = 5;
@@ -46,6 +56,14 @@ public record Frame(int type, long request, ByteBuffer body) {
         byte[] body = new byte[bytes.remaining()];
         bytes.get(body);
         return new Frame(type, request, ByteBuffer.wrap(body));
+    }
+
+    /// @throws MalformedException if the frame has another type
+    FieldReader fields(int expectedType) {
+        if (type != expectedType) {
+            throw new MalformedException("type: %d (expected: %d)".formatted(type, expectedType));
+        }
+        return new FieldReader(body.duplicate());
     }
 
     public boolean fits() {

@@ -9,10 +9,10 @@ package io.epmesh.node.session.protocol;
 /// @param features bits: [#WARNINGS] and [#STOP_QUERY]
 public record SessionHello(
         int minVersion, int maxVersion, String node, String token, long features) {
-    /// The client reads frames with an [Answer.Warning].
+    /// The client reads the frames of [MeshCodec#encodeWarning].
     private static final long WARNINGS = 1;
 
-    /// The client answers a stopping peer with [Request.Stopping].
+    /// The client answers a stopping peer with [NodeCalls#STOPPING].
     private static final long STOP_QUERY = 2;
 
     public static SessionHello of(String token) {

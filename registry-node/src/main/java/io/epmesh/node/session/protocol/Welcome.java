@@ -9,22 +9,22 @@ package io.epmesh.node.session.protocol;
 /// @param features bits: [#ASK_FOR_ROUTES], [#CONNECT_THROUGH_PEER], [#RULE_IDS], [#STREAMS] and
 ///   [#REPLACES_PLAIN]
 public record Welcome(int version, String peer, String mesh, String software, long features) {
-    /// Nodes on the peer's host must send [Request.Route] before they connect to another node,
-    /// because the relay may apply.
+    /// Nodes on the peer's host must ask for a route before they connect to another node, because
+    /// the relay may apply.
     public static final long ASK_FOR_ROUTES = 1;
 
-    /// This client is in a container, and makes its connections with [Request.Connect].
+    /// This client is in a container, and makes its connections through its sessions.
     public static final long CONNECT_THROUGH_PEER = 2;
 
-    /// Rules have ids, and several can apply to the same pair of nodes. The peer also accepts
-    /// [Request.Partition], and a [Request.Slow] whose two sides are the same group.
+    /// Rules have ids, and several can apply to the same pair of nodes. The peer also accepts a
+    /// partition, and a slow rule whose two sides are the same group.
     public static final long RULE_IDS = 8;
 
     /// The peer supports streams (resumable connections): it accepts a stream port in a
-    /// registration, and every [Request.Connect.Mode].
+    /// registration, and every mode of a request to connect.
     public static final long STREAMS = 16;
 
-    /// A [Request.Register] can replace a registration that the same node made with the ordinary
+    /// [NodeCalls#REGISTER] can replace a registration that the same node made with the ordinary
     /// EPMD protocol.
     static final long REPLACES_PLAIN = 32;
 
@@ -33,8 +33,8 @@ public record Welcome(int version, String peer, String mesh, String software, lo
         return new Welcome(MeshCodec.VERSION, peer, mesh, software, RULE_IDS | REPLACES_PLAIN);
     }
 
-    /// A copy with one more feature bit.
-    public Welcome with(long feature) {
-        return new Welcome(version, peer, mesh, software, features | feature);
+    /// A copy with more feature bits.
+    public Welcome with(long more) {
+        return new Welcome(version, peer, mesh, software, features | more);
     }
 }

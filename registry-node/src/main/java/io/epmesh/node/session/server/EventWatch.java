@@ -4,12 +4,12 @@ import io.epmesh.names.events.Event;
 import io.epmesh.names.events.EventHistory;
 import io.epmesh.names.events.EventId;
 import io.epmesh.node.mesh.Mesh;
-import io.epmesh.node.session.protocol.Answer;
+import io.epmesh.node.session.protocol.Part;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 /// Watches events: first all that are kept, or those after a known one, then each new one.
-final class EventWatch implements Supplier<Optional<Answer>> {
+final class EventWatch implements Supplier<Optional<Part<Event>>> {
     /// Events per frame. An event takes hundreds of bytes, at most a few KiB, so this many fit.
     private static final int PER_PART = 100;
 
@@ -19,7 +19,7 @@ final class EventWatch implements Supplier<Optional<Answer>> {
     private EventId known;
 
     /// The parts being sent. The first batch has at least one, even without events.
-    private Supplier<Optional<Answer>> batch;
+    private Supplier<Optional<Part<Event>>> batch;
 
     EventWatch(Mesh mesh, Optional<EventId> since) {
         EventHistory now = mesh.events();
@@ -29,8 +29,8 @@ final class EventWatch implements Supplier<Optional<Answer>> {
     }
 
     @Override
-    public Optional<Answer> get() {
-        Optional<Answer> part = batch.get();
+    public Optional<Part<Event>> get() {
+        Optional<Part<Event>> part = batch.get();
         EventHistory now = mesh.events();
         if (part.isPresent() || known.equals(now.last())) {
             return part;
@@ -41,13 +41,12 @@ final class EventWatch implements Supplier<Optional<Answer>> {
     }
 
     /// The retained events after `since`, in parts.
-    static Supplier<Optional<Answer>> parts(Mesh mesh, Optional<EventId> since) {
+    static Supplier<Optional<Part<Event>>> parts(Mesh mesh, Optional<EventId> since) {
         return parts(mesh.events(), since, mesh);
     }
 
-    private static Supplier<Optional<Answer>> parts(
+    private static Supplier<Optional<Part<Event>>> parts(
             EventHistory now, Optional<EventId> since, Mesh mesh) {
-        return new ListParts<Event, Answer>(
-                now.read(since, mesh::events), _ -> true, PER_PART, Answer.Events::new);
+        return ListParts.of(now.read(since, mesh::events), PER_PART);
     }
 }

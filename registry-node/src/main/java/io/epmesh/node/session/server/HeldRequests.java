@@ -65,7 +65,7 @@ final class HeldRequests {
     }
 
     private void start(Held held) {
-        held.caughtUp().join().ifPresent(it -> output.warn(held.frame(), it));
+        held.caughtUp().join().ifPresent(it -> output.warn(held.frame().request(), it));
         held.start().run();
     }
 }

@@ -1,5 +1,6 @@
 package io.epmesh.node.session.server;
 
+import io.epmesh.node.session.protocol.Part;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -32,6 +33,11 @@ public final class ListParts<T, P> implements Supplier<Optional<P>> {
         this.filter = filter;
         this.max = max;
         this.part = part;
+    }
+
+    /// Splits a list into parts of at most `max` elements.
+    public static <T> ListParts<T, Part<T>> of(Iterator<T> all, int max) {
+        return new ListParts<>(all, _ -> true, max, Part::new);
     }
 
     /// {@return whether [#get] has another part}

@@ -1,19 +1,17 @@
 package io.epmesh.node.session.server;
 
 import io.epmesh.base.bytes.MalformedException;
-import io.epmesh.base.threads.Deadlines;
 import io.epmesh.epmd.nodes.SourceQuotas;
 import io.epmesh.epmd.requests.Registrar;
 import io.epmesh.names.FullName;
-import io.epmesh.node.cables.PeerRelay;
-import io.epmesh.node.cables.Rules;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.mesh.Mesh;
 import io.epmesh.node.report.ConfigurationProblem;
-import io.epmesh.node.session.protocol.Answer;
 import io.epmesh.node.session.protocol.ErrorCode;
+import io.epmesh.node.session.protocol.Failure;
 import io.epmesh.node.session.protocol.Frame;
 import io.epmesh.node.session.protocol.MeshCodec;
+import io.epmesh.node.session.protocol.Rights;
 import io.epmesh.node.session.protocol.SessionHello;
 import io.epmesh.node.session.protocol.Welcome;
 import io.netty.buffer.ByteBuf;
@@ -25,7 +23,6 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.ImmediateEventExecutor;
-import io.netty.util.concurrent.Ticker;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -33,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Serves the mesh protocol on connections to the EPMD port that start with a hello. Owned by the
 /// event loop of these connections.
@@ -70,11 +68,10 @@ public final class MeshSessions {
     public static final int SEND_BUFFER = 128 << 10;
 
     private final Mesh mesh;
-    private final Rules rules;
     private final Supplier<Welcome> welcome;
     private final Supplier<List<Setting>> settings;
     private final SessionAccess access;
-    private final Optional<PeerRelay> relay;
+    private final SessionHooks hooks;
     private final ChangeNotifier notifier;
     private final LongAdder open = new LongAdder();
     private final SourceQuotas registrants =
@@ -88,22 +85,22 @@ public final class MeshSessions {
     private final ReportedProblems problems = new ReportedProblems();
     private int localSessions;
 
-    /// @param relay empty if this peer never makes cables
+    /// Built at the first session, because linking its lambdas would delay the peer's start.
+    private @Nullable Handlers handlers;
+
     /// @param welcome supplies the welcome with this peer's current id
     /// @param settings what `config show` prints now
     public MeshSessions(
             Mesh mesh,
-            Rules rules,
-            Optional<PeerRelay> relay,
+            SessionHooks hooks,
             Supplier<Welcome> welcome,
             Supplier<List<Setting>> settings,
             SessionAccess access) {
         this.mesh = mesh;
-        this.rules = rules;
         this.welcome = welcome;
         this.settings = settings;
         this.access = access;
-        this.relay = relay;
+        this.hooks = hooks;
         this.notifier = new ChangeNotifier(mesh, ChangeNotifier.PAUSE_NANOS);
     }
 
@@ -161,42 +158,31 @@ public final class MeshSessions {
         }
         Runnable release =
                 countOpen(channel, isLocal ? () -> localSessions-- : () -> shares.giveBack(source));
-        NodeAccess nodes =
-                new NodeAccess(
-                        mesh,
-                        relay,
-                        origin(isLocal, registrar),
-                        source,
-                        ReachableEntries.forClient(channel, isLocal, mesh),
-                        hello.node(),
-                        release,
-                        refused,
-                        new SessionReports(channel, hello, stopping, problems, registrar, mesh));
+        SessionOutput output =
+                new SessionOutput(channel, isLocal ? localScheduler : remoteScheduler, hello);
+        Rights rights = rights(isLocal, hello.token());
+        Session session =
+                new Session(channel, hello, rights, registrar, mesh, new Watches(notifier, output));
+        HeldRequests held = new HeldRequests(mesh, output);
         channel.pipeline()
                 .addLast(
                         new WriteStallTimeout(),
-                        new MeshSessionHandler(
-                                mesh,
-                                rules,
-                                settings.get(),
-                                rights(isLocal, hello.token()),
-                                nodes,
-                                notifier,
-                                registrar,
-                                new SessionOutput(
-                                        channel,
-                                        isLocal ? localScheduler : remoteScheduler,
-                                        hello)));
-        Frame answer = MeshCodec.encodeWelcome(nodes.withFeatures(welcome.get()));
+                        new MeshSessionHandler(session, output, handlers(), held, release));
+        Frame answer = MeshCodec.encodeWelcome(welcome.get().with(hooks.features(session)));
         channel.writeAndFlush(Unpooled.wrappedBuffer(answer.encode()))
                 .addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
     }
 
-    private static NodeAccess.Origin origin(boolean isLocal, Registrar registrar) {
-        if (isLocal) {
-            return NodeAccess.Origin.THIS_HOST;
+    private Handlers handlers() {
+        if (handlers == null) {
+            handlers = new Handlers();
+            new NameHandlers(mesh).addTo(handlers);
+            new MappingHandlers(mesh).addTo(handlers);
+            new PeerHandlers(mesh, settings, refused).addTo(handlers);
+            new NodeHandlers(mesh, hooks, refused, stopping, problems).addTo(handlers);
+            hooks.addHandlers(handlers);
         }
-        return registrar.mayRegister() ? NodeAccess.Origin.CONTAINER : NodeAccess.Origin.OTHER_HOST;
+        return handlers;
     }
 
     /// Ends the sessions of other hosts that may no longer read the mesh. Any thread may call this.
@@ -220,29 +206,10 @@ public final class MeshSessions {
         return ((InetSocketAddress) channel.remoteAddress()).getAddress();
     }
 
-    /// Waits, for a few seconds at most, until the nodes that shut down together with this peer
-    /// have closed their resumable connections; see [ShutdownDrain]. Must not be called on an event
-    /// loop.
-    public void awaitStoppingNodes(Deadlines deadlines) {
-        try {
-            if (relay.isPresent()) {
-                new ShutdownDrain(
-                                stopping,
-                                relay.get().control()::cables,
-                                relay.get()::endStreamsOf,
-                                deadlines,
-                                Ticker.systemTicker())
-                        .await();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    /// Tells this peer's nodes that it has left the mesh, so that a node that stops does not wait
-    /// for it to restart. Any thread may call this.
-    public void announceLeft() {
-        stopping.announceLeft();
+    /// {@return the registered nodes that this peer can notify when it stops} Any thread may call
+    /// this.
+    public StoppingNodes stoppingNodes() {
+        return stopping;
     }
 
     /// {@return the configuration problems that this peer's nodes have reported} Any thread may
@@ -307,7 +274,7 @@ public final class MeshSessions {
     }
 
     private static void refuse(Channel channel, ErrorCode code, String text) {
-        Frame error = MeshCodec.encodeAnswer(0, 0, Answer.Failure.of(code, text));
+        Frame error = Failure.of(code, text).encode(0);
         channel.writeAndFlush(Unpooled.wrappedBuffer(error.encode()))
                 .addListener(ChannelFutureListener.CLOSE);
     }

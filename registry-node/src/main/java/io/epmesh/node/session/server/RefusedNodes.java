@@ -4,12 +4,13 @@ import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.node.mesh.Mesh;
 import io.epmesh.node.report.RefusedNode;
-import io.epmesh.node.session.protocol.Answer;
 import io.epmesh.node.session.protocol.ErrorCode;
+import io.epmesh.node.session.protocol.Failure;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.LongSupplier;
 
@@ -39,13 +40,13 @@ final class RefusedNodes {
     }
 
     /// Takes note of the answer to a request to register.
-    void answered(String node, InetAddress source, Answer answer) {
+    void answered(String node, InetAddress source, Optional<Failure> failure) {
         refusedAt
                 .keySet()
                 .removeIf(it ->
                         it.node().equals(node) && it.address().equals(source.getHostAddress()));
         for (ErrorCode why : List.of(ErrorCode.TAKEN, ErrorCode.NOT_ALLOWED)) {
-            if (answer instanceof Answer.Failure failure && failure.code() == why.number()) {
+            if (failure.filter(it -> it.code() == why.number()).isPresent()) {
                 refused(node, source, why);
             }
         }

@@ -1,8 +1,8 @@
 package io.epmesh.node.session.server;
 
 import io.epmesh.node.report.Staleness;
-import io.epmesh.node.session.protocol.Answer;
 import io.epmesh.node.session.protocol.ErrorCode;
+import io.epmesh.node.session.protocol.Failure;
 import io.epmesh.node.session.protocol.Frame;
 import io.epmesh.node.session.protocol.MeshCodec;
 import io.epmesh.node.session.protocol.SessionHello;
@@ -31,9 +31,9 @@ final class SessionOutput {
     /// @param parts still to be sent
     /// @param sent run after the last part
     private record PendingAnswer(
-            Frame request,
+            long request,
             Optional<Object> retained,
-            Supplier<Optional<Answer>> parts,
+            Supplier<Optional<Frame>> parts,
             Runnable sent) {}
 
     /// @param scheduler shared by the sessions that have a common limit
@@ -44,14 +44,14 @@ final class SessionOutput {
     }
 
     /// Queues an answer in parts. No part is sent before this method returns.
-    void send(Frame request, Supplier<Optional<Answer>> parts, Runnable sent) {
+    void send(long request, Supplier<Optional<Frame>> parts, Runnable sent) {
         queue.add(new PendingAnswer(request, Optional.empty(), parts, sent));
         schedule();
     }
 
     /// Queues an answer whose result, `retained`, stays in memory until all parts are sent. Refuses
     /// the request if too many results are retained.
-    void send(Frame request, Object retained, Supplier<Optional<Answer>> parts, Runnable sent) {
+    void send(long request, Object retained, Supplier<Optional<Frame>> parts, Runnable sent) {
         if (ended) {
             return;
         }
@@ -59,19 +59,15 @@ final class SessionOutput {
             queue.add(new PendingAnswer(request, Optional.of(retained), parts, sent));
             schedule();
         } else {
-            write(
-                    request,
-                    Answer.Failure.of(
-                            ErrorCode.REFUSED,
-                            "busy: too many answers are waiting for slow clients. Try again"
-                                    + " later."));
+            String text = "busy: too many answers are waiting for slow clients. Try again later.";
+            write(Failure.of(ErrorCode.REFUSED, text).encode(request));
             sent.run();
         }
     }
 
     /// Stops sending the answer to a request.
     void cancel(long request) {
-        queue.removeIf(pending -> pending.request().request() == request);
+        queue.removeIf(pending -> pending.request() == request);
     }
 
     /// Schedules the next part if the socket has room.
@@ -93,8 +89,8 @@ final class SessionOutput {
             return;
         }
         try {
-            Optional<Answer> part = pending.parts().get();
-            if (part.isPresent() && write(pending.request(), part.get())) {
+            Optional<Frame> part = pending.parts().get();
+            if (part.isPresent() && write(part.get())) {
                 queue.add(pending);
             } else {
                 release(pending);
@@ -108,21 +104,17 @@ final class SessionOutput {
     }
 
     /// Returns whether the answer fitted into a frame. If not, an error was sent instead.
-    boolean write(Frame request, Answer answer) {
+    boolean write(Frame answer) {
         if (ended || !channel.isOpen()) {
             return true;
         }
-        Frame frame = MeshCodec.encodeAnswer(request.type(), request.request(), answer);
+        Frame frame = answer;
         boolean fits = frame.fits();
         if (!fits) {
             String text =
                     "answer of %d bytes (expected: at most %d)"
                             .formatted(frame.body().remaining(), Frame.MAX_ANSWER);
-            frame =
-                    MeshCodec.encodeAnswer(
-                            request.type(),
-                            request.request(),
-                            Answer.Failure.of(ErrorCode.TOO_LARGE, text));
+            frame = Failure.of(ErrorCode.TOO_LARGE, text).encode(answer.request());
         }
         if (!hasAnswered) {
             // The send buffer is limited only at the first answer. A session that becomes a cable
@@ -138,17 +130,16 @@ final class SessionOutput {
     }
 
     /// Sends a warning ahead of the answer, unless the client is too old to read it.
-    void warn(Frame request, Staleness staleness) {
+    void warn(long request, Staleness staleness) {
         if (hello.takesWarnings()) {
-            write(request, new Answer.Warning(staleness));
+            write(MeshCodec.encodeWarning(request, staleness));
         }
     }
 
     /// Sends a final error, and closes the channel.
-    void close(long request, Answer.Failure failure) {
+    void close(long request, Failure failure) {
         end();
-        Frame error = MeshCodec.encodeAnswer(0, request, failure);
-        channel.writeAndFlush(Unpooled.wrappedBuffer(error.encode()))
+        channel.writeAndFlush(Unpooled.wrappedBuffer(failure.encode(request).encode()))
                 .addListener(ChannelFutureListener.CLOSE);
     }
 

@@ -7,16 +7,19 @@ import io.epmesh.epmd.protocol.Extra;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.epmd.protocol.Registration;
-import io.epmesh.epmd.requests.Registrar;
-import io.epmesh.node.session.protocol.Answer;
+import io.epmesh.names.FullName;
 import io.epmesh.node.session.protocol.ErrorCode;
-import io.epmesh.node.session.protocol.Request;
+import io.epmesh.node.session.protocol.Failure;
+import io.epmesh.node.session.protocol.NodeCalls;
 import io.epmesh.relay.destination.StreamPort;
+import io.netty.channel.ChannelFuture;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
+import java.sql.Connection;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 
 /// The registration of a session's client, which ends with the session. Owned by the session's
 /// event loop.
@@ -27,44 +30,40 @@ import java.util.OptionalLong;
 final class SessionRegistration implements RegistrationHolder {
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    private final Request.Register request;
+    private final NodeCalls.Register request;
+    private final SessionReply<NodeCalls.Registered> reply;
+    private final Session session;
+    private final NodeHandlers shared;
     private final Alive2 alive;
     private final Optional<String> host;
-    private final Registrar registrar;
-    private final Client client;
-    private final NodeAccess nodes;
     private final Optional<StreamPort> streamPort;
     private final String secret = newSecret();
 
+    /// Completes with the task that answers the request.
+    private final CompletableFuture<Runnable> answer = new CompletableFuture<>();
+
+    private Optional<StoppingNodes.Node> stopQuery = Optional.empty();
     private Runnable removeStreamPort = () -> {};
     private boolean ended;
 
-    interface Client {
-        /// Receives the answer to the request to register.
-        void answered(Answer answer);
-
-        /// Ends the session, and the registration with it.
-        void ended();
-
-        Optional<Connection> connection();
-    }
-
     /// @throws IllegalArgumentException if an argument is not valid
     SessionRegistration(
-            Request.Register request, Registrar registrar, NodeAccess nodes, Client client) {
+            NodeCalls.Register request,
+            SessionReply<NodeCalls.Registered> reply,
+            NodeHandlers shared) {
         this.request = request;
-        this.registrar = registrar;
-        this.client = client;
-        this.nodes = nodes;
+        this.reply = reply;
+        this.session = reply.session();
+        this.shared = shared;
         this.streamPort =
                 request.streams()
                         .map(it ->
                                 new StreamPort(
-                                        new InetSocketAddress(nodes.remote(), it.port()),
+                                        new InetSocketAddress(session.remote(), it.port()),
                                         it.ticket()));
         String node = request.node();
         boolean full = node.indexOf('@') >= 0;
-        var checked = io.epmesh.names.FullName.parse(full ? node : node + "@host");
+        FullName checked = FullName.parse(full ? node : node + "@host");
         this.host = full ? Optional.of(checked.host()) : Optional.empty();
         if (request.creation().equals(Optional.of(0L))) {
             throw new IllegalArgumentException("creation: 0 (expected: 1..4294967295)");
@@ -72,7 +71,7 @@ final class SessionRegistration implements RegistrationHolder {
         NodeName name = new NodeName(checked.name());
         this.alive =
                 new Alive2(
-                        full ? registrar.nameFor(name, checked.host()) : name,
+                        full ? session.registrar.nameFor(name, checked.host()) : name,
                         new PortInfo(
                                 request.port(),
                                 request.nodeType(),
@@ -89,7 +88,13 @@ final class SessionRegistration implements RegistrationHolder {
     }
 
     void claim() {
-        registrar.claim(alive, this);
+        reply.when(answer, Runnable::run);
+        session.registrar.claim(alive, this);
+    }
+
+    /// Present after the registration, if the client answers a stopping peer.
+    Optional<StoppingNodes.Node> stopQuery() {
+        return stopQuery;
     }
 
     @Override
@@ -114,47 +119,56 @@ final class SessionRegistration implements RegistrationHolder {
 
     @Override
     public void granted(Registration granted) {
-        if (streamPort.isPresent() && nodes.relay().isPresent()) {
-            removeStreamPort =
-                    nodes.relay()
-                            .get()
-                            .streamPorts()
-                            .add(request.node(), request.port(), streamPort.get());
+        streamPort.ifPresent(it ->
+                removeStreamPort = shared.hooks().registered(request.node(), request.port(), it));
+        if (session.hello.answersStopQuery()) {
+            stopQuery = Optional.of(shared.stopping().add(request.node(), session.channel()));
         }
-        nodes.reports().registered(request.node());
         long creation = granted.ownCreation().orElse(granted.creation());
-        client.answered(new Answer.Registered(creation, secret));
+        record(Optional.empty());
+        answer.complete(() -> reply.now(new NodeCalls.Registered(creation, secret)));
     }
 
     @Override
     public void refused(Refusal reason) {
         ended = true;
-        client.answered(
+        Failure failure =
                 switch (reason) {
                     case TAKEN ->
-                            Answer.Failure.of(
+                            Failure.of(
                                     ErrorCode.TAKEN,
                                     "node name: %s (expected: a name that is not in use on this"
                                                     .formatted(alive.name())
                                             + " host)");
-                    case FULL, OVER_SHARE -> Answer.Failure.of(ErrorCode.LIMIT, reason.toString());
+                    case FULL, OVER_SHARE -> Failure.of(ErrorCode.LIMIT, reason.toString());
                     case NOT_ALLOWED ->
-                            Answer.Failure.of(
+                            Failure.of(
                                     ErrorCode.NOT_ALLOWED,
                                     "not allowed to register nodes from this host. Add its address"
                                             + " or network to register-allow on the peer.");
-                });
+                };
+        record(Optional.of(failure));
+        answer.complete(() -> {
+            session.registration = Optional.empty();
+            reply.fail(failure);
+        });
+    }
+
+    /// Records whether the node was refused, so that `epmesh doctor` can report it.
+    private void record(Optional<Failure> refusal) {
+        shared.refused().answered(request.node(), session.remote(), refusal);
+        shared.refused().dropMapped(request.node(), session.remote(), shared.mesh());
     }
 
     @Override
     public void stopped() {
-        client.ended();
+        ChannelFuture _ = session.channel().close();
         end();
     }
 
     @Override
     public Optional<Connection> connection() {
-        return client.connection();
+        return Connection.of(session.channel().remoteAddress(), session.channel().localAddress());
     }
 
     @Override
@@ -169,6 +183,6 @@ final class SessionRegistration implements RegistrationHolder {
         }
         ended = true;
         removeStreamPort.run();
-        registrar.release(alive.name(), this);
+        session.registrar.release(alive.name(), this);
     }
 }

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 /// The remote end of a stream (a resumable connection) treats the loss of this peer as a restart,
 /// and waits to resume. Only this peer can notify it that the node has stopped. The peer serves as
 /// usual during the delay, so no traffic pauses.
-final class ShutdownDrain {
+public final class ShutdownDrain {
     private static final System.Logger LOG = System.getLogger(ShutdownDrain.class.getName());
 
     /// The delay before the nodes are asked whether they are stopping. A container engine signals
@@ -57,7 +57,7 @@ final class ShutdownDrain {
     ///
     /// @param cables lists the cables of this peer's relay
     /// @param endStreams ends the streams of the given nodes, so that they cannot be resumed
-    ShutdownDrain(
+    public ShutdownDrain(
             StoppingNodes sessions,
             Supplier<CompletionStage<List<CableEntry>>> cables,
             Function<Set<String>, CompletionStage<Void>> endStreams,
@@ -73,7 +73,7 @@ final class ShutdownDrain {
     }
 
     /// Returns when no stopping node has a stream left.
-    void await() throws InterruptedException {
+    public void await() throws InterruptedException {
         try {
             if (!withStreams().isEmpty()) {
                 clock.sleepMillis(SIGNAL_SPREAD.toMillis());

@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// The registered nodes that a stopping peer can ask whether they stop too. Thread-safe.
-final class StoppingNodes {
+public final class StoppingNodes {
     private final Map<String, Node> byName = new ConcurrentHashMap<>();
 
     /// A node's session. One thread asks, and the session's event loop answers.
-    static final class Node {
+    public static final class Node {
         private final Channel channel;
         private volatile boolean isAsked;
         private volatile boolean hasAgreed;
@@ -22,7 +22,7 @@ final class StoppingNodes {
 
         /// Asks the node whether it is stopping, unless a query is outstanding or the node is known
         /// to be stopping.
-        void ask() {
+        public void ask() {
             if (!isAsked && !stops()) {
                 isAsked = true;
                 var _ =
@@ -31,32 +31,33 @@ final class StoppingNodes {
             }
         }
 
-        void answered(boolean isStopping) {
+        public void answered(boolean isStopping) {
             hasAgreed = isStopping;
             isAsked = false;
         }
 
-        boolean owesAnswer() {
+        public boolean owesAnswer() {
             return isAsked && channel.isOpen();
         }
 
         /// Whether the node is stopping. A closed session counts too, because a stopping node
         /// closes its session before it exits.
-        boolean stops() {
+        public boolean stops() {
             return hasAgreed || !channel.isOpen();
         }
     }
 
     /// Adds a node until its session ends.
-    Node add(String name, Channel channel) {
+    public Node add(String name, Channel channel) {
         Node node = new Node(channel);
         byName.put(name, node);
         channel.closeFuture().addListener(_ -> byName.remove(name, node));
         return node;
     }
 
-    /// Tells all nodes that this peer has left the mesh.
-    void announceLeft() {
+    /// Tells all nodes that this peer has left the mesh, so that a node that stops does not wait
+    /// for it to restart.
+    public void announceLeft() {
         for (Node node : byName.values()) {
             var _ =
                     node.channel.writeAndFlush(
@@ -64,7 +65,7 @@ final class StoppingNodes {
         }
     }
 
-    Map<String, Node> byName() {
+    public Map<String, Node> byName() {
         return Map.copyOf(byName);
     }
 }

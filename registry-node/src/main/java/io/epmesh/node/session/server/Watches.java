@@ -1,10 +1,9 @@
 package io.epmesh.node.session.server;
 
-import io.epmesh.node.session.protocol.Answer;
 import io.epmesh.node.session.protocol.ErrorCode;
+import io.epmesh.node.session.protocol.Failure;
 import io.epmesh.node.session.protocol.Frame;
 import io.netty.util.concurrent.EventExecutor;
-import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,16 +27,12 @@ final class Watches {
     private static final class Subscription {
         /// Supplies the next message, or empty while the client is up to date. There is always a
         /// first message.
-        private final Supplier<Optional<Answer>> watch;
-
-        /// The watch request without its body, which supplies the type and number of each answer.
-        private final Frame request;
+        private final Supplier<Optional<Frame>> watch;
 
         private boolean sending;
 
-        Subscription(Supplier<Optional<Answer>> watch, Frame request) {
+        Subscription(Supplier<Optional<Frame>> watch) {
             this.watch = watch;
-            this.request = request;
         }
     }
 
@@ -49,21 +44,19 @@ final class Watches {
     /// Begins a new watch, or answers that there are too many.
     ///
     /// @throws IllegalArgumentException if there is one with that number
-    void begin(Frame frame, Supplier<Optional<Answer>> watch, EventExecutor loop) {
+    void begin(long request, Supplier<Optional<Frame>> watch, EventExecutor loop) {
         if (watches.size() >= MAX) {
             String text = "too many watches in this session (limit: %d)".formatted(MAX);
-            output.write(frame, Answer.Failure.of(ErrorCode.LIMIT, text));
+            output.write(Failure.of(ErrorCode.LIMIT, text).encode(request));
             return;
         }
-        if (watches.containsKey(frame.request())) {
+        if (watches.containsKey(request)) {
             throw new IllegalArgumentException(
-                    "request: %d (expected: a number that no watch uses)"
-                            .formatted(frame.request()));
+                    "request: %d (expected: a number that no watch uses)".formatted(request));
         }
-        Frame header = new Frame(frame.type(), frame.request(), ByteBuffer.allocate(0));
-        watches.put(frame.request(), new Subscription(watch, header));
+        watches.put(request, new Subscription(watch));
         notifier.add(sendAllChanges, loop);
-        sendChanges(frame.request());
+        sendChanges(request);
     }
 
     void end(long request) {
@@ -89,8 +82,7 @@ final class Watches {
         Subscription subscription = watches.get(request);
         if (subscription != null && !subscription.sending) {
             subscription.sending = true;
-            output.send(
-                    subscription.request, subscription.watch, () -> subscription.sending = false);
+            output.send(request, subscription.watch, () -> subscription.sending = false);
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.epmesh.node.session.protocol;
 
-import static io.epmesh.node.session.protocol.MeshCodecTest.frame;
+import static io.epmesh.node.session.protocol.CodecFixture.frame;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.bytes.FieldReader;
@@ -36,12 +36,14 @@ class MappingTargetCodecTest {
     @Test
     void request_hasItsTargetLast() {
         Request request =
-                new Request.AddMapping(
-                        "b@h2", Optional.empty(), 1, false, Optional.of("::2"), TARGET);
-        byte[] bytes = MeshCodec.encodeRequest(1, request).encode();
+                Request.of(
+                        MappingCalls.ADD,
+                        new MappingCalls.Add(
+                                "b@h2", Optional.empty(), 1, Optional.of("::2"), TARGET));
+        byte[] bytes = request.encode(1).encode();
 
         assertThat(HexFormat.of().formatHex(bytes)).endsWith("0001" + "00033a3a32" + BYTES);
-        assertThat(MeshCodec.decodeRequest(frame(bytes))).contains(request);
+        assertThat(MappingCalls.ADD.decodeRequest(frame(bytes))).isEqualTo(request.arguments());
     }
 
     @ParameterizedTest

@@ -1,8 +1,5 @@
 package io.epmesh.node.session.protocol;
 
-import static io.epmesh.node.session.protocol.Request.Cut.Treatment.RESET;
-import static io.epmesh.node.session.protocol.Request.Cut.Treatment.STALL;
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -18,23 +15,18 @@ import io.epmesh.names.watch.NameUpdate;
 import io.epmesh.names.watch.NameVersion;
 import io.epmesh.node.Samples;
 import io.epmesh.node.config.Setting;
-import io.epmesh.node.report.Endpoint;
 import io.epmesh.node.report.Readiness;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-public class MeshCodecTest {
+class MeshCodecTest extends CodecFixture {
     /// The readiness answers of older peers, keyed by how many trailing bytes they lack.
     private static final Map<Integer, Readiness> OLDER_READINESS =
             Map.ofEntries(
@@ -51,144 +43,140 @@ public class MeshCodecTest {
 
     private static final NameVersion VERSION =
             new NameVersion(0x8899aabbccddeeffL, 0x0102030405060708L);
-    private static final Request.Sides SIDES =
-            new Request.Sides(List.of("a@h1", "b@h1"), List.of("*@h2"));
 
     private static final Map<String, Request> REQUESTS =
             new TreeMap<>(
                     Map.ofEntries(
-                            Map.entry("names", new Request.Names(Scope.MESH, Optional.empty())),
+                            Map.entry(
+                                    "names",
+                                    Request.of(
+                                            NameCalls.LIST,
+                                            new NameCalls.Query(Scope.MESH, Optional.empty()))),
                             Map.entry(
                                     "names-local-match",
-                                    new Request.Names(Scope.LOCAL, Optional.of("räbbit*"))),
-                            Map.entry("lookup", new Request.Lookup("a@h1")),
-                            Map.entry("reservation", new Request.Reservation("a@h1")),
-                            Map.entry("peers", new Request.Peers()),
-                            Map.entry("mappings", new Request.Mappings()),
+                                    Request.of(
+                                            NameCalls.LIST,
+                                            new NameCalls.Query(
+                                                    Scope.LOCAL, Optional.of("räbbit*")))),
+                            Map.entry("lookup", Request.of(NameCalls.LOOKUP, "a@h1")),
+                            Map.entry("reservation", Request.of(NameCalls.RESERVATION, "a@h1")),
+                            Map.entry("peers", Request.of(PeerCalls.LIST)),
+                            Map.entry("mappings", Request.of(MappingCalls.LIST)),
                             Map.entry(
                                     "add-mapping",
-                                    new Request.AddMapping("b@h2", Optional.of("db"), 8002)),
+                                    Request.of(
+                                            MappingCalls.ADD,
+                                            new MappingCalls.Add("b@h2", Optional.of("db"), 8002))),
                             Map.entry(
                                     "add-mapping-no-host",
-                                    new Request.AddMapping("b@h2", Optional.empty(), 65535)),
-                            Map.entry("remove-mapping", new Request.RemoveMapping("b@h2")),
-                            Map.entry("status", new Request.GetStatus()),
-                            Map.entry("readiness", new Request.GetReadiness(Optional.of("h3"))),
-                            Map.entry("forget", new Request.Forget("h3")),
-                            Map.entry("leave", new Request.Leave()),
-                            Map.entry("config", new Request.ShowConfig()),
-                            Map.entry("ping", new Request.Ping()),
-                            Map.entry("cut", cut(false, STALL, Optional.of(600_000L))),
-                            Map.entry("cut-one-way", cut(true, STALL, Optional.empty())),
-                            Map.entry("cut-reset", cut(false, RESET, Optional.of(1_000L))),
-                            Map.entry("fix", new Request.Fix(Optional.of(SIDES))),
-                            Map.entry("fix-all", new Request.Fix(Optional.empty())),
+                                    Request.of(
+                                            MappingCalls.ADD,
+                                            new MappingCalls.Add("b@h2", Optional.empty(), 65535))),
+                            Map.entry("remove-mapping", Request.of(MappingCalls.REMOVE, "b@h2")),
+                            Map.entry("status", Request.of(PeerCalls.STATUS)),
                             Map.entry(
-                                    "slow",
-                                    new Request.Slow(SIDES, true, 50, 5, Optional.of(600_000L))),
-                            Map.entry("cables", new Request.Cables()),
+                                    "readiness",
+                                    Request.of(PeerCalls.READINESS, Optional.of("h3"))),
+                            Map.entry("forget", Request.of(PeerCalls.FORGET, "h3")),
+                            Map.entry("leave", Request.of(PeerCalls.LEAVE)),
+                            Map.entry("config", Request.of(PeerCalls.CONFIG)),
+                            Map.entry("ping", Request.of(PeerCalls.PING)),
                             Map.entry(
-                                    "watch", new Request.Watch(Optional.empty(), Optional.empty())),
+                                    "watch",
+                                    Request.of(
+                                            NameCalls.WATCH,
+                                            new NameCalls.Watch(
+                                                    Optional.empty(), Optional.empty()))),
                             Map.entry(
                                     "watch-resume",
-                                    new Request.Watch(
-                                            Optional.of("rabbit*@*"), Optional.of(VERSION))),
-                            Map.entry("events", new Request.Events(Optional.empty(), false)),
+                                    Request.of(
+                                            NameCalls.WATCH,
+                                            new NameCalls.Watch(
+                                                    Optional.of("rabbit*@*"),
+                                                    Optional.of(VERSION)))),
+                            Map.entry(
+                                    "events",
+                                    Request.of(
+                                            NameCalls.EVENTS,
+                                            new NameCalls.Events(Optional.empty(), false))),
                             Map.entry(
                                     "events-resume",
-                                    new Request.Events(
-                                            Optional.of(
-                                                    new EventId(0x8899aabb, 0x0102030405060708L)),
-                                            true)),
-                            Map.entry("unwatch", new Request.Unwatch(0xfffffffeL)),
-                            Map.entry(
-                                    "connect",
-                                    new Request.Connect(
-                                            "b@h2", Request.Connect.Mode.PLAIN, Optional.empty())),
-                            Map.entry("route", new Request.Route("b@h2", Request.Family.IPV6)),
+                                    Request.of(
+                                            NameCalls.EVENTS,
+                                            new NameCalls.Events(
+                                                    Optional.of(
+                                                            new EventId(
+                                                                    0x8899aabb,
+                                                                    0x0102030405060708L)),
+                                                    true))),
+                            Map.entry("unwatch", Request.of(NameCalls.UNWATCH, 0xfffffffeL)),
                             Map.entry(
                                     "register",
-                                    new Request.Register(
-                                            "a@h1",
-                                            40001,
-                                            77,
-                                            new NodeEntry.Protocol(6, 5, 0),
-                                            Optional.empty(),
-                                            Optional.empty(),
-                                            Optional.empty())),
+                                    Request.of(
+                                            NodeCalls.REGISTER,
+                                            new NodeCalls.Register(
+                                                    "a@h1",
+                                                    40001,
+                                                    77,
+                                                    new NodeEntry.Protocol(6, 5, 0),
+                                                    Optional.empty(),
+                                                    Optional.empty(),
+                                                    Optional.empty()))),
                             Map.entry(
                                     "register-again",
-                                    new Request.Register(
-                                            "a",
-                                            40001,
-                                            72,
-                                            new NodeEntry.Protocol(6, 5, 1),
-                                            Optional.of(0xfedcba98L),
-                                            Optional.of(Samples.ID_2),
-                                            Optional.empty()))));
-
-    private static Request cut(
-            boolean oneWay, Request.Cut.Treatment treatment, Optional<Long> lasts) {
-        return new Request.Cut(SIDES, oneWay, treatment, lasts);
-    }
-
-    private record Answered(int requestType, Answer answer) {}
+                                    Request.of(
+                                            NodeCalls.REGISTER,
+                                            new NodeCalls.Register(
+                                                    "a",
+                                                    40001,
+                                                    72,
+                                                    new NodeEntry.Protocol(6, 5, 1),
+                                                    Optional.of(0xfedcba98L),
+                                                    Optional.of(Samples.ID_2),
+                                                    Optional.empty())))));
 
     private static final Map<String, Answered> ANSWERS =
             new TreeMap<>(
                     Map.ofEntries(
                             Map.entry(
                                     "names",
-                                    new Answered(
-                                            MessageType.NAMES,
-                                            new Answer.Nodes(
+                                    Answered.of(
+                                            NameCalls.LIST,
+                                            new Part<>(
                                                     true, List.of(Samples.LIVE, Samples.MAPPED)))),
                             Map.entry(
                                     "lookup",
-                                    new Answered(
-                                            MessageType.LOOKUP,
-                                            new Answer.Found(Optional.of(Samples.LIVE)))),
+                                    Answered.of(NameCalls.LOOKUP, Optional.of(Samples.LIVE))),
                             Map.entry(
                                     "lookup-nothing",
-                                    new Answered(
-                                            MessageType.LOOKUP,
-                                            new Answer.Found(Optional.empty()))),
-                            Map.entry(
-                                    "reservation",
-                                    new Answered(
-                                            MessageType.RESERVATION, new Answer.Reserved(true))),
+                                    Answered.of(NameCalls.LOOKUP, Optional.empty())),
+                            Map.entry("reservation", Answered.of(NameCalls.RESERVATION, true)),
                             Map.entry(
                                     "peers",
-                                    new Answered(
-                                            MessageType.PEERS,
-                                            new Answer.Peers(
+                                    Answered.of(
+                                            PeerCalls.LIST,
+                                            new Part<>(
                                                     false, List.of(Samples.SELF, Samples.SILENT)))),
                             Map.entry(
                                     "peers-quarantined",
-                                    new Answered(
-                                            MessageType.PEERS,
-                                            new Answer.Peers(false, List.of(Samples.QUARANTINED)))),
+                                    Answered.of(
+                                            PeerCalls.LIST,
+                                            new Part<>(false, List.of(Samples.QUARANTINED)))),
                             Map.entry(
                                     "mappings",
-                                    new Answered(
-                                            MessageType.MAPPINGS,
-                                            new Answer.Mappings(false, List.of(Samples.MAPPING)))),
-                            Map.entry(
-                                    "status",
-                                    new Answered(
-                                            MessageType.STATUS,
-                                            new Answer.StatusIs(Samples.DIVERGED))),
+                                    Answered.of(
+                                            MappingCalls.LIST,
+                                            new Part<>(false, List.of(Samples.MAPPING)))),
+                            Map.entry("status", Answered.of(PeerCalls.STATUS, Samples.DIVERGED)),
                             Map.entry(
                                     "readiness",
-                                    new Answered(
-                                            MessageType.READINESS,
-                                            new Answer.ReadinessIs(
-                                                    Samples.NOT_JOINED.onNewHost()))),
+                                    Answered.of(
+                                            PeerCalls.READINESS, Samples.NOT_JOINED.onNewHost())),
                             Map.entry(
                                     "events",
-                                    new Answered(
-                                            MessageType.EVENTS,
-                                            new Answer.Events(
+                                    Answered.of(
+                                            NameCalls.EVENTS,
+                                            new Part<>(
                                                     true,
                                                     EventHistory.begin(0x8899aabb)
                                                             .next(
@@ -197,157 +185,67 @@ public class MeshCodecTest {
                                                             .after(Optional.empty())))),
                             Map.entry(
                                     "config",
-                                    new Answered(
-                                            MessageType.CONFIG,
-                                            new Answer.Settings(
+                                    Answered.of(
+                                            PeerCalls.CONFIG,
+                                            new Part<>(
                                                     false,
                                                     List.of(
                                                             new Setting(
                                                                     "http", "off", "default"))))),
                             Map.entry(
-                                    "connect",
-                                    new Answered(MessageType.CONNECT, new Answer.Done())),
-                            Map.entry(
-                                    "route",
-                                    new Answered(
-                                            MessageType.ROUTE,
-                                            new Answer.Route(
-                                                    Optional.of(new Endpoint("::1", 40_001))))),
-                            Map.entry(
-                                    "add-mapping",
-                                    new Answered(MessageType.ADD_MAPPING, new Answer.Done())),
+                                    "add-mapping", Answered.of(MappingCalls.ADD, Nothing.NOTHING)),
                             Map.entry(
                                     "watch-snapshot",
-                                    new Answered(
-                                            MessageType.WATCH,
-                                            new Answer.Watched(
-                                                    new NameUpdate(
-                                                            NameUpdate.Kind.SNAPSHOT,
-                                                            true,
-                                                            VERSION,
-                                                            List.of(Samples.LIVE, Samples.MAPPED),
-                                                            List.of())))),
+                                    Answered.of(
+                                            NameCalls.WATCH,
+                                            new NameUpdate(
+                                                    NameUpdate.Kind.SNAPSHOT,
+                                                    true,
+                                                    VERSION,
+                                                    List.of(Samples.LIVE, Samples.MAPPED),
+                                                    List.of()))),
                             Map.entry(
                                     "watch-changes",
-                                    new Answered(
-                                            MessageType.WATCH,
-                                            new Answer.Watched(
-                                                    new NameUpdate(
-                                                            NameUpdate.Kind.CHANGES,
-                                                            false,
-                                                            VERSION,
-                                                            List.of(Samples.LIVE),
-                                                            List.of(
-                                                                    FullName.parse("c@h3"),
-                                                                    FullName.parse(
-                                                                            "räbbit@h3")))))),
-                            Map.entry(
-                                    "unwatch",
-                                    new Answered(MessageType.UNWATCH, new Answer.Done())),
+                                    Answered.of(
+                                            NameCalls.WATCH,
+                                            new NameUpdate(
+                                                    NameUpdate.Kind.CHANGES,
+                                                    false,
+                                                    VERSION,
+                                                    List.of(Samples.LIVE),
+                                                    List.of(
+                                                            FullName.parse("c@h3"),
+                                                            FullName.parse("räbbit@h3"))))),
+                            Map.entry("unwatch", Answered.of(NameCalls.UNWATCH, Nothing.NOTHING)),
                             Map.entry(
                                     "register",
-                                    new Answered(
-                                            MessageType.REGISTER,
-                                            new Answer.Registered(0xfedcba98L, Samples.ID_2))),
-                            Map.entry(
-                                    "rule",
-                                    new Answered(MessageType.PARTITION, CableCodecTest.RULE)),
-                            Map.entry(
-                                    "cables",
-                                    new Answered(
-                                            MessageType.CABLES,
-                                            new Answer.Cables(
-                                                    true, CableRow.rows(Samples.CABLES)))),
+                                    Answered.of(
+                                            NodeCalls.REGISTER,
+                                            new NodeCalls.Registered(0xfedcba98L, Samples.ID_2))),
                             Map.entry(
                                     "error-taken",
-                                    new Answered(
-                                            MessageType.REGISTER,
-                                            Answer.Failure.of(ErrorCode.TAKEN, "a is taken"))),
+                                    Answered.failed(
+                                            NodeCalls.REGISTER,
+                                            Failure.of(ErrorCode.TAKEN, "a is taken"))),
                             Map.entry(
                                     "error",
-                                    new Answered(
-                                            MessageType.FORGET,
-                                            Answer.Failure.of(
-                                                    ErrorCode.OUTCOME_UNKNOWN, "too slow")))));
+                                    Answered.failed(
+                                            PeerCalls.FORGET,
+                                            Failure.of(ErrorCode.OUTCOME_UNKNOWN, "too slow")))));
 
-    static List<String> requests() {
-        return List.copyOf(REQUESTS.keySet());
+    MeshCodecTest() {
+        super(REQUESTS, ANSWERS);
     }
 
-    static List<String> answers() {
-        return List.copyOf(ANSWERS.keySet());
-    }
-
-    @ParameterizedTest
-    @MethodSource("requests")
-    void request_golden_bothWays(String name) throws IOException {
-        Request request = requireNonNull(REQUESTS.get(name));
-        byte[] bytes = MeshCodec.encodeRequest(0x01020304L, request).encode();
-
-        assertThat(bytes).isEqualTo(golden("request-" + name, bytes));
-        assertThat(MeshCodec.decodeRequest(frame(bytes))).contains(request);
-    }
-
-    @ParameterizedTest
-    @MethodSource("answers")
-    void answer_golden_bothWays(String name) throws IOException {
-        Answered answered = requireNonNull(ANSWERS.get(name));
-        byte[] bytes =
-                MeshCodec.encodeAnswer(answered.requestType(), 0xfffffffeL, answered.answer())
-                        .encode();
-
-        assertThat(bytes).isEqualTo(golden("answer-" + name, bytes));
-        assertThat(frame(bytes).request()).isEqualTo(0xfffffffeL);
-        assertThat(MeshCodec.decodeAnswer(frame(bytes))).isEqualTo(answered.answer());
-    }
-
-    @ParameterizedTest
-    @MethodSource("answers")
-    void decodeAnswer_cutAnywhere_isMalformed(String name) {
-        Answered answered = requireNonNull(ANSWERS.get(name));
-        Frame whole = MeshCodec.encodeAnswer(answered.requestType(), 1, answered.answer());
-        for (int length = 0; length < whole.body().remaining(); length++) {
-            int missing = whole.body().remaining() - length;
-            if (name.equals("status")
-                    && Set.of(0, Integer.BYTES, DIVERGENCE_BYTES)
-                            .contains(missing - NETWORK_BYTES)) {
-                continue; // a whole status of an older peer
-            }
-            if (name.equals("rule") && missing == CableCodecTest.REPORT_BYTES) {
-                continue; // a whole answer of an older peer
-            }
-            Frame cut = new Frame(whole.type(), 1, whole.body().duplicate().limit(length).slice());
-            Readiness older = name.equals("readiness") ? OLDER_READINESS.get(missing) : null;
-            if (older != null) {
-                assertThat(MeshCodec.decodeAnswer(cut)).isEqualTo(new Answer.ReadinessIs(older));
-                continue;
-            }
-            assertThatExceptionOfType(MalformedException.class)
-                    .isThrownBy(() -> MeshCodec.decodeAnswer(cut));
+    @Override
+    protected boolean isOlderAnswer(String name, int missing, Frame cut) {
+        Readiness older = name.equals("readiness") ? OLDER_READINESS.get(missing) : null;
+        if (older != null) {
+            assertThat(PeerCalls.READINESS.decodeAnswer(cut)).isEqualTo(older);
+            return true;
         }
-    }
-
-    @ParameterizedTest
-    @MethodSource("requests")
-    void decodeRequest_cutAnywhere_isMalformed(String name) {
-        Frame whole = MeshCodec.encodeRequest(1, requireNonNull(REQUESTS.get(name)));
-        for (int length = 0; length < whole.body().remaining(); length++) {
-            Frame cut = new Frame(whole.type(), 1, whole.body().duplicate().limit(length).slice());
-            assertThatExceptionOfType(MalformedException.class)
-                    .isThrownBy(() -> MeshCodec.decodeRequest(cut));
-        }
-    }
-
-    @ParameterizedTest
-    @MethodSource("answers")
-    void decodeAnswer_fieldsOfALaterVersion_areIgnored(String name) {
-        Answered answered = requireNonNull(ANSWERS.get(name));
-        Frame whole = MeshCodec.encodeAnswer(answered.requestType(), 1, answered.answer());
-        ByteBuffer longer =
-                ByteBuffer.allocate(whole.body().remaining() + 3).put(whole.body().duplicate());
-
-        assertThat(MeshCodec.decodeAnswer(new Frame(whole.type(), 1, longer.rewind())))
-                .isEqualTo(answered.answer());
+        return name.equals("status")
+                && Set.of(0, Integer.BYTES, DIVERGENCE_BYTES).contains(missing - NETWORK_BYTES);
     }
 
     @Test
@@ -365,13 +263,8 @@ public class MeshCodecTest {
             body.bool(true).string("").bool(false).u16(0xabcd);
         }
 
-        assertThat(
-                        MeshCodec.decodeAnswer(
-                                new Frame(
-                                        MessageType.ANSWER + MessageType.NAMES,
-                                        1,
-                                        body.toBuffer())))
-                .isEqualTo(new Answer.Nodes(false, List.of(Samples.LIVE, Samples.LIVE)));
+        assertThat(NameCalls.LIST.decodeAnswer(new Frame(129, 1, body.toBuffer())))
+                .isEqualTo(new Part<>(false, List.of(Samples.LIVE, Samples.LIVE)));
     }
 
     @Test
@@ -419,8 +312,12 @@ public class MeshCodecTest {
     }
 
     @Test
-    void decodeRequest_unknownType_isEmpty() {
-        assertThat(MeshCodec.decodeRequest(new Frame(31, 1, ByteBuffer.allocate(0)))).isEmpty();
+    void decodeAnswer_ofAnotherCall_isMalformed() {
+        Frame pong = PeerCalls.PING.encodeAnswer(1, Nothing.NOTHING);
+
+        assertThatExceptionOfType(MalformedException.class)
+                .isThrownBy(() -> PeerCalls.LEAVE.decodeAnswer(pong))
+                .withMessage("type: 139 (expected: 137)");
     }
 
     @Test
@@ -428,7 +325,7 @@ public class MeshCodecTest {
         ByteBuffer body = ByteBuffer.allocate(9).put((byte) 0).putInt(0x7fffffff).rewind();
 
         assertThatExceptionOfType(MalformedException.class)
-                .isThrownBy(() -> MeshCodec.decodeAnswer(new Frame(129, 1, body)))
+                .isThrownBy(() -> NameCalls.LIST.decodeAnswer(new Frame(129, 1, body)))
                 .withMessage(
                         "nodes: 2147483647 elements (expected: at most 2 in the 4 bytes that are"
                                 + " left)");
@@ -439,7 +336,7 @@ public class MeshCodecTest {
         ByteBuffer body = ByteBuffer.wrap(new byte[] {0, 2, (byte) 0xc3, 0x28});
 
         assertThatExceptionOfType(MalformedException.class)
-                .isThrownBy(() -> MeshCodec.decodeRequest(new Frame(2, 1, body)))
+                .isThrownBy(() -> NameCalls.LOOKUP.decodeRequest(new Frame(2, 1, body)))
                 .withMessage("node: 2 bytes (expected: UTF-8)");
     }
 
@@ -460,27 +357,5 @@ public class MeshCodecTest {
             assertThatExceptionOfType(MalformedException.class)
                     .isThrownBy(() -> Frame.checkLength(length, 10));
         }
-    }
-
-    public static Frame frame(byte[] bytes) {
-        ByteBuffer buffer = ByteBuffer.wrap(bytes);
-        assertThat(buffer.getInt()).isEqualTo(buffer.remaining());
-        return Frame.decode(buffer);
-    }
-
-    /// Reads a golden file: hex digits with white space between, and comments after `#`.
-    public static byte[] golden(String name, byte[] actual) throws IOException {
-        String file = "/golden/session/" + name + ".hex";
-        try (InputStream in = MeshCodecTest.class.getResourceAsStream(file)) {
-            assertThat(in)
-                    .withFailMessage("%s is missing; bytes: %s", file, hex(actual))
-                    .isNotNull();
-            String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
-            return HexFormat.of().parseHex(text.replaceAll("#.*", "").replaceAll("\\s", ""));
-        }
-    }
-
-    private static String hex(byte[] bytes) {
-        return HexFormat.of().formatHex(bytes);
     }
 }

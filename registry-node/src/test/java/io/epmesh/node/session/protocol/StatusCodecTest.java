@@ -1,7 +1,7 @@
 package io.epmesh.node.session.protocol;
 
-import static io.epmesh.node.session.protocol.MeshCodecTest.frame;
-import static io.epmesh.node.session.protocol.MeshCodecTest.golden;
+import static io.epmesh.node.session.protocol.CodecFixture.frame;
+import static io.epmesh.node.session.protocol.CodecFixture.golden;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.gossip.discovery.NetworkReport;
@@ -23,17 +23,16 @@ class StatusCodecTest {
                         List.of(Samples.ID_1),
                         Samples.NOT_JOINED.problems());
         var network = new NetworkReport(List.of(), List.of("192.0.2.9"), Optional.of(stack));
-        Answer status =
-                new Answer.StatusIs(
-                        new Status(
-                                Samples.ID_1,
-                                true,
-                                List.of(),
-                                List.of(),
-                                DivergenceTimes.Summary.NONE,
-                                network));
+        Status status =
+                new Status(
+                        Samples.ID_1,
+                        true,
+                        List.of(),
+                        List.of(),
+                        DivergenceTimes.Summary.NONE,
+                        network);
 
-        assertThat(MeshCodec.decodeAnswer(MeshCodec.encodeAnswer(MessageType.STATUS, 1, status)))
+        assertThat(PeerCalls.STATUS.decodeAnswer(PeerCalls.STATUS.encodeAnswer(1, status)))
                 .isEqualTo(status);
     }
 
@@ -49,22 +48,21 @@ class StatusCodecTest {
                                         group.peers().stream().map(StatusCodecTest::bare).toList()))
                         .toList();
 
-        assertThat(MeshCodec.decodeAnswer(frame))
+        assertThat(PeerCalls.STATUS.decodeAnswer(frame))
                 .isEqualTo(
-                        new Answer.StatusIs(
-                                new Status(
-                                        full.self(),
-                                        false,
-                                        bare,
-                                        full.silent(),
-                                        DivergenceTimes.Summary.NONE)));
+                        new Status(
+                                full.self(),
+                                false,
+                                bare,
+                                full.silent(),
+                                DivergenceTimes.Summary.NONE));
     }
 
     @Test
     void decodeAnswer_statusThatEndsBeforeOtherKeys_namesNone() throws IOException {
         Frame frame = frame(golden("answer-status-0.4", new byte[0]));
 
-        assertThat(MeshCodec.decodeAnswer(frame)).isEqualTo(new Answer.StatusIs(Samples.DIVERGED));
+        assertThat(PeerCalls.STATUS.decodeAnswer(frame)).isEqualTo(Samples.DIVERGED);
     }
 
     private static Status.PeerRef bare(Status.PeerRef peer) {

@@ -4,14 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.node.report.Staleness;
-import io.epmesh.node.session.protocol.Answer;
+import io.epmesh.node.session.protocol.CodecFixture;
 import io.epmesh.node.session.protocol.Frame;
+import io.epmesh.node.session.protocol.MappingCalls;
 import io.epmesh.node.session.protocol.MeshCodec;
-import io.epmesh.node.session.protocol.MeshCodecTest;
-import io.epmesh.node.session.protocol.MessageType;
+import io.epmesh.node.session.protocol.NameCalls;
+import io.epmesh.node.session.protocol.Nothing;
 import io.epmesh.node.session.protocol.Request;
 import io.epmesh.node.session.protocol.SessionHello;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -32,14 +34,14 @@ final class HeldRequestsTest extends SessionFixture {
     void write_waits_andItsAnswerFollowsTheWarning() {
         welcome();
         mesh.result = CompletableFuture.completedFuture(new WriteOutcome.Done(false));
-        send(1, new Request.RemoveMapping("b@h2"));
+        send(1, Request.of(MappingCalls.REMOVE, "b@h2"));
         assertThat(mesh.writes).isEmpty();
 
         caughtUp.complete(Optional.of(BEHIND));
         channel.runPendingTasks();
 
-        assertThat(answer(1)).isEqualTo(new Answer.Warning(BEHIND));
-        assertThat(answer(1)).isEqualTo(new Answer.Removed(false));
+        assertThat(answer(1)).isEqualTo(BEHIND);
+        assertThat(answer(1)).isEqualTo(false);
     }
 
     @Test
@@ -48,9 +50,9 @@ final class HeldRequestsTest extends SessionFixture {
         MeshCodec.decodeWelcome(read());
         caughtUp.complete(Optional.of(BEHIND));
 
-        send(1, new Request.AddMapping("b@h2", Optional.empty(), 1));
+        send(1, Request.of(MappingCalls.ADD, new MappingCalls.Add("b@h2", Optional.empty(), 1)));
 
-        assertThat(answer(1)).isEqualTo(new Answer.Done());
+        assertThat(answer(1)).isEqualTo(Nothing.NOTHING);
     }
 
     @Test
@@ -58,9 +60,9 @@ final class HeldRequestsTest extends SessionFixture {
         welcome();
         removals(1_000, "n");
 
-        send(1_001, new Request.Lookup("nobody@h2"));
+        send(1_001, Request.of(NameCalls.LOOKUP, "nobody@h2"));
 
-        assertThat(answer(1_001)).isEqualTo(new Answer.Found(Optional.empty()));
+        assertThat(answer(1_001)).isEqualTo(Optional.empty());
     }
 
     @Test
@@ -83,28 +85,26 @@ final class HeldRequestsTest extends SessionFixture {
 
     @Test
     void frames_matchTheGoldenFiles() throws IOException {
-        assertGolden(
-                "answer-warning", new Answer.Warning(new Staleness(true, List.of("h2", "h3"))));
-        assertGolden("answer-removed", new Answer.Removed(false));
+        Staleness staleness = new Staleness(true, List.of("h2", "h3"));
+        CodecFixture.assertGolden(
+                "warning",
+                new CodecFixture.Answered(
+                        MappingCalls.REMOVE,
+                        staleness,
+                        number -> MeshCodec.encodeWarning(number, staleness)));
+        CodecFixture.assertGolden("removed", CodecFixture.Answered.of(MappingCalls.REMOVE, false));
     }
 
     @Test
     void removal_answeredByAnOlderPeer_isRead() {
-        Frame empty = MeshCodec.encodeAnswer(MessageType.REMOVE_MAPPING, 1, new Answer.Done());
+        Frame empty = new Frame(128 + MappingCalls.REMOVE.type(), 1, ByteBuffer.allocate(0));
 
-        assertThat(MeshCodec.decodeAnswer(empty)).isEqualTo(new Answer.Removed(true));
-    }
-
-    private static void assertGolden(String file, Answer answer) throws IOException {
-        byte[] bytes =
-                MeshCodec.encodeAnswer(MessageType.REMOVE_MAPPING, 0xffff_fffeL, answer).encode();
-        assertThat(bytes).isEqualTo(MeshCodecTest.golden(file, bytes));
-        assertThat(MeshCodec.decodeAnswer(MeshCodecTest.frame(bytes))).isEqualTo(answer);
+        assertThat(MappingCalls.REMOVE.decodeAnswer(empty)).isTrue();
     }
 
     private void removals(int count, String prefix) {
         for (int i = 1; i <= count; i++) {
-            send(i, new Request.RemoveMapping(prefix + i + "@h2"));
+            send(i, Request.of(MappingCalls.REMOVE, prefix + i + "@h2"));
         }
     }
 }

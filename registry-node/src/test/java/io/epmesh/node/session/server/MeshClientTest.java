@@ -12,7 +12,8 @@ import io.epmesh.node.config.Setting;
 import io.epmesh.node.mesh.FakeMesh;
 import io.epmesh.node.session.client.MeshClient;
 import io.epmesh.node.session.client.MeshClientException;
-import io.epmesh.node.session.protocol.Answer;
+import io.epmesh.node.session.protocol.Nothing;
+import io.epmesh.node.session.protocol.PeerCalls;
 import io.epmesh.node.session.protocol.Request;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -52,7 +53,7 @@ class MeshClientTest {
             assertThat(client.addMapping("b@h2", Optional.of("db"), 8002))
                     .isEqualTo(new WriteOutcome.Done());
             assertThat(client.removeMapping("b@h2")).isEqualTo(new WriteOutcome.Done());
-            assertThat(client.forget("h3")).isEqualTo(new WriteOutcome.Done());
+            assertThat(client.write(PeerCalls.FORGET, "h3")).isEqualTo(new WriteOutcome.Done());
             assertThat(client.leave()).isEqualTo(new WriteOutcome.Done());
             assertThat(mesh.writes)
                     .containsExactly("add b@h2 db 8002", "remove b@h2", "forget h3", "leave");
@@ -63,7 +64,7 @@ class MeshClientTest {
     void ping_overRealSockets_isAnswered() throws Exception {
         try (SessionServer server = new SessionServer(mesh, List.of(SETTING));
                 RegisteringClient client = new RegisteringClient(server.port())) {
-            assertThat(client.ask(new Request.Ping())).isInstanceOf(Answer.Done.class);
+            assertThat(client.ask(Request.of(PeerCalls.PING))).isEqualTo(Nothing.NOTHING);
         }
     }
 

@@ -4,17 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.gossip.WriteOutcome;
+import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
 import io.epmesh.node.Samples;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.mesh.FakeMesh;
-import io.epmesh.node.report.Endpoint;
-import io.epmesh.node.session.protocol.Answer;
-import io.epmesh.node.session.protocol.CableRow;
 import io.epmesh.node.session.protocol.ErrorCode;
 import io.epmesh.node.session.protocol.Frame;
+import io.epmesh.node.session.protocol.MappingCalls;
 import io.epmesh.node.session.protocol.MeshCodec;
-import io.epmesh.node.session.protocol.MessageType;
+import io.epmesh.node.session.protocol.NameCalls;
+import io.epmesh.node.session.protocol.Nothing;
+import io.epmesh.node.session.protocol.Part;
+import io.epmesh.node.session.protocol.PeerCalls;
 import io.epmesh.node.session.protocol.Request;
 import io.epmesh.node.session.protocol.SessionHello;
 import io.epmesh.node.session.protocol.Welcome;
@@ -108,36 +110,26 @@ class MeshSessionHandlerTest extends SessionFixture {
     @Test
     void reads_byteByByte_areAnswered() {
         welcome();
-        sendByteByByte(7, new Request.Names(Scope.MESH, Optional.of("a*")));
-        assertThat(answer(7)).isEqualTo(new Answer.Nodes(false, List.of(Samples.LIVE)));
-        sendByteByByte(8, new Request.Names(Scope.LOCAL, Optional.empty()));
-        assertThat(answer(8)).isEqualTo(new Answer.Nodes(false, List.of(Samples.LIVE)));
-        sendByteByByte(9, new Request.Lookup("b@h2"));
-        assertThat(answer(9)).isEqualTo(new Answer.Found(Optional.of(Samples.MAPPED)));
-        sendByteByByte(10, new Request.Lookup("nobody"));
-        assertThat(answer(10)).isEqualTo(new Answer.Found(Optional.empty()));
-        sendByteByByte(11, new Request.Peers());
-        assertThat(answer(11))
-                .isEqualTo(new Answer.Peers(false, List.of(Samples.SELF, Samples.SILENT)));
-        sendByteByByte(12, new Request.Mappings());
-        assertThat(answer(12)).isEqualTo(new Answer.Mappings(false, List.of(Samples.MAPPING)));
-        sendByteByByte(13, new Request.GetStatus());
-        assertThat(answer(13)).isEqualTo(new Answer.StatusIs(Samples.DIVERGED));
-        sendByteByByte(14, new Request.ShowConfig());
-        assertThat(answer(14)).isEqualTo(new Answer.Settings(false, List.of(SETTING)));
-        sendByteByByte(16, new Request.Route("b@h2", Request.Family.IPV4));
-        assertThat(answer(16))
-                .isEqualTo(
-                        new Answer.Route(
-                                Optional.of(
-                                        new Endpoint(
-                                                Samples.MAPPED.address(), Samples.MAPPED.port()))));
-        sendByteByByte(17, new Request.Route("nobody", Request.Family.IPV6));
-        assertThat(answer(17)).isEqualTo(new Answer.Route(Optional.empty()));
-        sendByteByByte(15, new Request.Ping());
-        assertThat(answer(15)).isEqualTo(new Answer.Done());
-        sendByteByByte(16, new Request.Cables());
-        assertThat(answer(16)).isEqualTo(new Answer.Cables(false, CableRow.rows(Samples.CABLES)));
+        sendByteByByte(
+                7, Request.of(NameCalls.LIST, new NameCalls.Query(Scope.MESH, Optional.of("a*"))));
+        assertThat(answer(7)).isEqualTo(new Part<>(false, List.of(Samples.LIVE)));
+        sendByteByByte(
+                8, Request.of(NameCalls.LIST, new NameCalls.Query(Scope.LOCAL, Optional.empty())));
+        assertThat(answer(8)).isEqualTo(new Part<>(false, List.of(Samples.LIVE)));
+        sendByteByByte(9, Request.of(NameCalls.LOOKUP, "b@h2"));
+        assertThat(answer(9)).isEqualTo(Optional.of(Samples.MAPPED));
+        sendByteByByte(10, Request.of(NameCalls.LOOKUP, "nobody"));
+        assertThat(answer(10)).isEqualTo(Optional.empty());
+        sendByteByByte(11, Request.of(PeerCalls.LIST));
+        assertThat(answer(11)).isEqualTo(new Part<>(false, List.of(Samples.SELF, Samples.SILENT)));
+        sendByteByByte(12, Request.of(MappingCalls.LIST));
+        assertThat(answer(12)).isEqualTo(new Part<>(false, List.of(Samples.MAPPING)));
+        sendByteByByte(13, Request.of(PeerCalls.STATUS));
+        assertThat(answer(13)).isEqualTo(Samples.DIVERGED);
+        sendByteByByte(14, Request.of(PeerCalls.CONFIG));
+        assertThat(answer(14)).isEqualTo(new Part<>(false, List.of(SETTING)));
+        sendByteByByte(15, Request.of(PeerCalls.PING));
+        assertThat(answer(15)).isEqualTo(Nothing.NOTHING);
     }
 
     @ParameterizedTest
@@ -146,13 +138,29 @@ class MeshSessionHandlerTest extends SessionFixture {
         operator = operator();
         open(SessionHello.of(token));
         MeshCodec.decodeWelcome(read());
-        send(1, new Request.AddMapping("b@h2", Optional.of("db.test"), 8002));
-        send(2, new Request.RemoveMapping("b@h2"));
-        send(3, new Request.Forget("h3"));
-        send(4, new Request.Leave());
-        send(5, new Request.Fix(Optional.empty()));
-        send(6, new Request.AddLate("b@h2", Optional.empty(), 8002, Instant.EPOCH));
-        send(7, new Request.RemoveLate("b@h2", Instant.EPOCH));
+        send(
+                1,
+                Request.of(
+                        MappingCalls.ADD,
+                        new MappingCalls.Add("b@h2", Optional.of("db.test"), 8002)));
+        send(2, Request.of(MappingCalls.REMOVE, "b@h2"));
+        send(3, Request.of(PeerCalls.FORGET, "h3"));
+        send(4, Request.of(PeerCalls.LEAVE));
+        send(
+                5,
+                Request.of(
+                        MappingCalls.OVERRIDE,
+                        new MappingCalls.Add("b@h2", Optional.empty(), 8002)));
+        send(
+                6,
+                Request.of(
+                        MappingCalls.ADD_LATE,
+                        new MappingCalls.AddLate("b@h2", Optional.empty(), 8002, Instant.EPOCH)));
+        send(
+                7,
+                Request.of(
+                        MappingCalls.REMOVE_LATE,
+                        new MappingCalls.RemoveLate("b@h2", Instant.EPOCH)));
 
         for (long request = 1; request <= 7; request++) {
             assertFailure(
@@ -164,8 +172,8 @@ class MeshSessionHandlerTest extends SessionFixture {
                             + " service, use sudo, or join the group epmesh.");
         }
         assertThat(mesh.writes).isEmpty();
-        send(5, new Request.ShowConfig());
-        assertThat(answer(5)).isEqualTo(new Answer.Settings(false, List.of(SETTING)));
+        send(5, Request.of(PeerCalls.CONFIG));
+        assertThat(answer(5)).isEqualTo(new Part<>(false, List.of(SETTING)));
     }
 
     @Test
@@ -173,9 +181,9 @@ class MeshSessionHandlerTest extends SessionFixture {
         operator = operator();
         open(SessionHello.of(operator.token()));
         MeshCodec.decodeWelcome(read());
-        send(1, new Request.Leave());
+        send(1, Request.of(PeerCalls.LEAVE));
 
-        assertThat(answer(1)).isEqualTo(new Answer.Done());
+        assertThat(answer(1)).isEqualTo(Nothing.NOTHING);
         assertThat(mesh.writes).containsExactly("leave");
     }
 
@@ -184,9 +192,9 @@ class MeshSessionHandlerTest extends SessionFixture {
         open(SessionHello.of(""));
         MeshCodec.decodeWelcome(read());
         mesh.stop = () -> channel.close().syncUninterruptibly();
-        send(1, new Request.Leave());
+        send(1, Request.of(PeerCalls.LEAVE));
 
-        assertThat(answer(1)).isEqualTo(new Answer.Done());
+        assertThat(answer(1)).isEqualTo(Nothing.NOTHING);
         assertThat(channel.isOpen()).isFalse();
     }
 
@@ -196,7 +204,7 @@ class MeshSessionHandlerTest extends SessionFixture {
         local = false;
         open(SessionHello.of(operator.token()));
         MeshCodec.decodeWelcome(read());
-        send(1, new Request.Leave());
+        send(1, Request.of(PeerCalls.LEAVE));
 
         assertFailure(
                 read(),
@@ -214,15 +222,18 @@ class MeshSessionHandlerTest extends SessionFixture {
     @Test
     void writes_fromThisHost_reachTheMesh() {
         welcome();
-        send(1, new Request.AddMapping("b@h2", Optional.of("db.test"), 8002));
-        send(2, new Request.AddMapping("c@h2", Optional.empty(), 8003));
-        send(3, new Request.RemoveMapping("b@h2"));
-        send(4, new Request.Forget("h3"));
-        send(5, new Request.Leave());
+        send(
+                1,
+                Request.of(
+                        MappingCalls.ADD,
+                        new MappingCalls.Add("b@h2", Optional.of("db.test"), 8002)));
+        send(2, Request.of(MappingCalls.ADD, new MappingCalls.Add("c@h2", Optional.empty(), 8003)));
+        send(3, Request.of(MappingCalls.REMOVE, "b@h2"));
+        send(4, Request.of(PeerCalls.FORGET, "h3"));
+        send(5, Request.of(PeerCalls.LEAVE));
 
         for (long request = 1; request <= 5; request++) {
-            assertThat(answer(request))
-                    .isEqualTo(request == 3 ? new Answer.Removed(true) : new Answer.Done());
+            assertThat(answer(request)).isEqualTo(request == 3 ? true : Nothing.NOTHING);
         }
         assertThat(mesh.writes)
                 .containsExactly(
@@ -237,13 +248,21 @@ class MeshSessionHandlerTest extends SessionFixture {
     void localOnlyRequests_fromAnotherHost_areNotAllowedAndTheSessionGoesOn() {
         local = false;
         welcome();
-        send(1, new Request.AddMapping("b@h2", Optional.empty(), 8002));
-        send(2, new Request.RemoveMapping("b@h2"));
-        send(3, new Request.Forget("h3"));
-        send(4, new Request.Leave());
-        send(5, new Request.ShowConfig());
-        send(6, new Request.AddLate("b@h2", Optional.empty(), 8002, Instant.EPOCH));
-        send(7, new Request.RemoveLate("b@h2", Instant.EPOCH));
+        send(1, Request.of(MappingCalls.ADD, new MappingCalls.Add("b@h2", Optional.empty(), 8002)));
+        send(2, Request.of(MappingCalls.REMOVE, "b@h2"));
+        send(3, Request.of(PeerCalls.FORGET, "h3"));
+        send(4, Request.of(PeerCalls.LEAVE));
+        send(5, Request.of(PeerCalls.CONFIG));
+        send(
+                6,
+                Request.of(
+                        MappingCalls.ADD_LATE,
+                        new MappingCalls.AddLate("b@h2", Optional.empty(), 8002, Instant.EPOCH)));
+        send(
+                7,
+                Request.of(
+                        MappingCalls.REMOVE_LATE,
+                        new MappingCalls.RemoveLate("b@h2", Instant.EPOCH)));
 
         for (long request = 1; request <= 7; request++) {
             assertFailure(
@@ -253,45 +272,45 @@ class MeshSessionHandlerTest extends SessionFixture {
                     "not allowed from another host. Run the command on the peer's host.");
         }
         assertThat(mesh.writes).isEmpty();
-        send(6, new Request.Ping());
-        assertThat(answer(6)).isEqualTo(new Answer.Done());
+        send(6, Request.of(PeerCalls.PING));
+        assertThat(answer(6)).isEqualTo(Nothing.NOTHING);
     }
 
     @Test
     void writes_refusedOrUnknown_sayWhetherTheyMayHaveHappened() {
         welcome();
         mesh.result = CompletableFuture.completedFuture(new WriteOutcome.Refused("disk full"));
-        send(1, new Request.RemoveMapping("b@h2"));
+        send(1, Request.of(MappingCalls.REMOVE, "b@h2"));
         assertFailure(read(), 1, ErrorCode.REFUSED, "disk full");
         mesh.result = CompletableFuture.completedFuture(new WriteOutcome.Unknown("slow disk"));
-        send(2, new Request.RemoveMapping("b@h2"));
+        send(2, Request.of(MappingCalls.REMOVE, "b@h2"));
         assertFailure(read(), 2, ErrorCode.OUTCOME_UNKNOWN, "slow disk");
         mesh.result =
                 CompletableFuture.failedFuture(new IllegalStateException("a bug, on purpose"));
-        send(3, new Request.RemoveMapping("b@h2"));
+        send(3, Request.of(MappingCalls.REMOVE, "b@h2"));
         assertFailure(read(), 3, ErrorCode.INTERNAL, "internal error in the peer; see its log");
     }
 
     @Test
     void badArguments_areNamedAndTheSessionGoesOn() {
         welcome();
-        send(1, new Request.AddMapping("b", Optional.empty(), 8002));
+        send(1, Request.of(MappingCalls.ADD, new MappingCalls.Add("b", Optional.empty(), 8002)));
         assertFailure(
                 read(),
                 1,
                 ErrorCode.BAD_ARGUMENT,
                 "node name: 'b' (expected: exactly one @, as in name@host)");
-        send(2, new Request.AddMapping("b@h2", Optional.empty(), 0));
+        send(2, Request.of(MappingCalls.ADD, new MappingCalls.Add("b@h2", Optional.empty(), 0)));
         assertFailure(read(), 2, ErrorCode.BAD_ARGUMENT, "port: 0 (expected: 1..65535)");
-        send(3, new Request.AddMapping("b@h2", Optional.of("a b"), 1));
+        send(3, Request.of(MappingCalls.ADD, new MappingCalls.Add("b@h2", Optional.of("a b"), 1)));
         assertThat(failure(read(), 3).code()).isEqualTo(ErrorCode.BAD_ARGUMENT.number());
-        send(4, new Request.Names(Scope.MESH, Optional.of("")));
+        send(4, Request.of(NameCalls.LIST, new NameCalls.Query(Scope.MESH, Optional.of(""))));
         assertThat(failure(read(), 4).code()).isEqualTo(ErrorCode.BAD_ARGUMENT.number());
-        send(5, new Request.Forget(" "));
+        send(5, Request.of(PeerCalls.FORGET, " "));
         assertThat(failure(read(), 5).code()).isEqualTo(ErrorCode.BAD_ARGUMENT.number());
         assertThat(mesh.writes).isEmpty();
-        send(6, new Request.Ping());
-        assertThat(answer(6)).isEqualTo(new Answer.Done());
+        send(6, Request.of(PeerCalls.PING));
+        assertThat(answer(6)).isEqualTo(Nothing.NOTHING);
     }
 
     @ParameterizedTest
@@ -304,14 +323,14 @@ class MeshSessionHandlerTest extends SessionFixture {
                 5,
                 ErrorCode.UNKNOWN_TYPE,
                 "request type: %d (expected: a type of protocol version 1)".formatted(type));
-        send(6, new Request.Ping());
-        assertThat(answer(6)).isEqualTo(new Answer.Done());
+        send(6, Request.of(PeerCalls.PING));
+        assertThat(answer(6)).isEqualTo(Nothing.NOTHING);
     }
 
     @Test
     void malformedBody_endsTheSessionWithItsNumber() {
         welcome();
-        in(new Frame(MessageType.LOOKUP, 5, new FieldWriter().u16(3).toBuffer()));
+        in(new Frame(NameCalls.LOOKUP.type(), 5, new FieldWriter().u16(3).toBuffer()));
 
         assertFailure(read(), 5, ErrorCode.MALFORMED, "node: 0 bytes are left (expected: 3)");
         assertThat(channel.isOpen()).isFalse();
@@ -331,12 +350,14 @@ class MeshSessionHandlerTest extends SessionFixture {
     void manyNames_comeInPartsOfOrderedFrames() {
         mesh.names = FakeMesh.many(2_345);
         welcome();
-        send(1, new Request.Names(Scope.MESH, Optional.empty()));
+        send(1, Request.of(NameCalls.LIST, new NameCalls.Query(Scope.MESH, Optional.empty())));
         List<String> nodes = new ArrayList<>();
         int parts = 0;
         for (boolean more = true; more; parts++) {
-            Answer.Nodes part = (Answer.Nodes) answer(1);
-            part.nodes().forEach(n -> nodes.add(n.node().toString()));
+            Frame frame = read();
+            assertThat(frame.request()).isEqualTo(1);
+            Part<NodeEntry> part = NameCalls.LIST.decodeAnswer(frame);
+            part.elements().forEach(n -> nodes.add(n.node().toString()));
             more = part.more();
         }
 
@@ -350,11 +371,11 @@ class MeshSessionHandlerTest extends SessionFixture {
     void manyNames_noneMatches_scansThemInSteps() {
         mesh.names = FakeMesh.many(5_000);
         welcome();
-        send(1, new Request.Names(Scope.MESH, Optional.of("zzz")));
+        send(1, Request.of(NameCalls.LIST, new NameCalls.Query(Scope.MESH, Optional.of("zzz"))));
 
-        assertThat(answer(1)).isEqualTo(new Answer.Nodes(true, List.of()));
-        assertThat(answer(1)).isEqualTo(new Answer.Nodes(true, List.of()));
-        assertThat(answer(1)).isEqualTo(new Answer.Nodes(false, List.of()));
+        assertThat(answer(1)).isEqualTo(new Part<>(true, List.of()));
+        assertThat(answer(1)).isEqualTo(new Part<>(true, List.of()));
+        assertThat(answer(1)).isEqualTo(new Part<>(false, List.of()));
     }
 
     @Test
@@ -363,7 +384,7 @@ class MeshSessionHandlerTest extends SessionFixture {
         mesh.result = slow;
         welcome();
         for (int i = 0; i < 20; i++) {
-            send(i, new Request.RemoveMapping("n%d@h".formatted(i)));
+            send(i, Request.of(MappingCalls.REMOVE, "n%d@h".formatted(i)));
         }
         assertThat(mesh.writes).hasSize(MeshSessionHandler.MAX_IN_FLIGHT);
         assertThat(channel.config().isAutoRead()).isFalse();
@@ -376,7 +397,7 @@ class MeshSessionHandlerTest extends SessionFixture {
         List<Long> answered = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             Frame frame = read();
-            assertThat(MeshCodec.decodeAnswer(frame)).isEqualTo(new Answer.Removed(true));
+            assertThat(answer(frame)).isEqualTo(true);
             answered.add(frame.request());
         }
         assertThat(answered).doesNotHaveDuplicates();
@@ -387,21 +408,21 @@ class MeshSessionHandlerTest extends SessionFixture {
         mesh.names = FakeMesh.many(500);
         welcome();
         channel.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
-        send(1, new Request.Names(Scope.MESH, Optional.empty()));
-        send(2, new Request.Ping());
+        send(1, Request.of(NameCalls.LIST, new NameCalls.Query(Scope.MESH, Optional.empty())));
+        send(2, Request.of(PeerCalls.PING));
         assertThat(channel.outboundMessages()).isEmpty();
         assertThat(channel.config().isAutoRead()).isFalse();
 
         channel.unsafe().outboundBuffer().setUserDefinedWritability(1, true);
         channel.runPendingTasks();
 
-        List<Answer> answers = new ArrayList<>();
+        List<Object> answers = new ArrayList<>();
         for (ByteBuf bytes = channel.readOutbound();
                 bytes != null;
                 bytes = channel.readOutbound()) {
-            answers.add(MeshCodec.decodeAnswer(frame(bytes)));
+            answers.add(answer(frame(bytes)));
         }
-        assertThat(answers).hasSize(6).contains(new Answer.Done());
+        assertThat(answers).hasSize(6).contains(Nothing.NOTHING);
         assertThat(channel.config().isAutoRead()).isTrue();
     }
 
@@ -410,10 +431,10 @@ class MeshSessionHandlerTest extends SessionFixture {
         String long64 = "x".repeat(65_535);
         sessionsOf(List.of(new Setting(long64, long64, long64)), 6);
         MeshCodec.decodeWelcome(read());
-        send(1, new Request.ShowConfig());
+        send(1, Request.of(PeerCalls.CONFIG));
 
         assertThat(failure(read(), 1).code()).isEqualTo(ErrorCode.TOO_LARGE.number());
-        send(2, new Request.Ping());
-        assertThat(answer(2)).isEqualTo(new Answer.Done());
+        send(2, Request.of(PeerCalls.PING));
+        assertThat(answer(2)).isEqualTo(Nothing.NOTHING);
     }
 }

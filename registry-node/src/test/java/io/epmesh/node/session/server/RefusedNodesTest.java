@@ -3,9 +3,10 @@ package io.epmesh.node.session.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.node.report.RefusedNode;
-import io.epmesh.node.session.protocol.Answer;
 import io.epmesh.node.session.protocol.ErrorCode;
+import io.epmesh.node.session.protocol.Failure;
 import java.net.InetAddress;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class RefusedNodesTest {
@@ -19,7 +20,7 @@ final class RefusedNodesTest {
         nodes.refused("a@h", SOURCE, ErrorCode.TAKEN);
         nodes.refused("b@h", SOURCE, ErrorCode.NOT_ALLOWED);
         now += RefusedNodes.KEPT.toNanos() + 1;
-        nodes.answered("b@h", SOURCE, Answer.Failure.of(ErrorCode.NOT_ALLOWED, "no"));
+        nodes.answered("b@h", SOURCE, Optional.of(Failure.of(ErrorCode.NOT_ALLOWED, "no")));
 
         assertThat(nodes.list()).containsExactly(new RefusedNode("b@h", "192.0.2.1", false));
     }

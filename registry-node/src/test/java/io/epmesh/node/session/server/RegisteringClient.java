@@ -6,10 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.watch.NameUpdate;
 import io.epmesh.node.report.ConfigurationProblem;
-import io.epmesh.node.report.Endpoint;
-import io.epmesh.node.session.protocol.Answer;
 import io.epmesh.node.session.protocol.Frame;
 import io.epmesh.node.session.protocol.MeshCodec;
+import io.epmesh.node.session.protocol.NameCalls;
+import io.epmesh.node.session.protocol.NodeCalls;
+import io.epmesh.node.session.protocol.Nothing;
 import io.epmesh.node.session.protocol.Request;
 import io.epmesh.node.session.protocol.SessionHello;
 import java.io.DataInputStream;
@@ -53,30 +54,6 @@ public final class RegisteringClient implements AutoCloseable {
         read();
     }
 
-    /// Connects to another node by the route that the peer gives.
-    ///
-    /// @param node full name
-    /// @return the connection, which the caller must close
-    /// @throws IOException if it cannot connect
-    public Socket connectTo(String node) throws IOException {
-        Request request = new Request.Route(node, Request.Family.IPV4);
-        socket.getOutputStream().write(MeshCodec.encodeRequest(2, request).encode());
-        Endpoint route = ((Answer.Route) MeshCodec.decodeAnswer(read())).route().orElseThrow();
-        return new Socket(route.address(), route.port());
-    }
-
-    /// {@return whether the peer turns this session into a cable to a node, as for `EPMESH_VIA`}
-    public boolean becomesCableTo(String node) throws IOException {
-        socket.getOutputStream()
-                .write(
-                        MeshCodec.encodeRequest(
-                                        1,
-                                        new Request.Connect(
-                                                node, Request.Connect.Mode.PLAIN, Optional.empty()))
-                                .encode());
-        return MeshCodec.decodeAnswer(read()) instanceof Answer.Done;
-    }
-
     /// Registers, and waits for the answer.
     ///
     /// @param node full or short name
@@ -88,45 +65,49 @@ public final class RegisteringClient implements AutoCloseable {
     public Outcome register(String node, int port, Optional<Long> creation, Optional<String> resume)
             throws IOException {
         Request request =
-                new Request.Register(
-                        node,
-                        port,
-                        'M',
-                        NodeEntry.Protocol.MODERN,
-                        creation,
-                        resume,
-                        Optional.empty());
-        socket.getOutputStream().write(MeshCodec.encodeRequest(1, request).encode());
-        return MeshCodec.decodeAnswer(read()) instanceof Answer.Registered registered
+                Request.of(
+                        NodeCalls.REGISTER,
+                        new NodeCalls.Register(
+                                node,
+                                port,
+                                'M',
+                                NodeEntry.Protocol.MODERN,
+                                creation,
+                                resume,
+                                Optional.empty()));
+        return ask(request) instanceof NodeCalls.Registered registered
                 ? new Outcome(Optional.of(registered.creation()), registered.resume())
                 : new Outcome(Optional.empty(), "");
     }
 
     /// {@return whether the peer takes this report}
     public boolean reports(ConfigurationProblem problem) throws IOException {
-        return ask(new Request.ConfigurationProblems(List.of(problem))) instanceof Answer.Done;
+        return ask(Request.of(NodeCalls.PROBLEMS, List.of(problem))) instanceof Nothing;
     }
 
     /// Starts to watch all names, and returns the first update.
     public NameUpdate watch() throws IOException {
-        Request request = new Request.Watch(Optional.empty(), Optional.empty());
-        return ((Answer.Watched) ask(request)).update();
+        Request request =
+                Request.of(
+                        NameCalls.WATCH, new NameCalls.Watch(Optional.empty(), Optional.empty()));
+        return (NameUpdate) ask(request);
     }
 
     /// Waits for the next update after [#watch].
     public NameUpdate nextUpdate() throws IOException {
-        return ((Answer.Watched) answer()).update();
+        return NameCalls.WATCH.decodeAnswer(answer());
     }
 
-    Answer ask(Request request) throws IOException {
-        socket.getOutputStream().write(MeshCodec.encodeRequest(1, request).encode());
-        return answer();
+    /// Sends a request, and returns its answer as [Request#answer] does.
+    public Object ask(Request request) throws IOException {
+        socket.getOutputStream().write(request.encode(1).encode());
+        return Request.answer(request.call(), answer());
     }
 
-    private Answer answer() throws IOException {
+    private Frame answer() throws IOException {
         Frame frame = read();
         assertThat(frame.request()).as("the request number").isEqualTo(1);
-        return MeshCodec.decodeAnswer(frame);
+        return frame;
     }
 
     /// {@return the session's connection}

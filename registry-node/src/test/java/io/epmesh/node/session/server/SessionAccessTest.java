@@ -2,24 +2,15 @@ package io.epmesh.node.session.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.node.session.protocol.Answer;
 import io.epmesh.node.session.protocol.ErrorCode;
 import io.epmesh.node.session.protocol.MeshCodec;
-import io.epmesh.node.session.protocol.Request;
 import io.epmesh.node.session.protocol.SessionHello;
 import io.epmesh.node.session.protocol.Welcome;
-import io.netty.buffer.Unpooled;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/// Tests who gets a session, and who may have it connected to a node.
+/// Tests who gets a session.
 class SessionAccessTest extends SessionFixture {
-    private static final Request CONNECT =
-            new Request.Connect("b@h2", Request.Connect.Mode.PLAIN, Optional.empty());
-    private static final String NOT_ALONE =
-            "connect: with other requests (expected: as the only one of its session)";
-
     @Test
     void hello_fromAHostThatMayNotRead_getsAnError() {
         MeshSessions sessions = withoutReaders(false);
@@ -43,32 +34,10 @@ class SessionAccessTest extends SessionFixture {
         assertThat(MeshCodec.decodeWelcome(read()).peer()).isEqualTo(peer);
     }
 
-    @Test
-    void connect_afterAnotherRequest_isRefused() {
-        welcome();
-        send(1, new Request.Ping());
-        assertThat(answer(1)).isEqualTo(new Answer.Done());
-
-        send(2, CONNECT);
-
-        assertFailure(read(), 2, ErrorCode.BAD_ARGUMENT, NOT_ALONE);
-    }
-
-    @Test
-    void connect_withBytesAfterIt_isRefused() {
-        welcome();
-
-        channel.writeInbound(
-                Unpooled.copiedBuffer(MeshCodec.encodeRequest(1, CONNECT).encode(), new byte[1]));
-
-        assertFailure(read(), 1, ErrorCode.BAD_ARGUMENT, NOT_ALONE);
-    }
-
     private MeshSessions withoutReaders(boolean isLocal) {
         return new MeshSessions(
                 mesh,
-                mesh,
-                Optional.empty(),
+                mesh.hooks(),
                 () -> Welcome.of(peer, "epmesh", "0.1.0"),
                 List::of,
                 new SessionAccess(_ -> isLocal, _ -> false, operator));

@@ -7,31 +7,37 @@ import io.epmesh.names.watch.NameUpdate;
 import io.epmesh.node.Samples;
 import io.epmesh.node.config.Operator;
 import io.epmesh.node.mesh.FakeMesh;
-import io.epmesh.node.session.protocol.Answer;
+import io.epmesh.node.session.protocol.Call;
 import io.epmesh.node.session.protocol.ErrorCode;
+import io.epmesh.node.session.protocol.Failure;
 import io.epmesh.node.session.protocol.Frame;
 import io.epmesh.node.session.protocol.MeshCodec;
+import io.epmesh.node.session.protocol.NameCalls;
 import io.epmesh.node.session.protocol.Request;
 import io.epmesh.node.session.protocol.SessionHello;
 import io.epmesh.node.session.protocol.Welcome;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /// The client's side of a session, with a channel and a clock that a test controls.
 final class SessionClient {
     private final EmbeddedChannel channel = new AddressedChannel("127.0.0.9");
 
+    /// The call of the last request with each number.
+    private final Map<Long, Call<?, ?>> calls = new HashMap<>();
+
     /// Opens a session as any user of this host.
     SessionClient(FakeMesh mesh) {
         this(
                 new MeshSessions(
                         mesh,
-                        mesh,
-                        Optional.empty(),
+                        mesh.hooks(),
                         () -> Welcome.of(Samples.ID_1, "epmesh", "0.1.0"),
                         List::of,
                         new SessionAccess(_ -> true, _ -> true, Operator.ANY_USER)),
@@ -64,23 +70,25 @@ final class SessionClient {
     }
 
     void send(long number, Request request) {
-        channel.writeInbound(
-                Unpooled.wrappedBuffer(MeshCodec.encodeRequest(number, request).encode()));
+        calls.put(number, request.call());
+        channel.writeInbound(Unpooled.wrappedBuffer(request.encode(number).encode()));
     }
 
     /// Reads the next answer, and asserts that it has arrived and belongs to the given request.
-    Answer answer(long request) {
-        Frame frame = read();
-        assertThat(frame.request()).isEqualTo(request);
-        return MeshCodec.decodeAnswer(frame);
+    Object answer(long request) {
+        return Request.answer(Objects.requireNonNull(calls.get(request)), read(request));
+    }
+
+    <A> A answer(long request, Call<?, A> call) {
+        return call.decodeAnswer(read(request));
     }
 
     NameUpdate update(long request) {
-        return ((Answer.Watched) answer(request)).update();
+        return answer(request, NameCalls.WATCH);
     }
 
     ErrorCode error(long request) {
-        int code = ((Answer.Failure) answer(request)).code();
+        int code = Failure.decode(read(request)).code();
         for (ErrorCode each : ErrorCode.values()) {
             if (each.number() == code) {
                 return each;
@@ -114,6 +122,12 @@ final class SessionClient {
 
     void close() {
         channel.finishAndReleaseAll();
+    }
+
+    private Frame read(long request) {
+        Frame frame = read();
+        assertThat(frame.request()).isEqualTo(request);
+        return frame;
     }
 
     private Frame read() {

@@ -6,7 +6,7 @@ import io.epmesh.names.events.Event;
 import io.epmesh.names.events.EventHistory;
 import io.epmesh.names.events.EventId;
 import io.epmesh.node.mesh.FakeMesh;
-import io.epmesh.node.session.protocol.Answer;
+import io.epmesh.node.session.protocol.NameCalls;
 import io.epmesh.node.session.protocol.Request;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,18 +33,18 @@ class SessionEventsTest {
 
     @Test
     void events_withoutFollow_returnsOnlyTheHistory() {
-        client.send(7, new Request.Events(Optional.empty(), false));
+        client.send(7, Request.of(NameCalls.EVENTS, new NameCalls.Events(Optional.empty(), false)));
         assertThat(nodes(7)).containsExactly("a@h1", "b@h1");
         happens("c@h1");
     }
 
     @Test
     void events_followed_goOn_untilUnwatched() {
-        client.send(7, new Request.Events(Optional.empty(), true));
+        client.send(7, Request.of(NameCalls.EVENTS, new NameCalls.Events(Optional.empty(), true)));
         assertThat(nodes(7)).containsExactly("a@h1", "b@h1");
         happens("c@h1");
         assertThat(nodes(7)).containsExactly("c@h1");
-        client.send(8, new Request.Unwatch(7));
+        client.send(8, Request.of(NameCalls.UNWATCH, 7L));
         client.answer(8);
         happens("d@h1");
         client.pass(10);
@@ -52,15 +52,25 @@ class SessionEventsTest {
 
     @Test
     void events_sinceAKnownOne_areThoseAfterIt() {
-        client.send(7, new Request.Events(EventId.parse("00000007-1"), true));
+        client.send(
+                7,
+                Request.of(
+                        NameCalls.EVENTS, new NameCalls.Events(EventId.parse("00000007-1"), true)));
         assertThat(nodes(7)).containsExactly("b@h1");
-        client.send(8, new Request.Events(EventId.parse("00000007-2"), true));
+        client.send(
+                8,
+                Request.of(
+                        NameCalls.EVENTS, new NameCalls.Events(EventId.parse("00000007-2"), true)));
         assertThat(nodes(8)).as("the first answer comes at once").isEmpty();
     }
 
     @Test
     void events_clientDoesNotRead_areNotQueuedBeyondTheHistory() {
-        client.send(7, new Request.Events(Optional.of(mesh.events.last()), true));
+        client.send(
+                7,
+                Request.of(
+                        NameCalls.EVENTS,
+                        new NameCalls.Events(Optional.of(mesh.events.last()), true)));
         nodes(7);
         client.reads(false);
         for (int i = 0; i < EventHistory.MAX_EVENTS + 500; i++) {
@@ -82,8 +92,9 @@ class SessionEventsTest {
     }
 
     private List<String> nodes(long request) {
-        return ((Answer.Events) client.answer(request))
-                .events().stream().map(SessionEventsTest::node).toList();
+        return client.answer(request, NameCalls.EVENTS).elements().stream()
+                .map(SessionEventsTest::node)
+                .toList();
     }
 
     private static String node(Event event) {

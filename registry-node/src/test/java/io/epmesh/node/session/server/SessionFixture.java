@@ -6,8 +6,9 @@ import io.epmesh.node.Samples;
 import io.epmesh.node.config.Operator;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.mesh.FakeMesh;
-import io.epmesh.node.session.protocol.Answer;
+import io.epmesh.node.session.protocol.Call;
 import io.epmesh.node.session.protocol.ErrorCode;
+import io.epmesh.node.session.protocol.Failure;
 import io.epmesh.node.session.protocol.Frame;
 import io.epmesh.node.session.protocol.MeshCodec;
 import io.epmesh.node.session.protocol.Request;
@@ -21,34 +22,47 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A session over an embedded channel, with a fake mesh.
-abstract class SessionFixture {
-    static final Setting SETTING = new Setting("http", "off", "flag --http");
+public abstract class SessionFixture {
+    protected static final Setting SETTING = new Setting("http", "off", "flag --http");
 
-    final FakeMesh mesh = new FakeMesh();
-    final EmbeddedChannel channel = new AddressedChannel("192.0.2.1");
-    Operator operator = Operator.ANY_USER;
+    protected final FakeMesh mesh;
+    protected final EmbeddedChannel channel = new AddressedChannel("192.0.2.1");
+    protected Operator operator = Operator.ANY_USER;
     @TempDir private Path directory;
-    boolean local = true;
-    String peer = Samples.ID_1;
+    protected boolean local = true;
+    protected String peer = Samples.ID_1;
+
+    /// The call of the last request with each number.
+    private final Map<Long, Call<?, ?>> calls = new HashMap<>();
+
+    protected SessionFixture() {
+        this(new FakeMesh());
+    }
+
+    protected SessionFixture(FakeMesh mesh) {
+        this.mesh = mesh;
+    }
 
     @AfterEach
-    void nothingIsLeft() {
+    protected void nothingIsLeft() {
         assertThat(channel.finish()).isFalse();
     }
 
-    Operator operator() throws IOException {
+    protected Operator operator() throws IOException {
         Path file = Files.writeString(directory.resolve("operator"), "0123456789abcdef\n");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         return Operator.read(file);
     }
 
-    void sessionsOf(List<Setting> settings, int times) {
+    protected void sessionsOf(List<Setting> settings, int times) {
         List<Setting> many = new ArrayList<>();
         for (int i = 0; i < times; i++) {
             many.addAll(settings);
@@ -56,8 +70,7 @@ abstract class SessionFixture {
         accept(
                 new MeshSessions(
                         mesh,
-                        mesh,
-                        Optional.empty(),
+                        mesh.hooks(),
                         () -> Welcome.of(peer, "epmesh", "0.1.0"),
                         () -> many,
                         new SessionAccess(_ -> true, _ -> true, operator)),
@@ -65,21 +78,21 @@ abstract class SessionFixture {
                 SessionHello.of(""));
     }
 
-    MeshSessions sessions() {
+    protected MeshSessions sessions() {
         return new MeshSessions(
                 mesh,
-                mesh,
-                Optional.empty(),
+                mesh.hooks(),
                 () -> Welcome.of(peer, "epmesh", "0.1.0"),
                 () -> List.of(SETTING),
                 new SessionAccess(_ -> local, _ -> true, operator));
     }
 
-    void open(SessionHello hello) {
+    protected void open(SessionHello hello) {
         accept(sessions(), channel, hello);
     }
 
-    static void accept(MeshSessions sessions, EmbeddedChannel channel, SessionHello hello) {
+    protected static void accept(
+            MeshSessions sessions, EmbeddedChannel channel, SessionHello hello) {
         ByteBuf first = Unpooled.wrappedBuffer(MeshCodec.encodeHello(hello));
         FakeRegistrar registrar = new FakeRegistrar();
         registrar.allowed = false; // like most clients on other hosts
@@ -87,33 +100,35 @@ abstract class SessionFixture {
         first.release();
     }
 
-    void welcome() {
+    protected void welcome() {
         open(SessionHello.of(""));
         MeshCodec.decodeWelcome(read());
     }
 
-    void send(long number, Request request) {
-        in(MeshCodec.encodeRequest(number, request));
+    protected void send(long number, Request request) {
+        calls.put(number, request.call());
+        in(request.encode(number));
     }
 
-    void sendByteByByte(long number, Request request) {
-        for (byte b : MeshCodec.encodeRequest(number, request).encode()) {
+    protected void sendByteByByte(long number, Request request) {
+        calls.put(number, request.call());
+        for (byte b : request.encode(number).encode()) {
             assertThat(channel.outboundMessages()).isEmpty();
             channel.writeInbound(Unpooled.wrappedBuffer(new byte[] {b}));
         }
     }
 
-    void in(Frame frame) {
+    protected void in(Frame frame) {
         channel.writeInbound(Unpooled.wrappedBuffer(frame.encode()));
     }
 
-    Frame read() {
+    protected Frame read() {
         ByteBuf bytes = channel.readOutbound();
         assertThat(bytes).isNotNull();
         return frame(bytes);
     }
 
-    static Frame frame(ByteBuf bytes) {
+    protected static Frame frame(ByteBuf bytes) {
         try {
             assertThat(bytes.readInt()).isEqualTo(bytes.readableBytes());
             return Frame.decode(bytes.nioBuffer());
@@ -122,18 +137,22 @@ abstract class SessionFixture {
         }
     }
 
-    Answer answer(long request) {
+    protected Object answer(long request) {
         Frame frame = read();
         assertThat(frame.request()).isEqualTo(request);
-        return MeshCodec.decodeAnswer(frame);
+        return answer(frame);
     }
 
-    static Answer.Failure failure(Frame frame, long request) {
+    protected Object answer(Frame frame) {
+        return Request.answer(Objects.requireNonNull(calls.get(frame.request())), frame);
+    }
+
+    protected static Failure failure(Frame frame, long request) {
         assertThat(frame.request()).isEqualTo(request);
-        return (Answer.Failure) MeshCodec.decodeAnswer(frame);
+        return Failure.decode(frame);
     }
 
-    static void assertFailure(Frame frame, long request, ErrorCode code, String text) {
-        assertThat(failure(frame, request)).isEqualTo(Answer.Failure.of(code, text));
+    protected static void assertFailure(Frame frame, long request, ErrorCode code, String text) {
+        assertThat(failure(frame, request)).isEqualTo(Failure.of(code, text));
     }
 }

@@ -8,8 +8,9 @@ import io.epmesh.node.Samples;
 import io.epmesh.node.config.Operator;
 import io.epmesh.node.mesh.FakeMesh;
 import io.epmesh.node.report.RefusedNode;
-import io.epmesh.node.session.protocol.Answer;
 import io.epmesh.node.session.protocol.ErrorCode;
+import io.epmesh.node.session.protocol.NodeCalls;
+import io.epmesh.node.session.protocol.PeerCalls;
 import io.epmesh.node.session.protocol.Request;
 import io.epmesh.node.session.protocol.Welcome;
 import java.util.List;
@@ -23,8 +24,7 @@ class SessionRegistrationTest {
     private final MeshSessions sessions =
             new MeshSessions(
                     new FakeMesh(),
-                    new FakeMesh(),
-                    Optional.empty(),
+                    new FakeMesh().hooks(),
                     () -> Welcome.of(Samples.ID_1, "epmesh", "0.1.0"),
                     List::of,
                     new SessionAccess(_ -> local(), _ -> true, Operator.ANY_USER));
@@ -121,8 +121,8 @@ class SessionRegistrationTest {
     }
 
     private List<RefusedNode> refused(int request) {
-        client.send(request, new Request.GetReadiness(Optional.empty()));
-        return ((Answer.ReadinessIs) client.answer(request)).readiness().refused();
+        client.send(request, Request.of(PeerCalls.READINESS, Optional.empty()));
+        return client.answer(request, PeerCalls.READINESS).refused();
     }
 
     @Test
@@ -246,8 +246,8 @@ class SessionRegistrationTest {
         held.forEach(SessionClient::close);
     }
 
-    private static Answer.Registered registered(SessionClient from, long request) {
-        return (Answer.Registered) from.answer(request);
+    private static NodeCalls.Registered registered(SessionClient from, long request) {
+        return from.answer(request, NodeCalls.REGISTER);
     }
 
     private static Request register(String node) {
@@ -255,7 +255,15 @@ class SessionRegistrationTest {
     }
 
     private static Request register(String node, Optional<Long> creation, Optional<String> resume) {
-        return new Request.Register(
-                node, 40001, 77, NodeEntry.Protocol.MODERN, creation, resume, Optional.empty());
+        return Request.of(
+                NodeCalls.REGISTER,
+                new NodeCalls.Register(
+                        node,
+                        40001,
+                        77,
+                        NodeEntry.Protocol.MODERN,
+                        creation,
+                        resume,
+                        Optional.empty()));
     }
 }

@@ -1,7 +1,7 @@
 package io.epmesh.node.session.server;
 
-import static io.epmesh.node.session.protocol.MeshCodecTest.frame;
-import static io.epmesh.node.session.protocol.MeshCodecTest.golden;
+import static io.epmesh.node.session.protocol.CodecFixture.frame;
+import static io.epmesh.node.session.protocol.CodecFixture.golden;
 import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,17 +9,20 @@ import io.epmesh.node.Samples;
 import io.epmesh.node.config.Operator;
 import io.epmesh.node.mesh.FakeMesh;
 import io.epmesh.node.report.ConfigurationProblem;
-import io.epmesh.node.session.protocol.Answer;
+import io.epmesh.node.report.Readiness;
+import io.epmesh.node.session.protocol.CodecFixture;
 import io.epmesh.node.session.protocol.ErrorCode;
 import io.epmesh.node.session.protocol.Frame;
+import io.epmesh.node.session.protocol.MappingCalls;
 import io.epmesh.node.session.protocol.MeshCodec;
-import io.epmesh.node.session.protocol.MessageType;
+import io.epmesh.node.session.protocol.NodeCalls;
+import io.epmesh.node.session.protocol.Nothing;
+import io.epmesh.node.session.protocol.PeerCalls;
 import io.epmesh.node.session.protocol.Request;
 import io.epmesh.node.session.protocol.Welcome;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -32,8 +35,7 @@ class SessionReportsTest {
     private final MeshSessions sessions =
             new MeshSessions(
                     new FakeMesh(),
-                    new FakeMesh(),
-                    Optional.empty(),
+                    new FakeMesh().hooks(),
                     () -> Welcome.of(Samples.ID_1, "epmesh", "0.1.0"),
                     List::of,
                     new SessionAccess(_ -> true, _ -> true, Operator.ANY_USER));
@@ -45,12 +47,14 @@ class SessionReportsTest {
 
     @Test
     void frames_golden_bothWays() throws IOException {
-        assertGolden("stopping", new Request.Stopping(true));
-        assertGolden("mistakes", new Request.ConfigurationProblems(List.of(COOKIE)));
-        assertGolden("check-mapping", new Request.CheckMapping("a@b", 0x80000001L));
+        CodecFixture.assertGolden("stopping", Request.of(NodeCalls.STOPPING, true));
+        CodecFixture.assertGolden("mistakes", Request.of(NodeCalls.PROBLEMS, List.of(COOKIE)));
+        CodecFixture.assertGolden(
+                "check-mapping",
+                Request.of(MappingCalls.CHECK, new MappingCalls.Check("a@b", 0x80000001L)));
         byte[] left = MeshCodec.encodeLeft().encode();
         assertThat(left).isEqualTo(golden("left", left));
-        byte[] checked = MeshCodec.encodeAnswer(17, 1, new Answer.MappingChecked(true)).encode();
+        byte[] checked = MappingCalls.CHECK.encodeAnswer(1, true).encode();
         assertThat(checked).isEqualTo(golden("answer-check-mapping", checked));
         byte[] query = MeshCodec.encodeStopQuery().encode();
         assertThat(query).isEqualTo(golden("stop-question", query));
@@ -62,14 +66,12 @@ class SessionReportsTest {
         ConfigurationProblem large = new ConfigurationProblem("a@b", "cookie", longest, longest);
         for (int i = 0; i < ReportedProblems.MAX_SESSIONS; i++) {
             assertThat(report(nCopies(ReportedProblems.MAX_PER_SESSION, large)).answer(1))
-                    .isEqualTo(new Answer.Done());
+                    .isEqualTo(Nothing.NOTHING);
         }
-        Answer all =
-                new Answer.ReadinessIs(
-                        Samples.NOT_JOINED.withConfigurationProblems(sessions.problems()));
-        Frame frame = MeshCodec.encodeAnswer(MessageType.READINESS, 1, all);
+        Readiness all = Samples.NOT_JOINED.withConfigurationProblems(sessions.problems());
+        Frame frame = PeerCalls.READINESS.encodeAnswer(1, all);
         assertThat(frame.fits()).isTrue();
-        assertThat(MeshCodec.decodeAnswer(frame)).isEqualTo(all);
+        assertThat(PeerCalls.READINESS.decodeAnswer(frame)).isEqualTo(all);
         assertThat(report(List.of(COOKIE)).error(1)).isEqualTo(ErrorCode.LIMIT);
 
         close();
@@ -98,7 +100,7 @@ class SessionReportsTest {
         registrar.allowed = false;
         SessionClient reader = report(List.of(COOKIE));
         assertThat(reader.error(1)).isEqualTo(ErrorCode.NOT_ALLOWED);
-        reader.send(2, new Request.Stopping(true));
+        reader.send(2, Request.of(NodeCalls.STOPPING, true));
         assertThat(reader.error(2)).isEqualTo(ErrorCode.NOT_ALLOWED);
         assertThat(sessions.problems()).isEmpty();
     }
@@ -106,14 +108,7 @@ class SessionReportsTest {
     private SessionClient report(List<ConfigurationProblem> problems) {
         SessionClient client = new SessionClient(sessions, registrar);
         clients.add(client);
-        client.send(1, new Request.ConfigurationProblems(problems));
+        client.send(1, Request.of(NodeCalls.PROBLEMS, problems));
         return client;
-    }
-
-    private static void assertGolden(String name, Request request) throws IOException {
-        byte[] bytes = MeshCodec.encodeRequest(0x01020304L, request).encode();
-
-        assertThat(bytes).isEqualTo(golden("request-" + name, bytes));
-        assertThat(MeshCodec.decodeRequest(frame(bytes))).contains(request);
     }
 }

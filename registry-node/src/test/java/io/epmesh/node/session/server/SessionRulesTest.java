@@ -3,29 +3,67 @@ package io.epmesh.node.session.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.names.rules.RuleResult;
-import io.epmesh.node.Samples;
-import io.epmesh.node.mesh.RuleResults;
-import io.epmesh.node.session.protocol.Answer;
+import io.epmesh.node.cables.CableSamples;
+import io.epmesh.node.cables.FakeRelayMesh;
 import io.epmesh.node.session.protocol.ErrorCode;
+import io.epmesh.node.session.protocol.Failure;
+import io.epmesh.node.session.protocol.MeshCodec;
 import io.epmesh.node.session.protocol.Request;
+import io.epmesh.node.session.protocol.Rights;
+import io.epmesh.node.session.protocol.RuleCalls;
+import io.epmesh.node.session.protocol.SessionHello;
+import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SessionRulesTest extends SessionFixture {
+    private final FakeRelayMesh rules = (FakeRelayMesh) mesh;
+
+    SessionRulesTest() {
+        super(new FakeRelayMesh());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "another-token-of-16", "0123456789abcde"})
+    void fix_withoutTheOperatorsToken_isNotAllowed(String token) throws IOException {
+        operator = operator();
+        open(SessionHello.of(token));
+        MeshCodec.decodeWelcome(read());
+        send(1, Request.of(RuleCalls.FIX, Optional.empty()));
+
+        assertFailure(
+                read(),
+                1,
+                ErrorCode.NOT_ALLOWED,
+                Rights.LOCAL.denial(Rights.OPERATOR).orElseThrow());
+        assertThat(mesh.writes).isEmpty();
+    }
+
     @Test
     void rules_valid_reachTheMeshAndReturnWarnings() {
         welcome();
-        Request.Sides sides = new Request.Sides(List.of("a@h1", "h3"), List.of("*@h2"));
-        send(1, new Request.Cut(sides, true, Request.Cut.Treatment.STALL, Optional.of(60_000L)));
-        send(2, new Request.Slow(sides, false, 50, 5, Optional.empty()));
-        send(3, new Request.Fix(Optional.of(sides)));
-        send(4, new Request.Fix(Optional.empty()));
+        RuleCalls.Groups sides = new RuleCalls.Groups(List.of("a@h1", "h3"), List.of("*@h2"));
+        send(
+                1,
+                Request.of(
+                        RuleCalls.CUT,
+                        new RuleCalls.Cut(
+                                sides, true, RuleCalls.Treatment.STALL, Optional.of(60_000L))));
+        send(
+                2,
+                Request.of(
+                        RuleCalls.SLOW, new RuleCalls.Slow(sides, false, 50, 5, Optional.empty())));
+        send(3, Request.of(RuleCalls.FIX, Optional.of(sides)));
+        send(4, Request.of(RuleCalls.FIX, Optional.empty()));
         for (long request = 1; request <= 4; request++) {
             assertThat(answer(request))
-                    .isEqualTo(new Answer.RulesChanged(false, Samples.WARNINGS, Optional.empty()));
+                    .isEqualTo(
+                            new RuleCalls.Changed(false, CableSamples.WARNINGS, Optional.empty()));
         }
         assertThat(mesh.writes)
                 .containsExactly(
@@ -38,40 +76,54 @@ class SessionRulesTest extends SessionFixture {
     @Test
     void rules_withManyWarnings_areAnsweredInParts() {
         welcome();
-        RuleResult.RuleWarning warning = Samples.WARNINGS.getFirst();
-        mesh.ruleResult =
+        RuleResult.RuleWarning warning = CableSamples.WARNINGS.getFirst();
+        rules.ruleResult =
                 CompletableFuture.completedFuture(
-                        RuleResults.done(Collections.nCopies(150, warning)));
-        send(1, new Request.Fix(Optional.empty()));
+                        CableSamples.done(Collections.nCopies(150, warning)));
+        send(1, Request.of(RuleCalls.FIX, Optional.empty()));
         assertThat(answer(1))
                 .isEqualTo(
-                        new Answer.RulesChanged(
+                        new RuleCalls.Changed(
                                 true, Collections.nCopies(100, warning), Optional.empty()));
         assertThat(answer(1))
                 .isEqualTo(
-                        new Answer.RulesChanged(
+                        new RuleCalls.Changed(
                                 false, Collections.nCopies(50, warning), Optional.empty()));
-        mesh.ruleResult = CompletableFuture.completedFuture(RuleResult.refused("no"));
-        send(2, new Request.Fix(Optional.empty()));
+        rules.ruleResult = CompletableFuture.completedFuture(RuleResult.refused("no"));
+        send(2, Request.of(RuleCalls.FIX, Optional.empty()));
         assertFailure(read(), 2, ErrorCode.REFUSED, "no");
-        mesh.ruleResult = CompletableFuture.completedFuture(RuleResults.unknown("slow"));
-        send(3, new Request.Fix(Optional.empty()));
+        rules.ruleResult = CompletableFuture.completedFuture(CableSamples.unknown("slow"));
+        send(3, Request.of(RuleCalls.FIX, Optional.empty()));
         assertFailure(read(), 3, ErrorCode.OUTCOME_UNKNOWN, "slow");
     }
 
     @Test
     void rules_thatMakeNoSense_areBadArguments() {
         welcome();
-        Request.Sides apart = new Request.Sides(List.of("a@h1"), List.of("*@h2"));
-        Request.Sides overlap = new Request.Sides(List.of("a@h1"), List.of("h1"));
-        send(1, new Request.Fix(Optional.of(overlap)));
-        send(2, new Request.Cut(apart, true, Request.Cut.Treatment.RESET, Optional.empty()));
-        send(3, new Request.Slow(apart, true, 60_001, 0, Optional.empty()));
-        send(4, new Request.Cut(apart, true, Request.Cut.Treatment.STALL, Optional.of(-1L)));
+        RuleCalls.Groups apart = new RuleCalls.Groups(List.of("a@h1"), List.of("*@h2"));
+        RuleCalls.Groups overlap = new RuleCalls.Groups(List.of("a@h1"), List.of("h1"));
+        send(1, Request.of(RuleCalls.FIX, Optional.of(overlap)));
+        send(
+                2,
+                Request.of(
+                        RuleCalls.CUT,
+                        new RuleCalls.Cut(
+                                apart, true, RuleCalls.Treatment.RESET, Optional.empty())));
+        send(
+                3,
+                Request.of(
+                        RuleCalls.SLOW,
+                        new RuleCalls.Slow(apart, true, 60_001, 0, Optional.empty())));
+        send(
+                4,
+                Request.of(
+                        RuleCalls.CUT,
+                        new RuleCalls.Cut(
+                                apart, true, RuleCalls.Treatment.STALL, Optional.of(-1L))));
         for (long request = 1; request <= 4; request++) {
             assertThat(answer(request))
                     .isInstanceOfSatisfying(
-                            Answer.Failure.class,
+                            Failure.class,
                             failure ->
                                     assertThat(failure.code())
                                             .isEqualTo(ErrorCode.BAD_ARGUMENT.number()));

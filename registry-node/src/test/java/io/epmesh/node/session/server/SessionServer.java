@@ -20,7 +20,6 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /// Stands in for the EPMD server: reads the first frame, and hands the connection over.
@@ -47,8 +46,7 @@ public final class SessionServer implements AutoCloseable {
         MeshSessions sessions =
                 new MeshSessions(
                         mesh,
-                        mesh,
-                        Optional.empty(),
+                        mesh.hooks(),
                         () -> Welcome.of(Samples.ID_1, "epmesh", "0.1.0"),
                         () -> settings,
                         new SessionAccess(_ -> true, _ -> true, operator));

@@ -7,8 +7,10 @@ import io.epmesh.names.watch.NameUpdate;
 import io.epmesh.names.watch.NameUpdate.Kind;
 import io.epmesh.names.watch.NameVersion;
 import io.epmesh.node.mesh.FakeMesh;
-import io.epmesh.node.session.protocol.Answer;
 import io.epmesh.node.session.protocol.ErrorCode;
+import io.epmesh.node.session.protocol.NameCalls;
+import io.epmesh.node.session.protocol.Nothing;
+import io.epmesh.node.session.protocol.PeerCalls;
 import io.epmesh.node.session.protocol.Request;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -16,7 +18,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class SessionWatchTest {
-    private static final Request ALL = new Request.Watch(Optional.empty(), Optional.empty());
+    private static final Request ALL =
+            Request.of(NameCalls.WATCH, new NameCalls.Watch(Optional.empty(), Optional.empty()));
 
     private final MeshState state = new MeshState();
     private final FakeMesh mesh = new FakeMesh();
@@ -140,10 +143,14 @@ class SessionWatchTest {
     void resume_knownVersion_sendsWhatChangedSince() {
         client.send(7, ALL);
         NameVersion known = client.update(7).version();
-        client.send(8, new Request.Unwatch(7));
+        client.send(8, Request.of(NameCalls.UNWATCH, 7L));
         client.answer(8);
         register("c@h2", 3);
-        client.send(9, new Request.Watch(Optional.empty(), Optional.of(known)));
+        client.send(
+                9,
+                Request.of(
+                        NameCalls.WATCH,
+                        new NameCalls.Watch(Optional.empty(), Optional.of(known))));
 
         assertUpdate(client.update(9), Kind.CHANGES, "[c@h2 3] []");
     }
@@ -151,15 +158,27 @@ class SessionWatchTest {
     @Test
     void resume_newestVersion_reportsThatNothingChanged() {
         NameVersion newest = mesh.history().version();
-        client.send(9, new Request.Watch(Optional.empty(), Optional.of(newest)));
+        client.send(
+                9,
+                Request.of(
+                        NameCalls.WATCH,
+                        new NameCalls.Watch(Optional.empty(), Optional.of(newest))));
 
         assertUpdate(client.update(9), Kind.CHANGES, "[] []");
     }
 
     @Test
     void resume_unknownVersion_beginsWithASnapshot() {
-        client.send(1, new Request.Watch(Optional.empty(), Optional.of(new NameVersion(8, 1))));
-        client.send(2, new Request.Watch(Optional.empty(), Optional.of(new NameVersion(7, 9))));
+        client.send(
+                1,
+                Request.of(
+                        NameCalls.WATCH,
+                        new NameCalls.Watch(Optional.empty(), Optional.of(new NameVersion(8, 1)))));
+        client.send(
+                2,
+                Request.of(
+                        NameCalls.WATCH,
+                        new NameCalls.Watch(Optional.empty(), Optional.of(new NameVersion(7, 9)))));
 
         assertUpdate(client.update(1), Kind.SNAPSHOT, "[a@h1 1, b@h2 2] []");
         assertUpdate(client.update(2), Kind.SNAPSHOT, "[a@h1 1, b@h2 2] []");
@@ -190,20 +209,20 @@ class SessionWatchTest {
         client.reads(false);
         client.send(7, ALL);
         client.reads(true);
-        client.send(8, new Request.Ping());
+        client.send(8, Request.of(PeerCalls.PING));
 
         assertThat(client.update(7).more()).isTrue();
         assertThat(client.update(7).more()).isTrue();
         assertThat(client.update(7).more()).isFalse();
-        assertThat(client.answer(8)).isEqualTo(new Answer.Done());
+        assertThat(client.answer(8)).isEqualTo(Nothing.NOTHING);
     }
 
     @Test
     void unwatch_endsIt() {
         client.send(7, ALL);
         client.update(7);
-        client.send(8, new Request.Unwatch(7));
-        assertThat(client.answer(8)).isEqualTo(new Answer.Done());
+        client.send(8, Request.of(NameCalls.UNWATCH, 7L));
+        assertThat(client.answer(8)).isEqualTo(Nothing.NOTHING);
         assertThat(mesh.watchers).isEmpty();
         register("c@h2", 3);
         client.pass(10);
@@ -211,9 +230,9 @@ class SessionWatchTest {
 
     @Test
     void unwatch_unknownWatch_succeeds() {
-        client.send(8, new Request.Unwatch(7));
+        client.send(8, Request.of(NameCalls.UNWATCH, 7L));
 
-        assertThat(client.answer(8)).isEqualTo(new Answer.Done());
+        assertThat(client.answer(8)).isEqualTo(Nothing.NOTHING);
     }
 
     @Test
@@ -224,7 +243,7 @@ class SessionWatchTest {
         }
         client.send(256, watch("x", Optional.empty()));
         assertThat(client.error(256)).isEqualTo(ErrorCode.LIMIT);
-        client.send(300, new Request.Unwatch(5));
+        client.send(300, Request.of(NameCalls.UNWATCH, 5L));
         client.answer(300);
         client.send(256, watch("x", Optional.empty()));
         client.update(256);
@@ -246,7 +265,7 @@ class SessionWatchTest {
     }
 
     private static Request watch(String glob, Optional<NameVersion> since) {
-        return new Request.Watch(Optional.of(glob), since);
+        return Request.of(NameCalls.WATCH, new NameCalls.Watch(Optional.of(glob), since));
     }
 
     private static void assertUpdate(NameUpdate update, Kind kind, String names) {

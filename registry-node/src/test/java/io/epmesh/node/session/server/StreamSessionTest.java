@@ -3,18 +3,20 @@ package io.epmesh.node.session.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.names.NodeEntry;
+import io.epmesh.node.cables.CableRequests;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.daemon.RunningPeer;
 import io.epmesh.node.local.Nodes;
 import io.epmesh.node.report.Endpoint;
-import io.epmesh.node.session.protocol.Answer;
+import io.epmesh.node.session.protocol.CableCalls;
+import io.epmesh.node.session.protocol.CableCalls.Mode;
+import io.epmesh.node.session.protocol.CodecFixture;
 import io.epmesh.node.session.protocol.ErrorCode;
+import io.epmesh.node.session.protocol.Failure;
 import io.epmesh.node.session.protocol.Frame;
-import io.epmesh.node.session.protocol.MeshCodec;
-import io.epmesh.node.session.protocol.MeshCodecTest;
-import io.epmesh.node.session.protocol.MessageType;
+import io.epmesh.node.session.protocol.NodeCalls;
 import io.epmesh.node.session.protocol.Request;
-import io.epmesh.node.session.protocol.Request.Connect.Mode;
+import io.epmesh.node.session.protocol.RuleCalls;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.ServerSocket;
@@ -69,16 +71,18 @@ class StreamSessionTest {
     @Test
     void frames_haveTheGoldenBytes() throws IOException {
         Request register = register("a@h1", 40_001, 40_002, TICKET);
-        Request connect = new Request.Connect("b@h2", Mode.RESUME_STREAM, Optional.of(TICKET));
-        Answer route = new Answer.Route(Optional.of(new Endpoint("::1", 40_001, true)));
-        assertGolden("request-register-stream", MeshCodec.encodeRequest(0x01020304, register));
-        assertGolden("request-connect-stream", MeshCodec.encodeRequest(0x01020304, connect));
-        assertGolden(
-                "answer-route-stream",
-                MeshCodec.encodeAnswer(MessageType.ROUTE, 0xfffffffeL, route));
+        Request connect =
+                Request.of(
+                        CableCalls.CONNECT,
+                        new CableCalls.Connect("b@h2", Mode.RESUME_STREAM, Optional.of(TICKET)));
+        Optional<Endpoint> route = Optional.of(new Endpoint("::1", 40_001, true));
+        assertGolden("request-register-stream", register.encode(0x01020304));
+        assertGolden("request-connect-stream", connect.encode(0x01020304));
+        assertGolden("answer-route-stream", CableCalls.ROUTE.encodeAnswer(0xfffffffeL, route));
         assertGolden(
                 "answer-connect-stream",
-                MeshCodec.encodeAnswer(MessageType.CONNECT, 0xfffffffeL, Answer.Connected.STREAM));
+                CableCalls.CONNECT.encodeAnswer(
+                        0xfffffffeL, Optional.of(CableCalls.Connected.STREAM)));
     }
 
     @Test
@@ -89,7 +93,7 @@ class StreamSessionTest {
         assertThat(offersStream(node, "b@here")).isTrue();
         assertThat(offersStream(session(""), "b@here")).as("without a ticket").isFalse();
         assertThat(connect("a@here", "b@here", Mode.OPEN_STREAM, TICKET))
-                .isEqualTo(Answer.Connected.STREAM);
+                .isEqualTo(Optional.of(CableCalls.Connected.STREAM));
         assertThat(peer.get("/api/v1/cables"))
                 .contains("\"resumable\":true")
                 .doesNotContain(TICKET);
@@ -119,34 +123,46 @@ class StreamSessionTest {
         node("e@here", "epmesh-stream!\1");
         node("f@here", "epmesh-stream!\1");
         assertThat(connect("f@here", "e@here", Mode.ASK_RULES, ""))
-                .isEqualTo(Answer.Connected.LATER);
+                .isEqualTo(Optional.of(CableCalls.Connected.LATER));
 
-        cut(Request.Cut.Treatment.STALL);
+        cut(RuleCalls.Treatment.STALL);
         assertThat(connect("e@here", "f@here", Mode.RESUME_STREAM, TICKET))
-                .isEqualTo(Answer.Connected.LATER);
+                .isEqualTo(Optional.of(CableCalls.Connected.LATER));
 
-        cut(Request.Cut.Treatment.RESET);
+        cut(RuleCalls.Treatment.RESET);
         assertThat(connect("e@here", "f@here", Mode.RESUME_STREAM, TICKET))
-                .isEqualTo(Answer.Connected.ENDED);
+                .isEqualTo(Optional.of(CableCalls.Connected.ENDED));
         assertThat(connect("f@here", "e@here", Mode.ASK_RULES, ""))
-                .isEqualTo(Answer.Connected.ENDED);
+                .isEqualTo(Optional.of(CableCalls.Connected.ENDED));
     }
 
-    private void cut(Request.Cut.Treatment treatment) throws IOException {
-        Request.Sides sides = new Request.Sides(List.of("f*@here"), List.of("e*@here"));
-        boolean isOneWay = treatment == Request.Cut.Treatment.STALL;
-        assertThat(session("").ask(new Request.Cut(sides, isOneWay, treatment, Optional.empty())))
-                .isInstanceOf(Answer.RulesChanged.class);
+    private void cut(RuleCalls.Treatment treatment) throws IOException {
+        RuleCalls.Groups sides = new RuleCalls.Groups(List.of("f*@here"), List.of("e*@here"));
+        boolean isOneWay = treatment == RuleCalls.Treatment.STALL;
+        assertThat(
+                        session("")
+                                .ask(
+                                        Request.of(
+                                                RuleCalls.CUT,
+                                                new RuleCalls.Cut(
+                                                        sides,
+                                                        isOneWay,
+                                                        treatment,
+                                                        Optional.empty()))))
+                .isInstanceOf(RuleCalls.Changed.class);
     }
 
     private static boolean offersStream(RegisteringClient session, String node) throws IOException {
-        Answer answer = session.ask(new Request.Route(node, Request.Family.IPV4));
-        return ((Answer.Route) answer).route().orElseThrow().takesStreams();
+        return CableRequests.route(session, node).takesStreams();
     }
 
-    private Answer connect(String source, String target, Mode mode, String ticket)
+    private Object connect(String source, String target, Mode mode, String ticket)
             throws IOException {
-        return session(source).ask(new Request.Connect(target, mode, Optional.of(ticket)));
+        return session(source)
+                .ask(
+                        Request.of(
+                                CableCalls.CONNECT,
+                                new CableCalls.Connect(target, mode, Optional.of(ticket))));
     }
 
     /// Registers a node whose stream port gives the same answer to every call.
@@ -165,7 +181,7 @@ class StreamSessionTest {
         });
         RegisteringClient session = session("");
         assertThat(session.ask(register(name, port.getLocalPort(), port.getLocalPort(), TICKET)))
-                .isInstanceOf(Answer.Registered.class);
+                .isInstanceOf(NodeCalls.Registered.class);
         return session;
     }
 
@@ -176,24 +192,26 @@ class StreamSessionTest {
     }
 
     private static Request register(String node, int port, int streamPort, String ticket) {
-        return new Request.Register(
-                node,
-                port,
-                'M',
-                new NodeEntry.Protocol(6, 5, 0),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.of(new Request.Register.Streams(streamPort, ticket)));
+        return Request.of(
+                NodeCalls.REGISTER,
+                new NodeCalls.Register(
+                        node,
+                        port,
+                        'M',
+                        new NodeEntry.Protocol(6, 5, 0),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.of(new NodeCalls.Streams(streamPort, ticket))));
     }
 
-    private static void assertFails(Answer answer, ErrorCode code) {
+    private static void assertFails(Object answer, ErrorCode code) {
         assertThat(answer)
                 .isInstanceOfSatisfying(
-                        Answer.Failure.class, it -> assertThat(it.code()).isEqualTo(code.number()));
+                        Failure.class, it -> assertThat(it.code()).isEqualTo(code.number()));
     }
 
     private static void assertGolden(String name, Frame frame) throws IOException {
         byte[] bytes = frame.encode();
-        assertThat(bytes).isEqualTo(MeshCodecTest.golden(name, bytes));
+        assertThat(bytes).isEqualTo(CodecFixture.golden(name, bytes));
     }
 }

@@ -7,10 +7,12 @@ import io.epmesh.base.threads.IoThread;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
 import io.epmesh.node.mesh.FakeMesh;
-import io.epmesh.node.session.protocol.Answer;
 import io.epmesh.node.session.protocol.ErrorCode;
 import io.epmesh.node.session.protocol.Frame;
-import io.epmesh.node.session.protocol.MeshCodec;
+import io.epmesh.node.session.protocol.NameCalls;
+import io.epmesh.node.session.protocol.Nothing;
+import io.epmesh.node.session.protocol.Part;
+import io.epmesh.node.session.protocol.PeerCalls;
 import io.epmesh.node.session.protocol.Request;
 import io.epmesh.node.session.protocol.SessionHello;
 import io.epmesh.node.session.protocol.Welcome;
@@ -29,7 +31,8 @@ import org.junit.jupiter.api.Test;
 /// Tests clients that never read their answers. If each request held a copy of its list, 64
 /// sessions that each ask 16 times for 2,000 mappings would crash the peer.
 class UnreadSessionTest {
-    private static final Request NAMES = new Request.Names(Scope.MESH, Optional.empty());
+    private static final Request NAMES =
+            Request.of(NameCalls.LIST, new NameCalls.Query(Scope.MESH, Optional.empty()));
 
     private final CountingMesh mesh = new CountingMesh();
     private final StalledClient client = new StalledClient("192.0.2.1");
@@ -104,7 +107,7 @@ class UnreadSessionTest {
             SessionOutput output =
                     new SessionOutput(channel, new SendScheduler(1_000), SessionHello.of(""));
 
-            assertThat(output.write(frame(), new Answer.Done())).isTrue();
+            assertThat(output.write(PeerCalls.PING.encodeAnswer(1, Nothing.NOTHING))).isTrue();
         } finally {
             thread.stop(HANG);
         }
@@ -113,7 +116,7 @@ class UnreadSessionTest {
     @Test
     void client_readsSomething_stays() {
         open(client);
-        send(client, 1, new Request.Ping());
+        send(client, 1, Request.of(PeerCalls.PING));
         pass(WriteStallTimeout.SECONDS - 1);
         client.takeAll();
         pass(2 * WriteStallTimeout.SECONDS);
@@ -127,9 +130,9 @@ class UnreadSessionTest {
         other.takeAll();
         SessionOutput first = new SessionOutput(client, scheduler, SessionHello.of(""));
         SessionOutput second = new SessionOutput(other, scheduler, SessionHello.of(""));
-        first.write(frame(), new Answer.Nodes(false, FakeMesh.many(100)));
+        first.write(names(100));
         List<String> sent = new ArrayList<>();
-        second.send(frame(), () -> Optional.<Answer>empty(), () -> sent.add("second"));
+        second.send(1, Optional::empty, () -> sent.add("second"));
         other.runPendingTasks();
         assertThat(sent).isEmpty();
 
@@ -146,20 +149,20 @@ class UnreadSessionTest {
     void retainedAnswers_overTheLimit_areRefusedUntilReleased() {
         SendScheduler scheduler = new SendScheduler(Long.MAX_VALUE);
         SessionOutput unread = new SessionOutput(client, scheduler, SessionHello.of(""));
-        unread.write(frame(), new Answer.Nodes(false, FakeMesh.many(2_000)));
+        unread.write(names(2_000));
         for (int i = 0; i < SendScheduler.MAX_RETAINED; i++) {
-            unread.send(frame(), new Object(), Optional::empty, () -> {});
+            unread.send(1, new Object(), Optional::empty, () -> {});
         }
         StalledClient other = new StalledClient("192.0.2.2");
         other.takeAll();
         SessionOutput output = new SessionOutput(other, scheduler, SessionHello.of(""));
         List<String> sent = new ArrayList<>();
 
-        output.send(frame(), new Object(), Optional::empty, () -> sent.add("refused"));
+        output.send(1, new Object(), Optional::empty, () -> sent.add("refused"));
         assertThat(SessionFixture.failure(SessionFixture.frame(other.readOutbound()), 1).code())
                 .isEqualTo(ErrorCode.REFUSED.number());
         unread.end();
-        output.send(frame(), new Object(), Optional::empty, () -> sent.add("sent"));
+        output.send(1, new Object(), Optional::empty, () -> sent.add("sent"));
         other.runPendingTasks();
 
         assertThat(sent).containsExactly("refused", "sent");
@@ -178,12 +181,12 @@ class UnreadSessionTest {
         StalledClient bystander = new StalledClient("192.0.2.2");
         SessionOutput other = new SessionOutput(bystander, scheduler, SessionHello.of(""));
         broken.send(
-                frame(),
+                1,
                 () -> {
                     throw new IllegalStateException("a bug, as this test wants it");
                 },
                 () -> {});
-        other.send(frame(), Optional::empty, () -> sent.add("other"));
+        other.send(1, Optional::empty, () -> sent.add("other"));
         client.runPendingTasks();
         bystander.runPendingTasks();
         assertThat(sent).containsExactly("other");
@@ -191,16 +194,15 @@ class UnreadSessionTest {
         bystander.finishAndReleaseAll();
     }
 
-    private static Frame frame() {
-        return MeshCodec.encodeRequest(1, NAMES);
+    private static Frame names(int count) {
+        return NameCalls.LIST.encodeAnswer(1, new Part<>(false, FakeMesh.many(count)));
     }
 
     private void open(EmbeddedChannel channel) {
         SessionFixture.accept(
                 new MeshSessions(
                         mesh.mesh,
-                        mesh.mesh,
-                        Optional.empty(),
+                        mesh.mesh.hooks(),
                         () -> Welcome.of("1", "epmesh", "0.1.0"),
                         List::of,
                         new SessionAccess(
@@ -210,8 +212,7 @@ class UnreadSessionTest {
     }
 
     private static void send(EmbeddedChannel channel, long number, Request request) {
-        channel.writeInbound(
-                Unpooled.wrappedBuffer(MeshCodec.encodeRequest(number, request).encode()));
+        channel.writeInbound(Unpooled.wrappedBuffer(request.encode(number).encode()));
     }
 
     private void pass(long seconds) {

@@ -1,4 +1,4 @@
-package io.epmesh.node.daemon;
+package io.epmesh.node.core;
 
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.base.threads.Deadlines;
@@ -13,13 +13,13 @@ import io.epmesh.node.lookup.ThisHost;
 
 /// The components of a peer that check which clients may look up nodes, and that resolve those
 /// lookups.
-record LookupParts(
+public record LookupParts(
         PeerAddresses peers,
         AccessRules access,
         HostAliases aliases,
         Resolver resolver,
         UnmappedNodes unmapped) {
-    static LookupParts of(
+    public static LookupParts of(
             Configuration configuration, RegistryParts registry, Deadlines deadlines) {
         LocalNodes nodes = registry.nodes();
         PeerAddresses peers = new PeerAddresses(registry.replication()::table);

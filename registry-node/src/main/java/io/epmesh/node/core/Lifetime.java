@@ -1,4 +1,4 @@
-package io.epmesh.node.daemon;
+package io.epmesh.node.core;
 
 import io.epmesh.base.threads.Deadlines;
 import io.epmesh.gossip.WriteOutcome;
@@ -11,7 +11,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /// Decides when a peer ends, and with which exit code. The first reason counts. Thread-safe.
-final class Lifetime {
+public final class Lifetime {
     private static final System.Logger LOG = System.getLogger(Lifetime.class.getName());
 
     /// How long the shutdown hook waits for the peer to close its components.
@@ -26,12 +26,12 @@ final class Lifetime {
     private final boolean stopsOnKill;
     private final Deadlines deadlines;
 
-    Lifetime(boolean stopsOnKill, Deadlines deadlines) {
+    public Lifetime(boolean stopsOnKill, Deadlines deadlines) {
         this.stopsOnKill = stopsOnKill;
         this.deadlines = deadlines;
     }
 
-    void stop() {
+    public void stop() {
         exitCode.complete(0);
     }
 
@@ -46,14 +46,14 @@ final class Lifetime {
     }
 
     /// Stops the peer, because a registry that gives wrong answers is worse than one that restarts.
-    void stopForBug(Throwable bug) {
+    public void stopForBug(Throwable bug) {
         LOG.log(Level.ERROR, "a bug has stopped this peer", bug);
         exitCode.complete(70);
     }
 
     /// Leaves the mesh, which stops the peer once the others are notified. After a failure or
     /// timeout the peer stops anyway.
-    void leave(Mesh mesh) {
+    public void leave(Mesh mesh) {
         LOG.log(Level.INFO, "leave-on-stop: leaving the mesh");
         long millis = deadlines.of("stop", LEAVE_TIMEOUT).toMillis();
         var _ = exitCode.completeOnTimeout(0, millis, TimeUnit.MILLISECONDS);
@@ -68,7 +68,7 @@ final class Lifetime {
     /// Ends the peer on a signal. The JVM exits when the hook returns.
     ///
     /// @param end stops the peer, at once or soon
-    void onSignal(Runnable end) {
+    public void onSignal(Runnable end) {
         try {
             Runtime.getRuntime()
                     .addShutdownHook(
@@ -79,7 +79,7 @@ final class Lifetime {
     }
 
     /// Waits for a reason to stop, runs `close`, and returns the exit code.
-    int await(Runnable close) {
+    public int await(Runnable close) {
         int code = exitCode.join();
         close.run();
         closed.countDown();
