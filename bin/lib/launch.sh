@@ -3,7 +3,7 @@
 # docs/internals/decisions/0007-compilers.md says what each step gains.
 
 # launch JAVA LIB ARCHIVES JAR ARGUMENT...: becomes the program. LIB is the directory of this file,
-# ARCHIVES that of the class archives.
+# ARCHIVES that of the class archives. launch_operator may name the default file of the token.
 launch() {
     # The programs that these commands start must not get the mesh's key.
     case ${5:-} in demo | run) unset EPMESH_KEY ;; esac
@@ -181,6 +181,7 @@ launch_program() {
     # It starts its peers and commands with this function.
     demo) set -- "-Depmesh.lib=$launch_lib" "-Depmesh.archives=$launch_archives" "$@" ;;
     esac
+    [ -z "${launch_operator:-}" ] || set -- "-Depmesh.operator=$launch_operator" "$@"
     [ ! -r "$launch_archive" ] || set -- "-XX:SharedArchiveFile=$launch_archive" "$@"
     set -- "$launch_java" "@$launch_lib/java.options" "$@"
 

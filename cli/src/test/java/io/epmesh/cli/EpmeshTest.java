@@ -136,6 +136,27 @@ class EpmeshTest {
     }
 
     @Test
+    void packagedToken_isUsedIfReadable_unlessTheVariableIsSet() throws Exception {
+        Path file = Files.writeString(directory.resolve("operator"), "0123456789abcdef");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
+        server.close();
+        server = new SessionServer(mesh, List.of(), Operator.read(file));
+        environment.put("EPMESH_PEER", "127.0.0.1:" + server.port());
+        try {
+            System.setProperty("epmesh.operator", "/nowhere");
+            assertThat(run("forget", "h1")).isEqualTo(1);
+            assertThat(err()).contains("not allowed without the operator's token");
+            System.setProperty("epmesh.operator", file.toString());
+            assertThat(run("forget", "h2")).isZero();
+            environment.put("EPMESH_OPERATOR_FILE", "");
+            assertThat(run("forget", "h3")).isEqualTo(1);
+        } finally {
+            System.clearProperty("epmesh.operator");
+        }
+        assertThat(mesh.writes).containsExactly("forget h2");
+    }
+
+    @Test
     void writes_reachTheMesh() {
         mesh.names = List.of(Samples.onLoopback(Samples.MAPPED)); // add-node dials it
         assertThat(run("add-node", "b@h2", "8002")).isZero();

@@ -59,6 +59,17 @@ class LinkedLauncherTest {
         assertThat(shell.waitFor()).isZero();
     }
 
+    @Test
+    void packagedToken_isNamedByAPackageOnly() throws Exception {
+        String count = "%s forget h1 | grep -c epmesh.operator=/etc/epmesh/operator";
+        String source = "JAVA_HOME=$PWD/package/lib/runtime EPMESH_APP=. source/epmesh";
+
+        assertThat(evaluate("echo ERL_AFLAGS=$(%s)".formatted(count.formatted("bin/epmesh"))))
+                .isEqualTo("0 1\n");
+        assertThat(evaluate("echo ERL_AFLAGS=$(%s)".formatted(count.formatted(source))))
+                .isEqualTo("0 0\n");
+    }
+
     /// The fake `java` fails as a real JVM does, with a message on standard output.
     @ParameterizedTest
     @ValueSource(

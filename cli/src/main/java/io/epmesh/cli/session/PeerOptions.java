@@ -33,6 +33,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -217,13 +218,23 @@ public final class PeerOptions {
         return connect(sources(), timeout, "");
     }
 
-    /// Opens a session with the token, if there is one.
+    /// Opens a session with the token, if there is one. A package's launcher names the service's
+    /// token, which is the default of `EPMESH_OPERATOR_FILE` for users who can read it.
     public MeshClient connectToWrite() throws ConfigurationException, MeshClientException {
-        Sources sources = sources();
+        Map<String, String> environment = new HashMap<>(terminal.environment());
+        String packaged = System.getProperty("epmesh.operator");
+        if (packaged != null && Files.isReadable(Path.of(packaged))) {
+            environment.putIfAbsent("EPMESH_OPERATOR_FILE", packaged);
+        }
+        Sources sources = sources(environment);
         return connect(sources, timing().session(), token(sources));
     }
 
     public Sources sources() throws ConfigurationException {
+        return sources(terminal.environment());
+    }
+
+    private Sources sources(Map<String, String> environment) throws ConfigurationException {
         Map<ConfigurationKey, String> flags = new EnumMap<>(ConfigurationKey.class);
         if (epmdPort != null) {
             flags.put(ConfigurationKey.EPMD_PORT, epmdPort);
@@ -231,7 +242,7 @@ public final class PeerOptions {
         if (operatorFile != null) {
             flags.put(ConfigurationKey.OPERATOR_FILE, operatorFile);
         }
-        return Sources.read(flags, Optional.ofNullable(config), terminal.environment());
+        return Sources.read(flags, Optional.ofNullable(config), environment);
     }
 
     /// The EPMD port of this host's peer.
