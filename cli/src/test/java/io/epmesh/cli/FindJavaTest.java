@@ -3,6 +3,7 @@ package io.epmesh.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.Checkout;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -98,7 +99,10 @@ final class FindJavaTest {
     private String shell(String script) throws IOException {
         ProcessBuilder builder =
                 new ProcessBuilder(
-                                "sh", "-ec", PREPARE + script, "" + Path.of("../bin").toRealPath())
+                                "sh",
+                                "-ec",
+                                PREPARE + script,
+                                "" + Checkout.file("bin").toRealPath())
                         .directory(directory.toFile())
                         .redirectErrorStream(true);
         builder.environment().keySet().removeIf(it -> !it.equals("PATH"));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.epmesh.base.Checkout;
 import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.cli.terminal.Timing;
 import io.epmesh.node.config.Configuration;
@@ -81,7 +82,8 @@ class LauncherTest {
     @ValueSource(strings = {"LC_ALL", "LANG", "LC_MESSAGES", "LANGUAGE"})
     void locale_neverTranslatesTheMessagesOfTheSystem(String variable) throws Exception {
         Files.writeString(directory.resolve("jdk/bin/java"), "#!/bin/sh\nlocale\n");
-        ProcessBuilder launcher = new ProcessBuilder("../bin/epmesh", "version");
+        ProcessBuilder launcher =
+                new ProcessBuilder(Checkout.file("bin/epmesh").toString(), "version");
         launcher.environment().keySet().removeIf(it -> it.matches("LC_.*|LANG.*"));
         launcher.environment().putAll(own);
         launcher.environment().put(variable, "de_DE.UTF-8");
@@ -194,7 +196,8 @@ class LauncherTest {
     }
 
     private FakeJvm start(String given) throws Exception {
-        List<String> command = new ArrayList<>(List.of("../bin/epmesh", "start"));
+        List<String> command =
+                new ArrayList<>(List.of(Checkout.file("bin/epmesh").toString(), "start"));
         command.addAll(words(given));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().keySet().removeIf(name -> name.matches("(EPMESH|ERL|LISTEN)_.*"));

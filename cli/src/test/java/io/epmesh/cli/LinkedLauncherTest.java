@@ -3,6 +3,7 @@ package io.epmesh.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,9 +27,9 @@ class LinkedLauncherTest {
 
     @BeforeEach
     void install() throws IOException {
-        script("package/bin/epmesh", Files.readString(Path.of("../bin/epmesh")));
-        script("package/bin/epmd", Files.readString(Path.of("../bin/epmd")));
-        script("package/lib/launch.sh", Files.readString(Path.of("../bin/lib/launch.sh")));
+        script("package/bin/epmesh", Files.readString(Checkout.file("bin/epmesh")));
+        script("package/bin/epmd", Files.readString(Checkout.file("bin/epmd")));
+        script("package/lib/launch.sh", Files.readString(Checkout.file("bin/lib/launch.sh")));
         script("package/lib/hold-port.pl", "exec @ARGV;\n");
         for (String program : List.of("java", "javac")) {
             script("package/lib/runtime/bin/" + program, "#!/bin/sh\necho \"$@\"\n");
@@ -36,7 +37,7 @@ class LinkedLauncherTest {
         script("package/lib/runtime/release", "JAVA_VERSION=\"25\"\n");
         link("bin", Path.of("package/bin"));
         link("epmesh", Path.of("bin/epmesh"));
-        link("source", Path.of("../bin").toRealPath());
+        link("source", Checkout.file("bin").toRealPath());
     }
 
     @ParameterizedTest

@@ -2,6 +2,7 @@ package io.epmesh.cli;
 
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.epmesh.base.Checkout;
 import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.cli.terminal.Timing;
 import java.io.ByteArrayOutputStream;
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
 
 /// The pages for users, and the program that they describe.
 final class Manual {
-    static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    static final Path ROOT = Checkout.ROOT;
     static final int COLUMNS = 120;
 
     private Manual() {}

@@ -4,6 +4,7 @@ import static io.epmesh.base.Waits.HANG;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +27,7 @@ record CommandLine(String program, Map<String, String> environment) {
 
     /// The `bin` directory of the source tree.
     static Path bin() {
-        return Path.of("..", "bin").toAbsolutePath().normalize();
+        return Checkout.file("bin");
     }
 
     /// A copy of the script `bin/epmd` with different timeouts. It uses the files of the source

@@ -4,6 +4,7 @@ import static io.epmesh.base.Waits.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.epmesh.base.Checkout;
 import io.epmesh.epmd.CommandLine.Result;
 import io.epmesh.epmd.admission.EpmdLimits;
 import java.io.IOException;
@@ -42,7 +43,7 @@ class EpmdDaemonTest {
 
     @BeforeEach
     void assumeBuilt() throws IOException {
-        Path app = Path.of("..", "cli", "target", "run", "current").toAbsolutePath();
+        Path app = Checkout.file("cli/target/run/current");
         assumeTrue(
                 Files.isDirectory(app),
                 "skipped: no peer is built (bin/verify builds one, or run bin/epmesh version)");

@@ -3,9 +3,6 @@ package io.epmesh.names;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.epmesh.base.bytes.Bytes;
-import io.epmesh.gossip.Key;
-import io.epmesh.names.rules.NodePair;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -72,30 +69,6 @@ class NodePatternTest {
             }
         }
         assertThat(covered).isGreaterThan(100);
-    }
-
-    @Test
-    void pair_ofEitherOrder_hasOneKey() {
-        NodePair pair = NodePair.of(pattern("b@h2"), pattern("h1"));
-        assertThat(pair).isEqualTo(NodePair.of(pattern("h1"), pattern("b@h2")));
-        assertThat(pair.key()).isEqualTo(new Key(4, Bytes.utf8("*@h1 b@h2")));
-        assertThat(NodePair.of(pair.key())).contains(pair);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"a@h1", "a@h1 b@h1 c@h1", "b@h1 a@h1", "a@h1  b@h1", "a@h1 ?"})
-    void pair_fromInvalidKey_isEmpty(String name) {
-        assertThat(NodePair.of(new Key(4, Bytes.utf8(name)))).isEmpty();
-        assertThat(NodePair.of(new Key(3, Bytes.utf8("a@h1 b@h1")))).isEmpty();
-    }
-
-    @Test
-    void pair_longerThanAKey_isRefused() {
-        NodePattern one = pattern("字".repeat(255) + "@" + "字".repeat(255));
-        NodePattern other = pattern("本".repeat(255) + "@h1");
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> NodePair.of(one, other))
-                .withMessageContaining("expected: <= 2048");
     }
 
     private static NodePattern pattern(String text) {

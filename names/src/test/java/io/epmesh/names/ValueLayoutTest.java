@@ -5,26 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.epmesh.base.bytes.Bytes;
 import io.epmesh.base.bytes.FieldWriter;
-import io.epmesh.base.network.Effect;
 import io.epmesh.gossip.Key;
 import io.epmesh.names.NodeEntry.HostIs;
-import io.epmesh.names.rules.PairValue;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/// Tests the bytes of the four values that peers exchange. They never change: peers of all versions
-/// read them, and journals keep them.
-class ValueLayoutTest {
+/// Tests the bytes of the values that peers exchange. They never change: peers of all versions read
+/// them, and journals keep them.
+class ValueLayoutTest extends ValueLayoutFixture {
     private static final NodeRegistration NODE =
             new NodeRegistration(
                     "räksmörgås",
@@ -51,27 +44,6 @@ class ValueLayoutTest {
                     Optional.of("db"),
                     "h1",
                     false);
-
-    private static final PairValue RULE =
-            new PairValue(
-                    new Effect.Slow(Duration.ofMillis(50), Duration.ofMillis(5)),
-                    Effect.stall(),
-                    Optional.of(Duration.ofMinutes(10)),
-                    "h1");
-
-    /// A value, its bytes in hex, and what reading them must return.
-    ///
-    /// @param read decodes the bytes
-    record Layout(String name, Bytes value, Object expected, String hex, Reader read) {
-        @Override
-        public String toString() {
-            return name;
-        }
-    }
-
-    interface Reader {
-        Optional<Object> decode(Bytes value);
-    }
 
     @Test
     void description_addressesAndSameNamePeers_areAppendedIfTheyFit() {
@@ -137,68 +109,7 @@ class ValueLayoutTest {
                         """,
                         value ->
                                 NodeMapping.decode(NodeMapping.key(MAPPING.node()), value)
-                                        .map(Object.class::cast)),
-                new Layout(
-                        "order",
-                        RULE.encode(),
-                        RULE,
-                        """
-                        01 00000032 00000005
-                        02 00000000 00000000
-                        00000000000927c0
-                        0002 6831
-                        """,
-                        value -> PairValue.decode(value).map(Object.class::cast)));
-    }
-
-    @ParameterizedTest
-    @MethodSource("layouts")
-    void encode_matchesGoldenBytes(Layout layout) {
-        assertThat(layout.value()).hasToString(layout.hex().replaceAll("\\s+", ""));
-    }
-
-    @ParameterizedTest
-    @MethodSource("layouts")
-    void decode_whatWasEncoded_isTheSame(Layout layout) {
-        assertThat(layout.read().decode(layout.value())).hasValue(layout.expected());
-    }
-
-    @ParameterizedTest
-    @MethodSource("layouts")
-    void decode_moreBytesThanKnown_ignoresThem(Layout layout) {
-        byte[] longer = Arrays.copyOf(layout.value().toArray(), layout.value().length() + 3);
-
-        assertThat(layout.read().decode(Bytes.copyOf(longer))).hasValue(layout.expected());
-    }
-
-    @ParameterizedTest
-    @MethodSource("layouts")
-    void decode_truncatedValue_isEmpty(Layout layout) {
-        byte[] whole = layout.value().toArray();
-        for (int length = 0; length < whole.length; length++) {
-            assertThat(layout.read().decode(Bytes.copyOf(Arrays.copyOf(whole, length))))
-                    .as("%d of %d bytes", length, whole.length)
-                    .isEmpty();
-        }
-    }
-
-    @ParameterizedTest
-    @MethodSource("layouts")
-    void decode_randomBytes_neverThrows(Layout layout) {
-        Random random = new Random(20_251_120);
-        byte[] whole = layout.value().toArray();
-        int read = 0;
-        for (int round = 0; round < 5_000; round++) {
-            byte[] mutated = whole.clone();
-            for (int flips = 1 + random.nextInt(3); flips > 0; flips--) {
-                mutated[random.nextInt(mutated.length)] = (byte) random.nextInt();
-            }
-            read += layout.read().decode(Bytes.copyOf(mutated)).isPresent() ? 1 : 0;
-            byte[] noise = new byte[random.nextInt(64)];
-            random.nextBytes(noise);
-            read += layout.read().decode(Bytes.copyOf(noise)).isPresent() ? 1 : 0;
-        }
-        assertThat(read).as("values among the mutants").isBetween(1, 9_999);
+                                        .map(Object.class::cast)));
     }
 
     @Test

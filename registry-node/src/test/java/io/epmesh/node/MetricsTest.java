@@ -4,6 +4,7 @@ import static io.epmesh.base.Waits.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.epmesh.base.Checkout;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.node.daemon.RunningPeer;
 import java.io.IOException;
@@ -28,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks that a peer, the monitoring guide and the alerts name the same metrics.
 class MetricsTest {
-    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final Path ROOT = Checkout.ROOT;
     private static final Path RULES = ROOT.resolve("packaging/prometheus/epmesh.rules.yml");
     private static final Pattern METRIC =
             Pattern.compile("\\b(?:epmesh|jvm|process)(?:_[a-z]+)+\\b");

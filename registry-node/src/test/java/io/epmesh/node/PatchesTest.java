@@ -3,6 +3,7 @@ package io.epmesh.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import io.epmesh.base.Checkout;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /// Checks that the patches of the mutants and of the next version still apply. `bin/mutants` checks
 /// that the tests catch each mutant, which takes minutes.
 final class PatchesTest {
-    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final Path ROOT = Checkout.ROOT;
 
     @Tag("integration")
     @Test

@@ -3,6 +3,7 @@ package io.epmesh.node;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.Checkout;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /// Checks that the plot of `benchmarks/README.md` shows the figures of that page.
 @Tag("integration")
 final class PlotTest {
-    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final Path ROOT = Checkout.ROOT;
 
     @Test
     void plot_drawnAgain_isUnchanged() throws Exception {

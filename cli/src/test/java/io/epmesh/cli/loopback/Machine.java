@@ -6,6 +6,7 @@ import static io.epmesh.base.Waits.LONG_TIMEOUTS_OPTION;
 import static io.epmesh.base.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +23,7 @@ final class Machine implements AutoCloseable {
     static final Path APP =
             Path.of(System.getProperty("epmesh.app", "target/app")).toAbsolutePath();
 
-    private static final Path BIN = Path.of("../bin").toAbsolutePath();
+    private static final Path BIN = Checkout.file("bin");
 
     private final Path home;
     private final List<Process> started = new ArrayList<>();

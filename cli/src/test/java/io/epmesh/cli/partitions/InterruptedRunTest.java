@@ -3,6 +3,7 @@ package io.epmesh.cli.partitions;
 import static io.epmesh.base.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -55,7 +56,7 @@ final class InterruptedRunTest {
     private Process run(String work) throws IOException {
         String script =
                 ". \"$0\"; docker_sweep() { :; }; work() {\n" + work + "}; processes_run work";
-        String library = Path.of("../bin/lib/processes.sh").toAbsolutePath().toString();
+        String library = Checkout.file("bin/lib/processes.sh").toString();
         // The caller of this test may ignore SIGINT, as a shell's background job does.
         return new ProcessBuilder("env", "--default-signal=INT", "bash", "-c", script, library)
                 .directory(directory.toFile())

@@ -3,6 +3,7 @@ package io.epmesh.cli.partitions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.epmesh.base.Checkout;
 import io.epmesh.base.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("integration")
 @Timeout(600)
 final class RunCommandTest {
-    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final Path ROOT = Checkout.ROOT;
 
     /// Shared, so that the client is compiled once.
     @TempDir private static Path installed;

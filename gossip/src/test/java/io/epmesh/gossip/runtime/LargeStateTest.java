@@ -2,6 +2,7 @@ package io.epmesh.gossip.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.Waits;
 import io.epmesh.base.bytes.Bytes;
 import io.epmesh.gossip.Changes;
 import io.epmesh.gossip.Key;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pcollections.HashTreePMap;
@@ -54,7 +56,7 @@ class LargeStateTest {
         CompletableFuture<Void> shown = new CompletableFuture<>();
         try (Gossip full = peer(FULL, many, List.of(), bound, new CompletableFuture<>())) {
             full.start();
-            InetSocketAddress seed = MeshPeer.await(bound);
+            InetSocketAddress seed = bound.get(Waits.HANG_MILLIS, TimeUnit.MILLISECONDS);
             List<JoinTarget> seeds =
                     List.of(
                             new JoinTarget.Peer(
@@ -62,7 +64,7 @@ class LargeStateTest {
             try (Gossip newcomer =
                     peer(NEW, HashTreePMap.empty(), seeds, new CompletableFuture<>(), shown)) {
                 newcomer.start();
-                MeshPeer.await(shown);
+                shown.get(Waits.HANG_MILLIS, TimeUnit.MILLISECONDS);
             }
             return full.statistics().sent().stream()
                     .filter(count -> count.type().equals("part"))

@@ -254,7 +254,7 @@ public final class MeshJson {
         json.writeEndArray();
     }
 
-    static String lower(Enum<?> value) {
+    public static String lower(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT);
     }
 

@@ -88,7 +88,7 @@ public final class StatusJson {
         json.writeEndObject();
     }
 
-    static void peerRef(JsonGenerator json, Status.PeerRef peer) throws IOException {
+    public static void peerRef(JsonGenerator json, Status.PeerRef peer) throws IOException {
         json.writeStartObject();
         json.writeStringField("id", peer.id());
         json.writeStringField("host", peer.host());

@@ -46,7 +46,7 @@ public record DataDirectory(
     ///
     /// @throws Journal.NewerFormatException if a newer version wrote the directory: this peer must
     ///   not start
-    static DataDirectory open(Path directory, String mesh)
+    public static DataDirectory open(Path directory, String mesh)
             throws InUseException, Journal.NewerFormatException {
         return open(directory, mesh, Optional.empty(), Level.ERROR);
     }

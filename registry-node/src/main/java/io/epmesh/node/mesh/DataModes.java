@@ -53,7 +53,7 @@ public final class DataModes implements AutoCloseable {
         }
     }
 
-    DataModes(Path directory, Consumer<Throwable> onBug) {
+    public DataModes(Path directory, Consumer<Throwable> onBug) {
         this.directory = directory;
         this.thread = new TaskThread("data-modes", onBug);
     }
@@ -96,11 +96,11 @@ public final class DataModes implements AutoCloseable {
         }
     }
 
-    void start() {
+    public void start() {
         var _ = thread.scheduleWithFixedDelay(this::fix, 0, CHECK_SECONDS, TimeUnit.SECONDS);
     }
 
-    void fix() {
+    public void fix() {
         List<String> left = new ArrayList<>();
         try {
             excesses(directory).forEach(it -> fix(it, left));

@@ -20,7 +20,7 @@ import java.util.concurrent.Semaphore;
 
 /// A listening socket that names its node in each handshake, or stays silent.
 public final class ListeningNode implements AutoCloseable {
-    static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
+    public static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
 
     private final ServerSocket server = new ServerSocket();
     private final Optional<SelfDescription> self;
@@ -41,7 +41,7 @@ public final class ListeningNode implements AutoCloseable {
         this.thread = Thread.ofPlatform().name("listening-node").daemon().start(this::serve);
     }
 
-    static ListeningNode withDescription(SelfDescription self) throws IOException {
+    public static ListeningNode withDescription(SelfDescription self) throws IOException {
         return at(new InetSocketAddress(LOOPBACK, 0), self);
     }
 
@@ -94,7 +94,7 @@ public final class ListeningNode implements AutoCloseable {
         thawed.release();
     }
 
-    int port() {
+    public int port() {
         return server.getLocalPort();
     }
 
@@ -104,7 +104,7 @@ public final class ListeningNode implements AutoCloseable {
 
     /// A record of this node under the name `a`, with neither a socket inode nor a handshake
     /// result.
-    RecordedNode remembered() {
+    public RecordedNode remembered() {
         return remembered(port());
     }
 

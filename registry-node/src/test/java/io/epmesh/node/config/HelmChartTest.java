@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.epmesh.base.Checkout;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,8 +22,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Renders the chart with Helm.
 @Tag("integration")
 final class HelmChartTest {
-    private static final Path HELM = Path.of("../target/otp/helm/bin/helm");
-    private static final Path PACKAGING = Path.of("../packaging");
+    private static final Path HELM = Checkout.file("target/otp/helm/bin/helm");
+    private static final Path PACKAGING = Checkout.file("packaging");
     private static final Path CHART = PACKAGING.resolve("helm/epmesh");
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.epmesh.base.Checkout;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Checks that Kubernetes accepts the manifests, and that a peer accepts the settings in them.
 final class KubernetesManifestsTest {
-    private static final Path DIRECTORY = Path.of("..", "packaging", "kubernetes");
+    private static final Path DIRECTORY = Checkout.file("packaging/kubernetes");
 
     /// Sample values for fields of a pod that are only known when it runs.
     private static final Map<String, String> FIELDS = Map.of("status.podIP", "10.1.2.3");
@@ -134,7 +135,7 @@ final class KubernetesManifestsTest {
                         Stream.of("startupProbe", "readinessProbe", "livenessProbe")
                                 .flatMap(it -> Manifests.at(peer, it + ".httpGet.port")))
                 .isSubsetOf(Manifests.at(peer, "ports.name").toList());
-        String guide = Files.readString(Path.of("..", "docs/reference/http.md"));
+        String guide = Files.readString(Checkout.file("docs/reference/http.md"));
         Stream.of("startupProbe", "readinessProbe", "livenessProbe")
                 .flatMap(it -> Manifests.at(peer, it + ".httpGet.path"))
                 .forEach(it -> assertThat(guide).contains("| `" + it.getAsString() + "` |"));

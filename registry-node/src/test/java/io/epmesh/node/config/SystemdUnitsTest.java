@@ -2,6 +2,7 @@ package io.epmesh.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.Checkout;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +20,7 @@ class SystemdUnitsTest {
     /// registering after ten seconds.
     @Test
     void service_doesNotWaitForTheNetworkToBeOnline() throws IOException {
-        assertThat(Files.readAllLines(Path.of("../packaging/systemd/epmesh.service")))
+        assertThat(Files.readAllLines(Checkout.file("packaging/systemd/epmesh.service")))
                 .noneMatch(line -> line.matches("\\w+=.*network-online.*"));
     }
 
@@ -71,7 +72,10 @@ class SystemdUnitsTest {
     }
 
     private List<String> dropIn() throws Exception {
-        Process script = new ProcessBuilder("../packaging/service/restrict", "" + root).start();
+        Process script =
+                new ProcessBuilder(
+                                Checkout.file("packaging/service/restrict").toString(), "" + root)
+                        .start();
         try (BufferedReader output = script.inputReader()) {
             List<String> lines = output.lines().toList();
             assertThat(script.waitFor()).isZero();
