@@ -21,15 +21,17 @@
 
   <modules>
     <module>base</module>
-    <module>gossip</module>
+    <module>gossip/replication</module>
+    <module>gossip/network</module>
     <module>epmd-frontend</module>
-    <module>relay</module>
-    <module>names</module>
-    <module>registry-node</module>
-    <module>cli</module>
-    <module>simulator</module>
+    <module>registry-node/names</module>
+    <module>registry-node/api</module>
+    <module>registry-node/core</module>
+    <module>registry-node/addons</module>
+    <module>registry-node/cli</module>
     <module>benchmarks</module>
-    <module>testkit</module>
+    <module>chaos-tests/simulator</module>
+    <module>chaos-tests/testkit</module>
     <module>chaos-tests</module>
   </modules>
 
@@ -113,7 +115,12 @@
       </dependency>
       <dependency>
         <groupId>io.epmesh</groupId>
-        <artifactId>epmesh-gossip</artifactId>
+        <artifactId>epmesh-gossip-replication</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.epmesh</groupId>
+        <artifactId>epmesh-gossip-network</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -123,8 +130,9 @@
       </dependency>
       <dependency>
         <groupId>io.epmesh</groupId>
-        <artifactId>epmesh-relay</artifactId>
+        <artifactId>epmesh-epmd-frontend</artifactId>
         <version>${project.version}</version>
+        <type>test-jar</type>
       </dependency>
       <dependency>
         <groupId>io.epmesh</groupId>
@@ -139,12 +147,34 @@
       </dependency>
       <dependency>
         <groupId>io.epmesh</groupId>
-        <artifactId>epmesh-registry-node</artifactId>
+        <artifactId>epmesh-api</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.epmesh</groupId>
-        <artifactId>epmesh-registry-node</artifactId>
+        <artifactId>epmesh-api</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.epmesh</groupId>
+        <artifactId>epmesh-core</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.epmesh</groupId>
+        <artifactId>epmesh-core</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.epmesh</groupId>
+        <artifactId>epmesh-addons</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.epmesh</groupId>
+        <artifactId>epmesh-addons</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
       </dependency>
@@ -497,7 +527,7 @@
   </build>
 
   <profiles>
-    <!-- The archive without a runtime: ./mvnw -Parchive -pl cli -am. cli/pom.xml has the steps. -->
+    <!-- The archive without a runtime: ./mvnw -Parchive -pl :epmesh-cli -am. Its POM has the steps. -->
     <profile>
       <id>archive</id>
       <properties>
@@ -514,7 +544,7 @@
     <profile>
       <id>checks</id>
       <modules>
-        <module>checks</module>
+        <module>.ci/checks</module>
       </modules>
       <properties>
         <!-- Only the module "checks" runs its tests. -->

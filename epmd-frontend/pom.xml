@@ -12,7 +12,7 @@
 
   <artifactId>epmesh-epmd-frontend</artifactId>
   <name>epmesh epmd-frontend</name>
-  <description>The EPMD protocol on Netty: codec, server with the rules of epmd, client.</description>
+  <description>The EPMD protocol on Netty: codec, server with the rules of epmd, client, and the probe for a node's name.</description>
 
   <dependencies>
     <dependency>
@@ -48,6 +48,21 @@
 
   <build>
     <plugins>
+      <!-- Other modules use the fakes and fixtures of this module's tests. -->
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <!-- Maven resolves this jar even if it skips the tests. -->
+              <skip>false</skip>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <executions>

@@ -27,7 +27,7 @@ jobs:
           cache: maven
       - name: List the libraries, with the versions that Maven resolves
         run: >-
-          mvn -B -ntp -pl cli -am -DskipTests package
+          mvn -B -ntp -pl :epmesh-cli -am -DskipTests package
           org.cyclonedx:cyclonedx-maven-plugin:2.9.1:makeAggregateBom
       - uses: google/osv-scanner-action/osv-scanner-action@v2.5.0
         with:

@@ -52,7 +52,7 @@ jobs:
       - if: runner.os == 'Linux'
         run: sudo apt-get update && sudo apt-get install -y --no-install-recommends elixir rebar3
       - run: /bin/bash bin/verify --all
-      - run: ./mvnw -B -ntp -Parchive -pl cli -am
+      - run: ./mvnw -B -ntp -Parchive -pl :epmesh-cli -am
       - run: tar -xzf target/archive/*.tar.gz -C "$RUNNER_TEMP" --strip-components=1
       - if: runner.os == 'macOS'
         name: Add the loopback addresses, by the command that the demo prints

@@ -2,13 +2,14 @@
 # Builds the peer if it was never built or a source is newer. Sourced by the scripts in bin after
 # jdk.sh; POSIX sh. Expects $root, the top of the source tree.
 #
-# Each build is copied to its own directory, cli/target/run/N, and `current` points to the
-# newest, so that a running peer keeps its jars during other builds.
+# Each build is copied to its own directory, registry-node/cli/target/run/N, and `current` points to
+# the newest, so that a running peer keeps its jars during other builds.
 
 : "${root:?}"
 
-build_run=$root/cli/target/run
-build_modules="base gossip epmd-frontend relay names registry-node cli"
+build_run=$root/registry-node/cli/target/run
+build_modules="base gossip/replication gossip/network epmd-frontend registry-node/names
+    registry-node/api registry-node/core registry-node/addons registry-node/cli"
 
 # How many older builds to keep for peers that still run from them.
 build_kept=4
@@ -45,7 +46,7 @@ build_module() {
 
 # Builds target/archive/epmesh-VERSION.tar.gz. The arguments are flags for Maven.
 build_archive() {
-    mkdir -p "$build_run" && (build_lock && build_module cli -Parchive "$@" 9>&-) 9>"$build_run/lock"
+    mkdir -p "$build_run" && (build_lock && build_module :epmesh-cli -Parchive "$@" 9>&-) 9>"$build_run/lock"
 }
 
 # Locks the file of descriptor 9 until that is closed. macOS has Perl, but no flock.
@@ -61,8 +62,8 @@ build_all() {
     echo "epmesh: building (first run, or a source file has changed) ..." >&2
     build_new=$build_run/$(date +%Y%m%dT%H%M%S).$$
     mkdir "$build_new" && : >"$build_new/stamp" || return 1
-    rm -rf "$root/cli/target/app"
-    if ! build_module cli || ! cp "$root/cli/target/app/"*.jar "$build_new/"; then
+    rm -rf "$root/registry-node/cli/target/app"
+    if ! build_module :epmesh-cli || ! cp "$root/registry-node/cli/target/app/"*.jar "$build_new/"; then
         rm -rf "$build_new"
         echo "epmesh: the build failed, see above." >&2
         return 1

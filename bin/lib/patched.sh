@@ -17,7 +17,7 @@ patched_app() {
 }
 
 patched_in() {
-    local work=$1 patch=$2 from=$3 to=$4 source sources=()
+    local work=$1 patch=$2 from=$3 to=$4 module source sources=()
     build_copy "$from" "$to" || return
     mapfile -t sources < <(sed -n 's:^--- a/::p' "$patch")
     for source in "${sources[@]}"; do
@@ -34,7 +34,8 @@ patched_in() {
         return 1
     }
     for source in "${sources[@]}"; do
-        "$JAVA_HOME/bin/jar" --update --file "$to/epmesh-${source%%/*}"-*.jar \
+        module=${source%%/src/*}
+        "$JAVA_HOME/bin/jar" --update --file "$to"/epmesh-*"${module##*/}"-[0-9]*.jar \
             -C "$work/classes" "$(dirname "${source#*/src/main/java/}")" || return
     done
 }

@@ -10,7 +10,7 @@ portable_repeat() (
     trap 'rm -rf "$copy"' EXIT
     umask 002 # a stricter one than 022 shows in the modes inside Maven's jars
     git ls-files -z | tar -cf - --null -T - | tar -xmf - --no-same-permissions -C "$copy" &&
-        (cd "$copy" && TZ=Asia/Tokyo build_maven -q -Parchive -pl cli -am) &&
+        (cd "$copy" && TZ=Asia/Tokyo build_maven -q -Parchive -pl :epmesh-cli -am) &&
         cmp "$root"/target/archive/*.tar.gz "$copy"/target/archive/*.tar.gz
 )
 

@@ -5,11 +5,11 @@
 
 : "${root:?}"
 
-simulator_app=$root/simulator/target/app
+simulator_app=$root/chaos-tests/simulator/target/app
 
 simulator_build_if_needed() {
     local module sources=("$root/pom.xml")
-    for module in base gossip names simulator; do
+    for module in ${build_modules:?} chaos-tests/simulator; do
         sources+=("$root/$module/pom.xml" "$root/$module/src/main")
     done
     if [[ -f $simulator_app/stamp && -z $(find "${sources[@]}" -newer "$simulator_app/stamp") ]]; then
@@ -20,7 +20,7 @@ simulator_build_if_needed() {
     mkdir -p "$simulator_app"
     local began=$simulator_app.began
     : >"$began"
-    build_module simulator && mv "$began" "$simulator_app/stamp"
+    build_module :epmesh-simulator && mv "$began" "$simulator_app/stamp"
 }
 
 # Runs the seeds $1, such as 1..10, and prints the outcome like that of a test.

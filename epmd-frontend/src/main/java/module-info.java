@@ -9,12 +9,14 @@ module io.epmesh.epmd {
     requires transitive io.netty.transport;
     requires transitive io.netty.codec;
     requires transitive io.netty.common;
+    requires transitive io.netty.handler; // callers pass in the SslContext for probes
     requires io.netty.transport.classes.epoll;
     requires io.netty.transport.unix.common;
 
     exports io.epmesh.epmd;
     exports io.epmesh.epmd.admission;
     exports io.epmesh.epmd.client;
+    exports io.epmesh.epmd.handshake;
     exports io.epmesh.epmd.nodes;
     exports io.epmesh.epmd.protocol;
     exports io.epmesh.epmd.registry;

@@ -389,4 +389,4 @@ files(Prefix) ->
 is_prefix(Prefix, Text) -> lists:prefix(Prefix, Text).
 
 directory() ->
-    filename:join(epmesh_tree:root(), "registry-node/src/test/resources/golden/session").
+    filename:join(epmesh_tree:root(), "registry-node/api/src/test/resources/golden/session").

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /// Feeds [NameWatch] the golden files with which the session's server and client are also tested.
 class NameWatchTest {
     private static final Path GOLDEN =
-            Path.of("..", "registry-node", "src", "test", "resources", "golden", "session");
+            Path.of("..", "registry-node", "api", "src", "test", "resources", "golden", "session");
 
     /// A timeout long enough that only a hung test reaches it.
     private static final Duration HANG = Duration.ofMinutes(2);

@@ -43,7 +43,7 @@ class EpmdDaemonTest {
 
     @BeforeEach
     void assumeBuilt() throws IOException {
-        Path app = Checkout.file("cli/target/run/current");
+        Path app = Checkout.file("registry-node/cli/target/run/current");
         assumeTrue(
                 Files.isDirectory(app),
                 "skipped: no peer is built (bin/verify builds one, or run bin/epmesh version)");

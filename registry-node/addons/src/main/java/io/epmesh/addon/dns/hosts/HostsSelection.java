@@ -1,0 +1,384 @@
+package io.epmesh.addon.dns.hosts;
+
+import io.epmesh.addon.dns.hosts.HostsFile.Host;
+import io.epmesh.api.config.HostAliases;
+import io.epmesh.base.network.Addresses;
+import io.epmesh.base.system.ResolvConf;
+import io.epmesh.core.lookup.DomainNames;
+import io.epmesh.core.lookup.HostLocator;
+import io.epmesh.core.lookup.HostNodes;
+import io.epmesh.core.lookup.HostRoute;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.PeerDescription;
+import io.epmesh.names.table.NameTable;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/// Chooses the lines of the hosts file from which Erlang nodes learn the mesh's host names. Nodes
+/// read it before they ask the *system* (DNS and `/etc/hosts`), so it must only add to that.
+///
+/// ```
+/// host   the system   the mesh                      line in the file
+/// h1     10.0.0.1     a peer at 10.0.0.1            none, but see addBesides
+/// h2     unknown      a peer at 10.0.0.2            10.0.0.2 h2
+/// h3     unknown      a mapped node, without epmd   127.x.y.z h3, an alias that leads to this peer
+/// h4     being asked  anything                      as in the previous file: h4 is "pending"
+/// ```
+///
+/// Single use. It does no I/O: checks run in the background, and an empty `Optional<Boolean>` is
+/// one that has no answer yet.
+public final class HostsSelection {
+    /// Limits the size of the hosts file, because each node loads all of it into memory.
+    static final int MAX_HOSTS = 10_000;
+
+    /// The domain of names that exist only for reverse lookups. A line in a hosts file always
+    /// defines the forward lookup too, so listing a host's real name would override the system's
+    /// answer. Such a host is listed in this domain instead. That is enough for RabbitMQ, which
+    /// uses only the first label of a reverse name.
+    static final String REVERSE_NAMES = ".hosts." + DomainNames.MESH_ZONE;
+
+    private static final Comparator<NodeEntry> BY_AGE =
+            Comparator.comparing(NodeEntry::since).thenComparing(NodeEntry::node);
+
+    /// What is known about the mesh and this host. Names are in lower case.
+    ///
+    /// @param nodes by host part
+    /// @param isAbsent whether an address may belong to a peer that the table lacks
+    /// @param absentNames the host names of peers that an earlier run knew, and the table lacks
+    /// @param excluded names that never belong into the file
+    record Input(
+            NameTable table,
+            Map<String, HostNodes> nodes,
+            Predicate<InetAddress> isAbsent,
+            Set<String> absentNames,
+            Set<String> excluded,
+            ResolvConf conf) {}
+
+    /// The selected hosts file, and the state of its checks. All names are in lower case.
+    ///
+    /// @param resolved the hosts that the system resolves, with the addresses of its last answer
+    /// @param pending the names whose checks have not finished
+    /// @param arePeersPending whether a pending name belongs to a peer or a registered node
+    /// @param omitted how many hosts were left out because of the file's size limits
+    public record Result(
+            HostsFile file,
+            HostsFile resolved,
+            Set<String> pending,
+            boolean arePeersPending,
+            int omitted) {
+        /// The initial result after a restart, made from the saved files.
+        public static Result restored(HostsFile file, HostsFile resolved) {
+            return new Result(file, resolved, Set.of(), true, 0);
+        }
+    }
+
+    private final Input mesh;
+    private final HostsFile before;
+    private final Function<ResolverCheck, Optional<BackgroundChecks.Result>> checks;
+    private final SystemAnswers system;
+    private final MappedHosts mapped;
+
+    private final Map<String, HostNodes> nodesByName = new HashMap<>();
+    private final Map<String, List<PeerId>> peersByName = new HashMap<>();
+    private final Map<PeerId, List<String>> hostPartsByOwner = new HashMap<>();
+
+    private final SequencedMap<String, Host> reverseNames = new LinkedHashMap<>();
+    private final SequencedMap<String, Host> listed = new LinkedHashMap<>();
+    private final SharedAddresses shared = new SharedAddresses();
+    private final Set<String> seen = new HashSet<>();
+    private final Set<String> pending = new HashSet<>();
+    private int freeSlots = MAX_HOSTS;
+    private int omitted;
+
+    /// @param last the previous selection
+    /// @param checks gives the result of a check, if it has one
+    HostsSelection(
+            Input mesh,
+            Result last,
+            Function<ResolverCheck, Optional<BackgroundChecks.Result>> checks,
+            MappedHosts mapped) {
+        this.mesh = mesh;
+        this.before = last.file();
+        this.checks = checks;
+        this.system = new SystemAnswers(mesh.conf(), last.resolved(), checks);
+        this.mapped = mapped;
+    }
+
+    Result select() {
+        index();
+        mesh.table().peers().stream()
+                .map(place -> place.id())
+                .forEach(id -> mesh.table().description(id).ifPresent(it -> addPeer(id, it)));
+        before.hosts().values().forEach(this::keepIfAbsent);
+        boolean arePeersPending = !pending.isEmpty();
+        mesh.nodes().values().stream()
+                .filter(nodes -> !nodes.mapped().isEmpty())
+                .map(nodes -> nodes.mapped().stream().max(BY_AGE).orElseThrow())
+                .sorted(BY_AGE.reversed()) // newest first, so a full file omits old mappings
+                .forEach(newest -> add(newest.node().host()));
+        reverseNames.putAll(listed);
+        HostsFile resolved = system.resolved(it -> !seen.contains(it.name()));
+        return new Result(new HostsFile(reverseNames), resolved, pending, arePeersPending, omitted);
+    }
+
+    private void index() {
+        mesh.nodes()
+                .forEach((host, nodes) -> {
+                    nodesByName.merge(DomainNames.lower(host), nodes, HostNodes::and);
+                    nodes.registered().forEach(it -> group(hostPartsByOwner, it.owner(), host));
+                });
+        mesh.table()
+                .descriptions()
+                .forEach((id, peer) ->
+                        peer.hosts().forEach(it -> group(peersByName, DomainNames.lower(it), id)));
+    }
+
+    private static <K, V> void group(Map<K, List<V>> groups, K key, V value) {
+        groups.computeIfAbsent(key, _ -> new ArrayList<>()).add(value);
+    }
+
+    /// Adds the names of a peer's host. Any added line changes the reverse lookup of its address.
+    /// So if the system resolves the host's main name, its other names are listed only when nodes
+    /// use them.
+    private void addPeer(PeerId id, PeerDescription peer) {
+        List<String> used =
+                hostPartsByOwner.getOrDefault(id, List.of()).stream()
+                        .filter(host -> mayClaim(id, DomainNames.lower(host)))
+                        .toList();
+        List<String> names =
+                DomainNames.byPreference(used.stream().sorted(), peer.hosts()).toList();
+        String main = peer.hosts().getFirst();
+        boolean isSelf = id.equals(mesh.table().snapshot().self());
+        Optional<Boolean> isKnown =
+                isSelf || !isCandidate(main) ? Optional.of(true) : resolves(main);
+        for (String name : names) {
+            if (name.equals(main) || used.contains(name) || !isKnown.orElse(!wasListed(name))) {
+                add(name);
+            } else if (isKnown.isEmpty() && isCandidate(name)) {
+                var _ = resolves(name); // start in parallel: each check may take many seconds
+            }
+        }
+        for (String literal : peer.advertise()) {
+            Addresses.parseRemote(literal)
+                    .filter(address -> !address.isLoopbackAddress())
+                    .ifPresent(address ->
+                            names.stream()
+                                    .filter(name -> leadsTo(name, address))
+                                    .findFirst()
+                                    .ifPresent(name -> addReverseName(address, name, isSelf)));
+        }
+    }
+
+    private boolean mayClaim(PeerId owner, String key) {
+        List<PeerId> peers = peersByName.getOrDefault(key, List.of());
+        return nodesByName.getOrDefault(key, HostNodes.NONE).mayClaim(owner, peers)
+                && !(peers.isEmpty() && mesh.absentNames().contains(key))
+                && !DomainNames.isInMeshZone(key);
+    }
+
+    private boolean leadsTo(String name, InetAddress address) {
+        return route(DomainNames.lower(name)).orElse(null) instanceof HostRoute.Direct(var all)
+                && all.contains(address);
+    }
+
+    /// Adds a line for the reverse lookup of an address, unless the file or the system already
+    /// provides a name for it.
+    private void addReverseName(InetAddress address, String host, boolean isSelf) {
+        String name = DomainNames.firstLabel(host) + REVERSE_NAMES;
+        String key = DomainNames.lower(name);
+        seen.add(key);
+        Host own = listed.get(DomainNames.lower(host));
+        if ((own != null && own.addresses().contains(address)) || freeSlots == 0) {
+            return;
+        }
+        Optional<Boolean> hasName =
+                shared.hasName(address)
+                        ? Optional.of(false)
+                        : check(
+                                new ResolverCheck.HasReverseName(
+                                        address, Optional.of(host).filter(_ -> isSelf)));
+        if (hasName.isEmpty()) {
+            pending.add(key);
+        }
+        boolean isDecided = hasName.isPresent() && !pending.contains(DomainNames.lower(host));
+        if (isDecided ? !hasName.get() : before.addresses(key).contains(address)) {
+            freeSlots--;
+            HostsFile.add(reverseNames, name, address);
+        }
+    }
+
+    /// Keeps a host from the previous file. After a restart the table lacks the hosts of dead
+    /// peers, and all hosts until this peer has joined.
+    private void keepIfAbsent(Host host) {
+        if (isAbsent(host)) {
+            add(host.name(), new HostRoute.Direct(host.addresses()));
+        }
+    }
+
+    private boolean isAbsent(Host host) {
+        return host.addresses().stream()
+                .anyMatch(it -> !HostAliases.isAlias(it) && mesh.isAbsent().test(it));
+    }
+
+    private void add(String name) {
+        route(DomainNames.lower(name)).ifPresent(route -> add(name, route));
+    }
+
+    private void add(String name, HostRoute route) {
+        String key = DomainNames.lower(name);
+        if (!isCandidate(name) || !seen.add(key)) {
+            return;
+        }
+        if (freeSlots == 0) {
+            omitted++;
+            return;
+        }
+        boolean isReverseName = key.endsWith(REVERSE_NAMES);
+        List<InetAddress> known = isReverseName ? List.of() : system.addresses(key);
+        if (!known.isEmpty()) {
+            addBesides(known, name, route);
+            return;
+        }
+        freeSlots--;
+        Optional<Boolean> isFree = isReverseName ? Optional.of(true) : isFree(key, route);
+        if (isFree.isEmpty()) {
+            pending.add(key);
+        }
+        if (isFree.orElse(false) || wasListed(key)) {
+            List<InetAddress> addresses = addresses(key, route);
+            list(name, hasRoom(key, addresses) ? addresses : alias(name, addresses));
+        }
+    }
+
+    /// Whether the file may list a name for which the system returned no address; empty while that
+    /// is being checked.
+    ///
+    /// Any user can start a node with any host part. So if the lookup failed and only node names
+    /// use the name, it is listed only if it cannot exist in DNS. Otherwise a node could hijack a
+    /// real host name during a DNS outage.
+    private Optional<Boolean> isFree(String key, HostRoute route) {
+        if (system.isPending(key)) {
+            return Optional.empty();
+        }
+        return system.hasFailed(key) && isClaim(key, route)
+                ? system.isOutsideDns(key)
+                : Optional.of(true);
+    }
+
+    /// Adds lines for a host that the system resolves, without contradicting the system. An address
+    /// from the mesh is listed in two cases: the system has no address of that family, or DNS is
+    /// down and the system returned the same address earlier.
+    private void addBesides(List<InetAddress> known, String name, HostRoute route) {
+        String key = DomainNames.lower(name);
+        List<InetAddress> ofMesh =
+                switch (route) {
+                    case HostRoute.Direct(List<InetAddress> all) -> all;
+                    case HostRoute.Relayed _ -> List.of();
+                    case HostRoute.Mapped(List<NodeEntry> nodes) ->
+                            Addresses.parseRemote(nodes.getFirst().address()).stream().toList();
+                };
+        if (system.isPending(key)) {
+            pending.add(key);
+        }
+        boolean isOutage = system.hasFailed(key) || (pending.contains(key) && wasListed(key));
+        List<InetAddress> addresses =
+                ofMesh.stream()
+                        .filter(it ->
+                                known.stream().anyMatch(it.getClass()::isInstance)
+                                        ? isOutage && known.contains(it)
+                                        : !isClaim(key, route))
+                        .toList();
+        if (!addresses.isEmpty() && hasRoom(key, addresses)) {
+            freeSlots--;
+            list(name, addresses);
+        }
+    }
+
+    private boolean hasRoom(String key, List<InetAddress> addresses) {
+        return isOfPeer(key) || shared.hasRoom(key, addresses);
+    }
+
+    /// Returns a unique loopback alias for a host whose real address has more names than
+    /// [SharedAddresses] allows. Nodes then connect through this peer. Aliases work only over IPv4,
+    /// so an IPv6-only host is omitted.
+    private List<InetAddress> alias(String name, List<InetAddress> crowded) {
+        if (crowded.stream().anyMatch(Inet4Address.class::isInstance)) {
+            return List.of(mapped.alias(name));
+        }
+        omitted++;
+        return List.of();
+    }
+
+    private void list(String name, List<InetAddress> addresses) {
+        if (!addresses.isEmpty()) {
+            listed.put(DomainNames.lower(name), new Host(name, addresses));
+            addresses.forEach(address -> shared.add(name, address));
+        }
+    }
+
+    private List<InetAddress> addresses(String key, HostRoute route) {
+        return switch (route) {
+            case HostRoute.Direct(List<InetAddress> addresses) -> addresses;
+            case HostRoute.Relayed(String host) -> List.of(mapped.alias(host));
+            case HostRoute.Mapped host -> {
+                Optional<Boolean> hasEpmd = check(new ResolverCheck.HasEpmd(mapped, host));
+                if (hasEpmd.isEmpty()) {
+                    pending.add(key);
+                }
+                // After a restart, assign the alias again at once, because nodes may already use
+                // it.
+                boolean hadAlias = before.addresses(key).stream().anyMatch(HostAliases::isAlias);
+                yield hasEpmd.isPresent() || hadAlias
+                        ? List.of(mapped.address(host, hasEpmd.orElse(false)))
+                        : before.addresses(key);
+            }
+        };
+    }
+
+    private Optional<HostRoute> route(String key) {
+        return HostLocator.route(
+                peersByName.getOrDefault(key, List.of()),
+                nodesByName.getOrDefault(key, HostNodes.NONE),
+                mesh.table());
+    }
+
+    private Optional<Boolean> resolves(String name) {
+        String key = DomainNames.lower(name);
+        boolean isKnown = !system.addresses(key).isEmpty();
+        return Optional.of(isKnown).filter(_ -> isKnown || !system.isPending(key));
+    }
+
+    private Optional<Boolean> check(ResolverCheck check) {
+        return checks.apply(check).map(BackgroundChecks.Result::isYes);
+    }
+
+    /// Whether a name is known only as the host part of registered nodes.
+    private boolean isClaim(String key, HostRoute route) {
+        return !(route instanceof HostRoute.Mapped) && !isOfPeer(key);
+    }
+
+    private boolean isOfPeer(String key) {
+        return peersByName.containsKey(key) || mesh.absentNames().contains(key);
+    }
+
+    private boolean isCandidate(String name) {
+        return DomainNames.isHostName(name) && !mesh.excluded().contains(DomainNames.lower(name));
+    }
+
+    private boolean wasListed(String name) {
+        return before.hosts().containsKey(DomainNames.lower(name));
+    }
+}

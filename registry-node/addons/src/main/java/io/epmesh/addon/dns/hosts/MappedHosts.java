@@ -1,0 +1,88 @@
+package io.epmesh.addon.dns.hosts;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.epmesh.api.config.HostAliases;
+import io.epmesh.base.network.Addresses;
+import io.epmesh.core.lookup.HostNodes;
+import io.epmesh.core.lookup.HostRoute;
+import io.epmesh.epmd.client.EpmdClient;
+import io.epmesh.epmd.client.EpmdResult;
+import io.epmesh.epmd.protocol.NamedPort;
+import io.epmesh.names.NodeEntry;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/// Resolves the name of a host that runs no peer, and is known only from manually added node
+/// mappings. If an epmd on that host knows the mapped nodes, the name resolves to the host's
+/// address. Otherwise it resolves to a loopback alias, so that connections go through this peer's
+/// relay. Thread-safe.
+public final class MappedHosts {
+    /// The timeout for querying a host's epmd. It is below the 666 ms that Erlang's resolver waits
+    /// for this peer's DNS answer.
+    private static final Duration EPMD_TIMEOUT = Duration.ofMillis(500);
+
+    private final HostAliases aliases;
+    private final int epmdPort;
+
+    /// Caches the results of [#hasEpmd] long enough to serve a DNS client's retry.
+    private final Cache<HostRoute.Mapped, Boolean> direct =
+            Caffeine.newBuilder()
+                    .executor(Runnable::run)
+                    .maximumSize(4_096)
+                    .expireAfterWrite(Duration.ofSeconds(5))
+                    .build();
+
+    /// @param epmdPort the EPMD port, which is the same on all hosts
+    public MappedHosts(HostAliases aliases, int epmdPort) {
+        this.aliases = aliases;
+        this.epmdPort = epmdPort;
+    }
+
+    /// Returns the address that the host's name resolves to. May block while it queries the host's
+    /// epmd.
+    public InetAddress address(HostRoute.Mapped host) {
+        return address(host, direct.get(host, this::hasEpmd));
+    }
+
+    /// @param hasEpmd what [#hasEpmd] has found
+    InetAddress address(HostRoute.Mapped host, boolean hasEpmd) {
+        NodeEntry first = host.nodes().getFirst();
+        return Addresses.parseRemote(first.address())
+                .filter(_ -> hasEpmd)
+                .orElseGet(() -> alias(first.node().host()));
+    }
+
+    /// {@return the loopback address that stands for a host}
+    ///
+    /// @param host as in the names of its nodes
+    public InetAddress alias(String host) {
+        return aliases.of(host);
+    }
+
+    /// Whether an epmd at the mapped address knows all of the host's nodes. Blocks. Always false
+    /// for a host with [HostNodes#SAMPLE] or more mapped nodes, which therefore gets an alias.
+    boolean hasEpmd(HostRoute.Mapped host) {
+        List<NodeEntry> nodes = host.nodes();
+        Optional<InetAddress> address = Addresses.parseRemote(nodes.getFirst().address());
+        return address.isPresent()
+                && nodes.size() < HostNodes.SAMPLE
+                && nodes.stream().map(NodeEntry::address).distinct().count() == 1
+                && names(new InetSocketAddress(address.get(), epmdPort))
+                        instanceof EpmdResult.Listed(int _, List<NamedPort> listed)
+                && nodes.stream().allMatch(node -> isListed(node, listed));
+    }
+
+    private static EpmdResult.OfNames names(InetSocketAddress epmd) {
+        return new EpmdClient(epmd, EPMD_TIMEOUT).names();
+    }
+
+    private static boolean isListed(NodeEntry node, List<NamedPort> listed) {
+        return listed.stream()
+                .anyMatch(it ->
+                        it.port() == node.port() && it.name().value().equals(node.node().name()));
+    }
+}

@@ -1,0 +1,202 @@
+package io.epmesh.addon.dns.hosts;
+
+import io.epmesh.api.disk.UnwrittenFile;
+import io.epmesh.api.disk.UnwrittenFile.Kind;
+import io.epmesh.base.threads.TaskThread;
+import io.epmesh.core.lookup.MeshView;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.net.InetSocketAddress;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/// The files `inetrc` and `hosts` in a peer's data directory, which nodes read, and `hosts.system`,
+/// which keeps the system's answers for a start during an outage of DNS. The thread
+/// `resolver-files` writes them, and owns the mutable fields.
+public final class ResolverFiles implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(ResolverFiles.class.getName());
+
+    /// Erlang checks its resolver files at the same interval.
+    public static final Duration REFRESH = Duration.ofSeconds(5);
+
+    private static final String RESOLVED_HEADER =
+            "# The system's last answers for hosts of the mesh. epmesh writes this file.\n";
+
+    private final Path directory;
+    private final MeshView mesh;
+    private final Duration refresh;
+    private final ResolverFile inetrc;
+    private final ResolverFile hostsFile;
+    private final ResolverFile resolvedFile;
+    private final TaskThread thread;
+    private final HostsKeeper hosts;
+
+    /// What each file should hold.
+    private final Map<Kind, Wanted> wanted = new EnumMap<>(Kind.class);
+
+    /// The files whose last write failed and must be retried. Any thread may read this map.
+    private final Map<Kind, UnwrittenFile> failed = new ConcurrentSkipListMap<>();
+
+    private List<Object> systemVersion = List.of();
+
+    private record Wanted(ResolverFile file, String text) {}
+
+    /// @param refresh how often the files are checked, usually [#REFRESH]
+    public ResolverFiles(
+            Path dataDir,
+            MeshView mesh,
+            MappedHosts mapped,
+            Consumer<Throwable> onBug,
+            Duration refresh) {
+        directory = dataDir;
+        this.refresh = refresh;
+        this.mesh = mesh;
+        inetrc = new ResolverFile(directory.resolve(Inetrc.FILE_NAME));
+        hostsFile = new ResolverFile(directory.resolve(Inetrc.HOSTS_FILE_NAME));
+        resolvedFile = new ResolverFile(directory.resolve(Inetrc.HOSTS_FILE_NAME + ".system"));
+        thread = new TaskThread("resolver-files", onBug);
+        // drops tasks after close
+        thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        // Platform threads, because a native resolver call would pin the carrier of a virtual
+        // thread.
+        Executor workers = Thread.ofPlatform().name("host-check").daemon()::start;
+        hosts = new HostsKeeper(mesh, mapped, thread, workers, this::write);
+    }
+
+    /// Call this when the names or the peers of the mesh have changed. Any thread.
+    public void changed() {
+        hosts.changed();
+    }
+
+    /// The content of the hosts file. Any thread.
+    public HostsSelection.Result selection() {
+        return hosts.state().selection();
+    }
+
+    /// Whether the hosts file may still lack a host. Any thread.
+    ///
+    /// @param host empty: the host of any peer or registered node
+    public boolean isPending(Optional<String> host) {
+        // The state is read first, because a failed write is recorded before its state is
+        // published.
+        return hosts.state().isPending(host, mesh.history().table())
+                || failed.containsKey(Kind.HOSTS);
+    }
+
+    /// The files whose last write has failed. Any thread.
+    public List<UnwrittenFile> unwritten() {
+        return List.copyOf(failed.values());
+    }
+
+    /// Starts to maintain the files. Call it before the first [#changed].
+    ///
+    /// @param server the peer's DNS port. Without one, nodes get only the hosts file
+    public void start(Optional<InetSocketAddress> server) {
+        thread.execute(this::restore);
+        repeat(() -> {
+            repairAll();
+            refresh(server);
+        });
+    }
+
+    /// Called instead of [#start] when DNS is off. Keeps the files empty, so that nodes configured
+    /// to read them still resolve names as usual.
+    public void startEmpty() {
+        thread.execute(this::clear);
+        repeat(this::repairAll);
+    }
+
+    private void repeat(Runnable task) {
+        var _ = thread.scheduleWithFixedDelay(task, 0, refresh.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private void repairAll() {
+        Map.copyOf(wanted).forEach(this::repair);
+    }
+
+    private void repair(Kind kind, Wanted it) {
+        if (failed.containsKey(kind) || !it.file().isPublished(it.text())) {
+            write(kind, it.file(), it.text());
+        }
+    }
+
+    private void restore() {
+        HostsFile resolved = read(resolvedFile);
+        hosts.restore(read(hostsFile), resolved);
+        if (!resolved.hosts().isEmpty()) {
+            wanted.put(Kind.HOSTS_SYSTEM, new Wanted(resolvedFile, resolved.text(RESOLVED_HEADER)));
+        }
+    }
+
+    private static HostsFile read(ResolverFile file) {
+        try {
+            return HostsFile.parse(file.read());
+        } catch (NoSuchFileException _) {
+            return HostsFile.EMPTY; // the first start
+        } catch (IOException e) {
+            LOG.log(Level.WARNING, "dns: cannot read {0}: {1}", file.path(), e.toString());
+            return HostsFile.EMPTY;
+        }
+    }
+
+    private void clear() {
+        write(Kind.INETRC, inetrc, Inetrc.MARK);
+        write(Kind.HOSTS, hostsFile, HostsFile.EMPTY.text());
+    }
+
+    private void refresh(Optional<InetSocketAddress> server) {
+        List<Object> version = SystemResolver.version();
+        if (version.equals(systemVersion)) {
+            hosts.tick();
+            return;
+        }
+        systemVersion = version;
+        SystemResolver system = SystemResolver.read();
+        hosts.systemChanged(system);
+        write(Kind.INETRC, inetrc, new Inetrc(server, directory, system).after(""));
+    }
+
+    private void write(HostsSelection.Result selection) {
+        write(Kind.HOSTS, hostsFile, selection.file().text());
+        if (!selection.resolved().equals(selection().resolved())) {
+            write(Kind.HOSTS_SYSTEM, resolvedFile, selection.resolved().text(RESOLVED_HEADER));
+        }
+    }
+
+    private void write(Kind kind, ResolverFile file, String text) {
+        wanted.put(kind, new Wanted(file, text));
+        try {
+            file.publish(text);
+            failed.remove(kind);
+        } catch (IOException e) {
+            LOG.log(
+                    failed.put(kind, kind.failed(file.path(), e)) == null
+                            ? Level.WARNING
+                            : Level.DEBUG,
+                    "dns: cannot write {0}, and will keep trying: {1}",
+                    file.path(),
+                    e.toString());
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.shutdown();
+        try {
+            var _ = thread.awaitTermination(1, TimeUnit.SECONDS); // the disk may hang
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package io.epmesh.addon.dns.hosts;
+
+import io.epmesh.addon.dns.hosts.BackgroundChecks.Result;
+import io.epmesh.addon.dns.hosts.HostsFile.Host;
+import io.epmesh.base.system.ResolvConf;
+import java.net.InetAddress;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/// What the system's resolver says about the hosts of one [HostsSelection]. While the resolver
+/// fails, its last answer counts. Names are in lower case. Single use; does no I/O.
+final class SystemAnswers {
+    private final ResolvConf conf;
+    private final HostsFile before;
+    private final Function<ResolverCheck, Optional<Result>> checks;
+    private final SequencedMap<String, Host> resolved = new LinkedHashMap<>();
+
+    /// @param before the [#resolved] hosts of the last selection
+    /// @param checks gives the result of a check, if it has one
+    SystemAnswers(
+            ResolvConf conf, HostsFile before, Function<ResolverCheck, Optional<Result>> checks) {
+        this.conf = conf;
+        this.before = before;
+        this.checks = checks;
+    }
+
+    /// The system's addresses for a name; usually none. Starts the check if the name is new.
+    List<InetAddress> addresses(String name) {
+        List<InetAddress> addresses =
+                check(name)
+                        .filter(it -> !it.hasFailed())
+                        .map(Result::addresses)
+                        .orElseGet(() -> before.addresses(name));
+        if (!addresses.isEmpty()) {
+            resolved.put(name, new Host(name, addresses));
+        }
+        return addresses;
+    }
+
+    boolean isPending(String name) {
+        return check(name).isEmpty();
+    }
+
+    boolean hasFailed(String name) {
+        return check(name).filter(Result::hasFailed).isPresent();
+    }
+
+    /// Whether a name whose lookup [#hasFailed] is known not to exist in DNS; empty while that is
+    /// being checked.
+    ///
+    /// A failed lookup need not mean an outage: the host may have no name server, and
+    /// systemd-resolved fails for every name without a dot. Such a name can exist in DNS only under
+    /// a search domain, so each search domain is checked.
+    Optional<Boolean> isOutsideDns(String name) {
+        if (conf.servers().isEmpty() || name.contains(".")) {
+            return Optional.of(conf.servers().isEmpty());
+        }
+        List<Optional<Result>> results =
+                conf.search().stream()
+                        .filter(domain -> !domain.equals("."))
+                        .map(domain -> check(name + "." + domain.replaceFirst("\\.?$", ".")))
+                        .toList();
+        return results.contains(Optional.<Result>empty())
+                ? Optional.empty()
+                : Optional.of(results.stream().allMatch(Optional.of(Result.NO)::equals));
+    }
+
+    /// Returns the hosts that the system resolves, with their addresses. Earlier answers are kept
+    /// up to the size limit, because a host may leave the mesh and return during a DNS outage.
+    ///
+    /// @param isKept selects the hosts of the previous selection to keep even if they were not
+    ///   looked up this time
+    HostsFile resolved(Predicate<Host> isKept) {
+        before.hosts().values().stream()
+                .filter(isKept)
+                .limit(Math.max(0, HostsSelection.MAX_HOSTS - resolved.size()))
+                .forEach(host -> resolved.putIfAbsent(host.name(), host));
+        return new HostsFile(resolved);
+    }
+
+    private Optional<Result> check(String name) {
+        return checks.apply(new ResolverCheck.Resolves(name));
+    }
+}

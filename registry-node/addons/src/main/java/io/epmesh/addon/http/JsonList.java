@@ -1,0 +1,50 @@
+package io.epmesh.addon.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.epmesh.api.json.MeshJson;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufOutputStream;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.List;
+
+/// Writes `{"FIELD":[…]}` in parts.
+final class JsonList<T> {
+    private final String field;
+    private final MeshJson.ElementWriter<T> writer;
+    private String separator = "";
+    private boolean begun;
+
+    JsonList(String field, MeshJson.ElementWriter<T> writer) {
+        this.field = field;
+        this.writer = writer;
+    }
+
+    /// @param more whether another part follows
+    ByteBuf part(boolean more, List<T> elements) {
+        ByteBuf bytes = Unpooled.buffer();
+        try (OutputStream out = new ByteBufOutputStream(bytes)) {
+            if (!begun) {
+                out.write("{\"%s\":[".formatted(field).getBytes(UTF_8));
+                begun = true;
+            }
+            for (T element : elements) {
+                out.write(separator.getBytes(UTF_8));
+                separator = ",";
+                try (JsonGenerator json = MeshJson.generator(out)) {
+                    writer.write(json, element);
+                }
+            }
+            if (!more) {
+                out.write("]}".getBytes(UTF_8));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("writing to memory", e);
+        }
+        return bytes;
+    }
+}

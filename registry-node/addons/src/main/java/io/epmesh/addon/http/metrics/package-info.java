@@ -1,0 +1,5 @@
+/// The peer's metrics, in the text format of Prometheus.
+@NullMarked
+package io.epmesh.addon.http.metrics;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,447 @@
+package io.epmesh.addon.relay;
+
+import io.epmesh.addon.relay.api.CableListing;
+import io.epmesh.addon.relay.api.CableView;
+import io.epmesh.addon.relay.api.Endpoint;
+import io.epmesh.addon.relay.api.Gatekeeper;
+import io.epmesh.addon.relay.api.NotResumableReason;
+import io.epmesh.addon.relay.api.Policy;
+import io.epmesh.addon.relay.api.SourceFinder;
+import io.epmesh.addon.relay.api.Treatment;
+import io.epmesh.addon.relay.proxy.ConnectMode;
+import io.epmesh.addon.relay.proxy.Handover;
+import io.epmesh.addon.relay.proxy.OpenResult;
+import io.epmesh.addon.relay.proxy.Relay;
+import io.epmesh.addon.relay.proxy.RelayLimits;
+import io.epmesh.addon.relay.proxy.Route;
+import io.epmesh.addon.relay.proxy.TunnelSettings;
+import io.epmesh.api.config.Allowed;
+import io.epmesh.api.config.Configuration;
+import io.epmesh.api.config.RelayMode;
+import io.epmesh.base.network.Addresses;
+import io.epmesh.base.network.PortRange;
+import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.core.lookup.Lookup;
+import io.epmesh.core.lookup.Resolution;
+import io.epmesh.core.lookup.Resolver;
+import io.epmesh.core.lookup.StreamPort;
+import io.epmesh.core.lookup.Target;
+import io.epmesh.epmd.nodes.RegistrationHolder.Connection;
+import io.epmesh.epmd.protocol.NodeName;
+import io.epmesh.names.FullName;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.table.NameTable;
+import io.netty.channel.Channel;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/// The relay of a peer, which carries connections between nodes as cables. Thread-safe.
+///
+/// Some features need a relay even if it is configured off: connections to nodes on hosts without
+/// an epmd, connections for clients of a forwarded port, and listing the cables of other relays.
+/// For these, a relay without a tunnel port starts on first use.
+public final class PeerRelay implements AutoCloseable {
+    private static final Logger LOG = System.getLogger(PeerRelay.class.getName());
+
+    private final Configuration configuration;
+    private final TunnelKey key;
+    private final Resolver resolver;
+    private final Supplier<NameTable> table;
+    private final SourceFinder sources;
+    private final RelayLimits limits;
+    private final CableGatekeeper gatekeeper;
+    private final StreamPorts streamPorts = new StreamPorts();
+    private final LimitedLog refusedPorts = new LimitedLog(LOG, Level.WARNING);
+    private final LimitedLog forwarded = new LimitedLog(LOG, Level.INFO);
+
+    // All three are guarded by this.
+    private Optional<Relay> started = Optional.empty();
+    private Policy policy = (_, _, _) -> Treatment.OPEN;
+    private boolean isClosed;
+
+    /// @param sources finds the node that opened a connection
+    public PeerRelay(
+            Configuration configuration,
+            TunnelKey key,
+            Resolver resolver,
+            Supplier<NameTable> table,
+            SourceFinder sources,
+            RelayLimits limits) {
+        this.configuration = configuration;
+        this.key = key;
+        this.resolver = resolver;
+        this.table = table;
+        this.sources = sources;
+        this.limits = limits;
+        boolean isLocalOnly =
+                configuration.epmd().lookups().equals(Allowed.LOCAL)
+                        && configuration.epmd().registrations().equals(Allowed.LOCAL);
+        this.gatekeeper = new CableGatekeeper(resolver, table, isLocalOnly);
+    }
+
+    /// Opens the tunnel port if the relay is configured on. Call it before any other method.
+    ///
+    /// @throws IOException if it cannot listen on the port; says why in one sentence
+    public synchronized void start() throws IOException {
+        if (!isOn()) {
+            return;
+        }
+        InetAddress gossip = configuration.gossip().address();
+        TunnelSettings tunnel =
+                new TunnelSettings(
+                        new InetSocketAddress(
+                                OwnAddresses.contains(gossip) ? gossip : OwnAddresses.loopback(),
+                                configuration.relay().port()),
+                        key,
+                        target -> FullName.read(target).flatMap(this::placeHere));
+        started = Optional.of(Relay.start(Optional.of(tunnel), limits, sources, gatekeeper));
+        LOG.log(
+                Level.INFO,
+                "the relay is on: connections through it end when this peer stops, unless both"
+                        + " nodes have the Erlang client");
+    }
+
+    private Optional<Target.Direct> placeHere(FullName node) {
+        return resolver.placeHere(node, table.get()).map(it -> withStreamPort(it, node));
+    }
+
+    private Target.Direct withStreamPort(Target.Direct place, FullName node) {
+        NameTable before = table.get();
+        Target.Direct now = streamPorts.addTo(place, node);
+        return new StreamEligibility(node, now, before).isAwaitedHere()
+                ? new Target.Direct(
+                        now.addresses(),
+                        now.streams(),
+                        Optional.of(() -> withStreamPort(place, node)))
+                : now;
+    }
+
+    public StreamPorts streamPorts() {
+        return streamPorts;
+    }
+
+    /// Connects to a stream port to check that the Erlang client listens there, and records success
+    /// for [StreamPorts#isProved].
+    ///
+    /// @return completes after the check; empty if the port is already verified, or no relay runs
+    public Optional<CompletionStage<Void>> prove(StreamPort port) {
+        return started()
+                .filter(_ -> !streamPorts.isProved(port))
+                .map(relay ->
+                        relay.answers(port)
+                                .thenAccept(answers -> {
+                                    if (answers) {
+                                        streamPorts.answered(port);
+                                    }
+                                }));
+    }
+
+    /// {@return how the rules would treat a cable now}
+    public synchronized Treatment treatment(Optional<String> source, String target) {
+        return policy.between(source.orElseGet(this::unknownSource), target, Policy.Span.WHOLE);
+    }
+
+    private Target withStreamPort(Resolution.ViaRelay target) {
+        return target.place() instanceof Target.Direct near
+                ? withStreamPort(near, target.node())
+                : target.place();
+    }
+
+    private StreamEligibility eligibility(Resolution.ViaRelay target) {
+        return new StreamEligibility(target.node(), withStreamPort(target), table.get());
+    }
+
+    /// Gives the gatekeeper access to the EPMD registrations, which it needs before it can allow
+    /// TLS cables to this host's nodes.
+    ///
+    /// @param connections finds the connection that holds a registration; may block
+    public void attach(Function<NodeName, Optional<Connection>> connections) {
+        gatekeeper.attach(connections);
+    }
+
+    public boolean isOn() {
+        return configuration.relay().isOn();
+    }
+
+    /// {@return whether nodes with `epmesh_epmd` make all their connections through this relay}
+    public boolean carriesClients() {
+        return configuration.relay().mode() != RelayMode.OFF;
+    }
+
+    /// {@return the endpoint of a node such as `x@localhost` that runs on the client's own host or
+    /// container} See [Resolver#onLoopbackOf].
+    public Optional<Endpoint> onLoopbackOf(InetAddress client, FullName node) {
+        String address =
+                Addresses.parse(node.host()).orElse(Addresses.LOOPBACK_V4).getHostAddress();
+        return resolver.onLoopbackOf(client, node).map(it -> new Endpoint(address, it.port()));
+    }
+
+    /// {@return where the tunnel listens; empty if the relay is configured off}
+    public Optional<InetSocketAddress> address() {
+        return started().flatMap(Relay::tunnelAddress);
+    }
+
+    /// Moves the tunnel to this host's new address. Cables stay open. A failure is logged, and the
+    /// old address stays.
+    public void moveTo(InetAddress address) {
+        Optional<Relay> relay = started();
+        try {
+            if (relay.isPresent()) {
+                relay.get().moveTunnel(address);
+            }
+        } catch (IOException e) {
+            LOG.log(Level.ERROR, e.getMessage());
+        }
+    }
+
+    /// Finds where a node of this host that runs `epmesh_epmd` connects to reach another one.
+    ///
+    /// @param source full name of the asking node; empty: its handshake will give it
+    /// @param loopback address of this host at which it can connect
+    /// @return empty if there is no such node, or it cannot be reached now
+    /// @throws IllegalArgumentException if `node` is not a valid name
+    public CompletionStage<Optional<Endpoint>> endpoint(
+            String node, Optional<String> source, InetAddress loopback) {
+        return switch (resolver.resolve(new Lookup.Connect(node), table.get())) {
+            case Resolution.ViaRelay via -> endpoint(via, source, loopback);
+            case Resolution.Direct(NodeEntry entry) ->
+                    CompletableFuture.completedFuture(fromThisHost(entry));
+            case Resolution.SameHost _, Resolution.Unknown _ ->
+                    CompletableFuture.completedFuture(Optional.empty());
+        };
+    }
+
+    private Optional<Endpoint> fromThisHost(NodeEntry entry) {
+        Optional<String> local = entry.localAddress().filter(_ -> table.get().isOwn(entry));
+        return Endpoint.of(entry).map(it -> new Endpoint(local.orElse(it.address()), it.port()));
+    }
+
+    private CompletionStage<Optional<Endpoint>> endpoint(
+            Resolution.ViaRelay target, Optional<String> source, InetAddress loopback) {
+        StreamEligibility eligibility = eligibility(target);
+        Optional<NotResumableReason> obstacle = eligibility.obstacle();
+        Endpoint.Outage outage =
+                eligibility.outage(source.map(_ -> treatment(source, target.node().toString())));
+        String address = loopback.getHostAddress();
+        return open(target, loopback, source, obstacle.orElse(NotResumableReason.SOURCE_DECLINED))
+                .thenApply(port ->
+                        port.map(it -> new Endpoint(address, it, obstacle.isEmpty(), outage)));
+    }
+
+    /// Opens a listener that leads to a node, for a client whose name is not known yet.
+    ///
+    /// @return its port; empty if none can be opened, which is logged
+    public CompletionStage<Optional<Integer>> open(
+            Resolution.ViaRelay target, InetAddress listenOn) {
+        return open(target, listenOn, Optional.empty(), NotResumableReason.SOURCE_WITHOUT_CLIENT);
+    }
+
+    private CompletionStage<Optional<Integer>> open(
+            Resolution.ViaRelay target,
+            InetAddress listenOn,
+            Optional<String> source,
+            NotResumableReason obstacle) {
+        PortRange ports =
+                listenOn.isLoopbackAddress() ? PortRange.ANY : configuration.relay().cablePorts();
+        String unknown = unknownSource();
+        String node = target.node().toString();
+        return open(() ->
+                        new Route(listenOn, node, target.place(), source, unknown, ports, obstacle))
+                .thenApply(result ->
+                        switch (result) {
+                            case OpenResult.Opened(int port) -> Optional.of(port);
+                            case OpenResult.Refused(String reason) -> {
+                                logRefusal(target.node(), listenOn, reason);
+                                yield Optional.empty();
+                            }
+                        });
+    }
+
+    private CompletionStage<OpenResult> open(Supplier<Route> route) {
+        try {
+            return running().open(route.get());
+        } catch (IOException | IllegalArgumentException e) { // also for a name that is too long
+            return CompletableFuture.completedFuture(
+                    new OpenResult.Refused(String.valueOf(e.getMessage())));
+        }
+    }
+
+    /// {@return whether clients of a forwarded port may have this peer connect them to nodes}
+    public boolean allowsRemoteAccess() {
+        return configuration.epmd().remoteAccess();
+    }
+
+    /// A client's request for a cable.
+    ///
+    /// @param node the target: a full name, or a short name of this host
+    /// @param byLocalNode whether the client is verified to be a node of this host. The target is
+    ///   then resolved as in [PeerRelay#endpoint]
+    public record CableRequest(String node, ConnectMode purpose, boolean byLocalNode) {
+        private Lookup lookup() {
+            return byLocalNode ? new Lookup.Connect(node) : new Lookup.Forward(node);
+        }
+    }
+
+    /// What [#forward] did with a connection.
+    public enum Forwarding {
+        /// The relay has taken the connection, or it was closed because the peer is stopping.
+        TAKEN,
+        NO_SUCH_NODE,
+        /// The node takes no connections, or its entry has no address.
+        NO_ADDRESS
+    }
+
+    /// Turns a client's connection into a cable with [Relay#adopt], if the mesh knows the target
+    /// node.
+    ///
+    /// @param source full name of the client's node, if it has one
+    /// @param detach run before the relay takes the connection
+    /// @throws IllegalArgumentException if a name is not valid, or too long for a cable
+    public Forwarding forward(
+            Channel channel,
+            Optional<String> source,
+            CableRequest wanted,
+            Runnable detach,
+            Function<Handover.Outcome, byte[]> reply) {
+        InetAddress client = ((InetSocketAddress) channel.remoteAddress()).getAddress();
+        return switch (resolver.resolve(wanted.lookup(), table.get())) {
+            case Resolution.ViaRelay target -> {
+                // The constructor validates the names, so it runs before the detach, while the
+                // session can still report an error.
+                Handover handover =
+                        new Handover(
+                                channel,
+                                source.orElseGet(this::unknownSource),
+                                target.node().toString(),
+                                withStreamPort(target),
+                                wanted.purpose(),
+                                wanted.purpose() == ConnectMode.PLAIN
+                                        ? NotResumableReason.SOURCE_DECLINED
+                                        : eligibility(target)
+                                                .obstacle()
+                                                .orElse(NotResumableReason.UNKNOWN),
+                                streamPorts.ofClient(source, client),
+                                reply);
+                detach.run();
+                adopt(handover);
+                if (client.isLoopbackAddress()
+                        && !wanted.byLocalNode()
+                        && wanted.purpose() != ConnectMode.RESUME_STREAM) {
+                    forwarded.log(
+                            "remote-access: connecting %s to %s"
+                                    .formatted(handover.source(), handover.target()));
+                }
+                yield Forwarding.TAKEN;
+            }
+            case Resolution.Direct _, Resolution.SameHost _ -> Forwarding.NO_ADDRESS;
+            case Resolution.Unknown _ -> Forwarding.NO_SUCH_NODE;
+        };
+    }
+
+    private void adopt(Handover handover) {
+        try {
+            running().adopt(handover);
+        } catch (IOException e) {
+            LOG.log(
+                    Level.DEBUG, // frequent: nodes retry at once while the peer stops
+                    "relay: no cable to {0}: {1}",
+                    handover.target(),
+                    e.getMessage());
+            var _ = handover.channel().close();
+        }
+    }
+
+    private String unknownSource() {
+        List<String> names = table.get().hostsHere(); // none before the first table
+        return "unknown@" + (names.isEmpty() ? configuration.host().names() : names).getFirst();
+    }
+
+    private synchronized Relay running() throws IOException {
+        if (isClosed) {
+            throw new IOException("the peer is stopping");
+        }
+        if (started.isEmpty()) {
+            started = Optional.of(Relay.startWithoutTunnel(key, limits, sources, gatekeeper));
+            var _ = govern(policy);
+        }
+        return started.orElseThrow();
+    }
+
+    private void logRefusal(FullName target, InetAddress listenOn, String reason) {
+        if (resolver.aliasedHost(listenOn).isPresent()) {
+            LOG.log(Level.WARNING, "relay: no port for {0}: {1}", target, reason);
+        } else {
+            refusedPorts.log(
+                    "relay: nodes cannot find %s, because no port could be opened for it: %s"
+                            .formatted(target, reason));
+        }
+    }
+
+    /// Resets the cables that lead through a tunnel to or from one of these hosts.
+    public void resetTunnels(Set<InetAddress> hosts) {
+        started().ifPresent(relay -> relay.resetTunnels(hosts));
+    }
+
+    /// Ends the connections of these nodes for good, as [Relay#endCablesOf].
+    public CompletionStage<Void> endStreamsOf(Set<String> nodes) {
+        return started()
+                .map(relay -> relay.endCablesOf(nodes))
+                .orElseGet(() -> CompletableFuture.completedFuture(null));
+    }
+
+    /// {@return access to its cables and those of the mesh}
+    public CableControl control() {
+        return new RelayCables(this, table);
+    }
+
+    synchronized CompletionStage<Void> govern(Policy newPolicy) {
+        policy = newPolicy;
+        return started.map(relay -> relay.applyPolicy(newPolicy))
+                .orElseGet(() -> CompletableFuture.completedFuture(null));
+    }
+
+    long resets(Gatekeeper.Limit limit) {
+        return gatekeeper.resets(limit);
+    }
+
+    CompletionStage<List<CableView>> cables() {
+        return started()
+                .map(Relay::cables)
+                .orElseGet(() -> CompletableFuture.completedFuture(List.of()));
+    }
+
+    CompletionStage<Optional<CableListing>> cablesOf(InetSocketAddress tunnel) {
+        try {
+            return running().cablesOf(tunnel);
+        } catch (IOException stopping) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+    }
+
+    private synchronized Optional<Relay> started() {
+        return started;
+    }
+
+    /// Resets all cables.
+    @Override
+    public void close() {
+        synchronized (this) {
+            if (isClosed) {
+                return;
+            }
+            isClosed = true;
+        }
+        started().ifPresent(Relay::close); // outside the lock: it waits for the relay's thread
+        gatekeeper.close();
+    }
+}

@@ -1,0 +1,178 @@
+package io.epmesh.addon.relay.api;
+
+import io.epmesh.addon.relay.rules.Effect;
+import io.epmesh.addon.relay.rules.NodePair;
+import io.epmesh.addon.relay.rules.RuleEntry;
+import io.epmesh.addon.relay.rules.RuleId;
+import io.epmesh.addon.relay.rules.RuleResult;
+import io.epmesh.addon.relay.rules.RuleResult.RuleWarning;
+import io.epmesh.base.bytes.FieldReader;
+import io.epmesh.base.bytes.FieldWriter;
+import io.epmesh.base.bytes.MalformedException;
+import io.epmesh.names.NodePattern;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/// Codec for the cables and rules in answers. Each is a record, `size:32` and fields; later
+/// versions append fields.
+final class CableCodec {
+    private static final List<CableView.State> STATES =
+            List.of(CableView.State.WAITING, CableView.State.JOINED, CableView.State.BROKEN);
+    private static final List<RuleWarning.Kind> WARNING_KINDS =
+            List.of(
+                    RuleWarning.Kind.NO_CABLE,
+                    RuleWarning.Kind.UNATTRIBUTED,
+                    RuleWarning.Kind.SILENT);
+
+    /// Older clients cannot decode the warning kind `OLD_RELAY`, so it is sent as `SILENT` with
+    /// this text in the field `other`.
+    private static final String OLD = "old";
+
+    private CableCodec() {}
+
+    static void changed(FieldWriter out, RuleCalls.Changed answer) {
+        out.bool(answer.more()).list(answer.warnings(), CableCodec::warning);
+        answer.report()
+                .ifPresent(it ->
+                        out.optional(it.rule().map(RuleId::toString), FieldWriter::string)
+                                .u32(it.removed())
+                                .list(it.remaining(), CableCodec::remaining));
+    }
+
+    static RuleCalls.Changed changed(FieldReader in) {
+        return new RuleCalls.Changed(
+                in.bool("more"),
+                in.list("remarks", CableCodec::warning),
+                in.hasMore() ? Optional.of(report(in)) : Optional.empty());
+    }
+
+    private static RuleResult.Report report(FieldReader in) {
+        return new RuleResult.Report(
+                in.optional("rule", CableCodec::ruleId),
+                (int) in.u32("removed"),
+                in.list("remaining", CableCodec::remaining));
+    }
+
+    private static void remaining(FieldWriter out, RuleResult.Remaining rule) {
+        out.record(fields -> fields.string(rule.rule().toString()).string(rule.text()));
+    }
+
+    private static RuleResult.Remaining remaining(FieldReader in) {
+        return in.record(
+                "remaining", it -> new RuleResult.Remaining(ruleId(it), it.string("text")));
+    }
+
+    private static RuleId ruleId(FieldReader in) {
+        try {
+            return RuleId.parse(in.string("rule"));
+        } catch (IllegalArgumentException e) {
+            throw new MalformedException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static void warning(FieldWriter out, RuleWarning warning) {
+        RuleWarning sent =
+                warning.kind() == RuleWarning.Kind.OLD_RELAY
+                        ? new RuleWarning(RuleWarning.Kind.SILENT, warning.one(), OLD)
+                        : warning;
+        out.record(it ->
+                it.choice(sent.kind(), WARNING_KINDS).string(sent.one()).string(sent.other()));
+    }
+
+    private static RuleWarning warning(FieldReader in) {
+        RuleWarning sent =
+                in.record(
+                        "remark",
+                        it ->
+                                new RuleWarning(
+                                        it.choice("kind", WARNING_KINDS),
+                                        it.string("one"),
+                                        it.string("other")));
+        return sent.kind() == RuleWarning.Kind.SILENT && sent.other().equals(OLD)
+                ? new RuleWarning(RuleWarning.Kind.OLD_RELAY, sent.one(), "")
+                : sent;
+    }
+
+    static void row(FieldWriter out, CableRow row) {
+        switch (row) {
+            case CableRow.Cut(RuleEntry cut) -> out.u8(0).record(fields -> cut(fields, cut));
+            case CableRow.Cable(CableEntry cable) ->
+                    out.u8(1).record(fields -> cable(fields, cable));
+            case CableRow.Silent(String peer) -> out.u8(2).record(fields -> fields.string(peer));
+        }
+    }
+
+    static CableRow row(FieldReader in) {
+        int kind = in.u8("row");
+        return switch (kind) {
+            case 0 -> in.record("cut", fields -> new CableRow.Cut(cutEntry(fields)));
+            case 1 -> in.record("cable", fields -> new CableRow.Cable(cable(fields)));
+            case 2 -> in.record("silent", fields -> new CableRow.Silent(fields.string("peer")));
+            default -> throw new MalformedException("row: %d (expected: 0..2)".formatted(kind));
+        };
+    }
+
+    private static void cut(FieldWriter out, RuleEntry cut) {
+        out.string(cut.pair().low().toString()).string(cut.pair().high().toString());
+        out.put(cut.lowToHigh()).put(cut.highToLow());
+        out.optional(cut.remaining().map(Duration::toMillis), FieldWriter::i64)
+                .string(cut.writer())
+                .time(cut.when());
+        cut.rule().ifPresent(id -> out.string(id.toString()));
+    }
+
+    private static RuleEntry cutEntry(FieldReader in) {
+        String low = in.string("low");
+        String high = in.string("high");
+        NodePair pair;
+        try {
+            pair = NodePair.of(NodePattern.parse(low), NodePattern.parse(high));
+        } catch (IllegalArgumentException e) {
+            throw new MalformedException(String.valueOf(e.getMessage()));
+        }
+        return new RuleEntry(
+                pair,
+                Effect.read(in),
+                Effect.read(in),
+                in.optional("remaining", f -> f.i64("remaining")).map(Duration::ofMillis),
+                in.string("writer"),
+                in.time("when"),
+                in.hasMore() ? Optional.of(ruleId(in)) : Optional.empty());
+    }
+
+    private static void cable(FieldWriter out, CableEntry entry) {
+        CableView cable = entry.cable();
+        out.string(entry.peer())
+                .string(cable.source())
+                .string(cable.target())
+                .choice(cable.state(), STATES)
+                .put(cable.treatment().toTarget())
+                .put(cable.treatment().toSource())
+                .i64(cable.age().toMillis())
+                .i64(cable.bytesToTarget())
+                .i64(cable.bytesToSource());
+        if (cable.resumable()) {
+            out.bool(true);
+        } else if (cable.notResumableReason() != NotResumableReason.UNKNOWN) {
+            out.bool(false).u8(cable.notResumableReason().code());
+        }
+    }
+
+    private static CableEntry cable(FieldReader in) {
+        return new CableEntry(
+                in.string("peer"),
+                new CableView(
+                        in.string("source"),
+                        in.string("target"),
+                        in.choice("state", STATES),
+                        new Treatment(Effect.read(in), Effect.read(in)),
+                        Duration.ofMillis(in.i64("age")),
+                        in.i64("bytesToTarget"),
+                        in.i64("bytesToSource"),
+                        in.hasMore() && in.bool("resumable"),
+                        in.hasMore()
+                                ? NotResumableReason.of(in.u8("obstacle"))
+                                : NotResumableReason.UNKNOWN));
+    }
+}

@@ -1,0 +1,303 @@
+package io.epmesh.addon.relay.proxy;
+
+import io.epmesh.addon.relay.api.Gatekeeper;
+import io.epmesh.addon.relay.api.NotResumableReason;
+import io.epmesh.base.threads.Deadlines;
+import io.epmesh.core.lookup.StreamPort;
+import io.epmesh.core.lookup.Target;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/// Connects new cables to their target nodes, either directly or through a tunnel to another host's
+/// relay. A *stream* is a resumable connection, which goes to the stream port of the node's epmesh
+/// client. A *plain* cable goes to the node's distribution port. Confined to the event loop.
+final class Connector {
+    /// Receives the outcome.
+    interface Listener {
+        /// The target is connected, and the cable is about to be joined.
+        void joining(Cable cable);
+
+        /// The target could not be connected.
+        void failed(Cable cable, TunnelAnswer why);
+    }
+
+    /// The timeout for a stream port's answer. It is long enough for a busy node, but shorter than
+    /// the timeout of a remote relay that is waiting for this relay.
+    private static final Duration CALL_TIMEOUT = Duration.ofMillis(3_500);
+
+    /// The timeout for checking whether a node is still running after its connection broke. It is
+    /// short, because the other node is notified only after the check.
+    private static final Duration PROBE_TIMEOUT = Duration.ofMillis(500);
+
+    /// How long to wait for the target node to register again after its peer has restarted. Nodes
+    /// do so within 2 s. A remote relay that is waiting for this relay has a longer timeout.
+    private static final Duration REREGISTER_TIMEOUT = Duration.ofMillis(2_500);
+
+    private static final Duration REREGISTER_POLL = Duration.ofMillis(50);
+
+    private final Bootstrap bootstrap;
+    private final TunnelClient tunnels;
+    private final Gatekeeper keeper;
+    private final long deadlineNanos;
+    private final Deadlines deadlines;
+    private final ResumeQueue resumptions = new ResumeQueue();
+
+    /// Creates a connector.
+    ///
+    /// @param bootstrap has its event loop group, channel type and options set
+    /// @param limits its `connect` timeout also limits the wait for another relay's answer
+    Connector(Bootstrap bootstrap, TunnelClient tunnels, Gatekeeper keeper, RelayLimits limits) {
+        this.bootstrap = bootstrap;
+        this.tunnels = tunnels;
+        this.keeper = keeper;
+        this.deadlineNanos = limits.connect().toNanos();
+        this.deadlines = limits.deadlines();
+    }
+
+    /// How long a stream port may take to answer.
+    Duration callTimeout() {
+        return deadlines.of(CALL_TIMEOUT);
+    }
+
+    void connect(Cable cable, Target destination, ConnectMode mode, Listener listener) {
+        switch (destination) {
+            case Target.Direct direct
+                    when mode != ConnectMode.PLAIN && direct.streams().isPresent() ->
+                    stream(cable, direct, mode, listener);
+            case Target.Direct direct
+                    when mode == ConnectMode.OPEN_STREAM && direct.later().isPresent() ->
+                    awaitReregistration(cable, direct, deadlines.of(REREGISTER_TIMEOUT), listener);
+            case Target.Direct direct -> withoutStream(cable, direct, mode, listener);
+            case Target.Tunnelled(InetSocketAddress tunnel) ->
+                    viaTunnel(cable, tunnel, mode, listener);
+        }
+    }
+
+    /// Polls for up to `left` until the target has registered with its restarted peer, so that a
+    /// stream can be opened. Connecting at once would give a plain cable, which would not survive
+    /// the peer's next restart.
+    private void awaitReregistration(
+            Cable cable, Target.Direct before, Duration left, Listener listener) {
+        Target.Direct destination = before.later().orElseThrow().get();
+        if (destination.later().isEmpty()) {
+            connect(cable, destination, ConnectMode.OPEN_STREAM, listener);
+        } else if (!left.isPositive() || cable.isOver()) {
+            cable.recordNotResumable(NotResumableReason.TARGET_PEER_AWAY);
+            withoutStream(cable, destination, ConnectMode.OPEN_STREAM, listener);
+        } else {
+            var _ =
+                    cable.sourceEnd()
+                            .eventLoop()
+                            .schedule(
+                                    () ->
+                                            awaitReregistration(
+                                                    cable,
+                                                    destination,
+                                                    left.minus(REREGISTER_POLL),
+                                                    listener),
+                                    REREGISTER_POLL.toNanos(),
+                                    TimeUnit.NANOSECONDS);
+        }
+    }
+
+    /// Creates a probe that checks whether the node's client still answers at its stream port.
+    StreamEnd.Probe probe(StreamPort port, Duration timeout) {
+        return asker ->
+                StreamCall.start(
+                        bootstrap,
+                        port,
+                        StreamCall.Greeting.ALIVE,
+                        timeout,
+                        (result, channel) -> {
+                            if (result == StreamCall.Result.ACCEPTED) {
+                                var _ = channel.close();
+                            }
+                            asker.accept(result);
+                        });
+    }
+
+    /// The handler for the connection of a node with a stream.
+    StreamEnd endOf(Optional<StreamPort> node) {
+        return new StreamEnd(node.map(it -> probe(it, PROBE_TIMEOUT)).orElse(StreamEnd.Probe.NONE));
+    }
+
+    private void stream(
+            Cable cable, Target.Direct destination, ConnectMode mode, Listener listener) {
+        StreamCall.start(
+                bootstrap,
+                destination.streams().orElseThrow(),
+                mode == ConnectMode.OPEN_STREAM
+                        ? StreamCall.Greeting.OPEN
+                        : StreamCall.Greeting.RESUME,
+                callTimeout(),
+                (result, channel) -> {
+                    if (result == StreamCall.Result.ACCEPTED) {
+                        cable.carryStream();
+                        channel.pipeline().addLast(endOf(destination.streams()));
+                        join(cable, channel, listener, Connector::alwaysAllowTls);
+                    } else {
+                        cable.recordNotResumable(notResumableReason(result));
+                        withoutStream(cable, destination, mode, listener);
+                    }
+                });
+    }
+
+    private static NotResumableReason notResumableReason(StreamCall.Result result) {
+        return switch (result) {
+            case ACCEPTED -> NotResumableReason.UNKNOWN;
+            case DECLINED -> NotResumableReason.TARGET_DECLINED;
+            case FULL -> NotResumableReason.TARGET_FULL;
+            case ABSENT, SILENT -> NotResumableReason.PORT_NOT_REACHED;
+        };
+    }
+
+    private void withoutStream(
+            Cable cable, Target.Direct destination, ConnectMode mode, Listener listener) {
+        if (mode == ConnectMode.RESUME_STREAM) {
+            fail(cable, TunnelAnswer.NOT_REACHED, listener);
+        } else if (!cable.isOver()) {
+            if (mode == ConnectMode.OPEN_STREAM) {
+                cable.recordNotResumable(NotResumableReason.TARGET_WITHOUT_PORT);
+            }
+            direct(cable, destination.addresses().iterator(), listener);
+        }
+    }
+
+    private void direct(Cable cable, Iterator<InetSocketAddress> addresses, Listener listener) {
+        InetSocketAddress address = addresses.next();
+        ChannelFuture connecting =
+                bootstrap.clone().handler(new ChannelInboundHandlerAdapter()).connect(address);
+        connecting.addListener(
+                (ChannelFutureListener)
+                        future -> {
+                            if (future.isSuccess()) {
+                                join(
+                                        cable,
+                                        future.channel(),
+                                        listener,
+                                        () -> keeper.allowsTls(cable.target(), address));
+                            } else if (addresses.hasNext() && !cable.isOver()) {
+                                direct(cable, addresses, listener);
+                            } else {
+                                fail(cable, TunnelAnswer.NOT_REACHED, listener);
+                            }
+                        });
+    }
+
+    private void viaTunnel(
+            Cable cable, InetSocketAddress tunnel, ConnectMode mode, Listener listener) {
+        TunnelRequest.Join request = new TunnelRequest.Join(cable.source(), cable.target(), mode);
+        Supplier<ChannelHandler> answer = () -> new Answered(cable, tunnel, mode, listener);
+        Runnable refuse = () -> fail(cable, TunnelAnswer.NOT_REACHED, listener);
+        Supplier<CompletionStage<Boolean>> call =
+                () -> tunnels.call(tunnel, request, deadlineNanos, answer, refuse);
+        if (mode == ConnectMode.RESUME_STREAM) {
+            resumptions.add(tunnel, request, new ResumeQueue.Attempt(call, refuse));
+        } else {
+            var _ = call.get();
+        }
+    }
+
+    private static void join(
+            Cable cable,
+            Channel channel,
+            Listener listener,
+            Supplier<CompletionStage<Boolean>> allowsTls) {
+        if (cable.isOver()) {
+            Cable.abort(channel);
+            return;
+        }
+        channel.pipeline().addLast(new CableEnd(cable));
+        listener.joining(cable);
+        cable.join(channel, allowsTls);
+    }
+
+    /// Allows TLS without a local check. For a tunnel, the remote relay does the check. For a
+    /// stream none is needed, because a stream port leads only to its own node.
+    private static CompletionStage<Boolean> alwaysAllowTls() {
+        return CompletableFuture.completedFuture(true);
+    }
+
+    private static void fail(Cable cable, TunnelAnswer why, Listener listener) {
+        if (!cable.isOver()) {
+            listener.failed(cable, why);
+        }
+    }
+
+    /// Reads the other relay's answer.
+    private final class Answered extends ChannelInboundHandlerAdapter {
+        private final Cable cable;
+        private final InetSocketAddress tunnel;
+        private final ConnectMode mode;
+        private final Listener listener;
+        private boolean isRefused;
+
+        Answered(Cable cable, InetSocketAddress tunnel, ConnectMode mode, Listener listener) {
+            this.cable = cable;
+            this.tunnel = tunnel;
+            this.mode = mode;
+            this.listener = listener;
+        }
+
+        private void refused(byte code) {
+            boolean isOlder = code == TunnelAnswer.MALFORMED.code();
+            if (isOlder && mode == ConnectMode.OPEN_STREAM) {
+                cable.recordNotResumable(NotResumableReason.OLD_RELAY);
+                viaTunnel(cable, tunnel, ConnectMode.PLAIN, listener);
+            } else if (mode == ConnectMode.RESUME_STREAM
+                    && (isOlder || code == TunnelAnswer.ENDED.code())) {
+                fail(cable, TunnelAnswer.ENDED, listener);
+            } else {
+                fail(cable, TunnelAnswer.NOT_REACHED, listener);
+            }
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) {
+            ByteBuf bytes = (ByteBuf) message;
+            if (isRefused) { // an older relay may repeat its answer
+                bytes.release();
+                return;
+            }
+            byte code = bytes.readByte();
+            if (code == TunnelAnswer.STREAM.code() && mode != ConnectMode.PLAIN) {
+                cable.carryStream();
+            } else if (code != TunnelAnswer.JOINED.code()) {
+                isRefused = true;
+                bytes.release();
+                var _ = context.close();
+                refused(code);
+                return;
+            }
+            Channel channel = context.channel();
+            channel.pipeline().remove(Deadline.class);
+            channel.pipeline().addLast(TunnelFrames.of(cable));
+            join(cable, channel, listener, Connector::alwaysAllowTls);
+            if (bytes.isReadable()) {
+                context.fireChannelRead(bytes); // the target sent data at once
+            } else {
+                bytes.release();
+            }
+            channel.pipeline().remove(this);
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            var _ = context.close();
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package io.epmesh.addon.relay.proxy;
+
+import io.epmesh.addon.relay.api.NotResumableReason;
+import io.epmesh.addon.relay.api.Policy;
+import io.epmesh.base.network.PortRange;
+import io.epmesh.core.lookup.Target;
+import java.net.InetAddress;
+import java.util.Optional;
+
+/// Describes a listener that forwards its connections to one node. Immutable; equal routes share a
+/// listener.
+///
+/// @param listenOn address of the listener
+/// @param target name of the node to reach, 1 to 1,500 bytes of UTF-8
+/// @param source name of the node that will connect; if empty, it is read from the handshake
+/// @param fallback the name to use if the connecting node cannot be identified
+/// @param ports the listener binds the first free port in this range
+/// @param notResumableReason why the node uses this route instead of a resumable connection
+public record Route(
+        InetAddress listenOn,
+        String target,
+        Target destination,
+        Optional<String> source,
+        String fallback,
+        PortRange ports,
+        NotResumableReason notResumableReason) {
+    public Route {
+        TunnelCodec.checkName("target", target);
+        source.ifPresent(name -> TunnelCodec.checkName("source", name));
+        TunnelCodec.checkName("fallback", fallback);
+    }
+
+    static Policy.Span span(Target destination) {
+        return switch (destination) {
+            case Target.Direct _ -> Policy.Span.WHOLE;
+            case Target.Tunnelled _ -> Policy.Span.HALF;
+        };
+    }
+}

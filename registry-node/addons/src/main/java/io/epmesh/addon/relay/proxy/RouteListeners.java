@@ -1,0 +1,275 @@
+package io.epmesh.addon.relay.proxy;
+
+import io.epmesh.addon.relay.api.Gatekeeper;
+import io.epmesh.addon.relay.api.SourceFinder;
+import io.epmesh.base.network.PortRange;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/// The listeners of all open routes. Owned by the event loop.
+final class RouteListeners {
+    private static final Logger LOG = System.getLogger(RouteListeners.class.getName());
+
+    private final ServerBootstrap bootstrap;
+    private final RelayLimits limits;
+    private final Cables cables;
+    private final Connector connector;
+    private final SourceFinder sources;
+    private final TunnelClient tunnels;
+    private final Gatekeeper keeper;
+    private final Map<Route, Listener> listeners = new HashMap<>();
+
+    /// The `bootstrap` must have its event loop group, channel type and options set.
+    RouteListeners(
+            ServerBootstrap bootstrap,
+            RelayLimits limits,
+            Cables cables,
+            Connector connector,
+            SourceFinder sources,
+            TunnelClient tunnels,
+            Gatekeeper keeper) {
+        this.bootstrap = bootstrap;
+        this.limits = limits;
+        this.cables = cables;
+        this.connector = connector;
+        this.sources = sources;
+        this.tunnels = tunnels;
+        this.keeper = keeper;
+    }
+
+    private final class Listener {
+        final CompletableFuture<OpenResult> opened = new CompletableFuture<>();
+        @Nullable Channel channel; // set when the first port is tried
+        long askedAt = now();
+
+        void close() {
+            if (channel != null) {
+                var _ = channel.close();
+            }
+        }
+    }
+
+    /// Opens a listener for a route, or restarts the idle timer of the existing listener.
+    CompletableFuture<OpenResult> open(Route route) {
+        Listener known = listeners.get(route);
+        if (known != null) {
+            known.askedAt = now();
+            return known.opened;
+        }
+        if (listeners.size() >= limits.listeners()) {
+            return CompletableFuture.completedFuture(
+                    new OpenResult.Refused(
+                            "the limit of %d listeners is reached".formatted(limits.listeners())));
+        }
+        Listener listener = new Listener();
+        listeners.put(route, listener);
+        bind(route, listener, route.ports().first());
+        return listener.opened;
+    }
+
+    /// Binds this port or the next free one.
+    private void bind(Route route, Listener listener, int port) {
+        ChannelFuture binding =
+                bootstrap
+                        .clone()
+                        .childHandler(new Accepted(route))
+                        .bind(new InetSocketAddress(route.listenOn(), port));
+        listener.channel = binding.channel();
+        binding.addListener(
+                (ChannelFutureListener)
+                        bound -> {
+                            if (bound.isSuccess()) {
+                                listener.opened.complete(new OpenResult.Opened(port(bound)));
+                            } else if (port < route.ports().last()
+                                    && listeners.get(route) == listener) {
+                                bind(route, listener, port + 1);
+                            } else {
+                                listeners.remove(route, listener);
+                                listener.opened.complete(
+                                        new OpenResult.Refused(refusal(route, bound.cause())));
+                            }
+                        });
+    }
+
+    private static String refusal(Route route, Throwable cause) {
+        return route.ports().equals(PortRange.ANY)
+                ? cause.toString()
+                : "none of the ports %d-%d is free: %s"
+                        .formatted(route.ports().first(), route.ports().last(), cause);
+    }
+
+    private static int port(ChannelFuture bound) {
+        return ((InetSocketAddress) bound.channel().localAddress()).getPort();
+    }
+
+    /// Closes listeners that were not asked for recently.
+    void sweep() {
+        long idle = limits.listenerIdle().toNanos();
+        long now = now();
+        listeners
+                .values()
+                .removeIf(listener -> {
+                    boolean expired = now - listener.askedAt > idle;
+                    if (expired) {
+                        listener.close();
+                    }
+                    return expired;
+                });
+    }
+
+    private long now() {
+        return bootstrap.config().group().next().ticker().nanoTime();
+    }
+
+    int size() {
+        return listeners.size();
+    }
+
+    void close() {
+        listeners.values().forEach(Listener::close);
+        listeners.clear();
+    }
+
+    private CompletionStage<Optional<String>> source(
+            InetSocketAddress client, InetSocketAddress server) {
+        Optional<InetSocketAddress> elsewhere = sources.relayOf(client.getAddress());
+        if (elsewhere.isEmpty()) {
+            return sources.find(client, server);
+        }
+        CompletableFuture<Optional<String>> answer = new CompletableFuture<>();
+        tunnels.findSource(elsewhere.get(), new TunnelRequest.FindSource(client, server), answer);
+        return answer;
+    }
+
+    static Optional<String> bug(Throwable thrown) {
+        LOG.log(Level.ERROR, "bug while identifying the node of a connection", thrown);
+        return Optional.empty();
+    }
+
+    /// Sets up the connections to a listener.
+    private final class Accepted extends ChannelInitializer<Channel> {
+        private final Route route;
+
+        Accepted(Route route) {
+            this.route = route;
+        }
+
+        @Override
+        protected void initChannel(Channel channel) {
+            if (!(channel.remoteAddress() instanceof InetSocketAddress client
+                    && keeper.admits(client.getAddress()))) {
+                Cable.abort(channel);
+                return;
+            }
+            if (!cables.admit(channel)) {
+                return;
+            }
+            if (route.source().isPresent()) {
+                add(channel, route.source().get());
+                return;
+            }
+            channel.pipeline()
+                    .addLast(
+                            new Deadline(limits.firstMessage().toNanos()),
+                            new SourceReader((source, bytes) -> {
+                                channel.pipeline().remove(Deadline.class);
+                                source.ifPresentOrElse(
+                                        name -> addRead(channel, name, bytes),
+                                        () -> find(channel, bytes));
+                            }));
+        }
+
+        /// Asks which node opened the connection, and stops reading until the answer.
+        private void find(Channel channel, ByteBuf bytes) {
+            channel.config().setAutoRead(false);
+            channel.pipeline().addLast(new Waiting());
+            source(
+                            (InetSocketAddress) channel.remoteAddress(),
+                            (InetSocketAddress) channel.localAddress())
+                    .exceptionally(RouteListeners::bug)
+                    .thenAcceptAsync(
+                            found -> {
+                                if (channel.isActive()) {
+                                    channel.pipeline().remove(Waiting.class);
+                                    addRead(
+                                            channel,
+                                            found.filter(TunnelCodec::isName)
+                                                    .orElse(route.fallback()),
+                                            bytes);
+                                } else {
+                                    bytes.release();
+                                }
+                            },
+                            channel.eventLoop());
+        }
+
+        private void add(Channel channel, String source) {
+            addRead(channel, source, Unpooled.EMPTY_BUFFER);
+        }
+
+        private void addRead(Channel channel, String source, ByteBuf bytes) {
+            channel.config().setAutoRead(false);
+            cables.add(
+                            channel,
+                            source,
+                            route.target(),
+                            Route.span(route.destination()),
+                            cable ->
+                                    connector.connect(
+                                            cable,
+                                            route.destination(),
+                                            ConnectMode.PLAIN,
+                                            new Silent()))
+                    .ifPresentOrElse(
+                            cable -> {
+                                cable.recordNotResumable(route.notResumableReason());
+                                cable.received(channel, bytes);
+                                cable.connectTarget();
+                            },
+                            bytes::release);
+        }
+    }
+
+    /// Closes a connection that fails or ends while its node is looked up.
+    private static final class Waiting extends ChannelInboundHandlerAdapter {
+        @Override
+        public void userEventTriggered(ChannelHandlerContext context, Object event) {
+            if (event instanceof ChannelInputShutdownEvent) {
+                var _ = context.close();
+            }
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            var _ = context.close();
+        }
+    }
+
+    /// Resets a cable that cannot be opened. Erlang's distribution has no message for the reason.
+    private static final class Silent implements Connector.Listener {
+        @Override
+        public void joining(Cable cable) {}
+
+        @Override
+        public void failed(Cable cable, TunnelAnswer why) {
+            cable.reset();
+        }
+    }
+}

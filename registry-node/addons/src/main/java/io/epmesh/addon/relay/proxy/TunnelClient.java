@@ -1,0 +1,199 @@
+package io.epmesh.addon.relay.proxy;
+
+import io.epmesh.addon.relay.api.CableListing;
+import io.epmesh.base.network.Addresses;
+import io.epmesh.base.threads.Deadlines;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelInitializer;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/// Sends requests to the tunnel ports of other relays. It tries its highest version first. If the
+/// other relay speaks only lower ones, it tries once more, in the highest that both speak. Owned by
+/// the event loop.
+final class TunnelClient {
+    private static final Logger LOG = System.getLogger(TunnelClient.class.getName());
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
+
+    /// The timeout for asking a remote relay which node opened a connection. It is generous because
+    /// the remote peer must scan its host's processes, and after a timeout the node stays
+    /// unidentified. It must stay below the seven seconds that Erlang allows for connection setup.
+    private static final Duration SOURCE_TIMEOUT = Duration.ofSeconds(3);
+
+    /// Limits the size of `warned`, the set of relays whose version mismatch has been logged.
+    private static final int MAX_WARNED = 256;
+
+    private final Bootstrap bootstrap;
+    private final Supplier<Optional<TunnelSettings.Tls>> tls;
+    private final TunnelVersions versions;
+    private final Executor tlsExecutor;
+    private final Deadlines deadlines;
+    private final Set<InetSocketAddress> warned = new HashSet<>();
+
+    /// Creates a client.
+    ///
+    /// @param bootstrap has its event loop group, channel type and options set
+    /// @param tls supplies the TLS settings for each new connection; clear text if empty
+    /// @param tlsExecutor runs the expensive part of TLS handshakes
+    TunnelClient(
+            Bootstrap bootstrap,
+            Supplier<Optional<TunnelSettings.Tls>> tls,
+            TunnelVersions versions,
+            Executor tlsExecutor,
+            Deadlines deadlines) {
+        this.bootstrap = bootstrap;
+        this.tls = tls;
+        this.versions = versions;
+        this.tlsExecutor = tlsExecutor;
+        this.deadlines = deadlines;
+    }
+
+    /// Sends a request.
+    ///
+    /// @param deadlineNanos after which the connection is closed, unless the [Deadline] was removed
+    ///   from the pipeline
+    /// @param answer creates the reader of the answer, from its first byte on
+    /// @param failed called if there is no answer
+    /// @return whether the request was sent, which is known before the answer
+    CompletionStage<Boolean> call(
+            InetSocketAddress tunnel,
+            TunnelRequest request,
+            long deadlineNanos,
+            Supplier<ChannelHandler> answer,
+            Runnable failed) {
+        Call call = new Call(tunnel, request, deadlineNanos, answer, failed);
+        call.connect(versions.highest());
+        return call.isSent;
+    }
+
+    /// Asks another relay for its cables.
+    ///
+    /// @param answer gets the answer within about 1 s, or empty
+    void query(InetSocketAddress tunnel, CompletableFuture<Optional<CableListing>> answer) {
+        call(
+                tunnel,
+                new TunnelRequest.ListCables(),
+                deadlines.of(QUERY_TIMEOUT).toNanos(),
+                () -> new AnswerReader<>(ListingCodec::decode, answer),
+                () -> answer.complete(Optional.empty()));
+    }
+
+    /// Asks the relay of another host which of its nodes opened a connection to this one.
+    ///
+    /// @param answer gets the answer within [#SOURCE_TIMEOUT], or empty
+    void findSource(
+            InetSocketAddress tunnel,
+            TunnelRequest.FindSource request,
+            CompletableFuture<Optional<String>> answer) {
+        call(
+                tunnel,
+                request,
+                deadlines.of("source", SOURCE_TIMEOUT).toNanos(),
+                () -> new AnswerReader<>(TunnelCodec::decodeSource, answer),
+                () -> answer.complete(Optional.empty()));
+    }
+
+    /// One request. It opens a second connection if it has to retry with a lower protocol version.
+    private final class Call implements TunnelCall.Caller {
+        private final InetSocketAddress tunnel;
+        private final TunnelRequest request;
+        private final long deadlineNanos;
+        private final Supplier<ChannelHandler> answer;
+        private final Runnable failed;
+        private final CompletableFuture<Boolean> isSent = new CompletableFuture<>();
+        private int version;
+        private boolean over;
+
+        Call(
+                InetSocketAddress tunnel,
+                TunnelRequest request,
+                long deadlineNanos,
+                Supplier<ChannelHandler> answer,
+                Runnable failed) {
+            this.tunnel = tunnel;
+            this.request = request;
+            this.deadlineNanos = deadlineNanos;
+            this.answer = answer;
+            this.failed = failed;
+        }
+
+        void connect(int inVersion) {
+            version = inVersion;
+            bootstrap
+                    .clone()
+                    .handler(
+                            new ChannelInitializer<>() {
+                                @Override
+                                protected void initChannel(Channel channel) {
+                                    initPipeline(channel);
+                                }
+                            })
+                    .connect(tunnel)
+                    .addListener(future -> {
+                        if (!future.isSuccess()) {
+                            unanswered();
+                        }
+                    });
+        }
+
+        private void initPipeline(Channel channel) {
+            tls.get()
+                    .ifPresent(now ->
+                            channel.pipeline()
+                                    .addLast(
+                                            now.client().newHandler(channel.alloc(), tlsExecutor)));
+            channel.pipeline()
+                    .addLast(new Deadline(deadlineNanos), new TunnelCall(request, version, this));
+        }
+
+        @Override
+        public void sent() {
+            isSent.complete(true);
+        }
+
+        @Override
+        public ChannelHandler answered() {
+            over = true;
+            return answer.get();
+        }
+
+        @Override
+        public void versionMismatch(TunnelVersions theirs) {
+            OptionalInt common = versions.common(theirs);
+            if (common.isPresent() && common.getAsInt() < version) {
+                connect(common.getAsInt());
+                return;
+            }
+            if (warned.size() < MAX_WARNED && warned.add(tunnel)) {
+                LOG.log(
+                        Level.WARNING,
+                        "relay: the relay at {0} speaks versions {1} (expected: one of {2})",
+                        Addresses.text(tunnel),
+                        theirs,
+                        versions);
+            }
+            unanswered();
+        }
+
+        @Override
+        public void unanswered() {
+            isSent.complete(false);
+            if (!over) {
+                over = true;
+                failed.run();
+            }
+        }
+    }
+}

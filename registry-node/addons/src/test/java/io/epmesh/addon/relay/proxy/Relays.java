@@ -1,0 +1,134 @@
+package io.epmesh.addon.relay.proxy;
+
+import static io.epmesh.addon.relay.proxy.Nodes.LOOPBACK;
+import static io.epmesh.addon.relay.proxy.Nodes.get;
+
+import io.epmesh.addon.relay.api.CableView;
+import io.epmesh.addon.relay.api.Gatekeeper;
+import io.epmesh.addon.relay.api.NotResumableReason;
+import io.epmesh.addon.relay.api.Policy;
+import io.epmesh.addon.relay.api.SourceFinder;
+import io.epmesh.base.ManualIoThread;
+import io.epmesh.base.network.PortRange;
+import io.epmesh.core.lookup.Target;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+
+/// Two relays, and a node that the first reaches directly or through the tunnel of the second.
+/// Owned by the test's thread.
+final class Relays implements AutoCloseable {
+    /// The two sockets of a cable that has passed the handshake check.
+    record Ends(Socket source, Socket target) {}
+
+    final Relay here;
+    final Relay there;
+    private final ManualIoThread hereLoop = new ManualIoThread();
+    private final ManualIoThread thereLoop = new ManualIoThread();
+    private final ServerSocket node = Nodes.listening();
+    private final Target.Direct near = new Target.Direct(List.of(Nodes.address(node)));
+    private final List<Socket> sockets = new ArrayList<>();
+
+    Relays(Optional<TunnelSettings.Tls> key, RelayLimits limits, Gatekeeper keeper)
+            throws IOException {
+        TunnelSettings tunnel =
+                new TunnelSettings(
+                        new InetSocketAddress(LOOPBACK, 0), () -> key, _ -> Optional.of(near));
+        here = startWithoutTunnel(hereLoop, key, limits, keeper);
+        there = start(thereLoop, Optional.of(tunnel), limits, keeper);
+    }
+
+    /// Starts a relay whose deadlines pass only when the test advances its loop.
+    static Relay start(
+            ManualIoThread loop,
+            Optional<TunnelSettings> tunnel,
+            RelayLimits limits,
+            Gatekeeper keeper)
+            throws IOException {
+        return Relay.start(loop, tunnel, TunnelVersions.OURS, limits, SourceFinder.NONE, keeper);
+    }
+
+    /// Starts a relay with the default limits and a stopped clock, so that no timeout expires.
+    static Relay start(Optional<TunnelSettings> tunnel, SourceFinder sources) throws IOException {
+        return Relay.start(
+                new ManualIoThread(),
+                tunnel,
+                TunnelVersions.OURS,
+                RelayLimits.DEFAULTS,
+                sources,
+                Nodes.ANY_TLS);
+    }
+
+    static Relay startWithoutTunnel(
+            ManualIoThread loop,
+            Optional<TunnelSettings.Tls> key,
+            RelayLimits limits,
+            Gatekeeper keeper)
+            throws IOException {
+        return Relay.start(
+                loop,
+                Optional.empty(),
+                () -> key,
+                TunnelVersions.OURS,
+                limits,
+                SourceFinder.NONE,
+                keeper);
+    }
+
+    /// Lets time pass at both relays.
+    void advance(Duration time) {
+        hereLoop.advance(time);
+        thereLoop.advance(time);
+    }
+
+    /// Lets time pass at both relays until a call has returned, so that delayed data arrives.
+    <T> T advanceDuring(Callable<T> call) throws Exception {
+        Duration step = Duration.ofMillis(100);
+        return hereLoop.advanceDuring(step, () -> thereLoop.advanceDuring(step, call));
+    }
+
+    Socket connect(Policy.Span span) throws Exception {
+        Target destination =
+                span == Policy.Span.WHOLE
+                        ? near
+                        : new Target.Tunnelled(there.tunnelAddress().orElseThrow());
+        Route route =
+                new Route(
+                        LOOPBACK,
+                        "b@h2",
+                        destination,
+                        Optional.of("a@h1"),
+                        "?@h1",
+                        PortRange.ANY,
+                        NotResumableReason.UNKNOWN);
+        sockets.add(Nodes.connect(((OpenResult.Opened) get(here.open(route))).port()));
+        return sockets.getLast();
+    }
+
+    Ends join(Policy.Span span) throws Exception {
+        Ends ends = new Ends(connect(span), Nodes.accept(node));
+        sockets.add(ends.target());
+        Nodes.await("joined")
+                .until(() -> get(here.cables()).getLast().state() == CableView.State.JOINED);
+        return advanceDuring(() -> {
+            Nodes.shakeHands(ends.source(), ends.target());
+            return ends;
+        });
+    }
+
+    @Override
+    public void close() throws IOException {
+        here.close();
+        there.close();
+        node.close();
+        for (Socket socket : sockets) {
+            socket.close();
+        }
+    }
+}

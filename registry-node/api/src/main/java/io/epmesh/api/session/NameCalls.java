@@ -1,0 +1,114 @@
+package io.epmesh.api.session;
+
+import io.epmesh.base.bytes.FieldReader;
+import io.epmesh.base.bytes.FieldWriter;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.Scope;
+import io.epmesh.names.events.Event;
+import io.epmesh.names.events.EventId;
+import io.epmesh.names.watch.NameUpdate;
+import io.epmesh.names.watch.NameVersion;
+import java.util.List;
+import java.util.Optional;
+
+/// The requests that read the names of nodes, and the events of the mesh.
+public final class NameCalls {
+    private static final List<Scope> SCOPES = List.of(Scope.MESH, Scope.LOCAL);
+    private static final List<NameUpdate.Kind> KINDS =
+            List.of(NameUpdate.Kind.CHANGES, NameUpdate.Kind.SNAPSHOT);
+    private static final Codec<NodeEntry> NODE = new Codec<>(EntryCodec::node, EntryCodec::node);
+
+    public static final Call<Query, Part<NodeEntry>> LIST =
+            Call.of(1, Rights.READER, Query.CODEC, NODE.parts("nodes"))
+                    .afterBarrierIf(query -> query.scope() == Scope.MESH);
+
+    /// Finds a node by its full name, or by a short name of the peer's host.
+    public static final Call<String, Optional<NodeEntry>> LOOKUP =
+            Call.of(2, Rights.READER, Codec.text("node"), NODE.optional("node"));
+
+    /// Asks whether a running peer has reserved a full name. A peer does so for an unlisted node
+    /// that may still run, but has not answered its probes.
+    public static final Call<String, Boolean> RESERVATION =
+            Call.of(16, Rights.READER, Codec.text("node"), Codec.bool("reserved"));
+
+    /// Asks for all matching names, and then for their changes.
+    public static final Call<Watch, NameUpdate> WATCH =
+            Call.of(
+                    32,
+                    Rights.READER,
+                    Watch.CODEC,
+                    new Codec<>(NameCalls::update, NameCalls::update));
+
+    /// Ends the watch that the request with the given number began.
+    public static final Call<Long, Nothing> UNWATCH =
+            Call.of(
+                    33,
+                    Rights.READER,
+                    new Codec<>(FieldWriter::u32, in -> in.u32("watch")),
+                    Codec.EMPTY);
+
+    public static final Call<Events, Part<Event>> EVENTS =
+            Call.of(
+                    34,
+                    Rights.READER,
+                    Events.CODEC,
+                    new Codec<Event>(EntryCodec::event, EntryCodec::event).parts("events"));
+
+    /// The names to list; all of the scope if `glob` is empty.
+    public record Query(Scope scope, Optional<String> glob) {
+        static final Codec<Query> CODEC =
+                new Codec<>(
+                        (out, it) ->
+                                out.choice(it.scope, SCOPES).optional(it.glob, FieldWriter::string),
+                        in -> new Query(in.choice("scope", SCOPES), readGlob(in)));
+    }
+
+    /// The names to watch.
+    ///
+    /// @param glob empty: all
+    /// @param since the version that the client got from an earlier watch of the same names
+    public record Watch(Optional<String> glob, Optional<NameVersion> since) {
+        static final Codec<Watch> CODEC =
+                new Codec<>(
+                        (out, it) ->
+                                out.optional(it.glob, FieldWriter::string)
+                                        .optional(it.since, EntryCodec::version),
+                        in -> new Watch(readGlob(in), in.optional("since", EntryCodec::version)));
+    }
+
+    /// The events to send.
+    ///
+    /// @param since the last one that the client knows; empty: all that are kept
+    /// @param follow whether to continue with new ones, as a watch does
+    public record Events(Optional<EventId> since, boolean follow) {
+        static final Codec<Events> CODEC =
+                new Codec<>(
+                        (out, it) -> out.optional(it.since, EntryCodec::eventId).bool(it.follow),
+                        in ->
+                                new Events(
+                                        in.optional("since", EntryCodec::eventId),
+                                        in.bool("follow")));
+    }
+
+    private NameCalls() {}
+
+    private static Optional<String> readGlob(FieldReader in) {
+        return in.optional("glob", it -> it.string("glob"));
+    }
+
+    private static void update(FieldWriter out, NameUpdate update) {
+        out.choice(update.kind(), KINDS).bool(update.more());
+        EntryCodec.version(out, update.version());
+        out.list(update.nodes(), EntryCodec::node)
+                .list(update.gone(), (fields, name) -> fields.string(name.toString()));
+    }
+
+    private static NameUpdate update(FieldReader in) {
+        return new NameUpdate(
+                in.choice("kind", KINDS),
+                in.bool("more"),
+                EntryCodec.version(in),
+                in.list("nodes", EntryCodec::node),
+                in.list("gone", EntryCodec::name));
+    }
+}

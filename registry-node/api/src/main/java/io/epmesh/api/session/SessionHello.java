@@ -1,0 +1,35 @@
+package io.epmesh.api.session;
+
+/// A client's introduction: the body of the first frame after the opcode.
+///
+/// @param minVersion lowest protocol version that it speaks, 0..65535
+/// @param maxVersion highest protocol version that it speaks, 0..65535
+/// @param node its full node name; empty: not a node
+/// @param token proof that it may write; empty: none
+/// @param features bits: [#WARNINGS] and [#STOP_QUERY]
+public record SessionHello(
+        int minVersion, int maxVersion, String node, String token, long features) {
+    /// The client reads the frames of [MeshCodec#encodeWarning].
+    private static final long WARNINGS = 1;
+
+    /// The client answers a stopping peer with [NodeCalls#STOPPING].
+    private static final long STOP_QUERY = 2;
+
+    public static SessionHello of(String token) {
+        return new SessionHello(MeshCodec.VERSION, MeshCodec.VERSION, "", token, WARNINGS);
+    }
+
+    public boolean takesWarnings() {
+        return (features & WARNINGS) != 0;
+    }
+
+    public boolean answersStopQuery() {
+        return (features & STOP_QUERY) != 0;
+    }
+
+    /// Without the token, which is a secret.
+    @Override
+    public String toString() {
+        return "Hello[%d..%d, node=%s]".formatted(minVersion, maxVersion, node);
+    }
+}

@@ -1,0 +1,70 @@
+package io.epmesh.api.session;
+
+import static io.epmesh.api.session.CodecFixture.frame;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.base.bytes.FieldReader;
+import io.epmesh.base.bytes.FieldWriter;
+import io.epmesh.names.FollowedHost;
+import io.epmesh.names.FullName;
+import io.epmesh.names.MappingEntry;
+import io.epmesh.names.MappingTarget;
+import io.epmesh.names.MeshState;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class MappingTargetCodecTest {
+    private static final Optional<MappingTarget> TARGET =
+            Optional.of(
+                    new MappingTarget(
+                            "::2",
+                            Optional.of(
+                                    new FollowedHost(
+                                            "h2",
+                                            Optional.of(MeshState.id(2)),
+                                            Optional.empty(),
+                                            Optional.of("::3")))));
+    private static final String BYTES =
+            "0003 3a3a32 01 0002 6832 01 0000000000000002 0000000000000102 00 01 0003 3a3a33"
+                    .replace(" ", "");
+
+    @Test
+    void request_hasItsTargetLast() {
+        Request request =
+                Request.of(
+                        MappingCalls.ADD,
+                        new MappingCalls.Add(
+                                "b@h2", Optional.empty(), 1, Optional.of("::2"), TARGET));
+        byte[] bytes = request.encode(1).encode();
+
+        assertThat(HexFormat.of().formatHex(bytes)).endsWith("0001" + "00033a3a32" + BYTES);
+        assertThat(MappingCalls.ADD.decodeRequest(frame(bytes))).isEqualTo(request.arguments());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void mapping_hasItsTargetAfterOverride(boolean override) {
+        MappingEntry mapping =
+                new MappingEntry(
+                        FullName.parse("b@h2"),
+                        Optional.empty(),
+                        "::2",
+                        1,
+                        Optional.empty(),
+                        Instant.EPOCH,
+                        List.of(),
+                        override,
+                        TARGET);
+        FieldWriter out = new FieldWriter();
+        EntryCodec.mapping(out, mapping);
+
+        assertThat(out.toBytes().toString())
+                .endsWith("00000000" + (override ? "01" : "00") + BYTES);
+        assertThat(EntryCodec.mapping(new FieldReader(out.toBuffer()))).isEqualTo(mapping);
+    }
+}

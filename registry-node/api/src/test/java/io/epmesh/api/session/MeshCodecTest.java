@@ -1,0 +1,361 @@
+package io.epmesh.api.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import io.epmesh.api.Samples;
+import io.epmesh.api.config.Setting;
+import io.epmesh.api.report.Readiness;
+import io.epmesh.base.bytes.FieldReader;
+import io.epmesh.base.bytes.FieldWriter;
+import io.epmesh.base.bytes.MalformedException;
+import io.epmesh.names.FullName;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.Scope;
+import io.epmesh.names.events.EventHistory;
+import io.epmesh.names.events.EventId;
+import io.epmesh.names.watch.NameUpdate;
+import io.epmesh.names.watch.NameVersion;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class MeshCodecTest extends CodecFixture {
+    /// The readiness answers of older peers, keyed by how many trailing bytes they lack.
+    private static final Map<Integer, Readiness> OLDER_READINESS =
+            Map.ofEntries(
+                    Map.entry(4, Samples.NOT_JOINED.onNewHost()),
+                    Map.entry(5, Samples.NOT_JOINED),
+                    Map.entry(24, Samples.NOT_JOINED.with(List.of())),
+                    Map.entry(55, new Readiness(false, Samples.NOT_JOINED.problems(), true, 258)));
+
+    /// The bytes at the end of a status that version 0.1 does not send.
+    private static final int DIVERGENCE_BYTES = 9 + 4 + 9 + 9 + 4;
+
+    /// The encoded size of an empty `otherKeys` list and an absent `stack`.
+    private static final int NETWORK_BYTES = Integer.BYTES + 1;
+
+    private static final NameVersion VERSION =
+            new NameVersion(0x8899aabbccddeeffL, 0x0102030405060708L);
+
+    private static final Map<String, Request> REQUESTS =
+            new TreeMap<>(
+                    Map.ofEntries(
+                            Map.entry(
+                                    "names",
+                                    Request.of(
+                                            NameCalls.LIST,
+                                            new NameCalls.Query(Scope.MESH, Optional.empty()))),
+                            Map.entry(
+                                    "names-local-match",
+                                    Request.of(
+                                            NameCalls.LIST,
+                                            new NameCalls.Query(
+                                                    Scope.LOCAL, Optional.of("räbbit*")))),
+                            Map.entry("lookup", Request.of(NameCalls.LOOKUP, "a@h1")),
+                            Map.entry("reservation", Request.of(NameCalls.RESERVATION, "a@h1")),
+                            Map.entry("peers", Request.of(PeerCalls.LIST)),
+                            Map.entry("mappings", Request.of(MappingCalls.LIST)),
+                            Map.entry(
+                                    "add-mapping",
+                                    Request.of(
+                                            MappingCalls.ADD,
+                                            new MappingCalls.Add("b@h2", Optional.of("db"), 8002))),
+                            Map.entry(
+                                    "add-mapping-no-host",
+                                    Request.of(
+                                            MappingCalls.ADD,
+                                            new MappingCalls.Add("b@h2", Optional.empty(), 65535))),
+                            Map.entry("remove-mapping", Request.of(MappingCalls.REMOVE, "b@h2")),
+                            Map.entry("status", Request.of(PeerCalls.STATUS)),
+                            Map.entry(
+                                    "readiness",
+                                    Request.of(PeerCalls.READINESS, Optional.of("h3"))),
+                            Map.entry("forget", Request.of(PeerCalls.FORGET, "h3")),
+                            Map.entry("leave", Request.of(PeerCalls.LEAVE)),
+                            Map.entry("config", Request.of(PeerCalls.CONFIG)),
+                            Map.entry("ping", Request.of(PeerCalls.PING)),
+                            Map.entry(
+                                    "watch",
+                                    Request.of(
+                                            NameCalls.WATCH,
+                                            new NameCalls.Watch(
+                                                    Optional.empty(), Optional.empty()))),
+                            Map.entry(
+                                    "watch-resume",
+                                    Request.of(
+                                            NameCalls.WATCH,
+                                            new NameCalls.Watch(
+                                                    Optional.of("rabbit*@*"),
+                                                    Optional.of(VERSION)))),
+                            Map.entry(
+                                    "events",
+                                    Request.of(
+                                            NameCalls.EVENTS,
+                                            new NameCalls.Events(Optional.empty(), false))),
+                            Map.entry(
+                                    "events-resume",
+                                    Request.of(
+                                            NameCalls.EVENTS,
+                                            new NameCalls.Events(
+                                                    Optional.of(
+                                                            new EventId(
+                                                                    0x8899aabb,
+                                                                    0x0102030405060708L)),
+                                                    true))),
+                            Map.entry("unwatch", Request.of(NameCalls.UNWATCH, 0xfffffffeL)),
+                            Map.entry(
+                                    "register",
+                                    Request.of(
+                                            NodeCalls.REGISTER,
+                                            new NodeCalls.Register(
+                                                    "a@h1",
+                                                    40001,
+                                                    77,
+                                                    new NodeEntry.Protocol(6, 5, 0),
+                                                    Optional.empty(),
+                                                    Optional.empty(),
+                                                    Optional.empty()))),
+                            Map.entry(
+                                    "register-again",
+                                    Request.of(
+                                            NodeCalls.REGISTER,
+                                            new NodeCalls.Register(
+                                                    "a",
+                                                    40001,
+                                                    72,
+                                                    new NodeEntry.Protocol(6, 5, 1),
+                                                    Optional.of(0xfedcba98L),
+                                                    Optional.of(Samples.ID_2),
+                                                    Optional.empty())))));
+
+    private static final Map<String, Answered> ANSWERS =
+            new TreeMap<>(
+                    Map.ofEntries(
+                            Map.entry(
+                                    "names",
+                                    Answered.of(
+                                            NameCalls.LIST,
+                                            new Part<>(
+                                                    true, List.of(Samples.LIVE, Samples.MAPPED)))),
+                            Map.entry(
+                                    "lookup",
+                                    Answered.of(NameCalls.LOOKUP, Optional.of(Samples.LIVE))),
+                            Map.entry(
+                                    "lookup-nothing",
+                                    Answered.of(NameCalls.LOOKUP, Optional.empty())),
+                            Map.entry("reservation", Answered.of(NameCalls.RESERVATION, true)),
+                            Map.entry(
+                                    "peers",
+                                    Answered.of(
+                                            PeerCalls.LIST,
+                                            new Part<>(
+                                                    false, List.of(Samples.SELF, Samples.SILENT)))),
+                            Map.entry(
+                                    "peers-quarantined",
+                                    Answered.of(
+                                            PeerCalls.LIST,
+                                            new Part<>(false, List.of(Samples.QUARANTINED)))),
+                            Map.entry(
+                                    "mappings",
+                                    Answered.of(
+                                            MappingCalls.LIST,
+                                            new Part<>(false, List.of(Samples.MAPPING)))),
+                            Map.entry("status", Answered.of(PeerCalls.STATUS, Samples.DIVERGED)),
+                            Map.entry(
+                                    "readiness",
+                                    Answered.of(
+                                            PeerCalls.READINESS, Samples.NOT_JOINED.onNewHost())),
+                            Map.entry(
+                                    "events",
+                                    Answered.of(
+                                            NameCalls.EVENTS,
+                                            new Part<>(
+                                                    true,
+                                                    EventHistory.begin(0x8899aabb)
+                                                            .next(
+                                                                    Samples.AT,
+                                                                    List.of(Samples.REGISTERED))
+                                                            .after(Optional.empty())))),
+                            Map.entry(
+                                    "config",
+                                    Answered.of(
+                                            PeerCalls.CONFIG,
+                                            new Part<>(
+                                                    false,
+                                                    List.of(
+                                                            new Setting(
+                                                                    "http", "off", "default"))))),
+                            Map.entry(
+                                    "add-mapping", Answered.of(MappingCalls.ADD, Nothing.NOTHING)),
+                            Map.entry(
+                                    "watch-snapshot",
+                                    Answered.of(
+                                            NameCalls.WATCH,
+                                            new NameUpdate(
+                                                    NameUpdate.Kind.SNAPSHOT,
+                                                    true,
+                                                    VERSION,
+                                                    List.of(Samples.LIVE, Samples.MAPPED),
+                                                    List.of()))),
+                            Map.entry(
+                                    "watch-changes",
+                                    Answered.of(
+                                            NameCalls.WATCH,
+                                            new NameUpdate(
+                                                    NameUpdate.Kind.CHANGES,
+                                                    false,
+                                                    VERSION,
+                                                    List.of(Samples.LIVE),
+                                                    List.of(
+                                                            FullName.parse("c@h3"),
+                                                            FullName.parse("räbbit@h3"))))),
+                            Map.entry("unwatch", Answered.of(NameCalls.UNWATCH, Nothing.NOTHING)),
+                            Map.entry(
+                                    "register",
+                                    Answered.of(
+                                            NodeCalls.REGISTER,
+                                            new NodeCalls.Registered(0xfedcba98L, Samples.ID_2))),
+                            Map.entry(
+                                    "error-taken",
+                                    Answered.failed(
+                                            NodeCalls.REGISTER,
+                                            Failure.of(ErrorCode.TAKEN, "a is taken"))),
+                            Map.entry(
+                                    "error",
+                                    Answered.failed(
+                                            PeerCalls.FORGET,
+                                            Failure.of(ErrorCode.OUTCOME_UNKNOWN, "too slow")))));
+
+    MeshCodecTest() {
+        super(REQUESTS, ANSWERS);
+    }
+
+    @Override
+    protected boolean isOlderAnswer(String name, int missing, Frame cut) {
+        Readiness older = name.equals("readiness") ? OLDER_READINESS.get(missing) : null;
+        if (older != null) {
+            assertThat(PeerCalls.READINESS.decodeAnswer(cut)).isEqualTo(older);
+            return true;
+        }
+        return name.equals("status")
+                && Set.of(0, Integer.BYTES, DIVERGENCE_BYTES).contains(missing - NETWORK_BYTES);
+    }
+
+    @Test
+    void decodeAnswer_recordOfALaterVersion_skipsItsNewFields() {
+        FieldWriter one = new FieldWriter();
+        EntryCodec.node(one, Samples.LIVE);
+        ByteBuffer node = one.toBuffer();
+        FieldWriter body = new FieldWriter().bool(false).u32(2);
+        for (int i = 0; i < 2; i++) {
+            body.u32(node.remaining() - 4 + 6);
+            for (int at = 4; at < node.remaining(); at++) {
+                body.u8(node.get(at));
+            }
+            // mayAsk, localAddress, explicitHost, and a later field
+            body.bool(true).string("").bool(false).u16(0xabcd);
+        }
+
+        assertThat(NameCalls.LIST.decodeAnswer(new Frame(129, 1, body.toBuffer())))
+                .isEqualTo(new Part<>(false, List.of(Samples.LIVE, Samples.LIVE)));
+    }
+
+    @Test
+    void encodeNode_everyEnumValue_roundTrips() {
+        for (NodeEntry.Source source : NodeEntry.Source.values()) {
+            for (NodeEntry.EntryRank rank : NodeEntry.EntryRank.values()) {
+                NodeEntry node =
+                        new NodeEntry(
+                                Samples.LIVE.node(),
+                                NodeEntry.HostIs.ASSUMED,
+                                "x",
+                                1,
+                                NodeEntry.Type.HIDDEN,
+                                source,
+                                NodeEntry.State.ORPHANED,
+                                Optional.empty(),
+                                Samples.LIVE.creation(),
+                                Samples.LIVE.since(),
+                                NodeEntry.Protocol.UNREGISTERED,
+                                rank);
+                FieldWriter out = new FieldWriter();
+                EntryCodec.node(out, node);
+                assertThat(EntryCodec.node(new FieldReader(out.toBuffer()))).isEqualTo(node);
+            }
+        }
+    }
+
+    @Test
+    void hello_golden_bothWays() throws IOException {
+        SessionHello hello = new SessionHello(1, 3, "a@h1", "secret", 5);
+        byte[] bytes = MeshCodec.encodeHello(hello);
+
+        assertThat(bytes).isEqualTo(golden("hello", bytes));
+        assertThat(MeshCodec.decodeHello(ByteBuffer.wrap(bytes, 2, bytes.length - 2)))
+                .isEqualTo(hello);
+    }
+
+    @Test
+    void welcome_golden_bothWays() throws IOException {
+        Welcome welcome = new Welcome(1, Samples.ID_1, "epmesh", "0.1.0", 0);
+        byte[] bytes = MeshCodec.encodeWelcome(welcome).encode();
+
+        assertThat(bytes).isEqualTo(golden("welcome", bytes));
+        assertThat(MeshCodec.decodeWelcome(frame(bytes))).isEqualTo(welcome);
+    }
+
+    @Test
+    void decodeAnswer_ofAnotherCall_isMalformed() {
+        Frame pong = PeerCalls.PING.encodeAnswer(1, Nothing.NOTHING);
+
+        assertThatExceptionOfType(MalformedException.class)
+                .isThrownBy(() -> PeerCalls.LEAVE.decodeAnswer(pong))
+                .withMessage("type: 139 (expected: 137)");
+    }
+
+    @Test
+    void list_countBeyondTheBytes_isRefusedBeforeAllocation() {
+        ByteBuffer body = ByteBuffer.allocate(9).put((byte) 0).putInt(0x7fffffff).rewind();
+
+        assertThatExceptionOfType(MalformedException.class)
+                .isThrownBy(() -> NameCalls.LIST.decodeAnswer(new Frame(129, 1, body)))
+                .withMessage(
+                        "nodes: 2147483647 elements (expected: at most 2 in the 4 bytes that are"
+                                + " left)");
+    }
+
+    @Test
+    void string_notUtf8_isMalformed() {
+        ByteBuffer body = ByteBuffer.wrap(new byte[] {0, 2, (byte) 0xc3, 0x28});
+
+        assertThatExceptionOfType(MalformedException.class)
+                .isThrownBy(() -> NameCalls.LOOKUP.decodeRequest(new Frame(2, 1, body)))
+                .withMessage("node: 2 bytes (expected: UTF-8)");
+    }
+
+    @Test
+    void string_tooLong_isCutAtACodePoint() {
+        ByteBuffer bytes = new FieldWriter().string("a" + "ä".repeat(40_000)).toBuffer();
+
+        String read = new FieldReader(bytes).string("text");
+        assertThat(read).isEqualTo("a" + "ä".repeat(32_767));
+        assertThat(read.getBytes(StandardCharsets.UTF_8)).hasSize(65_535);
+    }
+
+    @Test
+    void checkLength_outOfRange_isMalformed() {
+        assertThat(Frame.checkLength(5, 10)).isEqualTo(5);
+        assertThat(Frame.checkLength(10, 10)).isEqualTo(10);
+        for (int length : new int[] {0, 4, 11, -1}) {
+            assertThatExceptionOfType(MalformedException.class)
+                    .isThrownBy(() -> Frame.checkLength(length, 10));
+        }
+    }
+}

@@ -1,0 +1,350 @@
+package io.epmesh.cli;
+
+import static java.util.Objects.requireNonNull;
+
+import io.epmesh.addon.tls.NodeTls;
+import io.epmesh.api.config.ConfigurationException;
+import io.epmesh.api.config.Secrets;
+import io.epmesh.api.config.SoftwareVersion;
+import io.epmesh.cli.command.Command;
+import io.epmesh.cli.command.ExitCode;
+import io.epmesh.cli.command.HelpText;
+import io.epmesh.cli.command.Usage;
+import io.epmesh.cli.command.UsageException;
+import io.epmesh.cli.demo.DemoCommand;
+import io.epmesh.cli.health.ConfigShowCommand;
+import io.epmesh.cli.health.DoctorCommand;
+import io.epmesh.cli.health.EventsCommand;
+import io.epmesh.cli.health.PeersCommand;
+import io.epmesh.cli.health.StatusCommand;
+import io.epmesh.cli.mappings.AddNodeCommand;
+import io.epmesh.cli.mappings.MappingsCommand;
+import io.epmesh.cli.mappings.MappingsImportCommand;
+import io.epmesh.cli.mappings.RemoveNodeCommand;
+import io.epmesh.cli.nodes.LookupCommand;
+import io.epmesh.cli.nodes.NamesCommand;
+import io.epmesh.cli.nodes.ShellCommand;
+import io.epmesh.cli.partitions.CablesCommand;
+import io.epmesh.cli.partitions.CutCommand;
+import io.epmesh.cli.partitions.FixCommand;
+import io.epmesh.cli.partitions.PartitionCommand;
+import io.epmesh.cli.partitions.RunCommand;
+import io.epmesh.cli.partitions.SlowCommand;
+import io.epmesh.cli.peer.EnvCommand;
+import io.epmesh.cli.peer.ForgetCommand;
+import io.epmesh.cli.peer.KeysNewCommand;
+import io.epmesh.cli.peer.LeaveCommand;
+import io.epmesh.cli.peer.StartCommand;
+import io.epmesh.cli.peer.Starter;
+import io.epmesh.cli.peer.WaitCommand;
+import io.epmesh.cli.terminal.Terminal;
+import io.epmesh.cli.terminal.Timing;
+import io.epmesh.core.adoption.EpmdImport;
+import io.epmesh.core.log.PeerLogManager;
+import io.epmesh.daemon.Daemon;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/// The program `epmesh`.
+public final class Epmesh {
+    private static final String PROGRAM = "epmesh";
+    private static final List<String> HELP = List.of("-h", "--help");
+    private static final List<String> VERSION = List.of("-V", "--version");
+
+    private final Terminal terminal;
+
+    /// Command factories by command name. A subcommand's name has two words.
+    private final Map<String, Function<Terminal, Command>> commands = new LinkedHashMap<>();
+
+    private final List<Topic> topics = new ArrayList<>();
+
+    /// Commands that the help lists together.
+    ///
+    /// @param note explains a term in the commands' descriptions; may be empty
+    private record Topic(
+            String title, String note, Map<String, Function<Terminal, Command>> commands) {}
+
+    /// A command, and the words after its name.
+    record Call(String name, Command command, List<String> words) {}
+
+    Epmesh(Terminal terminal, Starter starter) {
+        this.terminal = terminal;
+        addCommands(starter);
+        topics.forEach(topic -> commands.putAll(topic.commands()));
+    }
+
+    /// Runs one command and exits with its exit code.
+    public static void main(String[] arguments) {
+        System.setProperty("java.util.logging.manager", PeerLogManager.class.getName());
+        System.exit(run(Daemon::run, arguments));
+    }
+
+    /// Runs one command.
+    ///
+    /// @param starter runs a peer for the command `start`
+    /// @return the [ExitCode]
+    public static int run(Starter starter, String... arguments) {
+        return run(Timing.REAL, starter, arguments);
+    }
+
+    /// Runs one command with the given timeouts, and returns its exit code.
+    public static int run(Timing timing, Starter starter, String... arguments) {
+        Terminal terminal =
+                new Terminal(utf8(System.out), utf8(System.err), System.getenv(), timing);
+        boolean printsToFile = printsToFile(); // before a command can close the output
+        int exitCode = run(terminal, starter, arguments);
+        if (printsToFile && terminal.out().checkError()) {
+            terminal.error(
+                    "cannot write to standard output, so the output is incomplete. Is the disk"
+                            + " full?");
+            return exitCode == ExitCode.OK ? ExitCode.NO : exitCode;
+        }
+        return exitCode;
+    }
+
+    /// Whether standard output is a file, which unlike a pipe has a position. A failed write to a
+    /// pipe is not an error, because a reader such as `head` may stop early.
+    private static boolean printsToFile() {
+        try {
+            return new FileOutputStream(FileDescriptor.out).getChannel().position() >= 0;
+        } catch (IOException noPosition) {
+            return false;
+        }
+    }
+
+    /// Runs one command with the given output streams and environment, and returns its exit code.
+    public static int run(Terminal terminal, Starter starter, String... arguments) {
+        try {
+            return new Epmesh(terminal, starter).run(List.of(arguments));
+            // Uncaught, this would give exit code 1, which scripts read as a negative result.
+        } catch (Exception | Error bug) {
+            terminal.error("internal error. Please report it with the following lines");
+            bug.printStackTrace(terminal.err());
+            return ExitCode.BUG;
+        } finally {
+            terminal.out().flush();
+        }
+    }
+
+    private int run(List<String> words) throws Exception {
+        try {
+            for (String word : words.stream().takeWhile(it -> !it.equals("--")).toList()) {
+                Secrets.refuseKey(word, "an argument");
+            }
+        } catch (ConfigurationException e) {
+            terminal.error(String.valueOf(e.getMessage()));
+            return ExitCode.USAGE;
+        }
+        Optional<Call> call = call(words);
+        if (call.isPresent()) {
+            return run(call.get());
+        }
+        if (containsAny(HELP, words)) {
+            terminal.out().print(overview(group(words)));
+            return ExitCode.OK;
+        }
+        return containsAny(VERSION, words) ? version() : unknownCommand(words);
+    }
+
+    /// The first word if it has subcommands; otherwise empty.
+    private String group(List<String> words) {
+        String first = words.isEmpty() ? "" : words.getFirst();
+        return commands.keySet().stream().anyMatch(it -> it.startsWith(first + " ")) ? first : "";
+    }
+
+    private int unknownCommand(List<String> words) {
+        String group = group(words);
+        String program = (PROGRAM + " " + group).strip();
+        List<String> rest = words.subList(group.isEmpty() ? 0 : 1, words.size());
+        if (rest.isEmpty()) {
+            terminal.err().print(overview(group));
+            return ExitCode.USAGE;
+        }
+        // The value of a misplaced option may be a secret.
+        String word = rest.getFirst().replaceFirst("(?s)=.*", "");
+        Suggestions suggestions = new Suggestions(commands.keySet());
+        return usageError(
+                new UsageException(
+                        "unknown command '%s'"
+                                .formatted(group.isEmpty() ? word : group + " " + word),
+                        group.isEmpty()
+                                ? suggestions.forCommand(word, rest.subList(1, rest.size()))
+                                : suggestions.forSubcommand(group, word)),
+                program);
+    }
+
+    /// Finds the command of a command line; empty if it names none.
+    Optional<Call> call(List<String> words) {
+        for (int length = Math.min(2, words.size()); length > 0; length--) {
+            String name = String.join(" ", words.subList(0, length));
+            Function<Terminal, Command> command = commands.get(name);
+            if (command != null) {
+                List<String> rest = words.subList(length, words.size());
+                return Optional.of(new Call(name, command.apply(terminal), rest));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// The usage of each command, by name.
+    Map<String, Usage> usages() {
+        Map<String, Usage> usages = new LinkedHashMap<>();
+        commands.forEach((name, command) -> usages.put(name, command.apply(terminal).usage()));
+        return usages;
+    }
+
+    private int run(Call call) throws Exception {
+        String program = PROGRAM + " " + call.name();
+        Usage usage = call.command().usage();
+        if (containsAny(HELP, usage.ownWords(call.words()))) {
+            terminal.out().print(usage.help(program));
+            return ExitCode.OK;
+        }
+        if (containsAny(VERSION, usage.ownWords(call.words()))) {
+            return version();
+        }
+        // A command with subcommands has no operands, so a word after it is a wrong subcommand.
+        if (call.name().equals(group(List.of(call.name())))
+                && !call.words().isEmpty()
+                && !call.words().getFirst().startsWith("-")) {
+            return unknownCommand(List.of(call.name(), call.words().getFirst()));
+        }
+        try {
+            usage.read(call.words());
+            return call.command().run();
+        } catch (UsageException e) {
+            return usageError(e, program);
+        }
+    }
+
+    private static boolean containsAny(List<String> spellings, List<String> words) {
+        return spellings.stream().anyMatch(words::contains);
+    }
+
+    private int version() {
+        terminal.out().println(PROGRAM + " " + SoftwareVersion.text());
+        return ExitCode.OK;
+    }
+
+    /// The command `help`. It prints what `--help` prints after the same words.
+    private int help(List<String> words) {
+        String name = String.join(" ", words);
+        Usage usage = usages().get(name);
+        if (usage != null) {
+            terminal.out().print(usage.help(PROGRAM + " " + name));
+            return ExitCode.OK;
+        }
+        if (name.equals(group(words))) {
+            terminal.out().print(overview(name));
+            return ExitCode.OK;
+        }
+        boolean hasOperand = group(words).isEmpty() && commands.containsKey(words.getFirst());
+        return hasOperand ? help(words.subList(0, 1)) : unknownCommand(words);
+    }
+
+    /// Lists the commands of a group by topic, or all commands if `group` is empty.
+    private String overview(String group) {
+        String prefix = group.isEmpty() ? "" : group + " ";
+        Map<String, Usage> usages = usages();
+        HelpText text = new HelpText();
+        text.line("Usage: epmesh COMMAND [OPTION]...");
+        text.line(
+                "A decentralized port registry for distributed Erlang. Each host runs a peer in"
+                        + " place of epmd. The peers form a mesh, in which each one knows"
+                        + " the nodes of all hosts.");
+        for (Topic topic : topics) {
+            List<String> names =
+                    topic.commands().keySet().stream().filter(it -> it.startsWith(prefix)).toList();
+            if (!names.isEmpty()) {
+                text.paragraph(topic.title() + ":");
+                names.forEach(
+                        name -> text.row(name, requireNonNull(usages.get(name)).description()));
+                if (!topic.note().isEmpty()) {
+                    text.paragraph(topic.note());
+                }
+            }
+        }
+        text.paragraph("See 'epmesh help COMMAND' for options and an example.");
+        return text.toString();
+    }
+
+    private void addCommands(Starter starter) {
+        Map<String, Function<Terminal, Command>> commands = topic("Run a peer", "");
+        commands.put("demo", DemoCommand::new);
+        commands.put("start", terminal -> StartCommand.start(terminal, starter));
+        commands.put("takeover", terminal -> StartCommand.takeover(terminal, starter));
+        commands.put(
+                "import",
+                terminal ->
+                        StartCommand.importing(
+                                terminal, it -> EpmdImport.run(it, NodeTls.storedClient(it))));
+        commands.put("wait", WaitCommand::new);
+        commands.put("env", EnvCommand::new);
+        commands.put("keys new", KeysNewCommand::new);
+
+        commands = topic("Find nodes", "");
+        commands.put("names", NamesCommand::new);
+        commands.put("lookup", LookupCommand::new);
+        commands.put("shell", ShellCommand::new);
+
+        commands =
+                topic(
+                        "Map names to addresses",
+                        "A mapping tells all peers where a node listens, without a registration.");
+        commands.put("add-node", AddNodeCommand::new);
+        commands.put("remove-node", RemoveNodeCommand::new);
+        commands.put("mappings", MappingsCommand::new);
+        commands.put("mappings import", MappingsImportCommand::new);
+
+        commands = topic("Check the mesh", "");
+        commands.put("status", StatusCommand::new);
+        commands.put("peers", PeersCommand::new);
+        commands.put("events", EventsCommand::new);
+        commands.put("doctor", DoctorCommand::new);
+        commands.put("config show", ConfigShowCommand::new);
+
+        commands = topic("Test partitions", HelpText.CABLE);
+        commands.put("run", RunCommand::new);
+        commands.put("cut", CutCommand::new);
+        commands.put("partition", PartitionCommand::new);
+        commands.put("slow", SlowCommand::new);
+        commands.put("fix", FixCommand::new);
+        commands.put("cables", CablesCommand::new);
+
+        commands = topic("Remove a peer", "");
+        commands.put("leave", LeaveCommand::new);
+        commands.put("forget", ForgetCommand::new);
+
+        commands = topic("This program", "");
+        commands.put(HelpCommand.NAME, _ -> new HelpCommand(this::help));
+        commands.put("completion", terminal -> new CompletionCommand(terminal, this::usages));
+        commands.put("version", VersionCommand::new);
+    }
+
+    /// Adds a topic, and returns its commands to be filled in.
+    private Map<String, Function<Terminal, Command>> topic(String title, String note) {
+        Topic topic = new Topic(title, note, new LinkedHashMap<>());
+        topics.add(topic);
+        return topic.commands();
+    }
+
+    /// Prints one line with a pointer to `--help`, not the whole usage text.
+    private int usageError(UsageException error, String program) {
+        String see = error.advice().map(advice -> ". " + advice + " See").orElse("; see");
+        terminal.error("%s%s '%s --help'".formatted(error.getMessage(), see, program));
+        return ExitCode.USAGE;
+    }
+
+    private static PrintStream utf8(PrintStream stream) {
+        return new PrintStream(stream, true, StandardCharsets.UTF_8);
+    }
+}

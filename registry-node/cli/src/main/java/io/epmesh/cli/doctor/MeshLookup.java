@@ -1,0 +1,157 @@
+package io.epmesh.cli.doctor;
+
+import io.epmesh.addon.relay.rules.Effect;
+import io.epmesh.addon.relay.rules.NodePair;
+import io.epmesh.addon.relay.rules.RuleEntry;
+import io.epmesh.api.config.Spelling;
+import io.epmesh.api.report.Readiness;
+import io.epmesh.cli.doctor.inspection.Inspector;
+import io.epmesh.cli.doctor.inspection.PortOccupant;
+import io.epmesh.cli.doctor.report.CheckResult;
+import io.epmesh.cli.doctor.report.CheckResults;
+import io.epmesh.cli.terminal.Words;
+import io.epmesh.names.FullName;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.PeerEntry;
+import io.epmesh.names.Scope;
+import java.util.List;
+import java.util.Optional;
+
+/// Reports a node's entry in the mesh, its conflicts and its cuts.
+record MeshLookup(FullName node, int epmdPort, Inspector inspector, CheckResults results) {
+    /// OTP 25 and newer require this version.
+    private static final int MIN_DISTRIBUTION_VERSION = 6;
+
+    private static final int MAX_SUGGESTIONS = 3;
+
+    /// @param answers whether the node identified itself at the port that its host's epmd returned
+    void report(MeshKnowledge known, boolean answers) {
+        if (known.peer().isEmpty()) {
+            results.wrong(
+                    "mesh",
+                    "no peer answers on port %d of this host".formatted(epmdPort),
+                    "'epmesh doctor' says why");
+            return;
+        }
+        Optional<NodeEntry> found = known.entry();
+        Optional<Readiness> notJoined = inspector.readiness(epmdPort).filter(it -> !it.joined());
+        if (found.isEmpty() && notJoined.isPresent()) {
+            results.wrong(
+                    "mesh",
+                    "this peer has not joined its mesh, and does not know %s".formatted(node),
+                    notJoined.get().reason());
+        } else if (found.isEmpty()) {
+            results.add(
+                    new CheckResult(
+                            "mesh",
+                            answers,
+                            "no peer knows " + node,
+                            unlistedAdvice(known, answers)));
+        } else {
+            reportEntry(found.get());
+        }
+        found.filter(NodeEntry::conflicting).ifPresent(_ -> conflict());
+        found.filter(it -> it.source() == NodeEntry.Source.MAPPING)
+                .ifPresent(
+                        it -> new MappingConflicts(epmdPort, inspector, results).ofNode(it.node()));
+        cables(hostNames(known.peer().get(), found));
+    }
+
+    private String unlistedAdvice(MeshKnowledge known, boolean answers) {
+        if (answers) {
+            return "it is reached through its host's epmd, but 'epmesh names' and"
+                    + " names in DNS lack it until a peer there joins";
+        }
+        if (node.hasLoopbackHost()) {
+            return ("'%s' always means this host: start the node here, or, if it runs"
+                            + " on another host, restart it with that host's name or address after"
+                            + " the @")
+                    .formatted(node.host());
+        }
+        List<String> similarNames =
+                inspector.nodes(epmdPort, Scope.MESH).stream()
+                        .map(it -> it.node().toString())
+                        .distinct()
+                        .filter(it -> it.startsWith(node.name() + "@"))
+                        .limit(MAX_SUGGESTIONS)
+                        .toList();
+        String guess = Spelling.didYouMean(similarNames).map(it -> it + " Otherwise ").orElse("");
+        String add =
+                "if it runs without epmd, add it: 'epmesh add-node %s HOST:PORT'".formatted(node);
+        return guess
+                + known.peerOfHost()
+                        .map(it ->
+                                it.state() == PeerEntry.State.UP
+                                        ? "start it under this name; " + add
+                                        : "check the peer on %s, which is not answering"
+                                                .formatted(node.host()))
+                        .orElse(
+                                "%s; or let a peer on %s join this mesh"
+                                        .formatted(add, node.host()));
+    }
+
+    private void reportEntry(NodeEntry entry) {
+        if (entry.state() == NodeEntry.State.ORPHANED) {
+            results.wrong(
+                    "mesh",
+                    "%s is known, but the peer of its host is not answering".formatted(node),
+                    "start that peer, or run 'epmesh doctor' there");
+        } else if (node.hasLoopbackHost()) {
+            results.note(
+                    "mesh",
+                    "%s is at %s".formatted(node, text(entry)),
+                    "other hosts do not see it, because '%s' means loopback; if they should, use"
+                                    .formatted(node.host())
+                            + " this host's name or address after the @");
+        } else {
+            results.ok("mesh", "%s is at %s".formatted(node, text(entry)));
+        }
+    }
+
+    private List<String> hostNames(PortOccupant.Peer peer, Optional<NodeEntry> entry) {
+        Optional<String> owner = entry.flatMap(NodeEntry::peer);
+        return peer.peers().stream()
+                .filter(it -> owner.map(it.id()::equals).orElse(it.hosts().contains(node.host())))
+                .flatMap(it -> it.hosts().stream())
+                .toList();
+    }
+
+    private void cables(List<String> hostNames) {
+        new Restarts(inspector.cables(epmdPort), results).ofNode(node.toString());
+        for (RuleEntry cut : inspector.rules(epmdPort)) {
+            NodePair pair = cut.pair();
+            if (pair.low().matches(node, hostNames) || pair.high().matches(node, hostNames)) {
+                Effect effect = cut.lowToHigh().or(cut.highToLow());
+                String text = "%s, by a rule made on %s".formatted(Words.rule(cut), cut.writer());
+                String advice =
+                        "end it with 'epmesh fix %s'"
+                                .formatted(cut.rule().map(it -> "--rule " + it).orElse("--all"));
+                switch (effect) {
+                    case Effect.Open _ -> {}
+                    case Effect.Slow _ -> results.note("cut", text, advice);
+                    case Effect.Stall _, Effect.Reset _ -> results.wrong("cut", text, advice);
+                }
+            }
+        }
+    }
+
+    private void conflict() {
+        results.wrong(
+                "conflict",
+                "several entries have that name; lookups return this one",
+                "'epmesh names --match %s' shows them: stop the wrong nodes, or remove a mapping"
+                                .formatted(node)
+                        + " with 'epmesh remove-node %s'".formatted(node)
+                        + "; a mapping that should win needs 'add-node --override'");
+    }
+
+    private static String text(NodeEntry entry) {
+        return entry.address()
+                + " port "
+                + entry.port()
+                + (entry.type() == NodeEntry.Type.HIDDEN ? ", hidden from nodes()" : "")
+                + (entry.protocol().highestVersion() < MIN_DISTRIBUTION_VERSION
+                        ? "; it runs OTP 22 or older, and OTP 25 and newer cannot connect to it"
+                        : "");
+    }
+}

@@ -1,0 +1,38 @@
+package io.epmesh.cli.health;
+
+import io.epmesh.api.config.Setting;
+import io.epmesh.api.json.MeshJson;
+import io.epmesh.cli.command.Command;
+import io.epmesh.cli.command.ExitCode;
+import io.epmesh.cli.command.Usage;
+import io.epmesh.cli.session.PeerOptions;
+import io.epmesh.cli.terminal.Table;
+import io.epmesh.cli.terminal.Terminal;
+import java.io.IOException;
+import java.util.List;
+
+/// The command `config show`.
+public final class ConfigShowCommand implements Command {
+    private final PeerOptions peer;
+
+    public ConfigShowCommand(Terminal terminal) {
+        peer = new PeerOptions(terminal);
+    }
+
+    @Override
+    public Usage usage() {
+        return peer.usage("Shows the peer's configuration, and where each value comes from.")
+                .example("epmesh config show");
+    }
+
+    @Override
+    public int run() throws IOException {
+        return peer.query(client -> {
+            List<Setting> settings = client.settings();
+            Table table = new Table("KEY", "VALUE", "ORIGIN");
+            settings.forEach(s -> table.row(s.key(), s.value(), s.origin()));
+            peer.print(table, out -> MeshJson.settings(out, settings));
+            return ExitCode.OK;
+        });
+    }
+}

@@ -1,0 +1,168 @@
+package io.epmesh.cli.health;
+
+import io.epmesh.addon.dns.DnsClient;
+import io.epmesh.api.config.Configuration;
+import io.epmesh.api.config.ConfigurationException;
+import io.epmesh.api.config.HostFacts;
+import io.epmesh.api.config.PortBase;
+import io.epmesh.api.config.Sources;
+import io.epmesh.api.session.MeshClient;
+import io.epmesh.api.session.MeshClientException;
+import io.epmesh.cli.command.Arguments;
+import io.epmesh.cli.command.Command;
+import io.epmesh.cli.command.ExitCode;
+import io.epmesh.cli.command.Usage;
+import io.epmesh.cli.command.UsageException;
+import io.epmesh.cli.doctor.Doctor;
+import io.epmesh.cli.doctor.report.CheckResult;
+import io.epmesh.cli.doctor.report.CheckResultJson;
+import io.epmesh.cli.doctor.report.Report;
+import io.epmesh.cli.session.PeerOptions;
+import io.epmesh.cli.terminal.Table;
+import io.epmesh.cli.terminal.Terminal;
+import io.epmesh.epmd.handshake.Cookie;
+import io.epmesh.names.FullName;
+import io.epmesh.names.NodeEntry;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// The command `doctor`.
+public final class DoctorCommand implements Command {
+    private final PeerOptions peer;
+    private @Nullable String node;
+    private @Nullable Path cookieFile;
+
+    public DoctorCommand(Terminal terminal) {
+        peer = new PeerOptions(terminal);
+    }
+
+    @Override
+    public Usage usage() {
+        return peer.usage("Checks this host's peer, or finds out why a node cannot be reached.")
+                .optionalOperand(
+                        "NODE",
+                        "full name of the node that cannot be reached, or NAME.epmesh.internal",
+                        text -> node = text)
+                .option(
+                        "--cookie-file",
+                        "FILE",
+                        "also check that NODE has the cookie in this file",
+                        text -> cookieFile = Arguments.file("--cookie-file", text))
+                .note(
+                        "Run it as root, so that it can read the peer's files. The exit"
+                                + " code is 1 if a line says WRONG, or if a check failed to run. A"
+                                + " line with ? was not checked.")
+                .example("epmesh doctor")
+                .example("epmesh doctor rabbit@h2 --cookie-file ~/.erlang.cookie");
+    }
+
+    @Override
+    public int run() throws IOException {
+        Report report = report();
+        List<CheckResult> results = report.results();
+        switch (peer.format) {
+            case JSON -> peer.json(out -> CheckResultJson.write(out, results));
+            case TABLE -> print(report);
+        }
+        return results.stream().allMatch(CheckResult::isOk) ? ExitCode.OK : ExitCode.NO;
+    }
+
+    private Report report() {
+        try {
+            String name = node == null ? "" : node.replaceFirst("\\.$", "");
+            if (node != null && (name.contains("@") || !DnsClient.isInMeshZone(name))) {
+                return node(Arguments.node(fullName(node)));
+            }
+            if (cookieFile != null) {
+                throw new UsageException("--cookie-file needs NODE, the name of one node");
+            }
+            return Report.of(node == null ? host() : peer.doctor().discovery(name, peer.port()));
+        } catch (ConfigurationException e) {
+            return Report.of(Doctor.host(e));
+        }
+    }
+
+    private Report node(FullName name) throws ConfigurationException {
+        Optional<Cookie> cookie =
+                Optional.ofNullable(cookieFile)
+                        .map(it -> Arguments.cookie(it, peer.terminal().environment()));
+        Sources sources = peer.sourcesOfPeer().orElse(peer.sources());
+        HostFacts facts = HostFacts.read(peer.terminal().environment());
+        return peer.doctor()
+                .node(name, peer.port(), Configuration.of(sources, facts).dataDir(), cookie);
+    }
+
+    private void print(Report report) {
+        report.results().stream().filter(it -> !it.isHardening()).forEach(this::print);
+        List<CheckResult> hardening =
+                report.results().stream().filter(CheckResult::isHardening).toList();
+        if (!hardening.isEmpty()) {
+            printLine("");
+            printLine("To harden this host:");
+            hardening.forEach(
+                    it -> printLine("- %s: %s; %s".formatted(it.step(), it.text(), it.advice())));
+        }
+        report.callers().ifPresent(this::printLine);
+    }
+
+    private void print(CheckResult result) {
+        printLine("%-5s %s: %s".formatted(label(result), result.step(), result.text()));
+        if (!result.advice().isEmpty()) {
+            printLine("      -> " + result.advice());
+        }
+    }
+
+    private void printLine(String line) {
+        peer.terminal().out().println(Table.printable(line));
+    }
+
+    /// Completes a name without `@` to the full name of a node on this host, as `epmesh lookup`
+    /// does.
+    private String fullName(String name) throws ConfigurationException {
+        if (name.contains("@")) {
+            return name;
+        }
+        try (MeshClient client =
+                MeshClient.connect(PeerOptions.loopback(), peer.port(), peer.timing().session())) {
+            Optional<NodeEntry> known = client.lookup(name);
+            if (known.isPresent()) {
+                return known.get().node().toString();
+            }
+        } catch (MeshClientException noPeer) {
+            // The check reports a missing peer.
+        }
+        return name + "@" + HostFacts.read(peer.terminal().environment()).names().getFirst();
+    }
+
+    private static String label(CheckResult result) {
+        if (!result.isChecked()) {
+            return "?";
+        }
+        if (!result.isOk()) {
+            return "WRONG";
+        }
+        return result.advice().isEmpty() ? "ok" : "note";
+    }
+
+    private List<CheckResult> host() throws ConfigurationException {
+        Sources own = peer.sources();
+        Optional<Sources> ofPeer = peer.sourcesOfPeer();
+        HostFacts facts = HostFacts.read(peer.terminal().environment());
+        if (ofPeer.isEmpty()) {
+            Configuration next = Configuration.of(PortBase.withSaved(own, facts), facts);
+            return peer.doctor().host(next, next.settings());
+        }
+        Configuration running = Configuration.of(ofPeer.get(), facts);
+        try {
+            return peer.doctor().host(running, Configuration.of(own, facts).settings());
+        } catch (ConfigurationException e) {
+            List<CheckResult> results = new ArrayList<>(Doctor.host(e));
+            results.addAll(peer.doctor().host(running, List.of()));
+            return results;
+        }
+    }
+}

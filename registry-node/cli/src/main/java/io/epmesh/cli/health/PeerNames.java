@@ -1,0 +1,45 @@
+package io.epmesh.cli.health;
+
+import io.epmesh.api.report.Status;
+import io.epmesh.api.report.Status.Lag;
+import io.epmesh.api.report.Status.PeerRef;
+import io.epmesh.names.NaturalOrder;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Names the peers of a status. Peers that share a name also get the id that `epmesh peers` shows.
+final class PeerNames {
+    private final Map<String, Set<String>> idsByName = new HashMap<>();
+
+    PeerNames(Status status, List<PeerRef> orphaned) {
+        List<PeerRef> all = new ArrayList<>(orphaned);
+        all.addAll(status.silent());
+        status.groups().forEach(group -> all.addAll(group.peers()));
+        all.forEach(it -> idsByName.computeIfAbsent(it.name(), _ -> new HashSet<>()).add(it.id()));
+    }
+
+    String of(PeerRef peer) {
+        return unique(peer.name(), peer.id());
+    }
+
+    String of(List<PeerRef> peers) {
+        return peers.stream()
+                .map(this::of)
+                .sorted(NaturalOrder.TEXTS)
+                .collect(Collectors.joining(" "));
+    }
+
+    String ofOwner(Lag lag) {
+        return unique(lag.name(), lag.owner());
+    }
+
+    private String unique(String name, String id) {
+        boolean isShared = idsByName.getOrDefault(name, Set.of()).size() > 1;
+        return isShared ? "%s(%.8s)".formatted(name, id) : name;
+    }
+}

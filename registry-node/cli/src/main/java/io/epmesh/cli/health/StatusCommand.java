@@ -1,0 +1,102 @@
+package io.epmesh.cli.health;
+
+import io.epmesh.api.config.ConfigurationException;
+import io.epmesh.api.config.ReportedSettings;
+import io.epmesh.api.json.StatusJson;
+import io.epmesh.api.report.Readiness;
+import io.epmesh.api.report.Status;
+import io.epmesh.api.report.Status.PeerRef;
+import io.epmesh.api.session.MeshClient;
+import io.epmesh.api.session.MeshClientException;
+import io.epmesh.cli.command.Command;
+import io.epmesh.cli.command.ExitCode;
+import io.epmesh.cli.command.Usage;
+import io.epmesh.cli.session.PeerOptions;
+import io.epmesh.cli.terminal.Table;
+import io.epmesh.cli.terminal.Terminal;
+import io.epmesh.names.PeerEntry;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The command `status`. Its tables come first, so that the summary stays on the screen.
+public final class StatusCommand implements Command {
+    private final PeerOptions peer;
+
+    public StatusCommand(Terminal terminal) {
+        peer = new PeerOptions(terminal);
+    }
+
+    @Override
+    public Usage usage() {
+        return peer.usage("Shows the state of the mesh, and whether all peers agree.")
+                .note(
+                        "The exit code is 1 if the peers that are up do not all have the same data. A host that is down does not change it.")
+                .example("epmesh status");
+    }
+
+    @Override
+    public int run() throws IOException {
+        return peer.query(client -> {
+            Status queried = client.status();
+            // Older peers do not report their readiness.
+            Readiness own =
+                    client.readiness(Optional.empty())
+                            .orElse(new Readiness(true, List.of(), false, 0));
+            List<PeerEntry> peers = client.peers();
+            Status status = queried.withUnasked(peers);
+            List<PeerRef> orphaned = Status.orphaned(peers.iterator());
+            switch (peer.format) {
+                case TABLE -> {
+                    PeerNames names = new PeerNames(status, orphaned);
+                    new PeerTables(status, names).print(peer.terminal().out());
+                    print(new StatusSummary(status, own, peers, client.settings(), names));
+                }
+                case JSON ->
+                        peer.json(out ->
+                                StatusJson.write(
+                                        out,
+                                        status,
+                                        own.joined(),
+                                        orphaned,
+                                        own.unwritten(),
+                                        own.configurationProblems()));
+            }
+            return status.converged() ? ExitCode.OK : ExitCode.NO;
+        });
+    }
+
+    /// Prints the summary. Nodes, mappings and cuts are fetched in a separate session, so that the
+    /// convergence line stays last even if that session fails or warns about missing hosts.
+    private void print(StatusSummary summary) {
+        summary.hosts().forEach(this::printLine);
+        try (MeshClient client = peer.connect()) {
+            StatusSummary.contents(client).forEach(this::printLine);
+        } catch (ConfigurationException | MeshClientException e) {
+            printLine(
+                    StatusSummary.problem(
+                            "cannot list nodes, mappings and cuts: " + e.getMessage()));
+        }
+        printLine(summary.dashboard());
+        summary.problems().forEach(this::printLine);
+        if (new ReportedSettings(summary.settings()).nodeTls()) {
+            clearText().map(StatusSummary::problem).forEach(this::printLine);
+        }
+        printLine("");
+        printLine(summary.convergenceLine());
+    }
+
+    private Stream<String> clearText() {
+        try (MeshClient client = peer.connect()) {
+            return peer.doctor().clearText(client).stream()
+                    .map(it -> it.text() + "; " + it.advice());
+        } catch (ConfigurationException | MeshClientException e) {
+            return Stream.of("cannot check that the nodes use TLS: " + e.getMessage());
+        }
+    }
+
+    private void printLine(String line) {
+        peer.terminal().out().println(Table.printable(line));
+    }
+}

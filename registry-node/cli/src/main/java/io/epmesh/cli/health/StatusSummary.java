@@ -1,0 +1,188 @@
+package io.epmesh.cli.health;
+
+import io.epmesh.addon.relay.api.RelayClient;
+import io.epmesh.addon.relay.rules.RuleEntry;
+import io.epmesh.addon.relay.rules.SortedRules;
+import io.epmesh.api.config.Configuration;
+import io.epmesh.api.config.ConfigurationKey;
+import io.epmesh.api.config.Setting;
+import io.epmesh.api.config.Syntax;
+import io.epmesh.api.disk.UnwrittenFile;
+import io.epmesh.api.report.ConfigurationProblem;
+import io.epmesh.api.report.Readiness;
+import io.epmesh.api.report.Status;
+import io.epmesh.api.report.Status.PeerRef;
+import io.epmesh.api.session.MeshClient;
+import io.epmesh.api.session.MeshClientException;
+import io.epmesh.base.network.Addresses;
+import io.epmesh.base.network.HostPort;
+import io.epmesh.cli.terminal.Words;
+import io.epmesh.gossip.discovery.JoinProblem;
+import io.epmesh.names.MappingEntry;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.PeerEntry;
+import io.epmesh.names.Scope;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The lines with which `status` ends.
+record StatusSummary(
+        Status status,
+        Readiness own,
+        List<PeerEntry> peers,
+        List<Setting> settings,
+        PeerNames names) {
+    private static final int MAX_RULES = 5;
+
+    List<String> hosts() {
+        String self =
+                peers.stream()
+                        .filter(PeerEntry::self)
+                        .flatMap(it -> it.hosts().stream())
+                        .findFirst()
+                        .orElse("?");
+        String hosts = "%d of %d up".formatted(answering(), answering() + missing().size());
+        return List.of(
+                line("this peer", self + ", " + membership()),
+                line(
+                        "hosts",
+                        missing().isEmpty()
+                                ? hosts
+                                : hosts + "; not answering: " + names.of(missing())));
+    }
+
+    private String membership() {
+        if (!own.joined()) {
+            return "not joined";
+        }
+        if (answering() + missing().size() > 1) {
+            return "joined";
+        }
+        boolean isClosed =
+                setting(ConfigurationKey.KEY_FILE).equals(Syntax.NONE)
+                        && Addresses.parse(setting(ConfigurationKey.GOSSIP_ADDRESS))
+                                .filter(InetAddress::isLoopbackAddress)
+                                .isPresent();
+        return isClosed
+                ? "alone: " + Configuration.WITHOUT_KEY
+                : "alone until another peer joins it";
+    }
+
+    /// Asks the peer for the nodes, mappings and rules of the mesh.
+    static List<String> contents(MeshClient client) throws MeshClientException {
+        List<NodeEntry> nodes = client.names(Scope.MESH, Optional.empty());
+        long conflicts = nodes.stream().filter(it -> it.conflicting() && it.winner()).count();
+        String registered =
+                nodes.stream().filter(it -> it.peer().isPresent()).count() + " registered";
+        List<String> lines = new ArrayList<>();
+        lines.add(line("nodes", registered + inConflict(conflicts, "names")));
+
+        client.extendDeadline();
+        List<MappingEntry> mappings = client.mappings();
+        long contested = mappings.stream().filter(it -> !it.conflicts().isEmpty()).count();
+        lines.add(line("mappings", mappings.size() + inConflict(contested, "mappings")));
+
+        client.extendDeadline();
+        List<RuleEntry> rules = SortedRules.of(new RelayClient(client).cables().rules());
+        lines.add(
+                line(
+                        "cuts",
+                        rules.isEmpty()
+                                ? "none"
+                                : rules.size()
+                                        + " in force; 'epmesh cables' lists them,"
+                                        + " 'epmesh fix --all' ends them"));
+        for (RuleEntry rule : rules.subList(0, Math.min(rules.size(), MAX_RULES))) {
+            String end = rule.remaining().map(it -> Words.time(it) + " left").orElse("until fixed");
+            lines.add(line("", Words.rule(rule) + ", " + end));
+        }
+        return lines;
+    }
+
+    private static String inConflict(long count, String command) {
+        return count == 0
+                ? ""
+                : "; %s in conflict, see 'epmesh %s'"
+                        .formatted(Words.count(count, "name"), command);
+    }
+
+    String dashboard() {
+        String http = setting(ConfigurationKey.HTTP);
+        return line(
+                "dashboard",
+                http.endsWith(":0")
+                        ? "at a free port, which the peer's log names"
+                        : HostPort.parseAddress(http).map(Addresses::httpUrl).orElse("off"));
+    }
+
+    List<String> problems() {
+        return Stream.of(
+                        status.joinProblems().stream().map(JoinProblem::sentence),
+                        status.network().otherKeys().stream()
+                                .map(it ->
+                                        it
+                                                + " has a different key: if it"
+                                                + " belongs to this mesh, copy one"
+                                                + " key file to all hosts"),
+                        peers.stream()
+                                .filter(it -> it.state() == PeerEntry.State.QUARANTINED)
+                                .map(it ->
+                                        "the peer %.8s announces too many names, and is ignored"
+                                                .formatted(it.id())),
+                        own.unwritten().stream().map(UnwrittenFile::sentence),
+                        own.configurationProblems().stream().map(ConfigurationProblem::sentence))
+                .flatMap(it -> it)
+                .map(StatusSummary::problem)
+                .toList();
+    }
+
+    static String problem(String text) {
+        return line("PROBLEM", text);
+    }
+
+    /// The last line, which says whether the mesh has converged. Scripts depend on its first word.
+    String convergenceLine() {
+        if (!own.joined()) {
+            return "not joined: no other peer has answered yet";
+        }
+        String state = status.converged() ? "converged" : "not converged";
+        String time =
+                status.divergence()
+                        .differing()
+                        .filter(_ -> !status.converged())
+                        .map(it -> " for " + Words.time(it))
+                        .orElse("");
+        String verb = status.groups().size() > 1 ? "disagree" : "agree";
+        return missing().isEmpty()
+                ? "%s%s (peers %s)".formatted(state, time, verb)
+                : "%s%s (the peers that answer %s; %s may have other data)"
+                        .formatted(state, time, verb, names.of(missing()));
+    }
+
+    private int answering() {
+        return status.groups().stream().mapToInt(it -> it.peers().size()).sum();
+    }
+
+    /// The peers that do not answer, without duplicates: a peer that died during the status query
+    /// is listed as both silent and orphaned.
+    private List<PeerRef> missing() {
+        return Stream.concat(status.silent().stream(), Status.orphaned(peers.iterator()).stream())
+                .distinct()
+                .toList();
+    }
+
+    private String setting(ConfigurationKey key) {
+        return settings.stream()
+                .filter(it -> it.key().equals(key.key()))
+                .map(Setting::value)
+                .findFirst()
+                .orElse("");
+    }
+
+    private static String line(String label, String text) {
+        return "%-10s %s".formatted(label, text);
+    }
+}

@@ -1,0 +1,38 @@
+package io.epmesh.cli.mappings;
+
+import io.epmesh.api.json.MeshJson;
+import io.epmesh.cli.command.Arguments;
+import io.epmesh.cli.command.Command;
+import io.epmesh.cli.command.Usage;
+import io.epmesh.cli.session.PeerOptions;
+import io.epmesh.cli.terminal.Terminal;
+import io.epmesh.names.FullName;
+import java.io.IOException;
+
+/// The command `remove-node`.
+public final class RemoveNodeCommand implements Command {
+    private final PeerOptions peer;
+    private String node = "";
+
+    public RemoveNodeCommand(Terminal terminal) {
+        peer = new PeerOptions(terminal);
+    }
+
+    @Override
+    public Usage usage() {
+        return peer.usage("Removes a mapping from all peers.")
+                .operand("NODE", "full name, such as b@host", text -> node = text)
+                .example("epmesh remove-node db@h2");
+    }
+
+    @Override
+    public int run() throws IOException {
+        FullName name = Arguments.node(node);
+        return peer.write(
+                (_, done) ->
+                        peer.line(
+                                done.changed() ? "removed " + name : "no mapping of " + name,
+                                out -> MeshJson.removal(out, done)),
+                client -> client.removeMapping(name.toString()));
+    }
+}

@@ -1,0 +1,265 @@
+package io.epmesh.cli.nodes;
+
+import io.epmesh.addon.tls.ErlFlags;
+import io.epmesh.api.config.Configuration;
+import io.epmesh.api.config.ConfigurationException;
+import io.epmesh.api.config.HostFacts;
+import io.epmesh.api.json.MeshJson;
+import io.epmesh.api.session.MeshClient;
+import io.epmesh.api.session.MeshClientException;
+import io.epmesh.cli.command.Arguments;
+import io.epmesh.cli.command.Command;
+import io.epmesh.cli.command.ExitCode;
+import io.epmesh.cli.command.Usage;
+import io.epmesh.cli.command.UsageException;
+import io.epmesh.cli.doctor.NodeRoute;
+import io.epmesh.cli.session.PeerOptions;
+import io.epmesh.cli.terminal.Format;
+import io.epmesh.cli.terminal.Terminal;
+import io.epmesh.epmd.handshake.Cookie;
+import io.epmesh.names.FullName;
+import io.epmesh.names.NaturalOrder;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.Scope;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Finds a node, and prints the command of a remote shell. The launcher then replaces itself with
+/// that command, so that no virtual machine stands between the terminal and `erl`.
+public final class ShellCommand implements Command {
+    /// A system property from the launcher script: the exit code that makes the script execute this
+    /// command's output.
+    private static final String EXEC_CODE = "epmesh.exec";
+
+    /// A system property from the launcher script: whether the script's input and output are a
+    /// terminal.
+    private static final String HAS_TERMINAL = "epmesh.terminal";
+
+    private static final int MAX_NAMES_SHOWN = 5;
+
+    private final PeerOptions peer;
+    private String pattern = "";
+    private @Nullable Path cookieFile;
+    private boolean iex;
+    private boolean print;
+
+    /// The shell cannot be opened. The message says why, and what to do.
+    private static final class NoShellException extends Exception {
+        private static final long serialVersionUID = 1;
+
+        NoShellException(String sentence) {
+            super(sentence);
+        }
+    }
+
+    public ShellCommand(Terminal terminal) {
+        peer = new PeerOptions(terminal);
+    }
+
+    @Override
+    public Usage usage() {
+        return peer.usage("Opens a remote shell on a node.")
+                .operand(
+                        "NODE",
+                        "full name, short name on this host, or a pattern that matches one node",
+                        text -> pattern = text)
+                .option(
+                        "--cookie-file",
+                        "FILE",
+                        "file with the node's cookie (default: ~/.erlang.cookie)",
+                        text -> cookieFile = Arguments.file("--cookie-file", text))
+                .flag(List.of("--iex"), "use Elixir's shell", () -> iex = true)
+                .flag(List.of("--print"), "show the command instead", () -> print = true)
+                .note("Leave with Ctrl-C twice, or Ctrl-G and q. halt() and q() stop the node.")
+                .example("epmesh shell 'rabbit@*' --cookie-file /var/lib/rabbitmq/.erlang.cookie")
+                .example("epmesh shell my_app@h2 --iex");
+    }
+
+    @Override
+    public int run() throws IOException {
+        if (!isPattern()) {
+            // Validate the name. The parser needs a host part, so a short name gets a dummy one.
+            var _ = Arguments.node(pattern.contains("@") ? pattern : pattern + "@host");
+        }
+        if (peer.format == Format.JSON && !print) {
+            throw new UsageException("--format json needs --print");
+        }
+        return peer.query(client -> {
+            try {
+                return show(command(find(client), cookie()));
+            } catch (NoShellException e) {
+                peer.terminal().error(String.valueOf(e.getMessage()));
+                return ExitCode.NO;
+            } catch (ConfigurationException e) {
+                peer.terminal().error(String.valueOf(e.getMessage()));
+                return ExitCode.USAGE;
+            }
+        });
+    }
+
+    /// Reads the cookie for the connection check. Empty if no file was given or if it is a pipe,
+    /// whose single read is left to `erl`.
+    private Optional<Cookie> cookie() {
+        boolean isPipe =
+                cookieFile != null
+                        && Files.isReadable(cookieFile)
+                        && !Files.isRegularFile(cookieFile)
+                        && !Files.isDirectory(cookieFile);
+        return isPipe
+                ? Optional.empty()
+                : Optional.ofNullable(cookieFile).map(it -> Arguments.cookie(it, environment()));
+    }
+
+    private boolean isPattern() {
+        return pattern.contains("*") || pattern.contains("?");
+    }
+
+    /// Finds the node's entry in the mesh. An unknown full name gives an empty result instead of an
+    /// error, because its host may run a plain epmd.
+    private Optional<NodeEntry> find(MeshClient client)
+            throws MeshClientException, NoShellException {
+        List<NodeEntry> found =
+                isPattern()
+                        ? client.names(Scope.MESH, Optional.of(pattern)).stream()
+                                .filter(NodeEntry::winner)
+                                .toList()
+                        : client.lookup(pattern).stream().toList();
+        if (found.isEmpty() && (isPattern() || !pattern.contains("@"))) {
+            throw new NoShellException(
+                    "no node matches '%s'. 'epmesh names' lists the nodes".formatted(pattern));
+        }
+        if (found.size() > 1) {
+            String names =
+                    NaturalOrder.byNode(found, NodeEntry::node).stream()
+                            .limit(MAX_NAMES_SHOWN)
+                            .map(it -> it.node().toString())
+                            .collect(Collectors.joining(", "));
+            throw new NoShellException(
+                    "%d nodes match '%s': %s%s. Name one of them"
+                            .formatted(
+                                    found.size(),
+                                    pattern,
+                                    names,
+                                    found.size() > MAX_NAMES_SHOWN ? " and more" : ""));
+        }
+        return found.stream().findFirst();
+    }
+
+    private String command(Optional<NodeEntry> entry, Optional<Cookie> cookie)
+            throws NoShellException, ConfigurationException {
+        FullName node = entry.map(NodeEntry::node).orElseGet(() -> Arguments.node(pattern));
+        if (!RemoteShell.accepts(node)) {
+            throw new NoShellException(
+                    "'%s' cannot be passed to erl (expected: letters, digits, _ and -, no - first)"
+                            .formatted(node));
+        }
+        Configuration configuration =
+                Configuration.of(
+                        peer.sourcesOfPeer().orElse(peer.sources()), HostFacts.read(environment()));
+        NodeRoute.Found route =
+                switch (peer.doctor()
+                        .route(node, entry, peer.port(), configuration.dataDir(), cookie)) {
+                    case NodeRoute.Found found -> found;
+                    case NodeRoute.Missing(String reason) ->
+                            throw new NoShellException(
+                                    "%s. 'epmesh doctor %s%s' says more"
+                                            .formatted(
+                                                    reason,
+                                                    node,
+                                                    cookie.isEmpty() ? "" : " --cookie-file FILE"));
+                };
+        RemoteShell shell = new RemoteShell(node, route, peer.port());
+        protocolFlags(node, route, configuration).ifPresent(shell::addFlags);
+        if (cookieFile != null) {
+            shell.readCookie(cookieFile);
+        }
+        List<String> hostNames = configuration.host().names();
+        return iex ? shell.iex(hostNames) : shell.erl(hostNames);
+    }
+
+    /// The flags that select the node's distribution protocol, if any are needed. The user's own
+    /// `-proto_dist` is never replaced, because that could turn TLS into clear text.
+    private Optional<String> protocolFlags(
+            FullName node, NodeRoute.Found route, Configuration configuration)
+            throws NoShellException {
+        String needed = RemoteShell.protocol(route);
+        Optional<String> given = ErlFlags.protocols(environment()).stream().findFirst();
+        if (given.isPresent()) {
+            // The address family is the user's choice, since a node may listen in both.
+            if (given.get().endsWith("_tls") != needed.endsWith("_tls")) {
+                throw new NoShellException(
+                        "%s needs -proto_dist %s, but the environment sets %s. Remove that from"
+                                        .formatted(node, needed, given.get())
+                                + " ERL_AFLAGS, ERL_FLAGS or ERL_ZFLAGS");
+            }
+            return Optional.empty();
+        }
+        return switch (route.encryption()) {
+            case NONE ->
+                    Optional.of("-proto_dist " + needed).filter(_ -> needed.startsWith("inet6"));
+            case MESH_TLS -> Optional.of(tlsFlags(node, needed, configuration));
+            case OTHER_TLS -> {
+                // This call throws a more specific error if this host has no usable certificate at
+                // all.
+                String _ = tlsFlags(node, needed, configuration);
+                throw noCertificate(node, needed, "it does not accept this host's certificate");
+            }
+        };
+    }
+
+    private String tlsFlags(FullName node, String protocol, Configuration configuration)
+            throws NoShellException {
+        try {
+            return ErlFlags.variables(
+                            configuration,
+                            peer.dataDir(HostFacts.read(environment())),
+                            protocol.startsWith("inet6"),
+                            Map.of())
+                    .getOrDefault("ERL_AFLAGS", "");
+        } catch (IOException | ConfigurationException e) {
+            throw noCertificate(node, protocol, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static NoShellException noCertificate(FullName node, String protocol, String reason) {
+        return new NoShellException(
+                "%s uses TLS, but %s. For a certificate of your own, set".formatted(node, reason)
+                        + " ERL_FLAGS='-proto_dist %s -ssl_dist_optfile FILE'".formatted(protocol));
+    }
+
+    private int show(String command) throws IOException, NoShellException {
+        Integer execCode = Integer.getInteger(EXEC_CODE);
+        if (print || execCode == null) {
+            switch (peer.format) {
+                case JSON -> peer.json(out -> MeshJson.texts(out, Map.of("command", command)));
+                case TABLE -> peer.terminal().out().println(command);
+            }
+            return ExitCode.OK;
+        }
+        if (!Boolean.getBoolean(HAS_TERMINAL)) {
+            throw new NoShellException(
+                    "a remote shell needs a terminal: without one, the end of its input can stop"
+                            + " the node. Use ssh -t or docker exec -it");
+        }
+        String program = iex ? "iex" : "erl";
+        if (Arrays.stream(environment().getOrDefault("PATH", "").split(":", -1))
+                .noneMatch(directory -> Files.isExecutable(Path.of(directory, program)))) {
+            throw new NoShellException(
+                    "%s is not on the PATH. Install %s, or add its directory"
+                            .formatted(program, iex ? "Elixir" : "Erlang"));
+        }
+        peer.terminal().out().println(command);
+        return execCode;
+    }
+
+    private Map<String, String> environment() {
+        return peer.terminal().environment();
+    }
+}

@@ -1,0 +1,156 @@
+package io.epmesh.cli.partitions;
+
+import io.epmesh.addon.relay.api.CableEntry;
+import io.epmesh.addon.relay.api.CableJson;
+import io.epmesh.addon.relay.api.CableList;
+import io.epmesh.addon.relay.api.CableView;
+import io.epmesh.addon.relay.api.RelayClient;
+import io.epmesh.addon.relay.rules.RuleEntry;
+import io.epmesh.addon.relay.rules.RuleId;
+import io.epmesh.addon.relay.rules.SortedRules;
+import io.epmesh.api.report.Status;
+import io.epmesh.api.report.Status.PeerRef;
+import io.epmesh.cli.command.Command;
+import io.epmesh.cli.command.ExitCode;
+import io.epmesh.cli.command.HelpText;
+import io.epmesh.cli.command.Usage;
+import io.epmesh.cli.session.PeerOptions;
+import io.epmesh.cli.terminal.Table;
+import io.epmesh.cli.terminal.Terminal;
+import io.epmesh.cli.terminal.Words;
+import io.epmesh.names.NaturalOrder;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.List;
+
+/// The command `cables`.
+public final class CablesCommand implements Command {
+    private static final Comparator<CableEntry> ORDER =
+            Comparator.comparing(CableEntry::peer, NaturalOrder.TEXTS)
+                    .thenComparing(it -> it.cable().source(), NaturalOrder.TEXTS)
+                    .thenComparing(it -> it.cable().target(), NaturalOrder.TEXTS);
+
+    private final PeerOptions peer;
+
+    public CablesCommand(Terminal terminal) {
+        peer = new PeerOptions(terminal);
+    }
+
+    @Override
+    public Usage usage() {
+        return peer.usage("Lists cables, and what is cut or slowed.")
+                .note(HelpText.CABLE)
+                .note(
+                        "SOURCE is the node that opened a cable. ON RESTART says"
+                                + " whether it survives the restart of a peer. The cables of"
+                                + " silent and orphaned peers are missing.")
+                .example("epmesh cables");
+    }
+
+    @Override
+    public int run() throws IOException {
+        return peer.query(client -> {
+            CableList list = new RelayClient(client).cables();
+            List<PeerRef> orphaned = Status.orphaned(client.peers().iterator());
+            switch (peer.format) {
+                case TABLE -> print(list, orphaned);
+                case JSON -> peer.json(out -> CableJson.cables(out, list, orphaned));
+            }
+            return ExitCode.OK;
+        });
+    }
+
+    static Table table(List<RuleEntry> entries) {
+        Table rules =
+                new Table(
+                        "ONE",
+                        "OTHER",
+                        "ONE SENDS",
+                        "OTHER SENDS",
+                        "TIME LEFT",
+                        "BY",
+                        "WHEN",
+                        "RULE");
+        for (RuleEntry cut : SortedRules.of(entries)) {
+            List<String> sides = SortedRules.sides(cut);
+            boolean isLowFirst = sides.getFirst().equals(cut.pair().low().toString());
+            rules.row(
+                    sides.getFirst(),
+                    sides.getLast(),
+                    (isLowFirst ? cut.lowToHigh() : cut.highToLow()).toString(),
+                    (isLowFirst ? cut.highToLow() : cut.lowToHigh()).toString(),
+                    cut.remaining().map(CablesCommand::seconds).orElse("ever"),
+                    cut.writer(),
+                    cut.when().truncatedTo(ChronoUnit.SECONDS).toString(),
+                    cut.rule().map(RuleId::toString).orElse("-"));
+        }
+        return rules;
+    }
+
+    private static Table cableTable(CableList list) {
+        Table cables =
+                new Table(
+                        "RELAY",
+                        "SOURCE",
+                        "TARGET",
+                        "STATE",
+                        "TO TARGET",
+                        "TO SOURCE",
+                        "AGE",
+                        "BYTES TO",
+                        "BYTES FROM",
+                        "ON RESTART");
+        for (CableEntry entry : list.cables().stream().sorted(ORDER).toList()) {
+            CableView cable = entry.cable();
+            cables.row(
+                    entry.peer(),
+                    cable.source(),
+                    cable.target(),
+                    switch (cable.state()) {
+                        case WAITING -> "waiting";
+                        case JOINED -> "joined";
+                        case BROKEN -> "broken";
+                    },
+                    cable.treatment().toTarget().toString(),
+                    cable.treatment().toSource().toString(),
+                    seconds(cable.age()),
+                    Long.toString(cable.bytesToTarget()),
+                    Long.toString(cable.bytesToSource()),
+                    cable.resumable() ? "survives" : "ends");
+        }
+        return cables;
+    }
+
+    private void print(CableList list, List<PeerRef> orphaned) {
+        PrintStream out = peer.terminal().out();
+        Table rules = table(list.rules());
+        if (list.rules().isEmpty()) {
+            out.println("nothing is cut or slowed");
+        } else {
+            rules.print(out);
+        }
+        out.println();
+        if (list.cables().isEmpty()) {
+            out.println(
+                    "no cables: no connection between nodes passes through a relay. See 'epmesh help cut'");
+        } else {
+            cableTable(list).print(out);
+        }
+        Words.explain(rules.cells(), peer.terminal());
+        list.silent().stream()
+                .sorted(NaturalOrder.TEXTS)
+                .forEach(silent -> out.println("silent: " + Table.printable(silent)));
+        for (PeerRef each : NaturalOrder.sorted(orphaned, PeerRef::name)) {
+            out.printf(
+                    "orphaned: %s (not answering, so its cables are not listed)%n",
+                    Table.printable(each.name()));
+        }
+    }
+
+    private static String seconds(Duration time) {
+        return time.toSeconds() + "s";
+    }
+}

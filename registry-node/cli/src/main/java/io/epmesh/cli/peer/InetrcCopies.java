@@ -1,0 +1,104 @@
+package io.epmesh.cli.peer;
+
+import io.epmesh.addon.dns.hosts.Inetrc;
+import io.epmesh.addon.dns.hosts.ResolverFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.UUID;
+
+/// The inetrc files that `epmesh env` writes for a user when the peer's inetrc is missing or
+/// unsuitable.
+///
+/// A shell keeps the path in `ERL_INETRC` for as long as it runs. So the file goes into the user's
+/// state directory, which unlike the cache is not cleaned up, and later calls reuse the same file
+/// name. Root saves the variables for services, whose users cannot enter its home, so its copies go
+/// into a directory of the system.
+record InetrcCopies(Map<String, String> environment) {
+    /// The launcher's property for the directory of root's copies.
+    private static final String SYSTEM_DIRECTORY = "epmesh.inetrcs";
+
+    private static final String PLAIN = "inetrc-plain-";
+    private static final String EXTENDED = "inetrc-extended-";
+
+    /// Writes a copy, to the cache if the user has no writable state directory.
+    ///
+    /// @param peer identifies the host and its peer, because hosts may share a home directory
+    Path write(String text, String peer) throws IOException {
+        String own = Inetrc.ownPart(text);
+        String name =
+                (own.isEmpty() ? PLAIN : EXTENDED)
+                        + UUID.nameUUIDFromBytes((peer + own).getBytes(StandardCharsets.UTF_8));
+        Path state = stateDirectory();
+        Path cache = base("XDG_CACHE_HOME", ".cache").resolve("epmesh");
+        try {
+            return writeIn(isShared(cache) || isOfAnotherUser(state) ? cache : state, name, text);
+        } catch (IOException noStateDirectory) {
+            return writeIn(cache, name, text);
+        }
+    }
+
+    /// It is not called "epmesh", because that is the default data directory of this user's peer.
+    private Path stateDirectory() {
+        String ofSystem = System.getProperty(SYSTEM_DIRECTORY);
+        boolean isRoot = System.getProperty("user.name").equals("root");
+        return ofSystem != null && isRoot && !environment.containsKey("XDG_STATE_HOME")
+                ? Path.of(ofSystem)
+                : base("XDG_STATE_HOME", ".local/state").resolve("epmesh-env");
+    }
+
+    /// Whether to prefer the cache because it is outside the home directory. The user may have
+    /// chosen it so that other users can read the file.
+    private boolean isShared(Path cache) {
+        return !environment.containsKey("XDG_STATE_HOME") && !cache.startsWith(home());
+    }
+
+    /// Whether another user owns the directory, or its nearest existing parent. Root may run with a
+    /// user's `HOME`. If root created the state directory there, that user's peer could not create
+    /// its data directory.
+    private static boolean isOfAnotherUser(Path directory) throws IOException {
+        Path parent = directory.getParent();
+        if (parent != null && !Files.exists(directory)) {
+            return isOfAnotherUser(parent);
+        }
+        return !Files.getOwner(directory).getName().equals(System.getProperty("user.name"));
+    }
+
+    /// Whether a path names a copy, also one in the cache of version 0.6.0 or older.
+    static boolean isCopy(Path file) {
+        return isPlain(file)
+                || isExtended(file)
+                || file.toString().matches(".*/epmesh/inetrc-[0-9a-f]{1,8}");
+    }
+
+    /// Whether a path names a copy that has only epmesh's settings.
+    static boolean isPlain(Path file) {
+        return hasPrefix(file, PLAIN);
+    }
+
+    /// Whether a path names a copy that also has an application's settings.
+    static boolean isExtended(Path file) {
+        return hasPrefix(file, EXTENDED);
+    }
+
+    private static boolean hasPrefix(Path file, String prefix) {
+        return String.valueOf(file.getFileName()).matches(prefix + "[0-9a-f-]{36}");
+    }
+
+    private static Path writeIn(Path directory, String name, String text) throws IOException {
+        Path file = Files.createDirectories(directory).resolve(name);
+        new ResolverFile(file).write(text);
+        return file;
+    }
+
+    private Path base(String variable, String inHome) {
+        String named = environment.getOrDefault(variable, "");
+        return named.startsWith("/") ? Path.of(named) : home().resolve(inHome);
+    }
+
+    private Path home() {
+        return Path.of(environment.getOrDefault("HOME", System.getProperty("user.home", "")));
+    }
+}

@@ -1,0 +1,42 @@
+package io.epmesh.cli.peer;
+
+import io.epmesh.api.session.MeshClient;
+import io.epmesh.cli.command.Command;
+import io.epmesh.cli.command.Usage;
+import io.epmesh.cli.session.PeerOptions;
+import io.epmesh.cli.terminal.Terminal;
+import io.epmesh.gossip.WriteOutcome;
+import java.io.IOException;
+
+/// The command `leave`.
+public final class LeaveCommand implements Command {
+    private final PeerOptions peer;
+
+    public LeaveCommand(Terminal terminal) {
+        peer = new PeerOptions(terminal);
+    }
+
+    @Override
+    public Usage usage() {
+        return peer.usage("Makes the peer leave the mesh and exit.")
+                .note(
+                        "Its nodes keep running, but other hosts no longer list them."
+                                + " To only stop a peer, stop its service or send it SIGTERM.")
+                .example("epmesh leave");
+    }
+
+    @Override
+    public int run() throws IOException {
+        return peer.write("left the mesh", LeaveCommand::leave);
+    }
+
+    /// Asks the peer to leave, and waits until it has closed its port. An epmd that starts before
+    /// then fails to bind, and exits.
+    private static WriteOutcome leave(MeshClient client) {
+        WriteOutcome result = client.leave();
+        if (result instanceof WriteOutcome.Done) {
+            client.awaitEnd();
+        }
+        return result;
+    }
+}

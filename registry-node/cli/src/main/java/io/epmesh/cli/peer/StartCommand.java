@@ -1,0 +1,148 @@
+package io.epmesh.cli.peer;
+
+import io.epmesh.api.config.Configuration;
+import io.epmesh.api.config.ConfigurationException;
+import io.epmesh.api.config.ConfigurationKey;
+import io.epmesh.api.config.HostFacts;
+import io.epmesh.api.config.PortBase;
+import io.epmesh.api.config.Secrets;
+import io.epmesh.api.config.Setting;
+import io.epmesh.api.config.Sources;
+import io.epmesh.cli.command.Arguments;
+import io.epmesh.cli.command.Command;
+import io.epmesh.cli.command.ExitCode;
+import io.epmesh.cli.command.HelpText;
+import io.epmesh.cli.command.Usage;
+import io.epmesh.cli.terminal.Terminal;
+import io.epmesh.core.adoption.SavedPort;
+import io.epmesh.core.log.DaemonLog;
+import io.epmesh.daemon.Preload;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Runs a peer. Its options are the keys of the configuration.
+public final class StartCommand implements Command {
+    private final String description;
+    private final List<String> examples;
+    private final Terminal terminal;
+    private final Starter starter;
+    private final Map<ConfigurationKey, String> flags = new EnumMap<>(ConfigurationKey.class);
+    private @Nullable Path config;
+    private boolean imports;
+
+    private StartCommand(
+            String description, List<String> examples, Terminal terminal, Starter starter) {
+        this.description = description;
+        this.examples = examples;
+        this.terminal = terminal;
+        this.starter = starter;
+    }
+
+    public static Command start(Terminal terminal, Starter starter) {
+        return new StartCommand(
+                "Runs a peer in the foreground. Each setting is an option.",
+                List.of("epmesh start", "epmesh start --join h1,h2 --key-file mesh.pem"),
+                terminal,
+                starter);
+    }
+
+    /// The command `takeover`: a start that replaces another epmd.
+    public static Command takeover(Terminal terminal, Starter starter) {
+        StartCommand command =
+                new StartCommand(
+                        "Runs a peer in the foreground, in place of the epmd on this host, whose"
+                                + " names stay registered.",
+                        List.of("epmesh takeover --join h1,h2 --key-file mesh.pem"),
+                        terminal,
+                        starter);
+        command.flags.put(ConfigurationKey.TAKEOVER, "true");
+        return command;
+    }
+
+    /// The command `import`, which records the names for the next start to adopt.
+    public static Command importing(Terminal terminal, Starter starter) {
+        StartCommand command =
+                new StartCommand(
+                        "Saves the names of the epmd on this host in data-dir, for the next start"
+                                + " to adopt. With --takeover, it also stops that epmd.",
+                        List.of("epmesh import --data-dir /var/lib/epmesh"),
+                        terminal,
+                        starter);
+        command.imports = true;
+        return command;
+    }
+
+    @Override
+    public Usage usage() {
+        Usage usage = new Usage(description);
+        for (ConfigurationKey.Group group : ConfigurationKey.Group.values()) {
+            usage.heading(group.title());
+            Stream.of(ConfigurationKey.values())
+                    .filter(key -> key.group() == group)
+                    .forEach(key -> add(key, usage));
+        }
+        usage.option(
+                "--config",
+                "FILE",
+                "file with key = value lines; each option above is a key",
+                text -> config = Arguments.file("--config", text));
+        examples.forEach(usage::example);
+        return usage.note(HelpText.CABLE);
+    }
+
+    private void add(ConfigurationKey key, Usage usage) {
+        String name = "--" + key.key();
+        String meaning = "%s (default: %s)".formatted(key.meaning(), key.byDefault());
+        if (key.label().equals("BOOLEAN")) {
+            usage.optional(name, key.label(), meaning, text -> flags.put(key, text));
+        } else {
+            usage.option(name, key.label(), meaning, text -> flags.put(key, text));
+        }
+    }
+
+    @Override
+    public int run() throws Exception {
+        Preload.start();
+        Configuration configuration;
+        try {
+            HostFacts facts = HostFacts.read(terminal.environment());
+            Sources sources = PortBase.withSaved(sources(facts), facts);
+            Configuration given = Configuration.of(sources, facts);
+            Secrets.refuseAsLog(given, Optional.ofNullable(config));
+            DaemonLog.setUp(given.logLevel(), given.logFormat(), given.logFile());
+            configuration = PortBase.avoidConflict(given, sources, facts);
+        } catch (ConfigurationException | IOException e) {
+            terminal.error(String.valueOf(e.getMessage()));
+            return ExitCode.USAGE;
+        }
+        try {
+            int exit = starter.run(configuration);
+            if (imports && exit == ExitCode.OK) {
+                // Save a changed port-base now: import usually runs as root and sees the port
+                // ranges of all nodes, which the service's user cannot.
+                PortBase.saveMove(configuration);
+            }
+            return exit;
+        } finally {
+            DaemonLog.flush();
+        }
+    }
+
+    /// Reads the settings, and adds the listen addresses of the epmd that this peer replaces.
+    /// Addresses that the operator has set take precedence.
+    private Sources sources(HostFacts facts) throws ConfigurationException {
+        Sources sources = Sources.read(flags, Optional.ofNullable(config), terminal.environment());
+        Configuration given = Configuration.of(sources, facts);
+        SavedPort savedPort = new SavedPort(given);
+        Optional<Setting> running =
+                imports || given.takeover() ? savedPort.addressesOfRunningEpmd() : Optional.empty();
+        Optional<Setting> addresses = running.isPresent() ? running : savedPort.savedAddresses();
+        return addresses.map(sources::with).orElse(sources);
+    }
+}

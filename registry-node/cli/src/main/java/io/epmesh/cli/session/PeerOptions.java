@@ -1,0 +1,350 @@
+package io.epmesh.cli.session;
+
+import io.epmesh.addon.relay.api.CableJson;
+import io.epmesh.addon.relay.rules.RuleResult;
+import io.epmesh.api.config.ConfigurationException;
+import io.epmesh.api.config.ConfigurationKey;
+import io.epmesh.api.config.HostFacts;
+import io.epmesh.api.config.Operator;
+import io.epmesh.api.config.Setting;
+import io.epmesh.api.config.Sources;
+import io.epmesh.api.config.Syntax;
+import io.epmesh.api.json.MeshJson;
+import io.epmesh.api.report.Staleness;
+import io.epmesh.api.session.MeshClient;
+import io.epmesh.api.session.MeshClientException;
+import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.cli.command.Arguments;
+import io.epmesh.cli.command.EndpointArgument;
+import io.epmesh.cli.command.ExitCode;
+import io.epmesh.cli.command.Usage;
+import io.epmesh.cli.doctor.Doctor;
+import io.epmesh.cli.terminal.Format;
+import io.epmesh.cli.terminal.Table;
+import io.epmesh.cli.terminal.Terminal;
+import io.epmesh.cli.terminal.Timing;
+import io.epmesh.cli.terminal.Words;
+import io.epmesh.gossip.WriteOutcome;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The options of all commands that contact a peer: which peer, and the output format.
+public final class PeerOptions {
+
+    private final Terminal terminal;
+    private final Set<Staleness> warnings = new HashSet<>();
+
+    public Format format = Format.TABLE;
+    private @Nullable String epmdPort;
+    private @Nullable Path config;
+    private @Nullable String operatorFile;
+
+    public PeerOptions(Terminal terminal) {
+        this.terminal = terminal;
+    }
+
+    /// The usage of a command that asks a peer. The command adds its own options.
+    public Usage usage(String description) {
+        return new Usage(description)
+                .option(
+                        "--format",
+                        "FORMAT",
+                        "table (default) or json",
+                        text -> format = Usage.choice(Format.class, "--format", text))
+                .option(
+                        "--epmd-port",
+                        "PORT",
+                        "port of the peer on this host",
+                        text -> epmdPort = text)
+                .option(
+                        "--config",
+                        "FILE",
+                        "configuration file with epmd-port and operator-file",
+                        text -> config = Arguments.file("--config", text))
+                .option(
+                        "--operator-file",
+                        "FILE",
+                        "file with the operator token, if the peer has one",
+                        text -> operatorFile = text);
+    }
+
+    public Terminal terminal() {
+        return terminal;
+    }
+
+    public Timing timing() {
+        return terminal.timing();
+    }
+
+    /// The checks of `epmesh doctor`, with this command's timeouts.
+    public Doctor doctor() {
+        return new Doctor(timing().deadlines());
+    }
+
+    /// Runs an action in a read-only session. A failure is printed as one sentence.
+    public int query(SessionAction action) throws IOException {
+        return withSession(this::connect, action);
+    }
+
+    private int withSession(Connector connector, SessionAction action) throws IOException {
+        try (MeshClient client = connector.open()) {
+            int exitCode = action.run(client);
+            client.warning().ifPresent(this::warn);
+            return exitCode;
+        } catch (ConfigurationException e) {
+            terminal.error(String.valueOf(e.getMessage()));
+            return ExitCode.USAGE;
+        } catch (MeshClientException e) {
+            terminal.error(String.valueOf(e.getMessage()));
+            return exitCode(e);
+        }
+    }
+
+    /// Warns that the peer's data may be stale, unless this command has already printed the same
+    /// warning.
+    public void warn(Staleness staleness) {
+        if (warnings.add(staleness)) {
+            terminal.error("warning: " + staleness.sentence());
+        }
+    }
+
+    public static int exitCode(MeshClientException e) {
+        return switch (e) {
+            case MeshClientException.Refused _ -> ExitCode.NO;
+            case MeshClientException.Bug _ -> ExitCode.BUG;
+            case MeshClientException.Unreachable _, MeshClientException.NotEpmesh _ ->
+                    ExitCode.NO_PEER;
+        };
+    }
+
+    /// Asks the peer to write, and prints the outcome.
+    public int write(String done, Function<MeshClient, WriteOutcome> write) throws IOException {
+        return write((_, _) -> done(done), write);
+    }
+
+    public int write(Success success, Function<MeshClient, WriteOutcome> write) throws IOException {
+        return withSession(
+                this::connectToWrite,
+                client ->
+                        switch (write.apply(client)) {
+                            case WriteOutcome.Done done -> {
+                                success.print(client, done);
+                                yield ExitCode.OK;
+                            }
+                            case WriteOutcome.Refused(String reason) -> refused(reason);
+                            case WriteOutcome.Unknown(String reason) -> unknown(reason);
+                        });
+    }
+
+    /// Asks the peer to cut or fix, and prints the outcome.
+    public int changeRules(
+            Function<RuleResult, String> done, Function<MeshClient, RuleResult> change)
+            throws IOException {
+        return withSession(
+                this::connectToWrite,
+                client -> {
+                    RuleResult result = change.apply(client);
+                    return switch (result.outcome()) {
+                        case WriteOutcome.Done _ -> {
+                            switch (format) {
+                                case JSON -> json(out -> CableJson.done(out, result));
+                                case TABLE ->
+                                        RuleOutput.print(
+                                                done.apply(result), result, client, terminal.out());
+                            }
+                            yield result.warnings().isEmpty() ? ExitCode.OK : ExitCode.NO;
+                        }
+                        case WriteOutcome.Refused(String reason) -> refused(reason);
+                        case WriteOutcome.Unknown(String reason) -> unknown(reason);
+                    };
+                });
+    }
+
+    private int refused(String reason) {
+        terminal.error("refused: " + reason);
+        return ExitCode.NO;
+    }
+
+    private int unknown(String reason) {
+        terminal.error("outcome unknown; the change may have taken effect: " + reason);
+        return ExitCode.NO_PEER;
+    }
+
+    /// Writes a result in the requested format.
+    public void print(Table table, Json json) throws IOException {
+        switch (format) {
+            case TABLE -> {
+                table.print(terminal.out());
+                Words.explain(table.cells(), terminal);
+            }
+            case JSON -> json(json);
+        }
+    }
+
+    /// Writes one line of a result that arrives in pieces.
+    public void line(String text, Json json) throws IOException {
+        switch (format) {
+            case TABLE -> terminal.out().println(Table.printable(text));
+            case JSON -> json(json);
+        }
+    }
+
+    public void json(Json json) throws IOException {
+        json.write(terminal.out());
+        terminal.out().println();
+    }
+
+    /// Opens a session that only reads. It does not need the token, so none is read.
+    public MeshClient connect() throws ConfigurationException, MeshClientException {
+        return connect(timing().session());
+    }
+
+    /// Opens a read-only session, with the given timeout for the whole session.
+    public MeshClient connect(Duration timeout) throws ConfigurationException, MeshClientException {
+        return connect(sources(), timeout, "");
+    }
+
+    /// Opens a session with the token, if there is one. A package's launcher names the service's
+    /// token, which is the default of `EPMESH_OPERATOR_FILE` for users who can read it.
+    public MeshClient connectToWrite() throws ConfigurationException, MeshClientException {
+        Map<String, String> environment = new HashMap<>(terminal.environment());
+        String packaged = System.getProperty("epmesh.operator");
+        if (packaged != null && Files.isReadable(Path.of(packaged))) {
+            environment.putIfAbsent("EPMESH_OPERATOR_FILE", packaged);
+        }
+        Sources sources = sources(environment);
+        return connect(sources, timing().session(), token(sources));
+    }
+
+    public Sources sources() throws ConfigurationException {
+        return sources(terminal.environment());
+    }
+
+    private Sources sources(Map<String, String> environment) throws ConfigurationException {
+        Map<ConfigurationKey, String> flags = new EnumMap<>(ConfigurationKey.class);
+        if (epmdPort != null) {
+            flags.put(ConfigurationKey.EPMD_PORT, epmdPort);
+        }
+        if (operatorFile != null) {
+            flags.put(ConfigurationKey.OPERATOR_FILE, operatorFile);
+        }
+        return Sources.read(flags, Optional.ofNullable(config), environment);
+    }
+
+    /// The EPMD port of this host's peer.
+    public int port() throws ConfigurationException {
+        return EndpointArgument.epmdPort(sources());
+    }
+
+    /// The configuration of this host's peer; empty if none is running.
+    public Optional<Sources> sourcesOfPeer() throws ConfigurationException {
+        Map<ConfigurationKey, String> values = new EnumMap<>(ConfigurationKey.class);
+        values.put(ConfigurationKey.DNS, "off"); // older peers have no such key
+        try (MeshClient client = MeshClient.connect(loopback(), port(), timing().session())) {
+            for (Setting setting : client.settings()) {
+                ConfigurationKey.of(setting.key())
+                        .ifPresent(key -> values.put(key, setting.value()));
+            }
+        } catch (MeshClientException noPeer) {
+            return Optional.empty();
+        }
+        // 0 means "any free port", so substitute the port in use.
+        values.replace(ConfigurationKey.EPMD_PORT, "0", String.valueOf(port()));
+        return Optional.of(Sources.read(values, Optional.empty(), Map.of()));
+    }
+
+    /// The data directory according to this command's flags, environment and configuration file. A
+    /// running peer is not asked.
+    public Path dataDir(HostFacts host) throws ConfigurationException {
+        return sources()
+                .value(ConfigurationKey.DATA_DIR, host.stateDir().toString(), Syntax.DIRECTORY);
+    }
+
+    private static String token(Sources sources) throws ConfigurationException {
+        Optional<Path> file =
+                sources.value(ConfigurationKey.OPERATOR_FILE, Syntax.NONE, Syntax.FILE).stream()
+                        .findFirst();
+        try {
+            return file.isPresent() ? Operator.read(file.get()).token() : "";
+        } catch (IOException e) {
+            boolean isDenied =
+                    file.filter(it -> !Files.isReadable(it) && !Files.notExists(it)).isPresent();
+            throw new ConfigurationException(
+                    e.getMessage() + (isDenied ? ". " + Operator.SERVICE_ADVICE : ""));
+        }
+    }
+
+    /// Opens a session with the first peer that grants one, or reports why the last has not. This
+    /// host's own peer is tried first, because only it accepts writes.
+    private MeshClient connect(Sources sources, Duration timeout, String token)
+            throws ConfigurationException, MeshClientException {
+        List<EndpointArgument> peers =
+                new ArrayList<>(EndpointArgument.ofPeers(sources, terminal.environment()));
+        peers.sort(Comparator.comparing(it -> !isOnThisHost(it)));
+        for (EndpointArgument peer : peers.subList(0, peers.size() - 1)) {
+            try {
+                return connect(peer, timeout, token);
+            } catch (MeshClientException e) {
+                terminal.error("warning: trying the next peer: " + e.getMessage());
+            }
+        }
+        return connect(peers.getLast(), timeout, token);
+    }
+
+    private static boolean isOnThisHost(EndpointArgument peer) {
+        String host = peer.host().orElseGet(PeerOptions::loopback);
+        return OwnAddresses.containsLiteral(host) || HostFacts.readNames().contains(host);
+    }
+
+    private static MeshClient connect(EndpointArgument address, Duration timeout, String token)
+            throws MeshClientException {
+        return MeshClient.connect(
+                address.host().orElseGet(PeerOptions::loopback),
+                address.port().orElseThrow(),
+                timeout,
+                token);
+    }
+
+    public static String loopback() {
+        return OwnAddresses.loopback().getHostAddress();
+    }
+
+    /// Reports success.
+    public void done(String text) throws IOException {
+        switch (format) {
+            case TABLE -> terminal.out().println(text);
+            case JSON -> json(out -> MeshJson.texts(out, Map.of("result", "done")));
+        }
+    }
+
+    private interface Connector {
+        MeshClient open() throws ConfigurationException, MeshClientException;
+    }
+
+    public interface Success {
+        void print(MeshClient client, WriteOutcome.Done done) throws IOException;
+    }
+
+    public interface SessionAction {
+        /// Returns the exit code.
+        int run(MeshClient client) throws MeshClientException, IOException;
+    }
+
+    public interface Json {
+        void write(OutputStream out) throws IOException;
+    }
+}

@@ -1,0 +1,113 @@
+package io.epmesh.cli.session;
+
+import io.epmesh.addon.relay.rules.RuleResult;
+import io.epmesh.addon.relay.rules.RuleResult.RuleWarning;
+import io.epmesh.api.config.ReportedSettings;
+import io.epmesh.api.session.MeshClient;
+import io.epmesh.api.session.MeshClientException;
+import io.epmesh.cli.terminal.Table;
+import io.epmesh.names.NaturalOrder;
+import io.epmesh.names.PeerEntry;
+import java.io.PrintStream;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Prints the result of `cut`, `slow`, `partition` or `fix` in human-readable form.
+final class RuleOutput {
+    private static final Comparator<RuleWarning> WARNING_ORDER =
+            Comparator.comparing(RuleWarning::kind)
+                    .thenComparing(RuleWarning::one, NaturalOrder.TEXTS)
+                    .thenComparing(RuleWarning::other, NaturalOrder.TEXTS);
+
+    private RuleOutput() {}
+
+    static void print(String done, RuleResult result, MeshClient peer, PrintStream out) {
+        out.println(done);
+        result.report()
+                .flatMap(RuleResult.Report::rule)
+                .ifPresent(it -> out.println("rule: " + it));
+        result.report().stream()
+                .flatMap(it -> it.remaining().stream())
+                .forEach(it ->
+                        out.println(Table.printable("remains: " + it.rule() + " " + it.text())));
+        result.warnings().stream()
+                .sorted(WARNING_ORDER)
+                .map(RuleOutput::text)
+                .forEach(out::println);
+        advice(result.warnings(), peer).forEach(out::println);
+    }
+
+    private static String text(RuleWarning warning) {
+        String one = Table.printable(warning.one());
+        String other = Table.printable(warning.other());
+        return switch (warning.kind()) {
+            case NO_CABLE -> "no cable: " + one + " " + other;
+            case UNATTRIBUTED -> "not attributed: " + one + " -> " + other;
+            case SILENT -> "silent: " + one;
+            case OLD_RELAY -> "old relay: " + one + " may not follow this rule. Upgrade it.";
+        };
+    }
+
+    /// The advice for the result's warnings. A pair may be reported without a cable only because
+    /// the relay could not identify the calling node. Reconnecting would not help such a pair, so
+    /// it is not advised.
+    private static Stream<String> advice(List<RuleWarning> warnings, MeshClient peer) {
+        List<RuleWarning> unknown =
+                warnings.stream()
+                        .filter(it -> it.kind() == RuleWarning.Kind.UNATTRIBUTED)
+                        .filter(it -> it.one().startsWith("unknown@"))
+                        .toList();
+        Set<String> targets = unknown.stream().map(RuleWarning::other).collect(Collectors.toSet());
+        return Stream.concat(
+                warnings.stream()
+                        .filter(it -> it.kind() == RuleWarning.Kind.NO_CABLE)
+                        .filter(it -> !targets.contains(it.one()) && !targets.contains(it.other()))
+                        .limit(1)
+                        .flatMap(it -> Stream.of(relayAdvice(peer), reconnectAdvice(it))),
+                unknown.stream().limit(1).map(RuleOutput::attributionAdvice));
+    }
+
+    private static String relayAdvice(MeshClient peer) {
+        return isRelaySetUp(peer)
+                ? "The rule applies to nodes that are not connected yet as soon as they connect"
+                        + " through a relay."
+                : "A connection gets a cable if the called node's peer runs with '--relay all'."
+                        + " If the caller has the Erlang client, its own peer needs that instead.";
+    }
+
+    /// Whether this peer has `relay = all`, and all other running peers have a relay. Their modes
+    /// cannot be checked, because peers do not announce them.
+    private static boolean isRelaySetUp(MeshClient peer) {
+        try {
+            peer.extendDeadline();
+            return new ReportedSettings(peer.settings()).relaysAll()
+                    && peer.peers().stream()
+                            .filter(it -> !it.self() && it.state() == PeerEntry.State.UP)
+                            .allMatch(it -> it.relayPort() != 0);
+        } catch (MeshClientException unknown) {
+            return false; // the rule is stored, and the general advice is still true
+        }
+    }
+
+    private static String attributionAdvice(RuleWarning warning) {
+        return "Name %s as a side to include such connections."
+                        .formatted(Table.printable(warning.one()))
+                + " A peer can tell nodes with TLS apart if each has its own user or systemd unit.";
+    }
+
+    /// Tells the operator how to reconnect two nodes through a relay. epmesh does not force this:
+    /// only the nodes can close their connection without harming others, and Mnesia treats any
+    /// disconnect as a partition.
+    private static String reconnectAdvice(RuleWarning warning) {
+        String one = Table.printable(warning.one());
+        String other = Table.printable(warning.other());
+        boolean isPair = !(one + other).matches(".*[*?].*");
+        return "Nodes that connected before must reconnect: restart one of the two,"
+                + " or type in the shell of %s:".formatted(isPair ? one : "one")
+                + " erlang:disconnect_node('%s')."
+                        .formatted(isPair ? other : "NAME@HOST of the other");
+    }
+}

@@ -1,0 +1,75 @@
+package io.epmesh.cli.terminal;
+
+import io.epmesh.addon.relay.rules.Effect;
+import io.epmesh.addon.relay.rules.RuleEntry;
+import io.epmesh.addon.relay.rules.SortedRules;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/// Wording that several commands share. The dashboard's `words.js` uses the same wording.
+public final class Words {
+    /// The shell command that makes nodes load the Erlang client. Put it at the end of a message,
+    /// so that it is easy to copy.
+    public static final String CLIENT_LINE = "eval \"$(epmesh env --client)\"";
+
+    /// The advice for a node that can be reached only with the Erlang client.
+    public static final String USE_CLIENT = "start the calling nodes after: " + CLIENT_LINE;
+
+    /// Explanations for the jargon in listings. The terms themselves cannot be replaced, because
+    /// scripts parse them.
+    private static final Map<String, String> TERMS =
+            Map.of(
+                    "orphaned", "the peer of that host is not answering; its nodes may still run",
+                    "quarantined", "that peer is ignored, because it announces too many names",
+                    "adopted", "the node kept running while its peer restarted",
+                    "host assumed",
+                            "the node has not told its full name, so the part after the @ may differ",
+                    "stall", "traffic is blocked, and neither node is notified",
+                    "peer-orphaned", "that peer stopped answering",
+                    "peer-merged", "that peer kept running, and can be reached again");
+
+    private Words() {}
+
+    /// Prints an explanation for each known term in `words`. The output goes to standard error,
+    /// which scripts do not parse.
+    public static void explain(Stream<String> words, Terminal terminal) {
+        words.filter(TERMS::containsKey)
+                .distinct()
+                .forEach(it -> terminal.err().printf("(%s: %s)%n", it, TERMS.get(it)));
+    }
+
+    /// {@return what a rule does, and to whom}
+    public static String rule(RuleEntry rule) {
+        String effect =
+                switch (rule.lowToHigh().or(rule.highToLow())) {
+                    case Effect.Open _ -> "traffic unchanged";
+                    case Effect.Slow slow ->
+                            "traffic slowed by %d ms".formatted(slow.latency().toMillis());
+                    case Effect.Stall _ -> "traffic blocked";
+                    case Effect.Reset _ -> "connections closed at once";
+                };
+        return "%s%s between %s"
+                .formatted(
+                        effect,
+                        rule.lowToHigh().equals(rule.highToLow()) ? "" : " one way",
+                        String.join(" and ", SortedRules.sides(rule)));
+    }
+
+    /// {@return a number with its noun, which takes an s in the plural}
+    public static String count(long number, String noun) {
+        return number + " " + noun + (number == 1 ? "" : "s");
+    }
+
+    /// {@return a time in its largest useful unit}
+    public static String time(Duration time) {
+        if (time.toSeconds() < 60) {
+            return String.format(Locale.ROOT, "%.1f s", time.toMillis() / 1e3);
+        }
+        if (time.toHours() < 2) {
+            return time.toMinutes() + " min";
+        }
+        return time.toDays() < 2 ? time.toHours() + " h" : time.toDays() + " d";
+    }
+}

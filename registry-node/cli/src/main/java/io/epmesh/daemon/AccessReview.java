@@ -1,0 +1,50 @@
+package io.epmesh.daemon;
+
+import io.epmesh.addon.relay.PeerRelay;
+import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.core.local.PeerAddresses;
+import io.epmesh.core.session.MeshSessions;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.names.PeerDescription;
+import io.epmesh.names.table.NameTable;
+import java.net.InetAddress;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Closes the client sessions and relay tunnels of hosts that are no longer peers. Owned by the
+/// gossip thread.
+///
+/// A change of the mesh key does not close tunnels, because nodes must stay connected during key
+/// rotation.
+final class AccessReview {
+    private final PeerAddresses peers;
+    private final MeshSessions sessions;
+    private final PeerRelay relay;
+    private Map<PeerId, PeerDescription> last = Map.of();
+
+    AccessReview(PeerAddresses peers, MeshSessions sessions, PeerRelay relay) {
+        this.peers = peers;
+        this.sessions = sessions;
+        this.relay = relay;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // the map instance is reused if no peer changed
+    void published(NameTable table) {
+        Map<PeerId, PeerDescription> now = table.descriptions();
+        if (now == last) {
+            return;
+        }
+        Set<InetAddress> gone =
+                last.entrySet().stream()
+                        .filter(peer -> !now.containsKey(peer.getKey()))
+                        .flatMap(peer -> PeerAddresses.of(peer.getValue()).stream())
+                        .filter(it -> !peers.contains(it) && !OwnAddresses.contains(it))
+                        .collect(Collectors.toUnmodifiableSet());
+        last = now;
+        sessions.review();
+        if (!gone.isEmpty()) {
+            relay.resetTunnels(gone);
+        }
+    }
+}

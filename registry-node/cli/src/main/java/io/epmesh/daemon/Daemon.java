@@ -1,0 +1,184 @@
+package io.epmesh.daemon;
+
+import io.epmesh.addon.dns.PeerDns;
+import io.epmesh.addon.http.HttpPorts;
+import io.epmesh.addon.http.PeerMonitoring;
+import io.epmesh.addon.relay.RelayAddon;
+import io.epmesh.addon.relay.TunnelKey;
+import io.epmesh.addon.tls.NodeTls;
+import io.epmesh.api.config.Configuration;
+import io.epmesh.api.config.PortBase;
+import io.epmesh.api.disk.UnwrittenFile;
+import io.epmesh.base.threads.Deadlines;
+import io.epmesh.core.Core;
+import io.epmesh.core.Lifetime;
+import io.epmesh.core.LookupParts;
+import io.epmesh.core.RegistryParts;
+import io.epmesh.core.mesh.DataDirectory;
+import io.epmesh.core.mesh.Replication;
+import io.epmesh.epmd.EpmdServer;
+import io.epmesh.gossip.transport.MeshKey;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// Runs one peer from start to end: the [Core] and the four add-ons. It answers EPMD first, and
+/// joins the mesh afterwards.
+public final class Daemon {
+    private static final Logger LOG = System.getLogger(Daemon.class.getName());
+
+    private final Configuration configuration;
+    private final Optional<MeshKey> key;
+    private final Deadlines deadlines;
+    private final SavedChoices choices;
+    private final Lifetime lifetime;
+    private final Core core;
+    private final NodeTls tls = new NodeTls();
+    private final RelayAddon relay;
+    private final PeerDns dns;
+    private final Deque<AutoCloseable> servers = new ArrayDeque<>();
+
+    /// The addresses at which a peer actually answers; `http` is empty if it is off.
+    record Ports(int epmd, Optional<InetSocketAddress> http) {}
+
+    /// Runs a peer until it is stopped.
+    ///
+    /// @return the exit code: 0 after a normal stop, 1 if it could not start, 70 after a bug
+    public static int run(Configuration configuration) throws InterruptedException {
+        return run(configuration, Deadlines.ofThisProcess(), _ -> {});
+    }
+
+    /// @param up called once, when the peer answers
+    static int run(Configuration configuration, Deadlines deadlines, Consumer<Ports> up)
+            throws InterruptedException {
+        try {
+            return new Daemon(configuration, deadlines).run(up);
+        } catch (DataDirectory.InUseException | IOException e) {
+            LOG.log(Level.ERROR, e.getMessage());
+            return 1;
+        }
+    }
+
+    /// Builds each part once, after the parts that it uses. No port is opened yet.
+    private Daemon(Configuration configuration, Deadlines deadlines)
+            throws DataDirectory.InUseException, IOException, InterruptedException {
+        this.configuration = configuration;
+        this.deadlines = deadlines;
+        Preconditions checked = Preconditions.check(configuration, deadlines);
+        key = checked.key();
+        choices = new SavedChoices(configuration.dataDir());
+        lifetime = new Lifetime(configuration.epmd().stopsOnKill(), deadlines);
+        Consumer<Throwable> onBug = lifetime::stopForBug;
+        TunnelKey tunnelKey = TunnelKey.of(key);
+        RegistryParts registry = RegistryParts.of(configuration, tls::client, onBug, deadlines);
+        LookupParts lookups = LookupParts.of(configuration, registry, deadlines);
+        Replication replication = registry.replication();
+        relay =
+                new RelayAddon(
+                        configuration, tunnelKey, registry, lookups.resolver(), onBug, deadlines);
+        dns = new PeerDns(configuration, replication, lookups.aliases(), onBug);
+        replication.onPublished((_, _) -> dns.changed());
+        Core.Hooks hooks =
+                new Core.Hooks(
+                        relay.sessions(),
+                        relay.cables()::open,
+                        this::files,
+                        dns::withBoundAddress,
+                        relay::disconnect);
+        core =
+                new Core(
+                        configuration,
+                        checked.operator(),
+                        registry,
+                        lookups,
+                        hooks,
+                        lifetime,
+                        deadlines);
+        AccessReview review = new AccessReview(lookups.peers(), core.sessions, relay.cables());
+        replication.onPublished((_, _) -> review.published(replication.table()));
+    }
+
+    private int run(Consumer<Ports> up) throws InterruptedException, IOException {
+        PortBase.saveMove(configuration);
+        tls.start(core.registry.network(), key, lifetime::stopForBug);
+        EpmdServer epmd;
+        HttpPorts http;
+        try {
+            relay.start();
+            Optional<EpmdServer> listening = core.listen();
+            if (listening.isEmpty()) {
+                return failed();
+            }
+            epmd = listening.get();
+            servers.push(epmd);
+            relay.cables().attach(name -> epmd.connectionOf(name).join());
+            dns.start(epmd.port());
+            http =
+                    HttpPorts.start(
+                            core,
+                            relay.rules(),
+                            new PeerMonitoring(core, epmd, dns, relay.statistics(), deadlines));
+            servers.push(http);
+        } catch (IOException cannotListen) {
+            LOG.log(Level.ERROR, cannotListen.getMessage());
+            return failed();
+        }
+        lifetime.onSignal(this::signalled);
+        epmd.ready();
+        core.join();
+        Ports ports = new Ports(epmd.port(), http.address());
+        StartMessages.log(LOG, core, ports, relay.cables().address());
+        up.accept(ports);
+        return lifetime.await(this::close);
+    }
+
+    private Core.NodeFiles files(Optional<String> host) {
+        List<UnwrittenFile> unwritten = new ArrayList<>(dns.unwritten());
+        tls.unwritten().ifPresent(unwritten::add);
+        return new Core.NodeFiles(dns.isPending(host), dns.omittedHosts(), unwritten);
+    }
+
+    private void signalled() {
+        relay.drain(core.sessions.stoppingNodes());
+        if (configuration.leavesOnStop()) {
+            // Otherwise each remote peer would close its share of the cables separately.
+            relay.disconnect();
+            lifetime.leave(core.mesh);
+        } else {
+            lifetime.stop();
+        }
+    }
+
+    private int failed() {
+        choices.restore(core.hasEndedEpmd());
+        close();
+        return 1;
+    }
+
+    /// Closes all components, starting with the relay. Closing the EPMD server first would end only
+    /// the relayed connections that came in through its port. Nodes would report that loss over
+    /// their remaining connections, and OTP's `global` would then disconnect more nodes.
+    private void close() {
+        relay.disconnect();
+        for (AutoCloseable server : servers) {
+            try {
+                server.close();
+            } catch (Exception e) {
+                LOG.log(Level.WARNING, "error while shutting down: {0}", e.toString());
+            }
+        }
+        core.stopServing();
+        dns.close();
+        core.stopProbing();
+        tls.close();
+        core.close();
+        relay.close(); // gossip calls the rules until it has stopped
+    }
+}

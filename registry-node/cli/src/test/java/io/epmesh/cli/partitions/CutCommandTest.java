@@ -1,0 +1,62 @@
+package io.epmesh.cli.partitions;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.addon.relay.FakeRelayMesh;
+import io.epmesh.addon.relay.api.CableSamples;
+import io.epmesh.addon.relay.rules.RuleResult;
+import io.epmesh.api.config.Setting;
+import io.epmesh.cli.Epmesh;
+import io.epmesh.cli.terminal.Terminal;
+import io.epmesh.cli.terminal.Timings;
+import io.epmesh.core.session.SessionServer;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class CutCommandTest {
+    private static final RuleResult.RuleWarning NO_CABLE =
+            new RuleResult.RuleWarning(RuleResult.RuleWarning.Kind.NO_CABLE, "a@h1", "b@h2");
+
+    @Test
+    void cut_ofHosts_namesThemInsteadOfCountingPairs() {
+        assertThat(cut("all", "h1", "h2")).isEqualTo("cut *@h1 | *@h2 for 10m\n");
+    }
+
+    @Test
+    void cut_ofNames_countsThePairsWithACable() {
+        assertThat(cut("all", "a@h1", "b@h2,c@h2", NO_CABLE)).startsWith("cut 1 of 2 pairs for");
+    }
+
+    @Test
+    void cut_ofUnconnectedNodes_advisesTheRelayOnlyIfItIsNotSet() {
+        assertThat(cut("All", "a@h1", "b@h2", NO_CABLE))
+                .contains("will apply")
+                .doesNotContain("--relay");
+        assertThat(cut("module", "a@h1", "b@h2", NO_CABLE)).contains("will apply", "--relay all");
+    }
+
+    private static String cut(
+            String relay, String left, String right, RuleResult.RuleWarning... warnings) {
+        FakeRelayMesh mesh = new FakeRelayMesh();
+        mesh.ruleResult = CompletableFuture.completedFuture(CableSamples.done(List.of(warnings)));
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        PrintStream out = new PrintStream(bytes, true, UTF_8);
+        try (SessionServer server =
+                new SessionServer(mesh, List.of(new Setting("relay", relay, "flag --relay")))) {
+            Terminal terminal =
+                    new Terminal(
+                            out,
+                            out,
+                            Map.of("EPMESH_PEER", "127.0.0.1:" + server.port()),
+                            Timings.LONG_TIMEOUTS);
+            assertThat(Epmesh.run(terminal, _ -> 0, "cut", left, right))
+                    .isEqualTo(warnings.length == 0 ? 0 : 1);
+        }
+        return bytes.toString(UTF_8);
+    }
+}

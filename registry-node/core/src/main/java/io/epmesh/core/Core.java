@@ -1,0 +1,265 @@
+package io.epmesh.core;
+
+import io.epmesh.api.config.Configuration;
+import io.epmesh.api.config.ConfigurationKey;
+import io.epmesh.api.config.Operator;
+import io.epmesh.api.config.Setting;
+import io.epmesh.api.config.SoftwareVersion;
+import io.epmesh.api.disk.UnwrittenFile;
+import io.epmesh.api.report.Readiness;
+import io.epmesh.api.session.Welcome;
+import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.base.threads.Deadlines;
+import io.epmesh.core.epmd.EpmdDirectory;
+import io.epmesh.core.epmd.EpmdStarter;
+import io.epmesh.core.local.DefaultHostNames;
+import io.epmesh.core.lookup.Resolution;
+import io.epmesh.core.mesh.Convergence;
+import io.epmesh.core.mesh.HostNamePropagation;
+import io.epmesh.core.mesh.MappingCheck;
+import io.epmesh.core.mesh.Mesh;
+import io.epmesh.core.mesh.OrphanVerification;
+import io.epmesh.core.mesh.PendingNames;
+import io.epmesh.core.mesh.ReplicatedMesh;
+import io.epmesh.core.mesh.Replication;
+import io.epmesh.core.session.MeshSessions;
+import io.epmesh.core.session.SessionAccess;
+import io.epmesh.core.session.SessionHooks;
+import io.epmesh.epmd.EpmdServer;
+import io.epmesh.gossip.discovery.JoinProblem;
+import io.epmesh.names.NodeEntry;
+import io.netty.channel.Channel;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/// The registry of one peer: its EPMD port, its sessions and its part in the mesh. It knows the
+/// add-ons only through [Hooks]. The thread that starts the peer also closes it.
+public final class Core {
+    /// Time for a leaving peer's last messages to reach the others.
+    private static final long LEAVE_GRACE_MILLIS = 300;
+
+    /// How often the system's host name is read.
+    private static final long HOST_NAME_SECONDS = 2;
+
+    /// How often the peer polls its [HostNamePropagation].
+    private static final long INTRODUCTION_MILLIS = 200;
+
+    /// How long the thread `epmd` may take to end, if no server has started on it.
+    private static final Duration EPMD_STOP = Duration.ofSeconds(5);
+
+    /// What the core asks of the add-ons.
+    ///
+    /// @param relayPort opens a listener at an address that leads to a node, and returns its port
+    /// @param files takes the host that a client waits for; empty: those of all peers
+    /// @param settings corrects what `config show` prints
+    /// @param left runs after this peer has left the mesh
+    public record Hooks(
+            SessionHooks sessions,
+            BiFunction<Resolution.ViaRelay, InetAddress, CompletionStage<Optional<Integer>>>
+                    relayPort,
+            Function<Optional<String>, NodeFiles> files,
+            UnaryOperator<List<Setting>> settings,
+            Runnable left) {}
+
+    /// The state of the files that add-ons write for nodes; see [Readiness].
+    public record NodeFiles(
+            boolean hostsPending, int hostsOmitted, List<UnwrittenFile> unwritten) {}
+
+    public final Configuration configuration;
+    public final Operator operator;
+    public final RegistryParts registry;
+    public final LookupParts lookups;
+    public final Mesh mesh;
+    public final MeshSessions sessions;
+    private final Hooks hooks;
+    private final Lifetime lifetime;
+    private final Deadlines deadlines;
+    private final HostNamePropagation introduction;
+    private final EpmdStarter epmdStarter;
+
+    /// Connects the parts. No port is opened yet.
+    public Core(
+            Configuration configuration,
+            Operator operator,
+            RegistryParts registry,
+            LookupParts lookups,
+            Hooks hooks,
+            Lifetime lifetime,
+            Deadlines deadlines) {
+        this.configuration = configuration;
+        this.operator = operator;
+        this.registry = registry;
+        this.lookups = lookups;
+        this.hooks = hooks;
+        this.lifetime = lifetime;
+        this.deadlines = deadlines;
+        Replication replication = registry.replication();
+        introduction =
+                registry.introduction(() -> hooks.files().apply(Optional.empty()).hostsPending());
+        mesh = mesh();
+        sessions =
+                new MeshSessions(
+                        mesh,
+                        hooks.sessions(),
+                        this::welcome,
+                        () -> hooks.settings().apply(registry.network().settings()),
+                        new SessionAccess(
+                                Core::isLocal, lookups.access()::admitsMeshReader, operator));
+        EpmdDirectory directory =
+                new EpmdDirectory(
+                        lookups.resolver(),
+                        replication::table,
+                        hooks.relayPort(),
+                        lookups.unmapped(),
+                        registry.waits()::needed,
+                        mesh::pendingName,
+                        lifetime::killRequested);
+        epmdStarter =
+                new EpmdStarter(
+                        configuration,
+                        registry.handshake(),
+                        registry.adoption(),
+                        replication,
+                        registry.epmd(),
+                        sessions,
+                        directory,
+                        lookups.access());
+        registry.nodes().onChange(replication::ownChanged);
+        replication.onPublished(registry.network()::published);
+    }
+
+    private Mesh mesh() {
+        Replication replication = registry.replication();
+        PendingNames pending =
+                new PendingNames(
+                        replication.published(), registry.nodes(), registry.waits(), deadlines);
+        int version = NodeEntry.Protocol.UNREGISTERED.highestVersion();
+        MappingCheck mappingCheck =
+                new MappingCheck(replication::table, it -> registry.handshake().ask(it, version));
+        return new ReplicatedMesh(
+                replication.published(),
+                lookups.resolver(),
+                replication::running,
+                new Convergence(
+                        replication::table,
+                        reach -> replication.running().statuses(reach),
+                        registry.network()::report),
+                new ReplicatedMesh.ThisPeer(
+                        task -> Thread.ofVirtual().name("resolve").start(task),
+                        this::readiness,
+                        pending::await,
+                        mappingCheck::leadsTo,
+                        this::left,
+                        () -> registry.schedule(lifetime::stop, LEAVE_GRACE_MILLIS)));
+    }
+
+    private Welcome welcome() {
+        String peer = registry.replication().identity().peer().toString();
+        return Welcome.of(peer, configuration.gossip().meshName(), SoftwareVersion.text());
+    }
+
+    private static boolean isLocal(Channel channel) {
+        return channel.remoteAddress() instanceof InetSocketAddress remote
+                && OwnAddresses.contains(remote.getAddress());
+    }
+
+    /// Opens the EPMD port, after a takeover if there is one.
+    ///
+    /// @return empty if the port could not be opened, which is logged
+    public Optional<EpmdServer> listen() throws InterruptedException, IOException {
+        Optional<EpmdServer> started = epmdStarter.start();
+        started.ifPresent(epmd ->
+                registry.nodes().describe(it -> it.toBuilder().epmdPort(epmd.port()).build()));
+        return started;
+    }
+
+    /// {@return whether [#listen] has ended the epmd that this peer was to replace}
+    public boolean hasEndedEpmd() {
+        return epmdStarter.hasEndedEpmd();
+    }
+
+    /// Joins the mesh, and starts the periodic checks.
+    public void join() throws IOException {
+        Replication replication = registry.replication();
+        replication.start();
+        followIntroduction();
+        if (configuration.isDefault(ConfigurationKey.HOST_NAME)) {
+            DefaultHostNames names =
+                    new DefaultHostNames(
+                            registry.nodes(), replication::table, registry.network()::renamed);
+            var _ =
+                    registry.scheduler()
+                            .scheduleWithFixedDelay(
+                                    names::check,
+                                    HOST_NAME_SECONDS,
+                                    HOST_NAME_SECONDS,
+                                    TimeUnit.SECONDS);
+        }
+        new OrphanVerification(
+                        registry.handshake(),
+                        registry.scheduler(),
+                        replication::table,
+                        (owner, results) ->
+                                replication
+                                        .running()
+                                        .publishVerification(
+                                                owner.id(), owner.heartbeat(), results),
+                        lifetime::stopForBug,
+                        System::nanoTime)
+                .start();
+    }
+
+    /// Polls the [HostNamePropagation] until it is over. Its timer starts only at the first
+    /// `isOver` call after the peer has joined, so without polling it would start late.
+    private void followIntroduction() {
+        if (!introduction.isOver()) {
+            registry.schedule(this::followIntroduction, INTRODUCTION_MILLIS);
+        }
+    }
+
+    private Readiness readiness(Optional<String> host) {
+        boolean hasJoined = registry.replication().hasJoined();
+        NodeFiles files = hooks.files().apply(host);
+        List<UnwrittenFile> unwritten = new ArrayList<>(files.unwritten());
+        unwritten.addAll(registry.replication().unwritten());
+        registry.adoption().unwritten().ifPresent(unwritten::add);
+        registry.network().unwritten().ifPresent(unwritten::add);
+        List<JoinProblem> problems = registry.network().report().problems();
+        Readiness own =
+                new Readiness(
+                        hasJoined, problems, files.hostsPending(), files.hostsOmitted(), unwritten);
+        return (hasJoined && !introduction.isOver() ? own.onNewHost() : own)
+                .withConfigurationProblems(sessions.problems());
+    }
+
+    private void left() {
+        registry.replication().left();
+        sessions.stoppingNodes().announceLeft();
+        registry.schedule(hooks.left(), 0);
+    }
+
+    /// Ends the thread of the EPMD port. Close its server first.
+    public void stopServing() {
+        registry.epmd().stop(deadlines.of(EPMD_STOP));
+    }
+
+    public void stopProbing() {
+        registry.scheduler().shutdownNow();
+        registry.handshake().close();
+    }
+
+    public void close() {
+        registry.adoption().close();
+        registry.replication().close();
+    }
+}

@@ -1,0 +1,48 @@
+package io.epmesh.core;
+
+import io.epmesh.api.config.Configuration;
+import io.epmesh.api.config.HostAliases;
+import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.base.threads.Deadlines;
+import io.epmesh.core.epmd.UnmappedNodes;
+import io.epmesh.core.local.AccessRules;
+import io.epmesh.core.local.LocalNodes;
+import io.epmesh.core.local.PeerAddresses;
+import io.epmesh.core.lookup.Resolver;
+import io.epmesh.core.lookup.ThisHost;
+
+/// The components of a peer that check which clients may look up nodes, and that resolve those
+/// lookups.
+public record LookupParts(
+        PeerAddresses peers,
+        AccessRules access,
+        HostAliases aliases,
+        Resolver resolver,
+        UnmappedNodes unmapped) {
+    public static LookupParts of(
+            Configuration configuration, RegistryParts registry, Deadlines deadlines) {
+        LocalNodes nodes = registry.nodes();
+        PeerAddresses peers = new PeerAddresses(registry.replication()::table);
+        AccessRules access =
+                new AccessRules(configuration.epmd(), peers::contains, System::nanoTime);
+        HostAliases aliases = new HostAliases();
+        Resolver resolver =
+                new Resolver(
+                        () -> nodes.hosts().getFirst(),
+                        configuration.staticPorts(),
+                        configuration.relay(),
+                        ThisHost.of(
+                                nodes,
+                                aliases,
+                                it ->
+                                        (peers.contains(it) || access.mayRegister(it))
+                                                && access.mayReadMesh(it)));
+        UnmappedNodes unmapped =
+                new UnmappedNodes(
+                        deadlines.of(UnmappedNodes.EPMD_TIMEOUT),
+                        it -> peers.contains(it) || OwnAddresses.contains(it),
+                        configuration.epmd()::mayAsk,
+                        registry.handshake()::ask);
+        return new LookupParts(peers, access, aliases, resolver, unmapped);
+    }
+}

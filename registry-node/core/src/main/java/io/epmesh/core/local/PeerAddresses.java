@@ -1,0 +1,60 @@
+package io.epmesh.core.local;
+
+import io.epmesh.base.network.Addresses;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.names.PeerDescription;
+import io.epmesh.names.table.NameTable;
+import java.net.InetAddress;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
+
+/// The addresses of all hosts with a peer: those that peers advertise, gossip on, or list among
+/// their host names. Dead peers count until they are reaped, because their nodes may still run.
+/// Peers that left do not count. Thread-safe.
+public final class PeerAddresses {
+    private final Supplier<NameTable> table;
+    private volatile Known known = new Known(HashTreePMap.empty(), Set.of());
+
+    /// The cached addresses.
+    ///
+    /// @param from the peer descriptions from which `addresses` was computed. Changes to nodes
+    ///   leave this map the same, and so keep the cache valid
+    private record Known(PMap<PeerId, PeerDescription> from, Set<InetAddress> addresses) {}
+
+    public PeerAddresses(Supplier<NameTable> table) {
+        this.table = table;
+    }
+
+    public boolean contains(InetAddress address) {
+        return now().contains(address);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // fast; an equal copy only causes a rebuild
+    private Set<InetAddress> now() {
+        PMap<PeerId, PeerDescription> descriptions = table.get().descriptions();
+        if (known.from() != descriptions) {
+            known =
+                    new Known(
+                            descriptions,
+                            descriptions.values().stream()
+                                    .flatMap(peer -> of(peer).stream())
+                                    .collect(Collectors.toUnmodifiableSet()));
+        }
+        return known.addresses();
+    }
+
+    /// The addresses of one peer's host.
+    public static Set<InetAddress> of(PeerDescription peer) {
+        return Stream.of(
+                        peer.advertise().stream(),
+                        peer.hosts().stream(),
+                        Stream.of(peer.gossipHost()))
+                .flatMap(texts -> texts)
+                .flatMap(text -> Addresses.parse(text).stream())
+                .collect(Collectors.toUnmodifiableSet());
+    }
+}

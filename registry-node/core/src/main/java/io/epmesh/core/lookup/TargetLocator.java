@@ -1,0 +1,190 @@
+package io.epmesh.core.lookup;
+
+import io.epmesh.base.network.Addresses;
+import io.epmesh.core.local.LocalNode;
+import io.epmesh.core.local.PeerAddresses;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.names.FullName;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.NodeRegistration;
+import io.epmesh.names.PeerDescription;
+import io.epmesh.names.table.NameTable;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// Finds how a relay reaches a node: on this host at its own addresses, on another host through the
+/// relay there. It dials the node itself if there is no such relay, or if the node's name asks for
+/// another network. Thread-safe.
+public final class TargetLocator {
+
+    private final Function<String, Optional<LocalNode>> nodes;
+
+    /// Tried before the advertised addresses: loopback works without a network, and some nodes
+    /// listen only there.
+    private final List<InetAddress> loopbacks;
+
+    /// @param nodes finds this host's registered nodes by short name
+    /// @param meshAddresses the loopback addresses that stand for the mesh host
+    TargetLocator(Function<String, Optional<LocalNode>> nodes, Set<InetAddress> meshAddresses) {
+        this.nodes = nodes;
+        Set<InetAddress> own = new LinkedHashSet<>();
+        own.add(Addresses.LOOPBACK_V4);
+        own.addAll(meshAddresses);
+        own.add(Addresses.LOOPBACK_V6);
+        this.loopbacks = List.copyOf(own);
+    }
+
+    /// Where the relay connects to reach a node; empty if the node accepts no connections or has no
+    /// address.
+    Optional<Target> of(NodeEntry entry, NameTable now) {
+
+        if (now.isOwn(entry)) {
+            return here(entry.node(), now).map(Target.class::cast);
+        }
+        if (entry.peer().isEmpty()) {
+            return address(entry.address(), entry.port()).map(TargetLocator::near);
+        }
+        PeerId owner = PeerId.parse(entry.peer().get());
+        return now.registration(entry)
+                .flatMap(node ->
+                        now.description(owner)
+                                .flatMap(peer -> elsewhere(node, peer, entry.state())));
+    }
+
+    private static Optional<Target> elsewhere(
+            NodeRegistration node, PeerDescription owner, NodeEntry.State state) {
+        // A node in a container is reached through the tunnel even while its peer is down, because
+        // on this host the same address may belong to a different container.
+        boolean usesTunnel =
+                isBehindRelay(node.registeredAddress(owner), owner)
+                        || (state == NodeEntry.State.UP && !namesOtherNetwork(node, owner));
+        return tunnel(owner)
+                .filter(_ -> usesTunnel)
+                .<Target>map(Target.Tunnelled::new)
+                .or(() ->
+                        address(addressForPeers(node, owner), node.port())
+                                .map(TargetLocator::near));
+    }
+
+    /// Whether a node has registered from a container, at a peer whose relay leads there.
+    static boolean isBehindRelay(String registeredAddress, PeerDescription owner) {
+        return owner.relayPort() != 0
+                && Addresses.parse(registeredAddress)
+                        .filter(it -> !PeerAddresses.of(owner).contains(it))
+                        .isPresent();
+    }
+
+    /// Whether the node is named by an address of its host at which the tunnel does not listen.
+    private static boolean namesOtherNetwork(NodeRegistration node, PeerDescription owner) {
+        Optional<InetAddress> named = namedHostAddress(node, owner);
+        return named.isPresent() && !named.equals(Addresses.parse(owner.gossipHost()));
+    }
+
+    /// The address at which other peers connect to a node. An address in the node's name is used
+    /// only if its host really has that address. Otherwise any user could make the peers connect
+    /// anywhere by choosing a node name.
+    public static String addressForPeers(NodeRegistration node, PeerDescription owner) {
+        return namedHostAddress(node, owner)
+                .map(InetAddress::getHostAddress)
+                .orElseGet(() -> node.registeredAddress(owner));
+    }
+
+    private static Optional<InetAddress> namedHostAddress(
+            NodeRegistration node, PeerDescription owner) {
+        return node.namedAddress().filter(it -> PeerAddresses.of(owner).contains(it));
+    }
+
+    /// The addresses at which the relay reaches a registered node of this host.
+    ///
+    /// @param node full name; any host part matches if the node's host part is only assumed
+    Optional<Target.Direct> here(FullName node, NameTable now) {
+        return registered(node)
+                .map(it ->
+                        it.address()
+                                .flatMap(literal -> address(literal, it.port()))
+                                .map(TargetLocator::near)
+                                .orElseGet(() -> here(it.port(), now.lookup(it.node()), now)));
+    }
+
+    /// A registered node of this host that takes connections.
+    Optional<LocalNode> registered(FullName node) {
+        return nodes.apply(node.toString())
+                .or(() -> nodes.apply(node.name()))
+                .filter(it -> it.assumed() || it.node().equals(node))
+                .filter(it -> it.port() > 0);
+    }
+
+    /// The addresses to try for a node that a client looked up at the address `asked`. If the node
+    /// runs in a container, the container's address comes first, since its port may not be
+    /// published on the host.
+    Target.Direct askedAt(String name, InetSocketAddress asked, Predicate<InetAddress> isOwn) {
+        Optional<InetSocketAddress> own =
+                nodes.apply(name)
+                        .flatMap(LocalNode::address)
+                        .flatMap(it -> address(it, asked.getPort()))
+                        .filter(it -> !isOwn.test(it.getAddress()));
+        return new Target.Direct(Stream.concat(own.stream(), Stream.of(asked)).distinct().toList());
+    }
+
+    private Target.Direct here(int port, Optional<NodeEntry> entry, NameTable now) {
+        Set<InetSocketAddress> all = new LinkedHashSet<>();
+        entry.filter(now::isOwn)
+                .flatMap(NodeEntry::localAddress)
+                .flatMap(own -> address(own, port))
+                .ifPresent(all::add);
+        loopbacks.forEach(own -> all.add(new InetSocketAddress(own, port)));
+
+        now.description(now.snapshot().self()).stream()
+                .flatMap(self -> self.advertise().stream())
+                .flatMap(own -> address(own, port).stream())
+                .forEach(all::add);
+        return new Target.Direct(List.copyOf(all));
+    }
+
+    /// The tunnel ports of the other living peers.
+    public static Map<PeerId, InetSocketAddress> tunnels(NameTable now) {
+        Map<PeerId, InetSocketAddress> tunnels = new TreeMap<>();
+        now.descriptions()
+                .forEach((peer, description) -> {
+                    if (now.isLiving(peer) && !peer.equals(now.snapshot().self())) {
+                        tunnel(description).ifPresent(tunnel -> tunnels.put(peer, tunnel));
+                    }
+                });
+        return tunnels;
+    }
+
+    private static Optional<InetSocketAddress> tunnel(PeerDescription peer) {
+        return peer.relayPort() == 0
+                ? Optional.empty()
+                : address(peer.gossipHost(), peer.relayPort());
+    }
+
+    /// A target that tries an address of this host first, and then 127.0.0.1 and 127.0.1.1, to
+    /// which a host's own name often resolves.
+    static Target.Direct orLoopback(InetAddress address, int port) {
+        return new Target.Direct(
+                Stream.of(address, Addresses.LOOPBACK_V4, InetAddress.ofLiteral("127.0.1.1"))
+                        .distinct()
+                        .map(it -> new InetSocketAddress(it, port))
+                        .toList());
+    }
+
+    static Target.Direct near(InetSocketAddress address) {
+        return new Target.Direct(List.of(address));
+    }
+
+    static Optional<InetSocketAddress> address(String literal, int port) {
+        return Addresses.parse(literal)
+                .filter(_ -> port != 0)
+                .map(it -> new InetSocketAddress(it, port));
+    }
+}

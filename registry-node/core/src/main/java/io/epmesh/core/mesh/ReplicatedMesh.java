@@ -1,0 +1,441 @@
+package io.epmesh.core.mesh;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.epmesh.api.report.Readiness;
+import io.epmesh.api.report.Staleness;
+import io.epmesh.api.report.Status;
+import io.epmesh.base.bytes.Bytes;
+import io.epmesh.base.system.SystemResolver;
+import io.epmesh.core.lookup.Lookup;
+import io.epmesh.core.lookup.Resolution;
+import io.epmesh.core.lookup.Resolver;
+import io.epmesh.gossip.Key;
+import io.epmesh.gossip.MappingChange;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.Snapshot.OwnerView;
+import io.epmesh.gossip.Snapshot.Phase;
+import io.epmesh.gossip.WriteOutcome;
+import io.epmesh.gossip.discovery.JoinProblem;
+import io.epmesh.gossip.runtime.Gossip;
+import io.epmesh.names.FullName;
+import io.epmesh.names.LiveIterator;
+import io.epmesh.names.MappingEntry;
+import io.epmesh.names.MappingRequest;
+import io.epmesh.names.MappingTarget;
+import io.epmesh.names.NameReservation;
+import io.epmesh.names.NaturalOrder;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.NodeMapping;
+import io.epmesh.names.NodeRegistration;
+import io.epmesh.names.PeerDescription;
+import io.epmesh.names.PeerEntry;
+import io.epmesh.names.Scope;
+import io.epmesh.names.events.EventHistory;
+import io.epmesh.names.table.MappingChanges;
+import io.epmesh.names.table.NameTable;
+import io.epmesh.names.watch.NameHistory;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.Spliterators;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+
+/// This peer's [Mesh]: reads from the published table, writes to gossip. Thread-safe.
+public final class ReplicatedMesh implements Mesh {
+    private final Published published;
+    private final Resolver resolver;
+    private final Supplier<Gossip> gossip;
+    private final SharedQuery<Status> statuses;
+    private final SharedQuery<Status> statusesNearby;
+
+    private final ThisPeer self;
+
+    /// Clients poll the list of peers, so a peer's names are counted only once after each change.
+    /// Weak keys are compared by identity, and the maps are immutable.
+    private final Cache<Map<Key, Bytes>, Integer> nameCounts =
+            Caffeine.newBuilder().weakKeys().executor(Runnable::run).build();
+
+    /// Read access to the state that [Replication] publishes.
+    ///
+    /// @param names the current names, see [Mesh#history]
+    /// @param absent the peers that are only remembered from before a restart
+    /// @param events the recent events, see [Mesh#events]
+    /// @param onChange adds a listener, see [Mesh#onChange]
+    record Published(
+            Supplier<NameHistory> names,
+            Supplier<List<RememberedMember>> absent,
+            Supplier<EventHistory> events,
+            UnaryOperator<Runnable> onChange) {}
+
+    /// The parts of this peer that are not replicated.
+    ///
+    /// @param hostLookups looks up host names, which may take seconds
+    /// @param readiness see [Mesh#readiness]
+    /// @param pendingName see [Mesh#pendingName]
+    /// @param mappingCheck see [Mesh#mappingLeadsTo]
+    /// @param left called when this peer has left the mesh
+    /// @param stop stops the peer, soon
+    public record ThisPeer(
+            Executor hostLookups,
+            Function<Optional<String>, Readiness> readiness,
+            Function<String, Optional<CompletionStage<Void>>> pendingName,
+            Function<MappingCheck.Client, CompletionStage<Boolean>> mappingCheck,
+            Runnable left,
+            Runnable stop) {}
+
+    /// Creates the mesh view of a peer.
+    ///
+    /// @param gossip supplies the running instance, which is replaced when this peer takes a new
+    ///   identity
+    /// @param convergence checks whether the peers have the same data
+    public ReplicatedMesh(
+            Published published,
+            Resolver resolver,
+            Supplier<Gossip> gossip,
+            Convergence convergence,
+            ThisPeer self) {
+        this.published = published;
+        this.resolver = resolver;
+        this.gossip = gossip;
+
+        this.statuses = new SharedQuery<>(convergence::ask);
+        this.statusesNearby = new SharedQuery<>(convergence::askNearby);
+
+        this.self = self;
+    }
+
+    @Override
+    public Iterator<NodeEntry> names(Scope scope) {
+        return switch (scope) {
+            case MESH -> new LiveIterator<>(() -> table().names(), name -> table().entries(name));
+            case LOCAL ->
+                    new LiveIterator<>(
+                            () -> table().namesHere(), name -> table().entriesHere(name));
+        };
+    }
+
+    @Override
+    public NameHistory history() {
+        return published.names().get();
+    }
+
+    @Override
+    public EventHistory events() {
+        return published.events().get();
+    }
+
+    @Override
+    public Runnable onChange(Runnable changed) {
+        return published.onChange().apply(changed);
+    }
+
+    @Override
+    public boolean isReserved(FullName node) {
+        NameTable now = table();
+        return now.snapshot().owners().values().stream()
+                .filter(owner -> now.isLiving(owner.id()))
+                .anyMatch(owner -> NameReservation.isAmong(owner.entries(), node));
+    }
+
+    @Override
+    public CompletionStage<Boolean> mappingLeadsTo(MappingCheck.Client client) {
+        return self.mappingCheck().apply(client);
+    }
+
+    @Override
+    public Optional<NodeEntry> lookup(String node) {
+        return resolver.resolve(new Lookup.Entry(node), table())
+                        instanceof Resolution.Direct(NodeEntry entry)
+                ? Optional.of(entry)
+                : Optional.empty();
+    }
+
+    @Override
+    public Optional<CompletionStage<Void>> pendingName(String node) {
+        return self.pendingName().apply(node);
+    }
+
+    @Override
+    public CompletionStage<Optional<Staleness>> catchUp() {
+        if (isAlone()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        return gossip.get()
+                .catchUp(() -> !published.absent().get().isEmpty())
+                // Catching up fails if gossip is overloaded or restarts under a new identity. All
+                // other living peers then count as unconfirmed.
+                .exceptionally(_ -> table().snapshot().livingOthers())
+                .thenApply(this::staleness);
+    }
+
+    private Optional<Staleness> staleness(Set<PeerId> unconfirmed) {
+        List<String> hosts =
+                Stream.concat(
+                                hosts(unconfirmed),
+                                published.absent().get().stream()
+                                        .map(it -> it.description().hosts().getFirst()))
+                        .distinct()
+                        .sorted(NaturalOrder.TEXTS)
+                        .toList();
+        boolean caughtUp = hasCaughtUp();
+        if (caughtUp && hosts.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(new Staleness(caughtUp, hosts.isEmpty() ? failingSeeds() : hosts));
+    }
+
+    private List<String> failingSeeds() {
+        return readiness(Optional.empty()).problems().stream()
+                .map(JoinProblem::target)
+                .distinct()
+                .toList();
+    }
+
+    /// The host names of the given peers, for a warning. If several peers share a name, the peer's
+    /// id is used instead, so that the user can pass it to `epmesh forget`.
+    private Stream<String> hosts(Set<PeerId> peers) {
+        if (peers.isEmpty()) {
+            return Stream.empty();
+        }
+        NameTable now = table();
+        Map<String, Long> uses =
+                now.descriptions().values().stream()
+                        .collect(
+                                Collectors.groupingBy(
+                                        it -> it.hosts().getFirst(), Collectors.counting()));
+        return peers.stream()
+                .map(peer ->
+                        now.description(peer)
+                                .map(it -> it.hosts().getFirst())
+                                .filter(host -> uses.getOrDefault(host, 0L) == 1)
+                                .orElse(peer.toString()));
+    }
+
+    /// Whether this peer has received the mesh's data since it started, or has nobody to get it
+    /// from. Having joined is not enough, because a restarted peer counts as joined after some
+    /// seconds even if it has reached nobody.
+    private boolean hasCaughtUp() {
+        Gossip now = gossip.get();
+        return now.hasCaughtUp() || (now.isOnlySeed() && published.absent().get().isEmpty());
+    }
+
+    private boolean isAlone() {
+        return table().snapshot().owners().size() == 1
+                && published.absent().get().isEmpty()
+                && hasCaughtUp();
+    }
+
+    @Override
+    public Iterator<PeerEntry> peers() {
+        // The absent peers are read lazily, after the table, so that a peer that reappears during
+        // the iteration is not listed twice.
+        Stream<PeerEntry> absent =
+                Stream.of(published.absent())
+                        .flatMap(members -> members.get().stream())
+                        .map(RememberedMember::entry);
+        return Stream.concat(
+                        StreamSupport.stream(
+                                Spliterators.spliteratorUnknownSize(peersOfTable(), 0), false),
+                        absent)
+                .iterator();
+    }
+
+    private Iterator<PeerEntry> peersOfTable() {
+        return new LiveIterator<>(
+                () -> table().peers(),
+                place -> {
+                    NameTable now = table();
+                    return Optional.ofNullable(now.snapshot().owners().get(place.id())).stream()
+                            .map(owner -> peer(owner, now))
+                            .toList();
+                });
+    }
+
+    @Override
+    public Iterator<MappingEntry> mappings() {
+        return new LiveIterator<>(
+                () -> table().mappings(), name -> List.copyOf(table().mappingsOf(name).values()));
+    }
+
+    @Override
+    public Readiness readiness(Optional<String> host) {
+        return self.readiness().apply(host);
+    }
+
+    @Override
+    public CompletionStage<Status> status() {
+        return statuses.ask();
+    }
+
+    @Override
+    public CompletionStage<Status> statusNearby() {
+        return statusesNearby.ask();
+    }
+
+    @Override
+    public CompletionStage<WriteOutcome> addMapping(MappingRequest request) {
+        return add(request, UnaryOperator.identity());
+    }
+
+    @Override
+    public CompletionStage<WriteOutcome> addLate(MappingRequest request, Instant made) {
+        return add(request, change -> change.asOf(made.toEpochMilli()));
+    }
+
+    @Override
+    public CompletionStage<WriteOutcome> removeLate(FullName node, Instant made) {
+        return write(
+                MappingChanges.remove(node, table()).stream()
+                        .map(change -> change.asOf(made.toEpochMilli()))
+                        .toList());
+    }
+
+    private CompletionStage<WriteOutcome> add(
+            MappingRequest request, UnaryOperator<MappingChange> dated) {
+        return CompletableFuture.supplyAsync(
+                        () ->
+                                MappingTarget.of(
+                                        request,
+                                        table().peerHosts(),
+                                        SystemResolver::resolve,
+                                        SystemResolver.within(
+                                                SystemResolver.BRIEFLY, SystemResolver::resolve)),
+                        self.hostLookups())
+                .thenCompose(target -> put(request, target, dated));
+    }
+
+    @Override
+    public CompletionStage<WriteOutcome> removeMapping(String node) {
+        boolean knowsMesh = hasCaughtUp();
+        return write(MappingChanges.remove(FullName.parse(node), table()))
+                .thenApply(outcome ->
+                        outcome instanceof WriteOutcome.Done done && !done.changed() && !knowsMesh
+                                ? notCaughtUp(node)
+                                : outcome);
+    }
+
+    private static WriteOutcome notCaughtUp(String node) {
+        return new WriteOutcome.Refused(
+                ("this peer has no mapping of %s, but has not caught up with its mesh since it"
+                                + " started. Try again when it has, or on another host")
+                        .formatted(node));
+    }
+
+    @Override
+    public CompletionStage<WriteOutcome> forget(String peer) {
+        Map<PeerId, RememberedMember> absent = new HashMap<>();
+        published.absent().get().stream()
+                .filter(it -> matches(it.id(), Optional.of(it.description()), peer))
+                .forEach(it -> absent.put(it.id(), it));
+        List<PeerId> matching =
+                Stream.concat(
+                                table().snapshot().owners().values().stream()
+                                        .filter(owner -> owner.phase() != Phase.LEFT)
+                                        .map(OwnerView::id)
+                                        .filter(id -> matches(id, table().description(id), peer)),
+                                absent.keySet().stream())
+                        .distinct()
+                        .toList();
+        if (matching.size() != 1) {
+            return CompletableFuture.completedFuture(
+                    new WriteOutcome.Refused(
+                            matching.isEmpty()
+                                    ? "peer '%s' is not known here".formatted(peer)
+                                    : "peer '%s' is ambiguous, it matches %s. Give the full id"
+                                            .formatted(peer, matching)));
+        }
+        if (matching.getFirst().equals(table().snapshot().self())) {
+            return CompletableFuture.completedFuture(
+                    new WriteOutcome.Refused(
+                            "peer '%s' is this one. To remove it from the mesh, run `epmesh leave`"
+                                    .formatted(peer)));
+        }
+        return Optional.ofNullable(absent.get(matching.getFirst()))
+                .map(it ->
+                        gossip.get().forget(it.id(), it.incarnation(), it.description().encode()))
+                .orElseGet(() -> gossip.get().forget(matching.getFirst()));
+    }
+
+    @Override
+    public CompletionStage<WriteOutcome> leave(CompletionStage<?> answered) {
+        return gossip.get()
+                .leave()
+                .thenApply(outcome -> {
+                    if (outcome instanceof WriteOutcome.Done) {
+                        self.left().run();
+                        answered.thenRun(self.stop());
+                    }
+                    return outcome;
+                });
+    }
+
+    private NameTable table() {
+        return history().table();
+    }
+
+    private static PeerEntry.State state(OwnerView owner) {
+        if (owner.quarantined()) {
+            return PeerEntry.State.QUARANTINED;
+        }
+        return switch (owner.phase()) {
+            case LIVING -> PeerEntry.State.UP;
+            case ORPHANED -> PeerEntry.State.ORPHANED;
+            case LEFT -> PeerEntry.State.LEFT;
+        };
+    }
+
+    private PeerEntry peer(OwnerView owner, NameTable now) {
+        boolean isSelf = owner.id().equals(now.snapshot().self());
+        Optional<PeerDescription> description = now.description(owner.id());
+        return new PeerEntry(
+                owner.id().toString(),
+                now.hostsOf(owner.id()),
+                state(owner),
+                description.map(PeerDescription::advertise).orElse(List.of()),
+                description.map(PeerDescription::epmdPort).orElse(0),
+                description.map(PeerDescription::gossipAddress).orElse(""),
+                description.map(PeerDescription::version).orElse(""),
+                owner.stateVersion().incarnation(),
+                nameCounts.get(owner.entries(), NodeRegistration::count),
+                isSelf ? Optional.of(Duration.ZERO) : gossip.get().silence(owner.id()),
+                isSelf,
+                description.map(PeerDescription::relayPort).orElse(0));
+    }
+
+    private static boolean matches(PeerId id, Optional<PeerDescription> description, String peer) {
+        return (peer.length() >= 4 && id.toString().startsWith(peer))
+                || description.filter(it -> it.hosts().contains(peer)).isPresent();
+    }
+
+    private CompletionStage<WriteOutcome> put(
+            MappingRequest request,
+            Optional<MappingTarget> target,
+            UnaryOperator<MappingChange> dated) {
+        if (target.isEmpty()) {
+            return CompletableFuture.completedFuture(
+                    new WriteOutcome.Refused(
+                            "nxdomain: host '%s' does not resolve here (expected: a known host, or an address)"
+                                    .formatted(request.hostName())));
+        }
+        NodeMapping mapping = NodeMapping.of(request, target.get(), table().hostsHere().getFirst());
+        return write(MappingChanges.put(mapping, table()).stream().map(dated).toList());
+    }
+
+    private CompletionStage<WriteOutcome> write(List<MappingChange> changes) {
+        return gossip.get().write(changes);
+    }
+}

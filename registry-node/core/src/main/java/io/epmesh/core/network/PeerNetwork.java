@@ -1,0 +1,263 @@
+package io.epmesh.core.network;
+
+import io.epmesh.api.config.Configuration;
+import io.epmesh.api.config.ConfigurationKey;
+import io.epmesh.api.config.Setting;
+import io.epmesh.api.config.SoftwareVersion;
+import io.epmesh.api.disk.UnwrittenFile;
+import io.epmesh.base.network.Addresses;
+import io.epmesh.base.network.HostPort;
+import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.core.local.LocalNodes;
+import io.epmesh.gossip.Changes;
+import io.epmesh.gossip.Key;
+import io.epmesh.gossip.Network;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.Snapshot;
+import io.epmesh.gossip.Snapshot.OwnerView;
+import io.epmesh.gossip.discovery.AddressBook;
+import io.epmesh.gossip.discovery.JoinProblem;
+import io.epmesh.gossip.discovery.MeshNetwork;
+import io.epmesh.gossip.discovery.NetworkReport;
+import io.epmesh.gossip.discovery.NetworkSettings;
+import io.epmesh.gossip.journal.Identity;
+import io.epmesh.gossip.stack.Networks;
+import io.epmesh.gossip.transport.MeshKey;
+import io.epmesh.names.PeerDescription;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/// Creates this peer's gossip network, again whenever the peer takes a new identity, and tracks
+/// changes of this host's address. Thread-safe.
+public final class PeerNetwork {
+    private static final Logger LOG = System.getLogger(PeerNetwork.class.getName());
+
+    private final Configuration configuration;
+    private final LocalNodes nodes;
+    private final DefaultGossipAddress byDefault;
+    private final SelectedAddresses forGossip;
+    private final SelectedAddresses forNodes;
+    private final List<Consumer<InetAddress>> listeners = new CopyOnWriteArrayList<>();
+    private final List<Consumer<MeshKey>> keyListeners = new CopyOnWriteArrayList<>();
+
+    /// The configuration, with defaults that follow this host's names and addresses.
+    private final AtomicReference<Configuration> effective;
+
+    /// The network of the current identity; empty before the first.
+    private volatile Optional<MeshNetwork> network = Optional.empty();
+
+    public PeerNetwork(Configuration configuration, LocalNodes nodes) {
+        this.configuration = configuration;
+        this.effective = new AtomicReference<>(configuration);
+        this.nodes = nodes;
+        this.byDefault = new DefaultGossipAddress(configuration.gossip().address());
+        this.forGossip = new SelectedAddresses(configuration, ConfigurationKey.GOSSIP_ADDRESS);
+        this.forNodes = new SelectedAddresses(configuration, ConfigurationKey.ADVERTISE);
+    }
+
+    /// Calls `listener` with this host's address whenever the gossip port is bound.
+    public void onBound(Consumer<InetAddress> listener) {
+        listeners.add(listener);
+    }
+
+    /// Calls `listener` whenever the key file has changed.
+    public void onNewKey(Consumer<MeshKey> listener) {
+        keyListeners.add(listener);
+    }
+
+    public Optional<MeshNetwork> current() {
+        return network;
+    }
+
+    public NetworkReport report() {
+        List<JoinProblem> missing =
+                Stream.of(forGossip, forNodes).flatMap(it -> it.problem().stream()).toList();
+        return missing.isEmpty()
+                ? network.map(MeshNetwork::report).orElse(NetworkReport.EMPTY)
+                : NetworkReport.of(missing);
+    }
+
+    /// {@return the file with the addresses of other peers, if it cannot be written}
+    public Optional<UnwrittenFile> unwritten() {
+        return network.flatMap(it -> it.search().rememberFailure())
+                .map(it -> UnwrittenFile.Kind.PEERS.failed(peersFile(), it));
+    }
+
+    private Path peersFile() {
+        return configuration.dataDir().resolve("peers");
+    }
+
+    public List<Setting> settings() {
+        return effective().settings();
+    }
+
+    public Configuration effective() {
+        return effective.get();
+    }
+
+    /// Publishes new names of this host.
+    public void renamed(List<String> names) {
+        effective.updateAndGet(it -> it.renamed(names));
+        nodes.describe(this::withEffectiveHost);
+    }
+
+    private PeerDescription withEffectiveHost(PeerDescription description) {
+        Configuration now = effective();
+        return description.toBuilder()
+                .hosts(now.host().names())
+                .advertise(advertised(now))
+                .addresses(addresses(now))
+                .build();
+    }
+
+    /// Creates the gossip network for one identity (peer id and incarnation).
+    public Network create(Identity identity) {
+        Consumer<MeshKey> onNewKey = key -> keyListeners.forEach(it -> it.accept(key));
+        Configuration.Gossip gossip = configuration.gossip();
+        NetworkSettings settings =
+                new NetworkSettings(
+                        gossip.meshName(),
+                        identity.peer(),
+                        identity.incarnation(),
+                        () -> place(identity.peer()),
+                        new NetworkSettings.Join(gossip.join(), Optional.of(peersFile())),
+                        gossip.key());
+        MeshNetwork created =
+                Networks.create(gossip.stack(), settings, this::gossipBound, onNewKey);
+        network = Optional.of(created);
+        return created;
+    }
+
+    private NetworkSettings.Place place(PeerId self) {
+        Configuration.Gossip gossip = configuration.gossip();
+        forGossip.follow(self, network.orElseThrow());
+        forNodes.follow(self, network.orElseThrow());
+        forNodes.current().ifPresent(this::advertise);
+        InetAddress chosen = chooseAddress();
+        if (gossip.follows() && configuration.isDefault(ConfigurationKey.ADVERTISE)) {
+            advertise(byDefault.forNodes(effective().gossip().address()));
+        }
+        return new NetworkSettings.Place(chosen, gossip.port(), gossip.advertised());
+    }
+
+    /// Chooses the gossip address. Until a configured interface or network has an address, the peer
+    /// stays on loopback, so that no other host learns a wrong address.
+    private InetAddress chooseAddress() {
+        if (forGossip.awaitsFirstMatch() || forNodes.awaitsFirstMatch()) {
+            return OwnAddresses.loopback();
+        }
+        return configuration.gossip().follows()
+                ? byDefault.follow(effective(), network.orElseThrow())
+                : forGossip.current().map(List::getFirst).orElse(configuration.gossip().address());
+    }
+
+    private void advertise(List<InetAddress> addresses) {
+        if (!addresses.equals(effective().host().advertise())) {
+            List<InetAddress> own = OwnAddresses.nonLoopback();
+            effective.updateAndGet(
+                    it -> it.movedTo(it.gossip().address(), own).advertising(addresses));
+            nodes.describe(this::withEffectiveHost);
+            LOG.log(
+                    Level.INFO,
+                    "advertise: other hosts now reach the nodes at {0}",
+                    String.join(", ", advertised(effective())));
+        }
+    }
+
+    /// Publishes the bound address. The port may have been chosen by the system, the address may
+    /// have changed since the start, and a stack file may have chosen both.
+    private void gossipBound(InetSocketAddress bound, InetSocketAddress listens) {
+        InetAddress address = bound.getAddress();
+        if (configuration.gossip().stack().isEmpty() // a custom stack logs its address itself
+                && !address.isLoopbackAddress()
+                && !address.equals(effective().gossip().address())) {
+            LOG.log(
+                    Level.INFO,
+                    "other hosts reach this one at {0}, not at {1}",
+                    Addresses.text(address),
+                    Addresses.text(effective().gossip().address()));
+        }
+        effective.updateAndGet(
+                it -> it.movedTo(address, OwnAddresses.nonLoopback()).boundTo(bound.getPort()));
+        nodes.describe(it ->
+                withEffectiveHost(it.toBuilder().gossipAddress(Addresses.text(listens)).build()));
+        listeners.forEach(listener -> listener.accept(address));
+    }
+
+    /// This peer's description before its ports are bound.
+    public static PeerDescription description(Configuration configuration) {
+        return new PeerDescription(
+                        configuration.epmd().port(),
+                        SoftwareVersion.text(),
+                        gossipAddress(configuration),
+                        configuration.host().names(),
+                        advertised(configuration))
+                .toBuilder()
+                        .asksNodes(configuration.epmd().asksNodes())
+                        .addresses(addresses(configuration))
+                        .build();
+    }
+
+    /// This host's non-loopback addresses, for the peer's description. Empty if `host-name` has its
+    /// default value, which already includes them.
+    private static List<String> addresses(Configuration configuration) {
+        return configuration.isDefault(ConfigurationKey.HOST_NAME)
+                ? List.of()
+                : OwnAddresses.nonLoopback().stream()
+                        .map(it -> Addresses.compress(it.getHostAddress().replaceFirst("%.*", "")))
+                        .toList();
+    }
+
+    private static List<String> advertised(Configuration configuration) {
+        return configuration.host().advertise().stream().map(InetAddress::getHostAddress).toList();
+    }
+
+    /// Where gossip runs, for the log. A stack file's address is not known before it is bound.
+    public static String gossipSummary(Configuration configuration) {
+        return configuration
+                .gossip()
+                .stack()
+                .filter(it -> it.isFile())
+                .map(it -> "over " + it.name())
+                .orElseGet(() -> gossipAddress(configuration));
+    }
+
+    private static String gossipAddress(Configuration configuration) {
+        Configuration.Gossip gossip = configuration.gossip();
+        var place = new NetworkSettings.Place(gossip.address(), gossip.port(), gossip.advertised());
+        return Addresses.text(
+                place.listens(new InetSocketAddress(gossip.address(), gossip.port())));
+    }
+
+    /// Passes the changed gossip addresses of other peers to the network. A peer talks to few
+    /// others, but must be able to reach any.
+    public void published(Snapshot snapshot, Changes changes) {
+        network.ifPresent(it -> learnAddresses(snapshot, changes, it.search().book()));
+    }
+
+    private static void learnAddresses(Snapshot snapshot, Changes changes, AddressBook to) {
+        for (Map.Entry<PeerId, Set<Key>> changed : changes.entries().entrySet()) {
+            OwnerView owner = snapshot.owners().get(changed.getKey());
+            if (owner != null
+                    && !owner.id().equals(snapshot.self())
+                    && changed.getValue().contains(PeerDescription.KEY)) {
+                Optional.ofNullable(owner.entries().get(PeerDescription.KEY))
+                        .flatMap(PeerDescription::decode)
+                        .flatMap(it -> HostPort.parseAddress(it.gossipAddress()))
+                        .ifPresent(
+                                it -> to.learn(owner.id(), owner.stateVersion().incarnation(), it));
+            }
+        }
+    }
+}

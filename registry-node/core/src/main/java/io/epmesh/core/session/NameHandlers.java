@@ -1,0 +1,68 @@
+package io.epmesh.core.session;
+
+import io.epmesh.api.session.NameCalls;
+import io.epmesh.api.session.Nothing;
+import io.epmesh.api.session.Part;
+import io.epmesh.core.mesh.Mesh;
+import io.epmesh.names.FullName;
+import io.epmesh.names.Glob;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.events.Event;
+import io.epmesh.names.watch.NameUpdate;
+import io.epmesh.names.watch.NameWatch;
+import java.util.List;
+import java.util.Optional;
+
+/// Answers the [NameCalls].
+record NameHandlers(Mesh mesh) {
+    /// Node entries per frame. An entry takes at most 5 KiB, so this many fit easily.
+    private static final int PER_PART = 100;
+
+    void addTo(Handlers handlers) {
+        handlers.add(NameCalls.LIST, this::list);
+        handlers.now(NameCalls.LOOKUP, (node, session) -> session.lookup(node))
+                .after((node, session) -> session.pendingName(node));
+        handlers.now(NameCalls.RESERVATION, (node, _) -> mesh.isReserved(FullName.parse(node)));
+        handlers.add(NameCalls.WATCH, this::watch);
+        handlers.now(NameCalls.UNWATCH, NameHandlers::unwatch);
+        handlers.add(NameCalls.EVENTS, this::events);
+    }
+
+    private void list(NameCalls.Query query, SessionReply<Part<NodeEntry>> reply) {
+        Optional<Glob> pattern = query.glob().map(Glob::parse);
+        reply.parts(
+                new ListParts<NodeEntry, Part<NodeEntry>>(
+                        mesh.names(query.scope()),
+                        entry -> pattern.isEmpty() || pattern.get().matches(entry.node()),
+                        PER_PART,
+                        (more, nodes) -> new Part<>(more, reachable(nodes, reply.session()))));
+    }
+
+    private void watch(NameCalls.Watch request, SessionReply<NameUpdate> reply) {
+        NameWatch watch =
+                new NameWatch(mesh::history, request.glob().map(Glob::parse), request.since());
+        reply.watch(() -> watch.next().map(it -> reachable(it, reply.session())));
+    }
+
+    private static Nothing unwatch(long watch, Session session) {
+        session.watches.end(watch);
+        return Nothing.NOTHING;
+    }
+
+    private void events(NameCalls.Events request, SessionReply<Part<Event>> reply) {
+        if (request.follow()) {
+            reply.watch(new EventWatch(mesh, request.since()));
+        } else {
+            reply.parts(EventWatch.parts(mesh, request.since()));
+        }
+    }
+
+    private static NameUpdate reachable(NameUpdate update, Session session) {
+        List<NodeEntry> nodes = reachable(update.nodes(), session);
+        return new NameUpdate(update.kind(), update.more(), update.version(), nodes, update.gone());
+    }
+
+    private static List<NodeEntry> reachable(List<NodeEntry> nodes, Session session) {
+        return nodes.stream().map(session::reachable).toList();
+    }
+}

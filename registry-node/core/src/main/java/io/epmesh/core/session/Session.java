@@ -1,0 +1,112 @@
+package io.epmesh.core.session;
+
+import io.epmesh.api.session.Rights;
+import io.epmesh.api.session.SessionHello;
+import io.epmesh.core.mesh.Mesh;
+import io.epmesh.epmd.requests.Registrar;
+import io.epmesh.names.FullName;
+import io.epmesh.names.NodeEntry;
+import io.netty.channel.Channel;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/// What the handlers know of one session. Owned by its event loop.
+public final class Session {
+    /// Where a client runs.
+    public enum Origin {
+        THIS_HOST,
+        /// Another address that `register-allow` admits, usually a container on this host.
+        CONTAINER,
+        OTHER_HOST
+    }
+
+    final SessionHello hello;
+    final Rights rights;
+    final Registrar registrar;
+    final Watches watches;
+
+    /// The client's registration, granted or pending.
+    Optional<SessionRegistration> registration = Optional.empty();
+
+    private final Channel channel;
+    private final InetAddress remote;
+    private final Origin origin;
+    private final Mesh mesh;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+    Session(
+            Channel channel,
+            SessionHello hello,
+            Rights rights,
+            Registrar registrar,
+            Mesh mesh,
+            Watches watches) {
+        this.channel = channel;
+        this.remote = ((InetSocketAddress) channel.remoteAddress()).getAddress();
+        this.hello = hello;
+        this.rights = rights;
+        this.registrar = registrar;
+        this.mesh = mesh;
+        this.watches = watches;
+        if (rights == Rights.READER) {
+            origin = registrar.mayRegister() ? Origin.CONTAINER : Origin.OTHER_HOST;
+        } else {
+            origin = Origin.THIS_HOST;
+        }
+    }
+
+    public Channel channel() {
+        return channel;
+    }
+
+    public InetAddress remote() {
+        return remote;
+    }
+
+    public Origin origin() {
+        return origin;
+    }
+
+    /// {@return the name in the client's hello; empty if it has no full name yet}
+    public Optional<String> node() {
+        return FullName.read(hello.node()).map(FullName::toString);
+    }
+
+    /// {@return whether the client has registered a stream port}
+    public boolean takesStreams() {
+        return registration.filter(SessionRegistration::takesStreams).isPresent();
+    }
+
+    /// {@return a stage that completes on the event loop when the session ends}
+    public CompletionStage<Void> ended() {
+        return ended;
+    }
+
+    /// Finds a node, as [Mesh#lookup] does, at an address that the client can use.
+    public Optional<NodeEntry> lookup(String node) {
+        return mesh.lookup(node).map(this::reachable);
+    }
+
+    /// See [Mesh#pendingName].
+    public Optional<CompletionStage<Void>> pendingName(String node) {
+        return mesh.pendingName(node);
+    }
+
+    /// Gives an entry an address that the client can use; see
+    /// [io.epmesh.names.table.NameTable#forRemoteClient].
+    NodeEntry reachable(NodeEntry entry) {
+        return origin != Origin.THIS_HOST
+                        && channel.localAddress() instanceof InetSocketAddress asked
+                ? mesh.history().table().forRemoteClient(entry, asked.getAddress())
+                : entry;
+    }
+
+    void end() {
+        watches.close();
+        ended.complete(null);
+        registration.ifPresent(SessionRegistration::end);
+    }
+}

@@ -1,0 +1,18 @@
+package io.epmesh.core.session;
+
+import io.epmesh.core.lookup.StreamPort;
+
+/// What the relay adds to the sessions of a peer. Called on their event loop.
+public interface SessionHooks {
+    /// Adds the handlers of further calls. Called once, at the first session.
+    void addHandlers(Handlers handlers);
+
+    /// {@return further feature bits for a client's welcome}
+    long features(Session session);
+
+    /// Reports that a node with a stream port has registered.
+    ///
+    /// @param port the node's distribution port
+    /// @return runs when the registration ends
+    Runnable registered(String node, int port, StreamPort streamPort);
+}

@@ -1,0 +1,256 @@
+package io.epmesh.core.mesh;
+
+import io.epmesh.api.Samples;
+import io.epmesh.api.report.Readiness;
+import io.epmesh.api.report.Staleness;
+import io.epmesh.api.report.Status;
+import io.epmesh.core.lookup.StreamPort;
+import io.epmesh.core.session.Handlers;
+import io.epmesh.core.session.Session;
+import io.epmesh.core.session.SessionHooks;
+import io.epmesh.gossip.WriteOutcome;
+import io.epmesh.names.FullName;
+import io.epmesh.names.MappingEntry;
+import io.epmesh.names.MappingRequest;
+import io.epmesh.names.MeshState;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.PeerEntry;
+import io.epmesh.names.Scope;
+import io.epmesh.names.events.Event;
+import io.epmesh.names.events.EventHistory;
+import io.epmesh.names.table.NameTable;
+import io.epmesh.names.watch.NameHistory;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/// A mesh that answers what a test sets, and records what is written.
+public class FakeMesh implements Mesh {
+    /// Names of the mesh; those of host h1 are local.
+    public volatile List<NodeEntry> names = List.of(Samples.LIVE, Samples.MAPPED);
+
+    /// The source of [#names] for the whole mesh.
+    public volatile Supplier<Iterator<NodeEntry>> listed = () -> names.iterator();
+
+    /// The result of [#peers()].
+    public volatile List<PeerEntry> peers = List.of(Samples.SELF, Samples.SILENT);
+
+    /// The result of [#mappings()].
+    public volatile List<MappingEntry> mappings = List.of(Samples.MAPPING);
+
+    /// The result of [#status()].
+    public volatile CompletionStage<Status> status =
+            CompletableFuture.completedFuture(Samples.DIVERGED);
+
+    /// The result of all writes.
+    public volatile CompletionStage<WriteOutcome> result =
+            CompletableFuture.completedFuture(new WriteOutcome.Done());
+
+    /// The result of [#history()].
+    public volatile NameHistory history = NameHistory.begin(7, NameTable.empty(MeshState.id(1)));
+
+    /// The result of [#events()].
+    public volatile EventHistory events = EventHistory.begin(7);
+
+    /// Called after [#publish] and [#happens].
+    public final List<Runnable> watchers = new CopyOnWriteArrayList<>();
+
+    /// All writes, as text.
+    public final List<String> writes = new CopyOnWriteArrayList<>();
+
+    /// Called by [#leave].
+    public volatile Runnable left = () -> {};
+
+    /// Runs when a real peer that has left would begin to stop.
+    public volatile Runnable stop = () -> {};
+
+    /// Answers [#readiness].
+    public volatile Function<Optional<String>, Readiness> readiness =
+            _ -> new Readiness(true, List.of(), false, 0);
+
+    /// The result of [#catchUp()].
+    public volatile CompletionStage<Optional<Staleness>> caughtUp =
+            CompletableFuture.completedFuture(Optional.empty());
+
+    /// Creates a mesh with the samples.
+    public FakeMesh() {}
+
+    /// {@return hooks that add nothing to a session}
+    public SessionHooks hooks() {
+        return new SessionHooks() {
+            @Override
+            public void addHandlers(Handlers handlers) {}
+
+            @Override
+            public long features(Session session) {
+                return 0;
+            }
+
+            @Override
+            public Runnable registered(String node, int port, StreamPort streamPort) {
+                return () -> {};
+            }
+        };
+    }
+
+    @Override
+    public Iterator<NodeEntry> names(Scope scope) {
+        return switch (scope) {
+            case MESH -> listed.get();
+            case LOCAL -> names.stream().filter(n -> n.node().host().equals("h1")).iterator();
+        };
+    }
+
+    @Override
+    public NameHistory history() {
+        return history;
+    }
+
+    @Override
+    public EventHistory events() {
+        return events;
+    }
+
+    /// Adds events, and notifies the watchers.
+    ///
+    /// @param drafts the events
+    public void happens(Event.Draft... drafts) {
+        events = events.next(Samples.AT, List.of(drafts));
+        watchers.forEach(Runnable::run);
+    }
+
+    @Override
+    public Runnable onChange(Runnable changed) {
+        watchers.add(changed);
+        return () -> watchers.remove(changed);
+    }
+
+    /// Publishes a state, and notifies the watchers.
+    ///
+    /// @param state of a mesh, as peer 1 sees it
+    public void publish(MeshState state) {
+        history = history.next(state.publish(history.table(), 1));
+        watchers.forEach(Runnable::run);
+    }
+
+    @Override
+    public CompletionStage<Boolean> mappingLeadsTo(MappingCheck.Client client) {
+        return CompletableFuture.completedStage(false);
+    }
+
+    @Override
+    public boolean isReserved(FullName node) {
+        return false;
+    }
+
+    @Override
+    public Optional<NodeEntry> lookup(String node) {
+        String full = node.contains("@") ? node : node + "@h1";
+        return names.stream().filter(n -> n.node().toString().equals(full)).findFirst();
+    }
+
+    @Override
+    public Optional<CompletionStage<Void>> pendingName(String node) {
+        return Optional.empty();
+    }
+
+    @Override
+    public CompletionStage<Optional<Staleness>> catchUp() {
+        return caughtUp;
+    }
+
+    @Override
+    public Iterator<PeerEntry> peers() {
+        return peers.iterator();
+    }
+
+    @Override
+    public Iterator<MappingEntry> mappings() {
+        return mappings.iterator();
+    }
+
+    @Override
+    public Readiness readiness(Optional<String> host) {
+        return readiness.apply(host);
+    }
+
+    @Override
+    public CompletionStage<Status> status() {
+        return status;
+    }
+
+    @Override
+    public CompletionStage<Status> statusNearby() {
+        return status;
+    }
+
+    @Override
+    public CompletionStage<WriteOutcome> addMapping(MappingRequest it) {
+        String verb = it.override() ? "override" : "add";
+        return write("%s %s %s %d".formatted(verb, it.node(), it.host().orElse("-"), it.port()));
+    }
+
+    @Override
+    public CompletionStage<WriteOutcome> removeMapping(String node) {
+        return write("remove " + node);
+    }
+
+    @Override
+    public CompletionStage<WriteOutcome> addLate(MappingRequest it, Instant made) {
+        return write("add %s %d as of %s".formatted(it.node(), it.port(), made));
+    }
+
+    @Override
+    public CompletionStage<WriteOutcome> removeLate(FullName node, Instant made) {
+        return write("remove %s as of %s".formatted(node, made));
+    }
+
+    @Override
+    public CompletionStage<WriteOutcome> forget(String peer) {
+        return write("forget " + peer);
+    }
+
+    @Override
+    public CompletionStage<WriteOutcome> leave(CompletionStage<?> answered) {
+        left.run();
+        answered.thenRun(stop);
+        return write("leave");
+    }
+
+    /// Creates nodes.
+    ///
+    /// @param count how many
+    /// @return n00000@h1, n00001@h1 and so on
+    public static List<NodeEntry> many(int count) {
+        List<NodeEntry> nodes = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            nodes.add(
+                    new NodeEntry(
+                            FullName.parse("n%05d@h1".formatted(i)),
+                            Samples.LIVE.hostIs(),
+                            Samples.LIVE.address(),
+                            Samples.LIVE.port(),
+                            Samples.LIVE.type(),
+                            Samples.LIVE.source(),
+                            Samples.LIVE.state(),
+                            Samples.LIVE.peer(),
+                            Samples.LIVE.creation(),
+                            Samples.LIVE.since(),
+                            Samples.LIVE.protocol(),
+                            Samples.LIVE.rank()));
+        }
+        return List.copyOf(nodes);
+    }
+
+    private CompletionStage<WriteOutcome> write(String what) {
+        writes.add(what);
+        return result;
+    }
+}

@@ -1,6 +1,0 @@
-/// Connections between nodes through the relays of the mesh: their listeners, their sources, and
-/// how cuts apply to them.
-@NullMarked
-package io.epmesh.node.cables;
-
-import org.jspecify.annotations.NullMarked;

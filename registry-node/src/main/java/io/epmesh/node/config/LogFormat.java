@@ -1,9 +1,0 @@
-package io.epmesh.node.config;
-
-/// The format of log lines.
-public enum LogFormat {
-    /// Time, level, source and a sentence.
-    TEXT,
-    /// One JSON object.
-    JSON
-}

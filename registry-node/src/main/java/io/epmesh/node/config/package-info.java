@@ -1,6 +1,0 @@
-/// A peer's configuration. Flags take precedence, then the environment, the file and the defaults.
-/// Each value records its origin.
-@NullMarked
-package io.epmesh.node.config;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Wires the parts of a peer, starts them and stops them.
-@NullMarked
-package io.epmesh.node.daemon;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-/// Support for the files that the peer writes: reports of failed writes, and the directory for
-/// temporary TLS files.
-@NullMarked
-package io.epmesh.node.disk;
-
-import org.jspecify.annotations.NullMarked;

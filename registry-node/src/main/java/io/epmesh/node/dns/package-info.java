@@ -1,5 +1,0 @@
-/// Answers DNS queries from the names of the mesh, and forwards the others.
-@NullMarked
-package io.epmesh.node.dns;
-
-import org.jspecify.annotations.NullMarked;

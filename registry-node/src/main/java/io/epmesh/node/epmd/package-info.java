@@ -1,5 +1,0 @@
-/// Starts the EPMD server, and connects it to the rest of the peer.
-@NullMarked
-package io.epmesh.node.epmd;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Asks an Erlang node who it is, over its distribution port and without its cookie.
-@NullMarked
-package io.epmesh.node.handshake;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// The hosts file and the inetrc, through which nodes resolve the hosts of the mesh.
-@NullMarked
-package io.epmesh.node.hosts;
-
-import org.jspecify.annotations.NullMarked;

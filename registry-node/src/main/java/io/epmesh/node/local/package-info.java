@@ -1,5 +1,0 @@
-/// This host's nodes: their registrations, their full names, and who may ask or register.
-@NullMarked
-package io.epmesh.node.local;
-
-import org.jspecify.annotations.NullMarked;

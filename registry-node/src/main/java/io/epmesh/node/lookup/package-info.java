@@ -1,5 +1,0 @@
-/// Resolves node names and host names, in the same way for all of the peer's interfaces.
-@NullMarked
-package io.epmesh.node.lookup;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// This peer's gossip network, and the choice of its addresses.
-@NullMarked
-package io.epmesh.node.network;
-
-import org.jspecify.annotations.NullMarked;

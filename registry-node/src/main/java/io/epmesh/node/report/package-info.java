@@ -1,6 +1,0 @@
-/// Value types for what a peer reports about itself and its mesh, used by both the daemon and the
-/// command line.
-@NullMarked
-package io.epmesh.node.report;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-/// A TCP proxy for Erlang distribution. Its connections, called cables, can be cut, slowed and
-/// restored (`docs/internals/relay.md`).
-@NullMarked
-package io.epmesh.relay;
-
-import org.jspecify.annotations.NullMarked;
