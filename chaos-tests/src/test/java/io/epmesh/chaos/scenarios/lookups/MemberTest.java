@@ -1,0 +1,229 @@
+package io.epmesh.chaos.scenarios.lookups;
+
+import static io.epmesh.chaos.hosts.Polling.HANG_MILLIS;
+import static io.epmesh.chaos.hosts.Polling.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.chaos.hosts.Commands;
+import io.epmesh.chaos.hosts.ErlangNode;
+import io.epmesh.chaos.hosts.Host;
+import io.epmesh.chaos.hosts.Hosts;
+import io.epmesh.chaos.hosts.Peer;
+import io.epmesh.chaos.hosts.Workplace;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// A node on h3, which has no peer, in the cases that have no counterpart in plain Erlang. No host
+/// is in DNS.
+@SuppressWarnings("NullAway.Init") // the fields are set before each test
+final class MemberTest {
+    private static final String FIXED_PORT =
+            "-kernel inet_dist_listen_min 9100 inet_dist_listen_max 9100";
+
+    private Hosts hosts;
+    private Host h1;
+    private Host h3;
+
+    @BeforeEach
+    void start() throws IOException {
+        hosts = Hosts.start(3);
+        hosts.forgetNames();
+        h1 = hosts.host(1);
+        h3 = hosts.host(3);
+        Workplace.of(h1).installClient();
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        if (hosts != null) {
+            hosts.keepLogs("MemberTest");
+            hosts.close();
+        }
+    }
+
+    @Test
+    void lonePeerWithoutAKey_givesOtherHostsItsAddress_exceptForAMappingToLoopback()
+            throws Exception {
+        Peer.start(h1, "").awaitHttp();
+        ErlangNode _ = ErlangNode.start(h1, "b", 9001);
+        h1.put("mappings/m@h1", "{\"port\":9002}");
+        map("tunnel@far", "127.0.0.1");
+        ErlangNode db = member(h3, "db", "");
+
+        assertThat(db.reaches("b@h1")).isTrue();
+        assertThat(
+                        db.eval(
+                                "[maps:get(address, element(2, epmesh:lookup(N))) || N <- [m@h1, tunnel@far]]."))
+                .isEqualTo("[{10,213,77,1},{127,0,0,1}]");
+        assertThat(shell(h3, "EPMESH_PEER=%s epmesh names".formatted(h1.address())))
+                .contains(h1.address() + ":9001")
+                .doesNotContain("127.0.0.1:9001");
+        assertThat(h1.epmesh("lookup", "b@h1").out()).contains("127.0.0.1:9001");
+    }
+
+    @Test
+    void mapping_leadsToAnotherNodeOfThatName_nodeDoesNotClaimIt() throws Exception {
+        Peer.first(h1).awaitHttp();
+        map("db@h3", hosts.host(2).address());
+        ErlangNode holder = member(hosts.host(2), "db@h3", FIXED_PORT);
+        ErlangNode second = member(h3, "db@h3", FIXED_PORT);
+
+        awaitLog(second, "where the peer does not find this node");
+        assertThat(second.eval("epmesh_name_status:belongs().")).isEqualTo("false");
+        assertThat(holder.eval("epmesh_name_status:belongs().")).isEqualTo("true");
+    }
+
+    @Test
+    void containerBehindARelay_withoutPermission_logAndDoctorSayWhatToAdd() throws Exception {
+        Host container = hosts.host(2);
+        String settings =
+                "gossip-address = %s\nrelay = module\nregister-allow = %s"
+                        .formatted(h1.address(), container.address());
+        Peer peer = Peer.start(h1, settings);
+        peer.awaitHttp();
+        map("db@h3", h3.address());
+        ErlangNode _ = member(container, "app", "");
+        container.refuseFrom(List.of(h3), "REJECT", "--reject-with", "tcp-reset");
+        ErlangNode db = member(h3, "db", FIXED_PORT);
+
+        assertThat(db.reaches("app@h2")).isFalse();
+        awaitLog(db, "add this host's address to register-allow");
+        String advice = "add %s to register-allow".formatted(h3.address());
+        eventually().untilAsserted(() -> assertThat(h1.epmesh("doctor").out()).contains(advice));
+
+        peer.stop();
+        Peer.start(h1, settings + "," + h3.address()).awaitHttp();
+        eventually().until(() -> db.reaches("app@h2"));
+        eventually()
+                .untilAsserted(() -> assertThat(h1.epmesh("doctor").out()).doesNotContain(advice));
+    }
+
+    /// The node has tried to register again when it replaces its retry timer.
+    @Test
+    void hostsEpmd_restarts_getsItsPortBack() throws Exception {
+        Peer.first(h1).awaitHttp();
+        Process epmd = startEpmd();
+        ErlangNode db = member(h3, "db", FIXED_PORT);
+
+        h3.kill(epmd);
+        String state = "element(%d, sys:get_state(epmesh_local_registration))";
+        String isWaiting = "{%s, %s}.".formatted(state.formatted(2), state.formatted(3));
+        eventually().until(() -> db.eval(isWaiting).startsWith("{undefined,#Ref"));
+        String before = db.eval(isWaiting);
+        eventually().until(() -> !db.eval(isWaiting).equals(before));
+        assertThat(h3.run("ss", "-Hltn").out()).doesNotContain(":4369");
+
+        Process _ = startEpmd();
+        eventually().until(() -> h1.epmdOf(h3.address()).lookup("db").isPresent());
+    }
+
+    @Test
+    void list_namesThisHostToo_nodeUsesOnlyItsOwnPeer() throws Exception {
+        Host h2 = hosts.host(2);
+        Peer.first(h1).awaitHttp();
+        Peer.start(h2, "join = " + h1.address()).awaitHttp();
+        ErlangNode node = node(h2, h1.address() + "," + h2.address(), "a", "");
+
+        assertThat(node.eval("maps:get(asks, epmesh:info()).")).isEqualTo("{{10,213,77,2},4369}");
+    }
+
+    /// The peer's hosts file gives h3 an alias until the peer has noticed the epmd there.
+    @Test
+    void unmappedNode_onTheMembersHost_isReachedWithoutDns() throws Exception {
+        Peer.first(h1).awaitHttp();
+        map("db@h3", h3.address());
+        Process _ = startEpmd();
+        ErlangNode _ = ErlangNode.start(h3, "first", 9001, "-hidden");
+        ErlangNode _ = ErlangNode.start(h3, "second", 9002, "-hidden");
+        ErlangNode a = member(h1, "a", "");
+        a.eval("application:set_env(epmesh, times, [{all, %d}]).".formatted(HANG_MILLIS));
+        eventually().until(() -> a.eval("epmesh_names:size().").equals("2"));
+
+        assertThat(a.reaches("first@h3")).isTrue();
+        a.eval("inet_db:set_lookup([file]), inet_db:add_host({127,200,1,1}, [\"h3\"]).");
+        assertThat(a.reaches("second@h3")).isTrue();
+        assertThat(a.reaches("absent@h3")).isFalse();
+    }
+
+    @Test
+    void registeredMember_movesBetweenPeers_doesNotConflictWithItself() throws Exception {
+        Host h2 = hosts.host(2);
+        String allowed = "\nrelay = module\nregister-allow = " + h3.address();
+        Peer first = Peer.start(h1, "gossip-address = " + h1.address() + allowed);
+        Peer second = Peer.start(h2, "join = " + h1.address() + allowed);
+        List.of(first, second).forEach(Peer::awaitHttp);
+        ErlangNode db = node(h3, h1.address() + "," + h2.address(), "db", FIXED_PORT);
+        awaitOnlyEntry(db, h1, h2);
+
+        first.stop();
+        awaitOnlyEntry(db, h2, h2);
+        first.restart();
+        awaitOnlyEntry(db, h2, h1);
+        second.stop();
+        awaitOnlyEntry(db, h1, h1);
+
+        assertThat(db.eval("epmesh_name_status:belongs().")).isEqualTo("true");
+        assertThat(db.logged()).noneMatch(it -> it.contains("is taken"));
+    }
+
+    /// Waits until the node is registered at `owner`, and `observer` lists only that entry.
+    private static void awaitOnlyEntry(ErlangNode node, Host owner, Host observer) {
+        eventually()
+                .untilAsserted(() -> {
+                    String id = owner.api("status").path("self").asText();
+                    assertThat(node.eval("epmesh:info().")).contains(id, "registered => mesh");
+                    assertThat(observer.api("names?scope=mesh").findParents("node"))
+                            .singleElement()
+                            .satisfies(it -> assertThat(it.path("peer").asText()).isEqualTo(id));
+                });
+    }
+
+    @Test
+    void env_ofRoot_namesAnInetrcThatOtherUsersCanRead() throws IOException {
+        // The mount is private to this shell.
+        String script =
+                """
+                set -e; mount -t tmpfs -o mode=755 none /var/lib; unset XDG_STATE_HOME
+                eval "$(epmesh env --client)"
+                setpriv --reuid 65534 --regid 65534 --clear-groups cat "$ERL_INETRC"
+                """;
+
+        assertThat(shell(h3, script)).contains("{lookup,");
+    }
+
+    private Process startEpmd() throws IOException {
+        Process epmd = h3.process("epmd").start();
+        eventually().untilAsserted(() -> h3.epmdOf("127.0.0.1").names());
+        return epmd;
+    }
+
+    private void map(String node, String address) {
+        h1.put("mappings/" + node, "{\"host\":\"%s\",\"port\":9100}".formatted(address));
+    }
+
+    private ErlangNode member(Host host, String name, String flags) throws Exception {
+        return node(host, h1.address(), name, flags);
+    }
+
+    private static ErlangNode node(Host host, String peers, String name, String flags)
+            throws Exception {
+        String erl =
+                "EPMESH_PEER=%s exec erl -epmd_module epmesh_epmd -sname %s %s %s"
+                        .formatted(peers, name, ErlangNode.SETUP_TIME, flags);
+        ErlangNode node = ErlangNode.shell(Workplace.of(host), erl, name);
+        node.awaitStart();
+        return node;
+    }
+
+    private static void awaitLog(ErlangNode node, String text) {
+        eventually()
+                .untilAsserted(() -> assertThat(node.logged()).anyMatch(it -> it.contains(text)));
+    }
+
+    private static String shell(Host host, String command) throws IOException {
+        return Commands.run(Workplace.of(host).shell(command)).orFail().out();
+    }
+}

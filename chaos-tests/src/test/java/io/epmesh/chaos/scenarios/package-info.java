@@ -1,5 +1,0 @@
-/// Tests of one situation each, with fixed steps on a few hosts.
-@NullMarked
-package io.epmesh.chaos.scenarios;
-
-import org.jspecify.annotations.NullMarked;

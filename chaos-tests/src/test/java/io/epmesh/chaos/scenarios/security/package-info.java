@@ -1,0 +1,5 @@
+/// Who may do what, and TLS between nodes.
+@NullMarked
+package io.epmesh.chaos.scenarios.security;
+
+import org.jspecify.annotations.NullMarked;
