@@ -73,7 +73,8 @@ final class Users {
                                 "10.1.0." + operation.index() % 250,
                                 Optional.of("x".repeat(padding)).filter(x -> !x.isEmpty()),
                                 "h" + peer.number,
-                                false);
+                                false,
+                                Optional.empty());
                 mesh.write(peer, NodeMapping.key(node), Optional.of(mapping.encode()));
             }
             case REMOVE -> remove(peer, NodeMapping.key(node));
@@ -144,6 +145,10 @@ final class Users {
                 operation.index(),
                 false,
                 Instant.ofEpochMilli(mesh.wall(peer)),
-                Bytes.copyOf(new byte[padding]));
+                Bytes.copyOf(new byte[padding]),
+                false,
+                false,
+                false,
+                Optional.empty());
     }
 }

@@ -97,7 +97,8 @@ final class BarrierTest {
                         "10.0.0.9",
                         Optional.empty(),
                         "h" + peer.number,
-                        false);
+                        false,
+                        Optional.empty());
         mesh.write(peer, mapping.key(), Optional.of(mapping.encode()));
     }
 }

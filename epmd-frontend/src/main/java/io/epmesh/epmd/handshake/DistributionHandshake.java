@@ -81,15 +81,8 @@ public final class DistributionHandshake implements AutoCloseable {
     private final AtomicInteger nameCounter = new AtomicInteger();
 
     /// @param deadline the total time for one node, at least 1 ms; slower nodes are not identified
+    /// @param tls supplies the current context for nodes with TLS, if there is one
     /// @throws IllegalArgumentException if the deadline is shorter
-    public DistributionHandshake(Duration deadline) {
-        this(deadline, Optional::empty);
-    }
-
-    /// Also identifies nodes with TLS.
-    ///
-    /// @param tls gives the current [io.epmesh.addon.tls.NodeCertificate#forClient], if there is
-    ///   one
     public DistributionHandshake(Duration deadline, Supplier<Optional<SslContext>> tls) {
         this(deadline, tls, NioSocketChannel::new, DistributionHandshake::sleep);
     }

@@ -72,7 +72,7 @@ final class CookieTest {
             first.connect(node.address());
             first.getOutputStream().write(new byte[ClientHello.BYTES]);
         }
-        try (DistributionHandshake handshake = new DistributionHandshake(HANG)) {
+        try (DistributionHandshake handshake = new DistributionHandshake(HANG, Optional::empty)) {
             Identified expected = new Identified(name, OptionalLong.empty(), Optional.empty());
             return handshake
                     .checkCookie(node.address(), expected, read("s3cret"))

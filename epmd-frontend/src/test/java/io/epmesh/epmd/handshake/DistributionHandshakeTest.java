@@ -39,7 +39,8 @@ final class DistributionHandshakeTest {
     private static final HandshakeResult NODE =
             new Identified("a@h", OptionalLong.of(0x673a1b2cL), Optional.empty());
 
-    private final DistributionHandshake handshake = new DistributionHandshake(HANG);
+    private final DistributionHandshake handshake =
+            new DistributionHandshake(HANG, Optional::empty);
     private final ManualTimers timers = new ManualTimers();
     private final DistributionHandshake timed = Handshakes.timedBy(timers::sleep);
 
@@ -235,7 +236,7 @@ final class DistributionHandshakeTest {
 
     @Test
     void new_deadlineBelowAMillisecond_throws() {
-        assertThatThrownBy(() -> new DistributionHandshake(Duration.ZERO))
+        assertThatThrownBy(() -> new DistributionHandshake(Duration.ZERO, Optional::empty))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("PT0S");
     }

@@ -14,7 +14,7 @@ public final class Handshakes {
 
     /// For a node that never answers. Only the deadline can end such a handshake.
     public static DistributionHandshake withShortTimeout() {
-        return new DistributionHandshake(Duration.ofMillis(20));
+        return new DistributionHandshake(Duration.ofMillis(20), Optional::empty);
     }
 
     /// For a test that decides when each deadline passes.

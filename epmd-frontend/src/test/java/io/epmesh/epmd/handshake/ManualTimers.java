@@ -13,6 +13,8 @@ public final class ManualTimers {
 
     private record Timer(Duration time, CompletableFuture<Void> over) {}
 
+    public ManualTimers() {}
+
     /// Starts a timer.
     public CompletableFuture<?> sleep(Duration time) {
         Timer timer = new Timer(time, new CompletableFuture<>());

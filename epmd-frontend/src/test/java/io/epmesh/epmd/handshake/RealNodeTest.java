@@ -49,7 +49,8 @@ final class RealNodeTest {
             io:format("forgot all callers~n").
             """;
 
-    private final DistributionHandshake handshake = new DistributionHandshake(HANG);
+    private final DistributionHandshake handshake =
+            new DistributionHandshake(HANG, Optional::empty);
     private @Nullable Process epmd;
     private @Nullable Process node;
     private String fullName = "";

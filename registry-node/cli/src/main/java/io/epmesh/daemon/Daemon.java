@@ -2,6 +2,7 @@ package io.epmesh.daemon;
 
 import io.epmesh.addon.dns.PeerDns;
 import io.epmesh.addon.http.HttpPorts;
+import io.epmesh.addon.http.Monitoring;
 import io.epmesh.addon.http.PeerMonitoring;
 import io.epmesh.addon.relay.RelayAddon;
 import io.epmesh.addon.relay.TunnelKey;
@@ -36,7 +37,6 @@ public final class Daemon {
 
     private final Configuration configuration;
     private final Optional<MeshKey> key;
-    private final Deadlines deadlines;
     private final SavedChoices choices;
     private final Lifetime lifetime;
     private final Core core;
@@ -70,7 +70,6 @@ public final class Daemon {
     private Daemon(Configuration configuration, Deadlines deadlines)
             throws DataDirectory.InUseException, IOException, InterruptedException {
         this.configuration = configuration;
-        this.deadlines = deadlines;
         Preconditions checked = Preconditions.check(configuration, deadlines);
         key = checked.key();
         choices = new SavedChoices(configuration.dataDir());
@@ -78,11 +77,9 @@ public final class Daemon {
         Consumer<Throwable> onBug = lifetime::stopForBug;
         TunnelKey tunnelKey = TunnelKey.of(key);
         RegistryParts registry = RegistryParts.of(configuration, tls::client, onBug, deadlines);
-        LookupParts lookups = LookupParts.of(configuration, registry, deadlines);
+        LookupParts lookups = LookupParts.of(registry);
         Replication replication = registry.replication();
-        relay =
-                new RelayAddon(
-                        configuration, tunnelKey, registry, lookups.resolver(), onBug, deadlines);
+        relay = new RelayAddon(registry, lookups.resolver(), tunnelKey);
         dns = new PeerDns(configuration, replication, lookups.aliases(), onBug);
         replication.onPublished((_, _) -> dns.changed());
         Core.Hooks hooks =
@@ -92,15 +89,7 @@ public final class Daemon {
                         this::files,
                         dns::withBoundAddress,
                         relay::disconnect);
-        core =
-                new Core(
-                        configuration,
-                        checked.operator(),
-                        registry,
-                        lookups,
-                        hooks,
-                        lifetime,
-                        deadlines);
+        core = new Core(registry, lookups, checked.operator(), hooks, lifetime);
         AccessReview review = new AccessReview(lookups.peers(), core.sessions, relay.cables());
         replication.onPublished((_, _) -> review.published(replication.table()));
     }
@@ -120,11 +109,8 @@ public final class Daemon {
             servers.push(epmd);
             relay.cables().attach(name -> epmd.connectionOf(name).join());
             dns.start(epmd.port());
-            http =
-                    HttpPorts.start(
-                            core,
-                            relay.rules(),
-                            new PeerMonitoring(core, epmd, dns, relay.statistics(), deadlines));
+            Monitoring monitoring = new PeerMonitoring(core, epmd, dns, relay.statistics());
+            http = HttpPorts.start(core, relay.rules(), monitoring);
             servers.push(http);
         } catch (IOException cannotListen) {
             LOG.log(Level.ERROR, cannotListen.getMessage());

@@ -1,4 +1,4 @@
-/// Wires the parts of a peer, starts them and stops them.
+/// Starts and closes the core and the add-ons of a peer.
 @NullMarked
 package io.epmesh.daemon;
 

@@ -9,7 +9,6 @@ import io.epmesh.api.disk.UnwrittenFile;
 import io.epmesh.api.report.Readiness;
 import io.epmesh.api.session.Welcome;
 import io.epmesh.base.system.OwnAddresses;
-import io.epmesh.base.threads.Deadlines;
 import io.epmesh.core.epmd.EpmdDirectory;
 import io.epmesh.core.epmd.EpmdStarter;
 import io.epmesh.core.local.DefaultHostNames;
@@ -83,26 +82,22 @@ public final class Core {
     public final MeshSessions sessions;
     private final Hooks hooks;
     private final Lifetime lifetime;
-    private final Deadlines deadlines;
     private final HostNamePropagation introduction;
     private final EpmdStarter epmdStarter;
 
     /// Connects the parts. No port is opened yet.
     public Core(
-            Configuration configuration,
-            Operator operator,
             RegistryParts registry,
             LookupParts lookups,
+            Operator operator,
             Hooks hooks,
-            Lifetime lifetime,
-            Deadlines deadlines) {
-        this.configuration = configuration;
+            Lifetime lifetime) {
+        this.configuration = registry.configuration();
         this.operator = operator;
         this.registry = registry;
         this.lookups = lookups;
         this.hooks = hooks;
         this.lifetime = lifetime;
-        this.deadlines = deadlines;
         Replication replication = registry.replication();
         introduction =
                 registry.introduction(() -> hooks.files().apply(Optional.empty()).hostsPending());
@@ -142,7 +137,10 @@ public final class Core {
         Replication replication = registry.replication();
         PendingNames pending =
                 new PendingNames(
-                        replication.published(), registry.nodes(), registry.waits(), deadlines);
+                        replication.published(),
+                        registry.nodes(),
+                        registry.waits(),
+                        registry.deadlines());
         int version = NodeEntry.Protocol.UNREGISTERED.highestVersion();
         MappingCheck mappingCheck =
                 new MappingCheck(replication::table, it -> registry.handshake().ask(it, version));
@@ -250,7 +248,7 @@ public final class Core {
 
     /// Ends the thread of the EPMD port. Close its server first.
     public void stopServing() {
-        registry.epmd().stop(deadlines.of(EPMD_STOP));
+        registry.epmd().stop(registry.deadlines().of(EPMD_STOP));
     }
 
     public void stopProbing() {

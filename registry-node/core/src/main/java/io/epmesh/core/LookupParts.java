@@ -3,7 +3,6 @@ package io.epmesh.core;
 import io.epmesh.api.config.Configuration;
 import io.epmesh.api.config.HostAliases;
 import io.epmesh.base.system.OwnAddresses;
-import io.epmesh.base.threads.Deadlines;
 import io.epmesh.core.epmd.UnmappedNodes;
 import io.epmesh.core.local.AccessRules;
 import io.epmesh.core.local.LocalNodes;
@@ -19,8 +18,8 @@ public record LookupParts(
         HostAliases aliases,
         Resolver resolver,
         UnmappedNodes unmapped) {
-    public static LookupParts of(
-            Configuration configuration, RegistryParts registry, Deadlines deadlines) {
+    public static LookupParts of(RegistryParts registry) {
+        Configuration configuration = registry.configuration();
         LocalNodes nodes = registry.nodes();
         PeerAddresses peers = new PeerAddresses(registry.replication()::table);
         AccessRules access =
@@ -39,7 +38,7 @@ public record LookupParts(
                                                 && access.mayReadMesh(it)));
         UnmappedNodes unmapped =
                 new UnmappedNodes(
-                        deadlines.of(UnmappedNodes.EPMD_TIMEOUT),
+                        registry.deadlines().of(UnmappedNodes.EPMD_TIMEOUT),
                         it -> peers.contains(it) || OwnAddresses.contains(it),
                         configuration.epmd()::mayAsk,
                         registry.handshake()::ask);

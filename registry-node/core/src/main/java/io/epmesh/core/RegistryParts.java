@@ -28,7 +28,11 @@ import java.util.function.Supplier;
 /// The parts of a peer that know this host's nodes and replicate them.
 ///
 /// @param scheduler runs the probes and the peer's timers
+/// @param onBug stops the peer
 public record RegistryParts(
+        Configuration configuration,
+        Deadlines deadlines,
+        Consumer<Throwable> onBug,
         TaskThread scheduler,
         LocalNodes nodes,
         PeerNetwork network,
@@ -69,7 +73,17 @@ public record RegistryParts(
                         Transport.best(), EpmdLimits.DEFAULTS, adoption.creationFloor(), effects);
         NameWaits waits = new NameWaits(nodes, epmd.registry()::post, deadlines);
         return new RegistryParts(
-                scheduler, nodes, network, handshake, epmd, waits, replication, adoption);
+                configuration,
+                deadlines,
+                onBug,
+                scheduler,
+                nodes,
+                network,
+                handshake,
+                epmd,
+                waits,
+                replication,
+                adoption);
     }
 
     /// Creates the tracker of the startup phase in which this peer waits for the others to learn of

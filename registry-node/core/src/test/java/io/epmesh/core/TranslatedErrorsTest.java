@@ -47,7 +47,8 @@ class TranslatedErrorsTest {
             } catch (ConnectException e) {
                 System.out.println("libc: " + e.getMessage());
             }
-            try (DistributionHandshake handshake = new DistributionHandshake(HANG)) {
+            try (DistributionHandshake handshake =
+                    new DistributionHandshake(HANG, Optional::empty)) {
                 var refused =
                         (HandshakeResult.Refused)
                                 handshake.reach(address).toCompletableFuture().get();

@@ -42,17 +42,6 @@ public record NodeMapping(
         }
     }
 
-    /// Creates a mapping with a fixed address.
-    public NodeMapping(
-            FullName node,
-            int port,
-            String address,
-            Optional<String> host,
-            String writer,
-            boolean override) {
-        this(node, port, address, host, writer, override, Optional.empty());
-    }
-
     /// {@return the mapping to store for a request that was made on the host `writer`}
     public static NodeMapping of(MappingRequest request, MappingTarget target, String writer) {
         return new NodeMapping(

@@ -22,11 +22,6 @@ public record NodePattern(Glob glob) implements Comparable<NodePattern> {
         return new NodePattern(Glob.parse(name.toString()));
     }
 
-    /// {@return the pattern with a node's full name as its text}
-    public static NodePattern of(FullName node) {
-        return new NodePattern(Glob.parse(node.toString()));
-    }
-
     /// {@return whether this pattern is [#ANY]}
     public boolean isAny() {
         return compareTo(ANY) == 0;

@@ -72,37 +72,6 @@ public record NodeRegistration(
         Ranges.check("creation", creation, 0, 0xffff_ffffL);
     }
 
-    /// Creates the registration of a connected node.
-    public NodeRegistration(
-            String name,
-            String host,
-            HostIs hostIs,
-            Optional<String> address,
-            int port,
-            int nodeType,
-            NodeEntry.Protocol protocol,
-            long creation,
-            boolean creationVerified,
-            Instant since,
-            Bytes extra) {
-        this(
-                name,
-                host,
-                hostIs,
-                address,
-                port,
-                nodeType,
-                protocol,
-                creation,
-                creationVerified,
-                since,
-                extra,
-                false,
-                false,
-                false,
-                Optional.empty());
-    }
-
     /// {@return the key of a registration}
     ///
     /// @param name the short name, or the full name if the short name is a duplicate

@@ -73,7 +73,7 @@ class MappingRulesTest {
     @Test
     void override_winsOnOtherHostsOnly_withoutConflictOrLostNode() {
         NameTable before = mesh.publish(NameTable.empty(MeshState.id(1)), 1);
-        add(new NodeMapping(B, 19000, "10.0.0.2", Optional.empty(), "h1", true));
+        add(new NodeMapping(B, 19000, "10.0.0.2", Optional.empty(), "h1", true, Optional.empty()));
         Changes changes = mesh.changes();
         NameTable after = mesh.publish(before, 1);
         assertThat(after.entries(B)).extracting(NodeEntry::port).containsExactly(19000);
@@ -87,7 +87,7 @@ class MappingRulesTest {
     void override_twoRegistrations_isStillAConflict() {
         mesh.describe(3, "10.0.0.3", "h3");
         mesh.register(3, MeshState.verified("b@h2", 9000));
-        add(new NodeMapping(B, 19000, "10.0.0.2", Optional.empty(), "h1", true));
+        add(new NodeMapping(B, 19000, "10.0.0.2", Optional.empty(), "h1", true, Optional.empty()));
         assertThat(mesh.table(1).lookup(B).orElseThrow().conflicting()).isTrue();
     }
 
@@ -121,14 +121,22 @@ class MappingRulesTest {
     }
 
     private static NodeMapping local(String writer, int port) {
-        return new NodeMapping(LOCAL, port, "127.0.0.1", Optional.empty(), writer, false);
+        return new NodeMapping(
+                LOCAL, port, "127.0.0.1", Optional.empty(), writer, false, Optional.empty());
     }
 
     private static Mapping.Candidate put(int writer, int port) {
         return new Mapping.Candidate(
                 new Dot(new WriterId(1, writer), 1),
                 writer,
-                new NodeMapping(B, port, "10.0.0.2", Optional.empty(), "h" + writer, false)
+                new NodeMapping(
+                                B,
+                                port,
+                                "10.0.0.2",
+                                Optional.empty(),
+                                "h" + writer,
+                                false,
+                                Optional.empty())
                         .encode());
     }
 }

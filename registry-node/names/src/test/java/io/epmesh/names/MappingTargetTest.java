@@ -323,7 +323,8 @@ class MappingTargetTest {
             String host, String stored, String expected) {
         mesh.put(
                 NodeMapping.key(APP),
-                new NodeMapping(APP, 9100, stored, Optional.of(host), "h2", false).encode());
+                new NodeMapping(APP, 9100, stored, Optional.of(host), "h2", false, Optional.empty())
+                        .encode());
         assertAddress(APP, expected);
     }
 

@@ -89,7 +89,11 @@ public final class MeshState {
                 node.creation(),
                 node.creationVerified(),
                 node.since(),
-                node.extra());
+                node.extra(),
+                false,
+                false,
+                false,
+                Optional.empty());
     }
 
     public static NodeRegistration adopted(NodeRegistration node) {
@@ -132,7 +136,11 @@ public final class MeshState {
                 5,
                 false,
                 Instant.ofEpochMilli(millis),
-                Bytes.EMPTY);
+                Bytes.EMPTY,
+                false,
+                false,
+                false,
+                Optional.empty());
     }
 
     /// Sets the description of a living peer.
@@ -269,7 +277,9 @@ public final class MeshState {
     /// @param writer the host where it was added
     public void map(String full, String address, int port, String writer) {
         FullName node = FullName.parse(full);
-        NodeMapping mapping = new NodeMapping(node, port, address, Optional.empty(), writer, false);
+        NodeMapping mapping =
+                new NodeMapping(
+                        node, port, address, Optional.empty(), writer, false, Optional.empty());
         put(NodeMapping.key(node), mapping.encode());
     }
 

@@ -30,7 +30,11 @@ class ValueLayoutTest extends ValueLayoutFixture {
                     0xfedc_ba98L,
                     true,
                     Instant.ofEpochMilli(1_763_637_188_123L),
-                    Bytes.copyOf(new byte[] {1, -1}));
+                    Bytes.copyOf(new byte[] {1, -1}),
+                    false,
+                    false,
+                    false,
+                    Optional.empty());
 
     private static final PeerDescription PEER =
             new PeerDescription(
@@ -43,7 +47,8 @@ class ValueLayoutTest extends ValueLayoutFixture {
                     "10.0.0.9",
                     Optional.of("db"),
                     "h1",
-                    false);
+                    false,
+                    Optional.empty());
 
     @Test
     void description_addressesAndSameNamePeers_areAppendedIfTheyFit() {

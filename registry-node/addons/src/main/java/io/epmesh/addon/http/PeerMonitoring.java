@@ -7,7 +7,6 @@ import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshClientException;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.OwnAddresses;
-import io.epmesh.base.threads.Deadlines;
 import io.epmesh.core.Core;
 import io.epmesh.epmd.EpmdServer;
 import java.time.Duration;
@@ -30,11 +29,11 @@ public final class PeerMonitoring implements Monitoring {
     private final AtomicReference<CompletableFuture<Boolean>> check =
             new AtomicReference<>(CompletableFuture.completedFuture(false));
 
-    public PeerMonitoring(
-            Core core, EpmdServer epmd, PeerDns dns, RelayStatistics relay, Deadlines deadlines) {
+    public PeerMonitoring(Core core, EpmdServer epmd, PeerDns dns, RelayStatistics relay) {
         this.epmdPort = epmd.port();
         // The port waits for the reply delay before it reads a connection.
-        this.timeout = deadlines.of(TIMEOUT).plus(core.configuration.epmd().replyDelay());
+        this.timeout =
+                core.registry.deadlines().of(TIMEOUT).plus(core.configuration.epmd().replyDelay());
         this.dns = dns.address().map(Addresses::text);
         this.metrics =
                 new PeerMetrics(

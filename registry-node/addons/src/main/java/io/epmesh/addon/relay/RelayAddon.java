@@ -4,7 +4,6 @@ import io.epmesh.addon.relay.api.RelayStatistics;
 import io.epmesh.addon.relay.api.Rules;
 import io.epmesh.addon.relay.proxy.RelayLimits;
 import io.epmesh.api.config.Configuration;
-import io.epmesh.base.threads.Deadlines;
 import io.epmesh.core.RegistryParts;
 import io.epmesh.core.lookup.Resolver;
 import io.epmesh.core.mesh.Replication;
@@ -13,27 +12,19 @@ import io.epmesh.core.session.StoppingNodes;
 import io.epmesh.gossip.survey.Reach;
 import io.netty.util.concurrent.Ticker;
 import java.io.IOException;
-import java.util.function.Consumer;
 
 /// The add-on that relays connections between nodes (cables), and applies the rules that cut them.
 public final class RelayAddon {
     private final RegistryParts registry;
-    private final Deadlines deadlines;
     private final ConnectionSources sources;
     private final PeerRelay relay;
     private final MeshRules meshRules;
     private final Rules rules;
 
     /// Builds the parts. No port is opened yet.
-    public RelayAddon(
-            Configuration configuration,
-            TunnelKey key,
-            RegistryParts registry,
-            Resolver resolver,
-            Consumer<Throwable> onBug,
-            Deadlines deadlines) {
+    public RelayAddon(RegistryParts registry, Resolver resolver, TunnelKey key) {
         this.registry = registry;
-        this.deadlines = deadlines;
+        Configuration configuration = registry.configuration();
         Replication replication = registry.replication();
         sources =
                 new ConnectionSources(
@@ -48,19 +39,19 @@ public final class RelayAddon {
                         resolver,
                         replication::table,
                         sources,
-                        RelayLimits.of(deadlines));
+                        RelayLimits.of(registry.deadlines()));
         meshRules =
                 new MeshRules(
                         replication::table,
                         changes -> replication.running().write(changes),
                         replication.events()::add,
-                        onBug);
+                        registry.onBug());
         rules =
                 new ConfirmedRules(
                         meshRules,
                         replication::table,
                         () -> replication.running().statuses(Reach.MESH),
-                        deadlines);
+                        registry.deadlines());
         registry.network().onNewKey(key::use);
         registry.network().onBound(relay::moveTo);
         replication.onPublished(meshRules::published);
@@ -104,7 +95,7 @@ public final class RelayAddon {
                             nodes,
                             relay.control()::cables,
                             relay::endStreamsOf,
-                            deadlines,
+                            registry.deadlines(),
                             Ticker.systemTicker())
                     .await();
         } catch (InterruptedException e) {

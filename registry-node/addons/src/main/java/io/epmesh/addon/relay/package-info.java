@@ -1,5 +1,5 @@
-/// Connections between nodes through the relays of the mesh: their listeners, their sources, and
-/// how cuts apply to them.
+/// The add-on that relays connections between nodes and applies cuts to them. It starts in
+/// [io.epmesh.addon.relay.RelayAddon].
 @NullMarked
 package io.epmesh.addon.relay;
 

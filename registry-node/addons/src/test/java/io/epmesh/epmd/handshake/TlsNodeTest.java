@@ -74,7 +74,8 @@ final class TlsNodeTest {
     @Test
     void ask_withoutCertificate_isEncrypted() throws Exception {
         try (ServerSocket node = listenWithTls(own);
-                DistributionHandshake handshake = new DistributionHandshake(HANG)) {
+                DistributionHandshake handshake =
+                        new DistributionHandshake(HANG, Optional::empty)) {
             var _ = serve(node, true);
             assertThat(handshake.ask((InetSocketAddress) node.getLocalSocketAddress(), 6))
                     .succeedsWithin(HANG)

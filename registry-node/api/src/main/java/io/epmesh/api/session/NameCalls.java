@@ -17,6 +17,9 @@ public final class NameCalls {
     private static final List<NameUpdate.Kind> KINDS =
             List.of(NameUpdate.Kind.CHANGES, NameUpdate.Kind.SNAPSHOT);
     private static final Codec<NodeEntry> NODE = new Codec<>(EntryCodec::node, EntryCodec::node);
+    private static final Codec<Event> EVENT = new Codec<>(EntryCodec::event, EntryCodec::event);
+    private static final Codec<Long> NUMBER = new Codec<>(FieldWriter::u32, in -> in.u32("watch"));
+    private static final Codec<NameUpdate> UPDATE = new Codec<>(NameCalls::write, NameCalls::read);
 
     public static final Call<Query, Part<NodeEntry>> LIST =
             Call.of(1, Rights.READER, Query.CODEC, NODE.parts("nodes"))
@@ -33,26 +36,14 @@ public final class NameCalls {
 
     /// Asks for all matching names, and then for their changes.
     public static final Call<Watch, NameUpdate> WATCH =
-            Call.of(
-                    32,
-                    Rights.READER,
-                    Watch.CODEC,
-                    new Codec<>(NameCalls::update, NameCalls::update));
+            Call.of(32, Rights.READER, Watch.CODEC, UPDATE);
 
     /// Ends the watch that the request with the given number began.
     public static final Call<Long, Nothing> UNWATCH =
-            Call.of(
-                    33,
-                    Rights.READER,
-                    new Codec<>(FieldWriter::u32, in -> in.u32("watch")),
-                    Codec.EMPTY);
+            Call.of(33, Rights.READER, NUMBER, Codec.EMPTY);
 
     public static final Call<Events, Part<Event>> EVENTS =
-            Call.of(
-                    34,
-                    Rights.READER,
-                    Events.CODEC,
-                    new Codec<Event>(EntryCodec::event, EntryCodec::event).parts("events"));
+            Call.of(34, Rights.READER, Events.CODEC, EVENT.parts("events"));
 
     /// The names to list; all of the scope if `glob` is empty.
     public record Query(Scope scope, Optional<String> glob) {
@@ -96,14 +87,14 @@ public final class NameCalls {
         return in.optional("glob", it -> it.string("glob"));
     }
 
-    private static void update(FieldWriter out, NameUpdate update) {
+    private static void write(FieldWriter out, NameUpdate update) {
         out.choice(update.kind(), KINDS).bool(update.more());
         EntryCodec.version(out, update.version());
         out.list(update.nodes(), EntryCodec::node)
                 .list(update.gone(), (fields, name) -> fields.string(name.toString()));
     }
 
-    private static NameUpdate update(FieldReader in) {
+    private static NameUpdate read(FieldReader in) {
         return new NameUpdate(
                 in.choice("kind", KINDS),
                 in.bool("more"),

@@ -9,6 +9,10 @@ import java.util.Optional;
 /// The requests about the peers of the mesh, and about the peer that answers.
 public final class PeerCalls {
     private static final Codec<PeerEntry> PEER = new Codec<>(EntryCodec::peer, EntryCodec::peer);
+    private static final Codec<Status> DIGESTS =
+            new Codec<>(EntryCodec::status, EntryCodec::status);
+    private static final Codec<Readiness> READY =
+            new Codec<>(EntryCodec::readiness, EntryCodec::readiness);
     private static final Codec<Setting> SETTING =
             new Codec<>(EntryCodec::setting, EntryCodec::setting);
 
@@ -16,11 +20,7 @@ public final class PeerCalls {
             Call.of(3, Rights.READER, Codec.EMPTY, PEER.parts("peers"));
 
     public static final Call<Nothing, Status> STATUS =
-            Call.of(
-                    7,
-                    Rights.READER,
-                    Codec.EMPTY,
-                    new Codec<>(EntryCodec::status, EntryCodec::status));
+            Call.of(7, Rights.READER, Codec.EMPTY, DIGESTS);
 
     /// Forgets the peer with an id, a unique prefix of an id, or a host name.
     public static final Call<String, Nothing> FORGET =
@@ -38,11 +38,7 @@ public final class PeerCalls {
     /// Asks whether the peer has joined, and whether its hosts file has the given host. Without a
     /// host, the file must have those of all peers.
     public static final Call<Optional<String>, Readiness> READINESS =
-            Call.of(
-                    13,
-                    Rights.READER,
-                    Codec.text("host").optional("host"),
-                    new Codec<>(EntryCodec::readiness, EntryCodec::readiness));
+            Call.of(13, Rights.READER, Codec.text("host").optional("host"), READY);
 
     private PeerCalls() {}
 }

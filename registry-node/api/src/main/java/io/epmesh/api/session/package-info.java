@@ -1,4 +1,5 @@
-/// The messages of a session, and their bytes: see `docs/internals/mesh-protocol.md`.
+/// The calls of a session with their bytes (`docs/internals/mesh-protocol.md`), and the blocking
+/// client with which commands ask a peer.
 @NullMarked
 package io.epmesh.api.session;
 

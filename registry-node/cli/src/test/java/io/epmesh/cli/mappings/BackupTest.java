@@ -100,7 +100,9 @@ class BackupTest {
 
     @Test
     void fixedAddress_survivesExportAndImport() throws IOException {
-        NodeMapping fixed = new NodeMapping(APP, 1, "10.0.0.77", Optional.of("h2"), "h2", false);
+        NodeMapping fixed =
+                new NodeMapping(
+                        APP, 1, "10.0.0.77", Optional.of("h2"), "h2", false, Optional.empty());
         mesh.put(fixed.key(), fixed.encode());
         String backup = export();
         mesh.unmap(APP.toString());

@@ -71,7 +71,8 @@ class TakeoverTest {
         0, 14, 120, 0, 1, 77, 0, 0, 6, 0, 5, 0, 1, 'a', 0, 0
     };
 
-    private final DistributionHandshake handshake = new DistributionHandshake(HANG);
+    private final DistributionHandshake handshake =
+            new DistributionHandshake(HANG, Optional::empty);
 
     /// Holds the connections, so that the garbage collector does not close them during the test.
     private final List<AliveConnection> registrations = new ArrayList<>();

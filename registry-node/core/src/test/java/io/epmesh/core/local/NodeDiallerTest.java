@@ -18,6 +18,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -62,7 +63,7 @@ class NodeDiallerTest {
 
     @Test
     void portCheck_runningNode_sendsNothing() throws Exception {
-        try (DistributionHandshake handshake = new DistributionHandshake(HANG)) {
+        try (DistributionHandshake handshake = new DistributionHandshake(HANG, Optional::empty)) {
             dial(handshake, false);
             try (Socket knock = node.accept()) {
                 assertThat(knock.getInputStream().readAllBytes()).isEmpty();
@@ -74,7 +75,8 @@ class NodeDiallerTest {
 
     @Test
     void portCheck_pausedNode_reportsSilent() {
-        try (DistributionHandshake handshake = new DistributionHandshake(Duration.ofMillis(20))) {
+        try (DistributionHandshake handshake =
+                new DistributionHandshake(Duration.ofMillis(20), Optional::empty)) {
             dial(handshake, false);
 
             assertThat(reply).succeedsWithin(HANG).isEqualTo(ProbeReply.Unnamed.SILENT);

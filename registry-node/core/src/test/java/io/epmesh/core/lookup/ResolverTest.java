@@ -77,7 +77,13 @@ class ResolverTest {
         mesh.map("named@far", "far.test", 8005);
         NodeMapping override =
                 new NodeMapping(
-                        FullName.parse("nat@h1"), 8011, "10.0.0.1", Optional.empty(), "h1", true);
+                        FullName.parse("nat@h1"),
+                        8011,
+                        "10.0.0.1",
+                        Optional.empty(),
+                        "h1",
+                        true,
+                        Optional.empty());
         mesh.put(override.key(), override.encode());
     }
 

@@ -98,7 +98,7 @@ class OrphanVerificationTest {
         mesh.phase(2, Phase.ORPHANED);
         CompletableFuture<Map<Key, EntryCheckResult>> verification = new CompletableFuture<>();
         ScheduledExecutorService scheduler = fastScheduler();
-        try (DistributionHandshake handshake = new DistributionHandshake(HANG)) {
+        try (DistributionHandshake handshake = new DistributionHandshake(HANG, Optional::empty)) {
             new OrphanVerification(
                             handshake,
                             scheduler,
@@ -128,7 +128,7 @@ class OrphanVerificationTest {
         mesh.describe(1, "10.0.0.1", "h1");
         mesh.describe(2, "127.0.0.1", "h2");
         ScheduledExecutorService scheduler = fastScheduler();
-        try (DistributionHandshake handshake = new DistributionHandshake(HANG);
+        try (DistributionHandshake handshake = new DistributionHandshake(HANG, Optional::empty);
                 ServerSocket node = new ServerSocket(0, 8, Nodes.LOOPBACK)) {
             node.setSoTimeout(HANG_MILLIS);
             mesh.register(2, MeshState.assumed("choosy@h2", node.getLocalPort()));
@@ -159,7 +159,7 @@ class OrphanVerificationTest {
     void bug_inARound_isReported() throws Exception {
         CompletableFuture<Throwable> reported = new CompletableFuture<>();
         TaskThread scheduler = new TaskThread("verify", reported::complete);
-        try (DistributionHandshake handshake = new DistributionHandshake(HANG)) {
+        try (DistributionHandshake handshake = new DistributionHandshake(HANG, Optional::empty)) {
             new OrphanVerification(
                             handshake,
                             scheduler,
@@ -224,6 +224,10 @@ class OrphanVerificationTest {
                 node.creation(),
                 false,
                 node.since(),
-                node.extra());
+                node.extra(),
+                false,
+                false,
+                false,
+                Optional.empty());
     }
 }

@@ -264,7 +264,8 @@ class ReplicationTest {
 
     private static WriteOutcome write(Replication replication) {
         NodeMapping mapping =
-                new NodeMapping(MAPPED, 8001, "10.0.0.9", Optional.empty(), "h1", false);
+                new NodeMapping(
+                        MAPPED, 8001, "10.0.0.9", Optional.empty(), "h1", false, Optional.empty());
         return replication
                 .running()
                 .write(List.of(MappingChange.put(NodeMapping.key(MAPPED), mapping.encode())))

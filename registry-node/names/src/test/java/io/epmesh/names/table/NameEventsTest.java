@@ -219,7 +219,13 @@ class NameEventsTest {
         events();
         NodeMapping override =
                 new NodeMapping(
-                        FullName.parse("m@h9"), 3, "10.0.0.9", Optional.empty(), "h1", true);
+                        FullName.parse("m@h9"),
+                        3,
+                        "10.0.0.9",
+                        Optional.empty(),
+                        "h1",
+                        true,
+                        Optional.empty());
         mesh.put(override.key(), override.encode());
         assertThat(events()).containsExactly("mapped node=m@h9 address=10.0.0.9 port=3 by=h1");
     }

@@ -377,7 +377,11 @@ class NameTableTest {
                 1,
                 false,
                 Instant.EPOCH,
-                Bytes.EMPTY);
+                Bytes.EMPTY,
+                false,
+                false,
+                false,
+                Optional.empty());
     }
 
     private Optional<NodeEntry> lookup(int self, String full) {
