@@ -34,6 +34,8 @@ final class IntegrationTagTest {
                     "java.net.NetworkInterface.",
                     "org.openqa.selenium.");
 
+    private static JavaClasses tests;
+
     /// All tests of `chaos-tests` are integration tests, and those of `checks` run separately.
     static Stream<String> modules() throws IOException {
         return SourceTree.modules().stream()
@@ -42,19 +44,33 @@ final class IntegrationTagTest {
                 .filter(it -> !Set.of("chaos-tests", ".ci/checks", "examples/junit").contains(it));
     }
 
+    /// Reads all modules together, because a test's helpers may be in another module.
+    @BeforeAll
+    static void readTests() throws IOException {
+        List<Path> compiled = modules().map(IntegrationTagTest::compiled).toList();
+        tests =
+                ArchConfiguration.withThreadLocalScope(configuration -> {
+                    configuration.setResolveMissingDependenciesFromClassPath(false);
+                    return new ClassFileImporter().importPaths(compiled);
+                });
+    }
+
+    private static Path compiled(String module) {
+        return SourceTree.ROOT.resolve(module, "target", "checks", "test-classes");
+    }
+
     @ParameterizedTest
     @MethodSource("modules")
     void testThatNeedsMoreThanAJdk_isRunByFailsafe(String module) {
-        Path compiled = SourceTree.ROOT.resolve(module, "target", "checks", "test-classes");
-        assertThat(compiled).isDirectory();
-        JavaClasses classes =
-                ArchConfiguration.withThreadLocalScope(configuration -> {
-                    configuration.setResolveMissingDependenciesFromClassPath(false);
-                    return new ClassFileImporter().importPath(compiled);
-                });
+        Path compiled = compiled(module);
         List<JavaMethod> methods =
-                classes.stream().flatMap(it -> it.getMethods().stream()).toList();
+                tests.stream()
+                        .filter(it ->
+                                Path.of(it.getSource().orElseThrow().getUri()).startsWith(compiled))
+                        .flatMap(it -> it.getMethods().stream())
+                        .toList();
 
+        assertThat(methods).isNotEmpty();
         assertThat(methods.stream().filter(it -> (isTest(it) || isSetUp(it)) && lacksTag(it)))
                 .as("tests that lack @Tag(\"integration\")")
                 .isEmpty();

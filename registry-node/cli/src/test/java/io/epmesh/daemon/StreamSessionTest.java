@@ -8,7 +8,7 @@ import io.epmesh.addon.relay.api.CableCalls.Mode;
 import io.epmesh.addon.relay.api.Endpoint;
 import io.epmesh.addon.relay.api.RuleCalls;
 import io.epmesh.api.config.ConfigurationKey;
-import io.epmesh.api.session.CodecFixture;
+import io.epmesh.api.session.CallTableTest;
 import io.epmesh.api.session.ErrorCode;
 import io.epmesh.api.session.Failure;
 import io.epmesh.api.session.Frame;
@@ -212,6 +212,6 @@ class StreamSessionTest {
 
     private static void assertGolden(String name, Frame frame) throws IOException {
         byte[] bytes = frame.encode();
-        assertThat(bytes).isEqualTo(CodecFixture.golden(name, bytes));
+        assertThat(bytes).isEqualTo(CallTableTest.golden(name, bytes));
     }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /// Tests the bytes of the values that peers exchange. They never change: peers of all versions read
 /// them, and journals keep them.
-class ValueLayoutTest extends ValueLayoutFixture {
+class ValueLayoutTest extends LayoutTableTest {
     private static final NodeRegistration NODE =
             new NodeRegistration(
                     "räksmörgås",

@@ -193,11 +193,12 @@ public record RelaySessions(PeerRelay relay, Rules rules) implements SessionHook
                             Optional.of(Connected.PLAIN).filter(_ -> request.mode() != Mode.PLAIN));
             case STREAM -> call.encodeAnswer(number, Optional.of(Connected.STREAM));
             case ENDED -> call.encodeAnswer(number, Optional.of(Connected.ENDED));
-            case NOT_REACHED -> {
-                String text =
-                        "the peer cannot connect to the node's port. Run 'epmesh doctor %s' on the peer's host.";
-                yield Failure.of(ErrorCode.REFUSED, text.formatted(request.node())).encode(number);
-            }
+            case NOT_REACHED ->
+                    Failure.of(
+                                    ErrorCode.REFUSED,
+                                    "the peer cannot connect to the node's port. Run 'epmesh doctor"
+                                            + " %s' on the peer's host.".formatted(request.node()))
+                            .encode(number);
         };
     }
 }

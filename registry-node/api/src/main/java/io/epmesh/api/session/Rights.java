@@ -20,8 +20,8 @@ public enum Rights {
         return Optional.of(
                 this == READER
                         ? "not allowed from another host. Run the command on the peer's host."
-                        : "not allowed without the operator's token. Name the peer's operator-file with"
-                                + " --operator-file or EPMESH_OPERATOR_FILE. "
+                        : "not allowed without the operator's token. Name the peer's"
+                                + " operator-file with --operator-file or EPMESH_OPERATOR_FILE. "
                                 + Operator.SERVICE_ADVICE);
     }
 }

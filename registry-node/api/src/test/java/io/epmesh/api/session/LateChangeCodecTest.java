@@ -10,7 +10,7 @@ class LateChangeCodecTest {
 
     @Test
     void addLate_golden_bothWays() throws IOException {
-        CodecFixture.assertGolden(
+        CallTableTest.assertGolden(
                 "add-late",
                 Request.of(
                         MappingCalls.ADD_LATE,
@@ -19,7 +19,7 @@ class LateChangeCodecTest {
 
     @Test
     void removeLate_golden_bothWays() throws IOException {
-        CodecFixture.assertGolden(
+        CallTableTest.assertGolden(
                 "remove-late",
                 Request.of(MappingCalls.REMOVE_LATE, new MappingCalls.RemoveLate("b@h2", MADE)));
     }

@@ -1,6 +1,6 @@
 package io.epmesh.api.session;
 
-import static io.epmesh.api.session.CodecFixture.frame;
+import static io.epmesh.api.session.CallTableTest.frame;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.bytes.FieldReader;

@@ -26,7 +26,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-class MeshCodecTest extends CodecFixture {
+class MeshCodecTest extends CallTableTest {
     /// The readiness answers of older peers, keyed by how many trailing bytes they lack.
     private static final Map<Integer, Readiness> OLDER_READINESS =
             Map.ofEntries(

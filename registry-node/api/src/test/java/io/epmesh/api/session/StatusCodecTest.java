@@ -1,7 +1,7 @@
 package io.epmesh.api.session;
 
-import static io.epmesh.api.session.CodecFixture.frame;
-import static io.epmesh.api.session.CodecFixture.golden;
+import static io.epmesh.api.session.CallTableTest.frame;
+import static io.epmesh.api.session.CallTableTest.golden;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.api.Samples;

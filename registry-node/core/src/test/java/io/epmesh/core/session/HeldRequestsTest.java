@@ -3,7 +3,7 @@ package io.epmesh.core.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.api.report.Staleness;
-import io.epmesh.api.session.CodecFixture;
+import io.epmesh.api.session.CallTableTest;
 import io.epmesh.api.session.Frame;
 import io.epmesh.api.session.MappingCalls;
 import io.epmesh.api.session.MeshCodec;
@@ -86,13 +86,14 @@ final class HeldRequestsTest extends SessionFixture {
     @Test
     void frames_matchTheGoldenFiles() throws IOException {
         Staleness staleness = new Staleness(true, List.of("h2", "h3"));
-        CodecFixture.assertGolden(
+        CallTableTest.assertGolden(
                 "warning",
-                new CodecFixture.Answered(
+                new CallTableTest.Answered(
                         MappingCalls.REMOVE,
                         staleness,
                         number -> MeshCodec.encodeWarning(number, staleness)));
-        CodecFixture.assertGolden("removed", CodecFixture.Answered.of(MappingCalls.REMOVE, false));
+        CallTableTest.assertGolden(
+                "removed", CallTableTest.Answered.of(MappingCalls.REMOVE, false));
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.epmesh.core.session;
 
-import static io.epmesh.api.session.CodecFixture.frame;
-import static io.epmesh.api.session.CodecFixture.golden;
+import static io.epmesh.api.session.CallTableTest.frame;
+import static io.epmesh.api.session.CallTableTest.golden;
 import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,7 +9,7 @@ import io.epmesh.api.Samples;
 import io.epmesh.api.config.Operator;
 import io.epmesh.api.report.ConfigurationProblem;
 import io.epmesh.api.report.Readiness;
-import io.epmesh.api.session.CodecFixture;
+import io.epmesh.api.session.CallTableTest;
 import io.epmesh.api.session.ErrorCode;
 import io.epmesh.api.session.Frame;
 import io.epmesh.api.session.MappingCalls;
@@ -47,9 +47,9 @@ class SessionReportsTest {
 
     @Test
     void frames_golden_bothWays() throws IOException {
-        CodecFixture.assertGolden("stopping", Request.of(NodeCalls.STOPPING, true));
-        CodecFixture.assertGolden("mistakes", Request.of(NodeCalls.PROBLEMS, List.of(COOKIE)));
-        CodecFixture.assertGolden(
+        CallTableTest.assertGolden("stopping", Request.of(NodeCalls.STOPPING, true));
+        CallTableTest.assertGolden("mistakes", Request.of(NodeCalls.PROBLEMS, List.of(COOKIE)));
+        CallTableTest.assertGolden(
                 "check-mapping",
                 Request.of(MappingCalls.CHECK, new MappingCalls.Check("a@b", 0x80000001L)));
         byte[] left = MeshCodec.encodeLeft().encode();

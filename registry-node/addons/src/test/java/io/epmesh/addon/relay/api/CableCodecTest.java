@@ -7,7 +7,7 @@ import io.epmesh.addon.relay.rules.RuleId;
 import io.epmesh.addon.relay.rules.RuleResult;
 import io.epmesh.addon.relay.rules.RuleResult.RuleWarning;
 import io.epmesh.api.session.Call;
-import io.epmesh.api.session.CodecFixture;
+import io.epmesh.api.session.CallTableTest;
 import io.epmesh.api.session.Frame;
 import io.epmesh.api.session.Part;
 import io.epmesh.api.session.Request;
@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-class CableCodecTest extends CodecFixture {
+class CableCodecTest extends CallTableTest {
     private static final RuleCalls.Groups SIDES =
             new RuleCalls.Groups(List.of("a@h1", "b@h1"), List.of("*@h2"));
     private static final RuleCalls.Changed RULE =

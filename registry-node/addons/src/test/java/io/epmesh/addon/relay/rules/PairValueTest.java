@@ -1,13 +1,13 @@
 package io.epmesh.addon.relay.rules;
 
-import io.epmesh.names.ValueLayoutFixture;
+import io.epmesh.names.LayoutTableTest;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Tests the bytes of a rule. They never change: peers of all versions read them, and journals keep
 /// them.
-class PairValueTest extends ValueLayoutFixture {
+class PairValueTest extends LayoutTableTest {
     private static final PairValue RULE =
             new PairValue(
                     new Effect.Slow(Duration.ofMillis(50), Duration.ofMillis(5)),

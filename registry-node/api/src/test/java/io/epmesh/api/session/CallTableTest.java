@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// The tests that each request and answer in a subclass's tables must pass. A key names the golden
 /// file.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-public abstract class CodecFixture {
+public abstract class CallTableTest {
     private final Map<String, Request> requests;
     private final Map<String, Answered> answers;
 
@@ -39,7 +39,7 @@ public abstract class CodecFixture {
         }
     }
 
-    protected CodecFixture(Map<String, Request> requests, Map<String, Answered> answers) {
+    protected CallTableTest(Map<String, Request> requests, Map<String, Answered> answers) {
         this.requests = requests;
         this.answers = answers;
     }
@@ -129,7 +129,7 @@ public abstract class CodecFixture {
     /// Reads a golden file: hex digits with white space between, and comments after `#`.
     public static byte[] golden(String name, byte[] actual) throws IOException {
         String file = "/golden/session/" + name + ".hex";
-        try (InputStream in = CodecFixture.class.getResourceAsStream(file)) {
+        try (InputStream in = CallTableTest.class.getResourceAsStream(file)) {
             assertThat(in)
                     .withFailMessage("%s is missing; bytes: %s", file, hex(actual))
                     .isNotNull();

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// The tests for each value that the static method `layouts` of a subclass returns.
-public abstract class ValueLayoutFixture {
+public abstract class LayoutTableTest {
     /// A value, its bytes in hex, and what reading them must return.
     ///
     /// @param read decodes the bytes
