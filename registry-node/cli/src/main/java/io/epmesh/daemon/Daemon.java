@@ -126,9 +126,10 @@ public final class Daemon {
     }
 
     private Core.NodeFiles files(Optional<String> host) {
+        boolean isPending = dns.isPending(host); // first, so that a recovered file is not listed
         List<UnwrittenFile> unwritten = new ArrayList<>(dns.unwritten());
         tls.unwritten().ifPresent(unwritten::add);
-        return new Core.NodeFiles(dns.isPending(host), dns.omittedHosts(), unwritten);
+        return new Core.NodeFiles(isPending, dns.omittedHosts(), unwritten);
     }
 
     private void signalled() {
