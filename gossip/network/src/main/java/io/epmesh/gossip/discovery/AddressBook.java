@@ -14,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -131,7 +132,13 @@ public final class AddressBook {
     private final RandomGenerator random;
     private final Map<PeerId, Incarnations> peers = new LinkedHashMap<>(); // oldest first
     private final Map<String, List<InetSocketAddress>> sources = new LinkedHashMap<>();
-    private final Set<InetSocketAddress> met = new LinkedHashSet<>(); // oldest first
+
+    /// The addresses where peers were met. The peer at the last one was alive most recently.
+    private final SequencedSet<InetSocketAddress> met = new LinkedHashSet<>();
+
+    /// For each known peer that has left the mesh, the incarnation that left.
+    private final Map<PeerId, Long> departed = new HashMap<>();
+
     private Map<InetSocketAddress, Vacancy> vacancies = new HashMap<>();
     private final Map<InetSocketAddress, InetSocketAddress> alternatives = new HashMap<>();
     private final Map<InetSocketAddress, Long> sentAt = new HashMap<>();
@@ -171,13 +178,60 @@ public final class AddressBook {
                 peer,
                 new Incarnations(destination, now, destination),
                 (known, _) -> known.and(destination, now));
+        dropSurplusPeer();
+        if (met.contains(listens) || !isMember(peer)) {
+            return;
+        }
+        if (living.contains(peer)) {
+            meet(listens);
+        } else if (met.size() < MAX_MET) {
+            met.addFirst(listens); // this peer has not seen it alive, see view
+        }
+    }
+
+    /// Stops looking for a peer that has left the mesh or was forgotten. Its address stays if
+    /// another member listens there, and returns if the peer joins again.
+    public synchronized void left(PeerId peer, long incarnation, InetSocketAddress listened) {
+        Destination last = new Destination(peer, incarnation, listened);
+        Destination known =
+                peers.computeIfAbsent(peer, _ -> new Incarnations(last, nanoTime.getAsLong(), last))
+                        .current();
+        departed.put(peer, incarnation);
+        forgetUnlessMember(List.of(listened, known.listens()));
+        dropSurplusPeer();
+    }
+
+    /// Stops looking at those of the addresses where no known member listens.
+    synchronized void forgetUnlessMember(Collection<InetSocketAddress> addresses) {
+        for (InetSocketAddress address : addresses) {
+            if (met.contains(address) && !hasMemberAt(address)) {
+                met.remove(address);
+            }
+        }
+    }
+
+    private boolean hasMemberAt(InetSocketAddress address) {
+        return peers.values().stream()
+                .map(Incarnations::current)
+                .anyMatch(it -> it.listens().equals(address) && isMember(it.peer()));
+    }
+
+    /// Whether a peer is known, living or dead, and has not left.
+    private boolean isMember(PeerId peer) {
+        Long leftAs = departed.get(peer);
+        return find(peer).filter(it -> leftAs == null || it.incarnation() > leftAs).isPresent();
+    }
+
+    private void dropSurplusPeer() {
         if (peers.size() > Limits.OWNERS) {
             peers.keySet().stream()
                     .filter(it -> !living.contains(it))
                     .findFirst()
-                    .ifPresent(peers::remove);
+                    .ifPresent(oldest -> {
+                        peers.remove(oldest);
+                        departed.remove(oldest);
+                    });
         }
-        meet(listens);
     }
 
     /// Where a peer's current incarnation listens; empty if unknown.
@@ -207,7 +261,13 @@ public final class AddressBook {
     ///
     /// @param members without this peer
     public synchronized void view(Set<PeerId> members) {
+        Set<PeerId> before = living;
         living = Set.copyOf(members);
+        Stream.concat(
+                        before.stream().filter(it -> !members.contains(it)),
+                        members.stream().filter(it -> !before.contains(it)))
+                .sorted() // the simulator needs an order that does not depend on hashing
+                .forEach(this::wasAlive);
     }
 
     /// The other members that count as running.
@@ -239,9 +299,12 @@ public final class AddressBook {
         addresses.forEach(this::meet);
     }
 
-    /// The addresses where peers were met, to be stored for the next start.
-    public synchronized Set<InetSocketAddress> met() {
-        return new LinkedHashSet<>(met);
+    /// The addresses where peers were met, to be stored for the next start. They are ordered by
+    /// when their peers were last alive, so those of the living members come last.
+    public synchronized SequencedSet<InetSocketAddress> met() {
+        SequencedSet<InetSocketAddress> ordered = new LinkedHashSet<>(met);
+        met.stream().filter(occupied()::contains).forEach(ordered::addLast);
+        return ordered;
     }
 
     /// The addresses to try now: a few of each source at most, usually none.
@@ -407,13 +470,23 @@ public final class AddressBook {
         return occupied;
     }
 
+    private void wasAlive(PeerId peer) {
+        find(peer).filter(_ -> isMember(peer)).ifPresent(it -> meet(it.listens()));
+    }
+
     private void meet(InetSocketAddress address) {
-        if (met.add(address) && met.size() > MAX_MET) {
+        met.addLast(address);
+        dropSurplusAddress();
+    }
+
+    private void dropSurplusAddress() {
+        if (met.size() > MAX_MET) {
+            Set<InetSocketAddress> occupied = occupied();
             met.remove(
                     met.stream()
-                            .filter(vacancies::containsKey)
+                            .filter(it -> !occupied.contains(it))
                             .findFirst()
-                            .orElse(met.iterator().next()));
+                            .orElse(met.getFirst()));
         }
     }
 }

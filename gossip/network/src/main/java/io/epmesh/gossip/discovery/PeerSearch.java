@@ -98,6 +98,8 @@ public final class PeerSearch implements AutoCloseable {
     public void review() {
         if (!book.living().isEmpty()) {
             lastPeerSeenAt = nanoTime.getAsLong();
+            // Another mesh uses these addresses by now, unless one of our members has a wrong key.
+            book.forgetUnlessMember(problems.refusingKey());
             problems.joined();
             problems.setKeyProven(true);
             key.ifPresent(now -> memory.ifPresent(it -> it.metWith(now)));

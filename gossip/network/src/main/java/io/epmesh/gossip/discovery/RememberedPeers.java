@@ -14,12 +14,13 @@ import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.SequencedCollection;
 import java.util.stream.Collectors;
 
 /// The file in which a peer stores the addresses of other peers. With it a mesh forms again after
 /// all peers were down, even if the seeds no longer exist. One `address:port` a line, IPv6 in
-/// brackets. A line `key HEX` has a tag of the key with which they were met; older peers skip it.
+/// brackets. The peers that were alive most recently come last. A line `key HEX` has a tag of the
+/// key with which they were met; older peers skip it.
 ///
 /// Best effort: the first failure is logged, and the peer continues without. Confined to the thread
 /// `gossip-join`, except for [#failure].
@@ -34,7 +35,7 @@ public final class RememberedPeers {
     private final Path file;
 
     /// The addresses in the file.
-    private Set<InetSocketAddress> stored = Set.of();
+    private List<InetSocketAddress> stored = List.of();
 
     /// A hexadecimal tag that identifies the mesh key with which the peers were met; empty if the
     /// key is not known.
@@ -68,7 +69,7 @@ public final class RememberedPeers {
                             .filter(it -> it.getPort() != 0)
                             .limit(MAX)
                             .toList();
-            stored = Set.copyOf(addresses);
+            stored = addresses;
             return addresses;
         } catch (NoSuchFileException _) {
             return List.of(); // the first start
@@ -88,11 +89,13 @@ public final class RememberedPeers {
         keyTag = HexFormat.of().formatHex(key.tag(TAGGED));
     }
 
-    /// Writes the addresses if they have changed. An empty list never replaces others.
-    public void store(Set<InetSocketAddress> addresses) {
+    /// Writes the last [#MAX] addresses if they have changed. A file that could not be read stays
+    /// until this peer has met another.
+    public void store(SequencedCollection<InetSocketAddress> met) {
+        List<InetSocketAddress> addresses =
+                met.stream().skip(Math.max(0, met.size() - MAX)).toList();
         try {
-            if (!addresses.isEmpty()
-                    && !(addresses.equals(stored) && keyTag.equals(storedKeyTag))) {
+            if (!addresses.equals(stored) || !(met.isEmpty() || keyTag.equals(storedKeyTag))) {
                 AtomicFile.write(
                         file, text(addresses) + (keyTag.isEmpty() ? "" : KEY_LINE + keyTag + "\n"));
                 storedKeyTag = keyTag;
@@ -123,9 +126,7 @@ public final class RememberedPeers {
 
     private static String text(Collection<InetSocketAddress> addresses) {
         return addresses.stream()
-                .map(it -> HostPort.text(it.getAddress().getHostAddress(), it.getPort()))
-                .sorted()
-                .limit(MAX)
-                .collect(Collectors.joining("\n", "", "\n"));
+                .map(it -> HostPort.text(it.getAddress().getHostAddress(), it.getPort()) + "\n")
+                .collect(Collectors.joining());
     }
 }

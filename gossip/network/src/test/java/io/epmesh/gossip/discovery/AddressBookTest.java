@@ -67,6 +67,53 @@ class AddressBookTest {
     }
 
     @Test
+    void met_isOrderedByWhenThePeersWereLastAlive() {
+        PeerId two = new PeerId(0, 2);
+        book.remember(List.of(B, place(7), A, place(8)));
+        book.learn(ONE, 1, A);
+        book.learn(two, 1, B);
+        book.view(Set.of(ONE, two));
+        book.view(Set.of(two));
+        book.learn(new PeerId(0, 3), 1, place(9)); // another peer reports a dead member
+
+        assertThat(book.met()).containsExactly(place(9), place(7), place(8), A, B);
+    }
+
+    @Test
+    void met_full_keepsTheLiving() {
+        book.remember(places(10, AddressBook.MAX_MET));
+        book.learn(ONE, 1, A);
+        book.view(Set.of(ONE));
+        book.remember(places(5_000, AddressBook.MAX_MET));
+
+        assertThat(book.met()).hasSize(AddressBook.MAX_MET).endsWith(A);
+    }
+
+    @Test
+    void left_isNotTried_untilThePeerJoinsAgain() {
+        book.learn(ONE, 1, A);
+        book.view(Set.of(ONE));
+        book.view(Set.of());
+        book.left(ONE, 1, A);
+        book.learn(ONE, 1, A); // a late message
+        assertThat(tried(60)).isEmpty();
+        assertThat(book.met()).isEmpty();
+
+        book.learn(ONE, 2, A);
+        assertThat(tried(60)).contains(A);
+    }
+
+    @Test
+    void left_addressOfAnotherMemberOrASeed_isStillTried() {
+        book.offer("join", List.of(B));
+        book.learn(ONE, 1, A);
+        book.left(new PeerId(0, 2), 1, A);
+        book.left(new PeerId(0, 3), 1, B);
+
+        assertThat(tried(60)).contains(A, B);
+    }
+
+    @Test
     void learn_olderIncarnation_keepsTheNewer() {
         book.learn(ONE, 2, B);
         book.learn(ONE, 1, A);

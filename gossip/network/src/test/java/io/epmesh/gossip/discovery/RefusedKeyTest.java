@@ -101,6 +101,21 @@ class RefusedKeyTest {
         assertThat(startsAlone(search)).isTrue();
     }
 
+    @Test
+    void otherKey_afterJoining_dropsTheAddress_unlessAMemberIsThere() throws Exception {
+        InetSocketAddress living = new InetSocketAddress("192.0.2.3", 4470);
+        InetSocketAddress deadMember = new InetSocketAddress("192.0.2.4", 4470);
+        PeerSearch search = start(right, OWN);
+        search.book().learn(new PeerId(3, 3), 1, living);
+        search.book().learn(new PeerId(4, 4), 1, deadMember);
+        search.book().view(Set.of(new PeerId(3, 3)));
+        search.problems().failed(OTHER, REFUSED);
+        search.problems().failed(deadMember, REFUSED);
+        search.review();
+
+        assertThat(search.book().met()).containsExactly(deadMember, living);
+    }
+
     private boolean startsAlone(PeerSearch search) {
         now += InitialDiscovery.REJOIN_NANOS;
         return search.initial().isOver();

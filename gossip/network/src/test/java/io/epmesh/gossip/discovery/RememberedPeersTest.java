@@ -7,7 +7,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,18 +25,37 @@ class RememberedPeersTest {
 
     @Test
     void store_thenLoad_isTheSame() throws Exception {
-        new RememberedPeers(file()).store(Set.copyOf(PLACES));
+        new RememberedPeers(file()).store(PLACES);
         assertThat(new RememberedPeers(file()).load()).containsExactlyInAnyOrderElementsOf(PLACES);
         assertThat(Files.readAllLines(file()))
                 .containsExactly("10.0.0.1:4370", "[2001:db8:0:0:0:0:0:1]:99");
     }
 
     @Test
-    void store_nobodyMet_keepsTheFile() throws Exception {
+    void store_nobodyMet_keepsAFileThatCouldNotBeRead() throws Exception {
+        Files.writeString(file(), "10.0.0.1:4370\n".repeat(10_000));
         RememberedPeers remembered = new RememberedPeers(file());
-        remembered.store(Set.copyOf(PLACES));
-        remembered.store(Set.of());
-        assertThat(Files.readAllLines(file())).hasSize(2);
+        remembered.store(remembered.load());
+        assertThat(Files.readAllLines(file())).hasSize(10_000);
+    }
+
+    @Test
+    void store_lastPeerHasLeft_emptiesTheFile() {
+        RememberedPeers remembered = new RememberedPeers(file());
+        remembered.store(PLACES);
+        remembered.store(List.of());
+        assertThat(new RememberedPeers(file()).load()).isEmpty();
+    }
+
+    @Test
+    void store_tooMany_keepsTheLastInTheirOrder() {
+        List<InetSocketAddress> met =
+                IntStream.rangeClosed(1, RememberedPeers.MAX + 50)
+                        .mapToObj(
+                                port -> new InetSocketAddress(PLACES.getFirst().getAddress(), port))
+                        .toList();
+        new RememberedPeers(file()).store(met);
+        assertThat(new RememberedPeers(file()).load()).isEqualTo(met.subList(50, met.size()));
     }
 
     @Test
@@ -67,7 +86,7 @@ class RememberedPeersTest {
     @Test
     void store_directoryMissing_doesNotThrow() {
         RememberedPeers remembered = new RememberedPeers(directory.resolve("none/peers"));
-        remembered.store(Set.copyOf(PLACES));
+        remembered.store(PLACES);
         assertThat(remembered.load()).isEmpty();
     }
 }

@@ -5,6 +5,7 @@ import io.epmesh.api.config.ConfigurationKey;
 import io.epmesh.api.config.Setting;
 import io.epmesh.api.config.SoftwareVersion;
 import io.epmesh.api.disk.UnwrittenFile;
+import io.epmesh.base.bytes.Bytes;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.network.HostPort;
 import io.epmesh.base.system.OwnAddresses;
@@ -240,24 +241,38 @@ public final class PeerNetwork {
                 place.listens(new InetSocketAddress(gossip.address(), gossip.port())));
     }
 
-    /// Passes the changed gossip addresses of other peers to the network. A peer talks to few
-    /// others, but must be able to reach any.
+    /// Passes the changed gossip addresses of other peers to the network, and those of peers that
+    /// have left. A peer talks to few others, but must be able to reach any.
     public void published(Snapshot snapshot, Changes changes) {
-        network.ifPresent(it -> learnAddresses(snapshot, changes, it.search().book()));
+        network.ifPresent(it -> updateAddresses(snapshot, changes, it.search().book()));
     }
 
-    private static void learnAddresses(Snapshot snapshot, Changes changes, AddressBook to) {
+    private static void updateAddresses(Snapshot snapshot, Changes changes, AddressBook book) {
         for (Map.Entry<PeerId, Set<Key>> changed : changes.entries().entrySet()) {
             OwnerView owner = snapshot.owners().get(changed.getKey());
-            if (owner != null
-                    && !owner.id().equals(snapshot.self())
-                    && changed.getValue().contains(PeerDescription.KEY)) {
+            if (owner != null && changed.getValue().contains(PeerDescription.KEY)) {
                 Optional.ofNullable(owner.entries().get(PeerDescription.KEY))
-                        .flatMap(PeerDescription::decode)
-                        .flatMap(it -> HostPort.parseAddress(it.gossipAddress()))
-                        .ifPresent(
-                                it -> to.learn(owner.id(), owner.stateVersion().incarnation(), it));
+                        .flatMap(PeerNetwork::addressIn)
+                        .ifPresent(it -> book.learn(owner.id(), incarnation(owner), it));
             }
         }
+        for (PeerId changed : changes.owners()) {
+            OwnerView owner = snapshot.owners().get(changed);
+            if (owner != null
+                    && owner.phase() == Snapshot.Phase.LEFT
+                    && !changed.equals(snapshot.self())) {
+                addressIn(owner.description())
+                        .ifPresent(it -> book.left(changed, incarnation(owner), it));
+            }
+        }
+    }
+
+    private static long incarnation(OwnerView owner) {
+        return owner.stateVersion().incarnation();
+    }
+
+    private static Optional<InetSocketAddress> addressIn(Bytes description) {
+        return PeerDescription.decode(description)
+                .flatMap(it -> HostPort.parseAddress(it.gossipAddress()));
     }
 }
