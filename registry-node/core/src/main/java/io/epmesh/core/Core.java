@@ -85,6 +85,9 @@ public final class Core {
     private final HostNamePropagation introduction;
     private final EpmdStarter epmdStarter;
 
+    /// Empty if the operator has set `host-name`.
+    private final Optional<DefaultHostNames> defaultNames;
+
     /// Connects the parts. No port is opened yet.
     public Core(
             RegistryParts registry,
@@ -101,6 +104,12 @@ public final class Core {
         Replication replication = registry.replication();
         introduction =
                 registry.introduction(() -> hooks.files().apply(Optional.empty()).hostsPending());
+        defaultNames =
+                configuration.isDefault(ConfigurationKey.HOST_NAME)
+                        ? Optional.of(
+                                new DefaultHostNames(
+                                        registry.nodes(), replication::table, this::renamed))
+                        : Optional.empty();
         mesh = mesh();
         sessions =
                 new MeshSessions(
@@ -191,14 +200,11 @@ public final class Core {
         Replication replication = registry.replication();
         replication.start();
         followIntroduction();
-        if (configuration.isDefault(ConfigurationKey.HOST_NAME)) {
-            DefaultHostNames names =
-                    new DefaultHostNames(
-                            registry.nodes(), replication::table, registry.network()::renamed);
+        if (defaultNames.isPresent()) {
             var _ =
                     registry.scheduler()
                             .scheduleWithFixedDelay(
-                                    names::check,
+                                    defaultNames.get()::check,
                                     HOST_NAME_SECONDS,
                                     HOST_NAME_SECONDS,
                                     TimeUnit.SECONDS);
@@ -215,6 +221,15 @@ public final class Core {
                         lifetime::stopForBug,
                         System::nanoTime)
                 .start();
+    }
+
+    private void renamed(List<String> names) {
+        boolean hasNewName = !registry.nodes().hosts().containsAll(names);
+        registry.network().renamed(names);
+        if (hasNewName) {
+            introduction.renamed();
+            followIntroduction();
+        }
     }
 
     /// Polls the [HostNamePropagation] until it is over. Its timer starts only at the first
@@ -236,7 +251,11 @@ public final class Core {
         Readiness own =
                 new Readiness(
                         hasJoined, problems, files.hostsPending(), files.hostsOmitted(), unwritten);
-        return (hasJoined && !introduction.isOver() ? own.onNewHost() : own)
+        // Read in this order, because a check restarts the propagation before it notes the name.
+        boolean isNew =
+                defaultNames.filter(DefaultHostNames::isOutdated).isPresent()
+                        || !introduction.isOver();
+        return (hasJoined && isNew ? own.onNewHost() : own)
                 .withConfigurationProblems(sessions.problems());
     }
 

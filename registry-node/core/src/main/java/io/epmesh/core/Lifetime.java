@@ -6,6 +6,7 @@ import io.epmesh.core.mesh.Mesh;
 import io.epmesh.gossip.WriteOutcome;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -88,6 +89,7 @@ public final class Lifetime {
 
     private void endAndWait(Runnable end) {
         if (!exitCode.isDone()) { // the hook also runs at a normal exit, when the code is set
+            LOG.log(Level.INFO, "stopping on {0}", signalName().orElse("a signal"));
             end.run();
         }
         Duration timeout = deadlines.of("stop", CLOSE_TIMEOUT);
@@ -99,5 +101,15 @@ public final class Lifetime {
             Thread.currentThread().interrupt();
         }
         DaemonLog.flush();
+    }
+
+    /// The signal that has started the JVM's shutdown. Java has no supported API for it, but the
+    /// thread that handles a signal is named after it, and waits for the shutdown hooks.
+    private static Optional<String> signalName() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .map(Thread::getName)
+                .filter(it -> it.matches("SIG[A-Z]+ handler"))
+                .map(it -> it.substring(0, it.indexOf(' ')))
+                .findFirst();
     }
 }

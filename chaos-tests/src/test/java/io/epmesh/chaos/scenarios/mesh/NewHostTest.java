@@ -4,6 +4,7 @@ import static io.epmesh.chaos.hosts.Polling.HANG;
 import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.chaos.hosts.Commands;
 import io.epmesh.chaos.hosts.ErlangNode;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Hosts;
@@ -37,6 +38,17 @@ final class NewHostTest {
             h2.epmesh("leave").orFail();
             eventually().until(() -> !newcomer.isRunning());
             long start = System.nanoTime();
+            newcomer.restart();
+            assertWaitsForNodes(h2, start);
+
+            // Each process on a test host has its own UTS namespace, so a restart undoes this.
+            String pid = Long.toString(newcomer.process().pid());
+            start = System.nanoTime();
+            Commands.run("nsenter", "--uts", "--target", pid, "hostname", "leased").orFail();
+            assertWaitsForNodes(h2, start);
+
+            newcomer.stop();
+            start = System.nanoTime();
             newcomer.restart();
             assertWaitsForNodes(h2, start);
         }

@@ -118,7 +118,7 @@ class LargeStateTest {
         }
 
         @Override
-        public void identityTaken() {
+        public void identityTaken(boolean wasForgotten) {
             all.completeExceptionally(new AssertionError("identity taken"));
         }
 

@@ -36,6 +36,7 @@ final class MemberSummaryMerger {
     private final VersionOne versionOne;
     private final Outbox outbox;
     private boolean identityTaken;
+    private boolean wasForgotten;
 
     MemberSummaryMerger(
             Owners owners, Membership membership, VersionOne versionOne, Outbox outbox) {
@@ -50,6 +51,10 @@ final class MemberSummaryMerger {
     /// because another peer uses its id.
     boolean identityTaken() {
         return identityTaken;
+    }
+
+    boolean wasForgotten() {
+        return wasForgotten;
     }
 
     /// Applies a header. Returns whether to read the rest of its message.
@@ -93,6 +98,9 @@ final class MemberSummaryMerger {
         if (memberSummary.owner().equals(owners.self())) {
             checkSelf(memberSummary.announced(), memberSummary.heartbeat());
             checkSelf(memberSummary.stateVersion(), memberSummary.heartbeat());
+            wasForgotten |=
+                    memberSummary.stateVersion().isLeft()
+                            && memberSummary.stateVersion().isAfter(owners.own().stateVersion());
             membership.reported(reporter.sender(), memberSummary, now);
         } else if (members.admit(
                 memberSummary.owner(), claim(memberSummary), memberSummary.heardAt(now), now)) {

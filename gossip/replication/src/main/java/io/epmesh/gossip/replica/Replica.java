@@ -152,6 +152,11 @@ public final class Replica {
                 summaries.identityTaken());
     }
 
+    /// Whether [Ready#identityTaken] is set because the mesh has forgotten this peer.
+    public boolean wasForgotten() {
+        return summaries.wasForgotten();
+    }
+
     /// Replaces this peer's own entries.
     public void own(PMap<Key, Bytes> entries) {
         own.update(entries)

@@ -53,7 +53,9 @@ public final class Gossip implements AutoCloseable {
 
         /// Another peer uses this peer's id, after a data directory was cloned or restored, or this
         /// peer was forgotten while it was cut off. It must continue under a new id.
-        void identityTaken();
+        ///
+        /// @param wasForgotten whether the second reason applies
+        void identityTaken(boolean wasForgotten);
 
         /// A bug has stopped the core or the journal.
         void failed(Throwable bug);
@@ -387,7 +389,7 @@ public final class Gossip implements AutoCloseable {
         }
         ready.answers().forEach(this::answer);
         if (ready.identityTaken()) {
-            listener.identityTaken();
+            listener.identityTaken(replica.wasForgotten());
             stopped = true;
         }
     }

@@ -62,6 +62,16 @@ class ForeignSelfTest {
     }
 
     @Test
+    void summary_saysThisPeerHasLeft_meansThatItWasForgotten() {
+        told(new StateVersion(4, StateVersion.LEFT), new Heartbeat(4, 1), 1);
+        told(new StateVersion(5, 2), OWN, 1);
+        assertThat(replica.wasForgotten()).isFalse();
+
+        told(new StateVersion(5, StateVersion.LEFT), OWN, 1);
+        assertThat(replica.wasForgotten()).isTrue();
+    }
+
+    @Test
     void summary_ofALaterAnnouncement_isAnIdConflict() {
         told(new StateVersion(5, 1), OWN, 2);
         assertThat(replica.ready().identityTaken()).isTrue();

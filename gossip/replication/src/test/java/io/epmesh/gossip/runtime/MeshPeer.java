@@ -165,7 +165,7 @@ final class MeshPeer implements Gossip.Listener, AutoCloseable {
     }
 
     @Override
-    public void identityTaken() {
+    public void identityTaken(boolean wasForgotten) {
         identityTaken = true;
     }
 

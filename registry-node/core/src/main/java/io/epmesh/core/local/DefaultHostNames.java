@@ -2,6 +2,7 @@ package io.epmesh.core.local;
 
 import io.epmesh.api.config.HostFacts;
 import io.epmesh.base.network.Addresses;
+import io.epmesh.base.system.HostName;
 import io.epmesh.names.FullName;
 import io.epmesh.names.table.NameTable;
 import java.lang.System.Logger.Level;
@@ -27,6 +28,9 @@ public final class DefaultHostNames {
     private List<Object> systemVersion = List.of();
     private List<String> ofSystem;
 
+    /// The system's name at the last check. Any thread may read it.
+    private volatile String checkedName = HostName.read();
+
     /// The system's current names, followed by the former names that are still in use.
     private List<String> published;
 
@@ -41,12 +45,19 @@ public final class DefaultHostNames {
 
     /// Reads the system's names if their sources have changed, and reports a new default.
     public void check() {
+        String name = HostName.read();
         List<Object> version = HostFacts.namesVersion();
         if (!version.equals(systemVersion)) {
             systemVersion = version;
             take(HostFacts.readNames());
         }
         publish();
+        checkedName = name;
+    }
+
+    /// {@return whether the system was renamed since the last check} Any thread may call this.
+    public boolean isOutdated() {
+        return !HostName.read().equals(checkedName);
     }
 
     void take(List<String> names) {

@@ -118,9 +118,17 @@ public record DataDirectory(
                 Optional.of(failure));
     }
 
-    /// Takes a new identity, because another peer uses this one.
-    static void renew(Path directory) throws IOException {
+    /// Takes a new identity, because the mesh has forgotten this one or another peer uses it.
+    static void renew(Path directory, boolean wasForgotten) throws IOException {
         Identity fresh = Identity.renew(directory, new SecureRandom(), micros());
+        if (wasForgotten) {
+            LOG.log(
+                    Level.WARNING,
+                    "the mesh has forgotten this peer while it could not be reached, as"
+                            + " `epmesh forget` does: it joins again as {0}",
+                    fresh.peer());
+            return;
+        }
         LOG.log(
                 Level.WARNING,
                 "another peer uses the identity in {0}, probably from a copy or a restored"

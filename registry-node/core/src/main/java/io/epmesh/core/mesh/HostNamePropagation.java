@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/// Tracks the period after a host first joins the mesh, during which nodes on other hosts may still
-/// fail to resolve its name. Thread-safe: each step is one compare-and-set.
+/// Tracks the period after a host first joins the mesh or gets a new name, during which nodes on
+/// other hosts may still fail to resolve its name. Thread-safe: each step is one compare-and-set.
 ///
 /// The other peers add the host to their hosts files once their system resolver has answered for
 /// its name, and a running node rereads that file only every 5 s. The reread cannot be observed, so
@@ -35,7 +35,8 @@ public final class HostNamePropagation {
 
     private sealed interface Stage {}
 
-    private record Joining() implements Stage {}
+    /// @param knownTo the peers that already know this host by its names
+    private record Joining(Set<PeerId> knownTo) implements Stage {}
 
     private record Resolving(long sinceNanos) implements Stage {}
 
@@ -43,10 +44,9 @@ public final class HostNamePropagation {
 
     private record Over() implements Stage {}
 
-    private final Set<PeerId> previouslyKnownPeers;
     private final Supplier<Facts> facts;
     private final LongSupplier clock;
-    private final AtomicReference<Stage> stage = new AtomicReference<>(new Joining());
+    private final AtomicReference<Stage> stage;
 
     /// Starts in the state before the join.
     ///
@@ -54,22 +54,27 @@ public final class HostNamePropagation {
     /// @param clock in nanoseconds
     public HostNamePropagation(
             Set<PeerId> previouslyKnownPeers, Supplier<Facts> facts, LongSupplier clock) {
-        this.previouslyKnownPeers = Set.copyOf(previouslyKnownPeers);
+        this.stage = new AtomicReference<>(new Joining(Set.copyOf(previouslyKnownPeers)));
         this.facts = facts;
         this.clock = clock;
     }
 
     /// Advances the state from the current [Facts], so it must be polled. Once it has returned
-    /// true, it always does.
+    /// true, it does so until [#renamed] is called.
     ///
     /// @return whether the peer has joined, and the nodes of other hosts can resolve this host
     public boolean isOver() {
         return stage.updateAndGet(this::next) instanceof Over;
     }
 
+    /// Starts again, because the host has a name that no other peer knows yet.
+    public void renamed() {
+        stage.set(new Joining(Set.of()));
+    }
+
     private Stage next(Stage current) {
         return switch (current) {
-            case Joining _ -> afterJoining(facts.get());
+            case Joining joining -> afterJoining(joining, facts.get());
             case Resolving(long since) ->
                     facts.get().hostsPending() && !hasPassed(RESOLVER_LIMIT, since)
                             ? current
@@ -79,12 +84,12 @@ public final class HostNamePropagation {
         };
     }
 
-    private Stage afterJoining(Facts now) {
+    private Stage afterJoining(Joining current, Facts now) {
         if (!now.hasJoined()) {
-            return new Joining();
+            return current;
         }
         boolean isNew =
-                !now.others().isEmpty() && Collections.disjoint(now.others(), previouslyKnownPeers);
+                !now.others().isEmpty() && Collections.disjoint(now.others(), current.knownTo());
         return isNew ? next(new Resolving(clock.getAsLong())) : new Over();
     }
 

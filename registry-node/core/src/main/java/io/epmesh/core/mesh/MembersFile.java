@@ -4,14 +4,18 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.epmesh.api.disk.UnwrittenFile;
 import io.epmesh.base.files.AtomicFile;
+import io.epmesh.base.network.Addresses;
 import io.epmesh.base.threads.TaskThread;
 import io.epmesh.gossip.Limits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -22,9 +26,10 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The file `members`, with a line for each [RememberedMember], and the line `left` if this peer
-/// has left the mesh. The thread `members` writes it, and owns the mutable fields. A peer runs on
-/// if the file is damaged or cannot be written.
+/// The file `members`, with a line for each [RememberedMember], the line `names NAME...` with the
+/// host names by which they know this host, and the line `left` if this peer has left the mesh. The
+/// thread `members` writes it, and owns the mutable fields. A peer runs on if the file is damaged
+/// or cannot be written.
 final class MembersFile implements AutoCloseable {
     static final String NAME = "members";
 
@@ -36,9 +41,11 @@ final class MembersFile implements AutoCloseable {
     private static final long RETRY_MILLIS = 5_000;
 
     private static final String LEFT = "left";
+    private static final String NAMES = "names ";
 
     private final Path file;
     private final Supplier<List<RememberedMember>> members;
+    private final Supplier<List<String>> hostNames;
     private final TaskThread thread;
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     private List<String> written = List.of();
@@ -46,10 +53,15 @@ final class MembersFile implements AutoCloseable {
     private volatile Optional<IOException> failure = Optional.empty();
 
     /// @param members supplies the current members
+    /// @param hostNames supplies the current names of this host
     MembersFile(
-            Path directory, Supplier<List<RememberedMember>> members, Consumer<Throwable> onBug) {
+            Path directory,
+            Supplier<List<RememberedMember>> members,
+            Supplier<List<String>> hostNames,
+            Consumer<Throwable> onBug) {
         this.file = directory.resolve(NAME);
         this.members = members;
+        this.hostNames = hostNames;
         this.thread = new TaskThread(NAME, onBug);
         thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy()); // after close
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
@@ -71,6 +83,23 @@ final class MembersFile implements AutoCloseable {
     /// [#changed].
     boolean saysLeft() {
         return written.contains(LEFT);
+    }
+
+    /// Whether this host has a name that it did not have before the peer last stopped. Call this
+    /// between [#read] and [#changed]. A file of version 0.7.0 or older has no names.
+    boolean saysRenamed() {
+        return written.stream()
+                .filter(line -> line.startsWith(NAMES))
+                .map(line -> List.of(line.substring(NAMES.length()).split(" ", -1)))
+                .anyMatch(saved -> !saved.containsAll(encodedNames()));
+    }
+
+    /// Leaves out addresses, which nodes need not resolve.
+    private List<String> encodedNames() {
+        return hostNames.get().stream()
+                .filter(it -> Addresses.parse(it).isEmpty())
+                .map(it -> URLEncoder.encode(it, StandardCharsets.UTF_8))
+                .toList();
     }
 
     /// Records that this peer has left the mesh. Any thread may call.
@@ -97,11 +126,14 @@ final class MembersFile implements AutoCloseable {
 
     private void write() {
         isScheduled.set(false);
-        List<String> lines =
-                Stream.concat(
-                                members.get().stream().map(RememberedMember::line).sorted(),
-                                hasLeft ? Stream.of(LEFT) : Stream.empty())
-                        .toList();
+        List<String> lines = new ArrayList<>();
+        members.get().stream().map(RememberedMember::line).sorted().forEach(lines::add);
+        if (!lines.isEmpty()) {
+            lines.add(NAMES + String.join(" ", encodedNames()));
+        }
+        if (hasLeft) {
+            lines.add(LEFT);
+        }
         try {
             if (!lines.equals(written)) {
                 AtomicFile.write(

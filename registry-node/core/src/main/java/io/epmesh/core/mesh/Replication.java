@@ -141,7 +141,7 @@ public final class Replication implements Gossip.Listener, MeshView, AutoCloseab
         this.onBug = onBug;
         this.data = disk.opener().open(directory);
         this.history = begin(data.identity(), random);
-        this.membersFile = new MembersFile(directory, () -> members.all(), onBug);
+        this.membersFile = new MembersFile(directory, () -> members.all(), nodes::hosts, onBug);
         this.modes = new DataModes(directory, onBug);
         if (data.identity().persistent()) {
             members = RememberedMembers.of(membersFile.read(), Instant.now());
@@ -188,10 +188,12 @@ public final class Replication implements Gossip.Listener, MeshView, AutoCloseab
         return absentMembers().stream().map(RememberedMember::description).toList();
     }
 
-    /// The peers that knew this host before it restarted; none if it had left the mesh. Call this
-    /// before [#publish].
+    /// The peers that knew this host before it restarted; none if it had left the mesh, or has a
+    /// new name. Call this before [#publish].
     public Set<PeerId> previouslyKnownPeers() {
-        return membersFile.saysLeft() ? Set.of() : members.absent().keySet();
+        return membersFile.saysLeft() || membersFile.saysRenamed()
+                ? Set.of()
+                : members.absent().keySet();
     }
 
     /// Records on disk that this peer has left the mesh. At its next start it then knows that the
@@ -292,9 +294,9 @@ public final class Replication implements Gossip.Listener, MeshView, AutoCloseab
     }
 
     @Override
-    public void identityTaken() {
+    public void identityTaken(boolean wasForgotten) {
         if (!leaving) {
-            renewals.execute(this::renewIdentity);
+            renewals.execute(() -> renewIdentity(wasForgotten));
         }
     }
 
@@ -347,7 +349,7 @@ public final class Replication implements Gossip.Listener, MeshView, AutoCloseab
 
     /// Continues under a new identity. While the disk hangs, the identity is temporary and has no
     /// journal: the old gossip may still be writing it.
-    private void renewIdentity() {
+    private void renewIdentity(boolean wasForgotten) {
         try {
             Gossip before = running();
             DataDirectory held = data;
@@ -356,7 +358,7 @@ public final class Replication implements Gossip.Listener, MeshView, AutoCloseab
             Thread.ofPlatform()
                     .name("new-identity")
                     .daemon()
-                    .start(() -> reopen(before, held, reopened));
+                    .start(() -> reopen(before, held, wasForgotten, reopened));
             try {
                 restartWith(reopened.get(disk.timeout().toMillis(), TimeUnit.MILLISECONDS));
             } catch (TimeoutException hangs) {
@@ -373,12 +375,15 @@ public final class Replication implements Gossip.Listener, MeshView, AutoCloseab
 
     /// Runs on its own thread, because the disk may hang.
     private void reopen(
-            Gossip before, DataDirectory held, CompletableFuture<DataDirectory> reopened) {
+            Gossip before,
+            DataDirectory held,
+            boolean wasForgotten,
+            CompletableFuture<DataDirectory> reopened) {
         try {
             before.awaitJournal();
             held.close();
             if (held.identity().persistent()) {
-                DataDirectory.renew(directory);
+                DataDirectory.renew(directory, wasForgotten);
             }
             reopened.complete(disk.opener().open(directory));
         } catch (IOException

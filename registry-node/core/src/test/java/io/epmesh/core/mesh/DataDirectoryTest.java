@@ -159,7 +159,7 @@ class DataDirectoryTest {
     @Test
     void renew_existingIdentity_persistsANewPeerId() throws Exception {
         Identity first = identityOf(temp);
-        DataDirectory.renew(temp);
+        DataDirectory.renew(temp, false);
         Identity second = identityOf(temp);
 
         assertThat(second.peer()).isNotEqualTo(first.peer());

@@ -84,6 +84,19 @@ class HostNamePropagationTest {
         assertThat(propagation.isOver()).isTrue();
     }
 
+    @Test
+    void renamedHost_waitsLikeANewOne_unlessItIsAlone() {
+        facts = JOINED;
+        HostNamePropagation propagation = knownTo(H1);
+        assertThat(propagation.isOver()).isTrue();
+        propagation.renamed();
+        assertEndsInSixSeconds(propagation);
+
+        facts = new Facts(true, Set.of(), false);
+        propagation.renamed();
+        assertThat(propagation.isOver()).isTrue();
+    }
+
     private HostNamePropagation knownTo(PeerId... peers) {
         return new HostNamePropagation(Set.of(peers), () -> facts, () -> nanos);
     }

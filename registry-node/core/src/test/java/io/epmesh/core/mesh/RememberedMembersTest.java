@@ -14,6 +14,8 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RememberedMembersTest {
     private MeshState mesh = new MeshState();
@@ -71,15 +73,29 @@ class RememberedMembersTest {
     void file_keepsTheMembers_andSkipsDamagedLines(@TempDir Path directory) throws Exception {
         mesh.phase(2, Phase.ORPHANED);
         publish();
-        try (MembersFile file = new MembersFile(directory, members::all, _ -> {})) {
+        try (MembersFile file = new MembersFile(directory, members::all, List::of, _ -> {})) {
             file.changed();
         }
         Files.writeString(
                 directory.resolve("members"),
                 "nonsense\n" + MeshState.id(9) + " 1 - AAA=A\n\u00e9",
                 StandardOpenOption.APPEND);
-        try (MembersFile file = new MembersFile(directory, List::of, _ -> {})) {
+        try (MembersFile file = new MembersFile(directory, List::of, List::of, _ -> {})) {
             assertThat(file.read()).hasSize(2).isEqualTo(members.all());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"hä, false", "hä 10.0.0.9, false", "other, true", "hä hä.test, true"})
+    void file_saysWhetherTheHostHasANewName(String names, boolean isNew, @TempDir Path directory) {
+        List<String> before = List.of("hä", "former", "10.0.0.1");
+        try (MembersFile file = new MembersFile(directory, members::all, () -> before, _ -> {})) {
+            file.changed();
+        }
+        List<String> now = List.of(names.split(" ", -1));
+        try (MembersFile file = new MembersFile(directory, List::of, () -> now, _ -> {})) {
+            assertThat(file.read()).hasSize(2);
+            assertThat(file.saysRenamed()).isEqualTo(isNew);
         }
     }
 

@@ -130,7 +130,7 @@ class ReplicationTest {
         Identity first = replication.identity();
         FakeNetwork firstNetwork = network(replication);
 
-        replication.identityTaken();
+        replication.identityTaken(false);
         nodes.put(Nodes.held(node(1, "a", 9001))); // during the change
         replication.running().ownChanged();
 
@@ -155,7 +155,7 @@ class ReplicationTest {
         List<Boolean> known = new CopyOnWriteArrayList<>();
         made = () -> known.add(isKnown(replication, "d@elsewhere"));
 
-        replication.identityTaken();
+        replication.identityTaken(false);
 
         await("a new identity").until(() -> !replication.identity().peer().equals(first.peer()));
         await("the new network").until(() -> network(replication).calls.contains("start"));
@@ -168,7 +168,7 @@ class ReplicationTest {
         replication.start();
         Identity first = replication.identity();
 
-        replication.identityTaken();
+        replication.identityTaken(false);
 
         await("a new identity").until(() -> !replication.identity().peer().equals(first.peer()));
         await("the new network").until(() -> network(replication).calls.contains("start"));
@@ -202,7 +202,7 @@ class ReplicationTest {
         Identity first = replication.identity();
         hangs.set(true);
 
-        replication.identityTaken();
+        replication.identityTaken(false);
 
         await("a new identity").until(() -> !replication.identity().peer().equals(first.peer()));
         await("its network").until(() -> network(replication).calls.contains("start"));
