@@ -115,6 +115,15 @@
                   </mapper>
                 </data>
                 <data>
+                  <type>directory</type>
+                  <src>target/tree/share</src>
+                  <includes>monitoring/**</includes>
+                  <mapper>
+                    <type>perm</type>
+                    <prefix>/usr/share/epmesh</prefix>
+                  </mapper>
+                </data>
+                <data>
                   <type>file</type>
                   <src>target/tree/share/zsh/site-functions/_epmesh</src>
                   <dst>/usr/share/zsh/vendor-completions/_epmesh</dst>

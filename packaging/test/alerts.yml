@@ -1,4 +1,4 @@
-# For promtool: which alert a silent peer b causes on the peer a, and which a full disk causes.
+# For promtool: which alerts a silent peer, a full disk and a failed join cause.
 rule_files: [../prometheus/epmesh.rules.yml]
 tests:
   - name: b was scaled away
@@ -49,4 +49,30 @@ tests:
         exp_samples: [{labels: '{alertname="EpmeshFileUnwritten", kind="certificates"}', value: 1}]
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 10m
+        exp_samples: []
+
+  - name: a has never joined, b disagrees, and so does c, which is too old to say if it has joined
+    interval: 1m
+    input_series:
+      - {series: 'epmesh_joined{instance="a"}', values: 0x10}
+      - {series: 'epmesh_converged{instance="a"}', values: 0x10}
+      - {series: 'epmesh_joined{instance="b"}', values: 1x10}
+      - {series: 'epmesh_converged{instance="b"}', values: 0x10}
+      - {series: 'epmesh_converged{instance="c"}', values: 0x10}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="EpmeshNotJoined", instance="a"}', value: 1}
+          - {labels: '{alertname="EpmeshNotConverged", instance="b"}', value: 1}
+          - {labels: '{alertname="EpmeshNotConverged", instance="c"}', value: 1}
+
+  - name: a joins after a minute
+    interval: 1m
+    input_series:
+      - {series: 'epmesh_joined{instance="a"}', values: 0 0 1x8}
+      - {series: 'epmesh_converged{instance="a"}', values: 0 0 1x8}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 2m
         exp_samples: []

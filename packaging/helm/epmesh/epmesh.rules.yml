@@ -11,8 +11,16 @@ groups:
           summary: The peer on {{ $labels.instance }} does not answer.
           description: Start it again. Other peers still find its nodes while these are alive, but lookups on the host itself fail.
 
+      - alert: EpmeshNotJoined
+        expr: epmesh_joined == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: The peer on {{ $labels.instance }} has not joined its mesh.
+          description: It finds no nodes of other hosts, and they find none of its nodes. Run epmesh doctor there.
+
       - alert: EpmeshNotConverged
-        expr: epmesh_converged == 0
+        expr: epmesh_converged == 0 unless epmesh_joined == 0
         for: 1m
         labels: {severity: warning}
         annotations:

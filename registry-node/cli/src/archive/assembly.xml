@@ -52,6 +52,22 @@
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
+    <!-- The alerting rules, to which packaging/prometheus only links, and the Grafana dashboard. -->
+    <fileSet>
+      <directory>../../packaging/helm/epmesh</directory>
+      <outputDirectory>share/monitoring</outputDirectory>
+      <includes>
+        <include>epmesh.rules.yml</include>
+      </includes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>../../packaging/grafana</directory>
+      <outputDirectory>share/monitoring</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
     <!-- Texts that the jars of PCollections and Netty lack. Renew Netty's with its version. -->
     <fileSet>
       <directory>../../packaging/licenses</directory>
