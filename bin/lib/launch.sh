@@ -182,6 +182,7 @@ launch_program() {
     demo) set -- "-Depmesh.lib=$launch_lib" "-Depmesh.archives=$launch_archives" "$@" ;;
     esac
     [ -z "${launch_operator:-}" ] || set -- "-Depmesh.operator=$launch_operator" "$@"
+    [ -z "${launch_config:-}" ] || set -- "-Depmesh.config=$launch_config" "$@"
     [ ! -r "$launch_archive" ] || set -- "-XX:SharedArchiveFile=$launch_archive" "$@"
     set -- "$launch_java" "@$launch_lib/java.options" "$@"
 

@@ -50,6 +50,12 @@ function decode(text) {
   }
 }
 
+function showMeshName() {
+  const element = document.getElementById('mesh-name');
+  const text = mesh.status ? `mesh ${mesh.status.mesh}` : '';
+  if (element.textContent !== text) element.textContent = text;
+}
+
 function showLink() {
   const link = document.getElementById('link');
   link.className = 'link' + (mesh.link === 'broken' ? ' broken' : '');
@@ -65,6 +71,7 @@ function showLink() {
 listen((parts) => {
   document.body.classList.toggle('read-only', mesh.readOnly);
   if (parts.has('link') || parts.has('time')) showLink();
+  showMeshName();
   strip(document.getElementById('strip'), parts);
   view?.update(parts);
 });

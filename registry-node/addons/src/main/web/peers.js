@@ -93,10 +93,14 @@ function clockOf(peer, answer) {
 
 const millis = (it) => (it === undefined ? null : it < 10 ? `${it.toFixed(1)} ms` : `${Math.round(it)} ms`);
 
+/** The order of the table, which has the living peers first. */
+const STATES = ['up', 'quarantined', 'orphaned', 'left'];
+
 function peers() {
   if (!mesh.peers.length) return h('p', {class: 'empty'}, 'Asking the peer…');
   const byPeer = answers();
-  const sorted = mesh.peers.toSorted((a, b) => b.self - a.self || compare(hostOf(a), hostOf(b)));
+  const sorted = mesh.peers.toSorted((a, b) => b.self - a.self
+    || STATES.indexOf(a.state) - STATES.indexOf(b.state) || compare(hostOf(a), hostOf(b)));
   return h('div', {class: 'wide'}, h('table', {},
     h('thead', {}, h('tr', {}, COLUMNS.map((column) =>
       h('th', {scope: 'col', title: column.about}, column.title)))),

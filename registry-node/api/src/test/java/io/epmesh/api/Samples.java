@@ -16,6 +16,7 @@ import io.epmesh.names.PeerEntry;
 import io.epmesh.names.events.Event;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -211,5 +212,27 @@ public final class Samples {
     public static EpmdSettings epmdSettings(int port) {
         return new EpmdSettings(
                 port, List.of(), false, Access.AS_EPMD, Duration.ZERO, EpmdLimits.DEFAULTS);
+    }
+
+    /// {@return [#SELF], and the orphaned hosts dead1, dead2... last heard 1, 2... minutes ago}
+    public static List<PeerEntry> withDeadPeers(int count) {
+        List<PeerEntry> peers = new ArrayList<>(List.of(SELF));
+        for (int i = 1; i <= count; i++) {
+            peers.add(
+                    new PeerEntry(
+                            "d%07x".formatted(i) + "0".repeat(24),
+                            List.of("dead" + i),
+                            PeerEntry.State.ORPHANED,
+                            List.of("192.0.2." + i),
+                            4369,
+                            "192.0.2." + i + ":4370",
+                            "0.7.0",
+                            1,
+                            0,
+                            Optional.of(Duration.ofMinutes(i)),
+                            false,
+                            0));
+        }
+        return peers;
     }
 }

@@ -12,6 +12,7 @@ import io.epmesh.cli.command.HelpText;
 import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.command.UsageException;
 import io.epmesh.cli.demo.DemoCommand;
+import io.epmesh.cli.health.ConfigCheckCommand;
 import io.epmesh.cli.health.ConfigShowCommand;
 import io.epmesh.cli.health.DoctorCommand;
 import io.epmesh.cli.health.EventsCommand;
@@ -311,6 +312,7 @@ public final class Epmesh {
         commands.put("events", EventsCommand::new);
         commands.put("doctor", DoctorCommand::new);
         commands.put("config show", ConfigShowCommand::new);
+        commands.put("config check", ConfigCheckCommand::new);
 
         commands = topic("Test partitions", HelpText.CABLE);
         commands.put("run", RunCommand::new);

@@ -120,7 +120,7 @@ final class Reference {
             case "run" -> "../test-suites.md";
             case "cut", "partition", "slow", "fix", "cables" -> "../partitions.md";
             case "leave", "forget" -> "../install.md#remove";
-            case "start", "config show" -> "configuration.md";
+            case "start", "config show", "config check" -> "configuration.md";
             case "demo", "help" -> "../tutorial.md";
             case "completion" -> "../install.md";
             case "version" -> "../operations.md#upgrade";

@@ -9,6 +9,8 @@ import io.epmesh.api.json.MeshJson;
 import io.epmesh.api.json.StatusJson;
 import io.epmesh.api.report.Readiness;
 import io.epmesh.api.report.Status;
+import io.epmesh.base.network.Addresses;
+import io.epmesh.core.mesh.ChangeLog;
 import io.epmesh.core.mesh.Mesh;
 import io.epmesh.names.Glob;
 import io.epmesh.names.NodeEntry;
@@ -19,6 +21,7 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -54,7 +57,7 @@ final class Api {
 
     /// @param body of a POST or PUT; otherwise empty
     CompletionStage<Reply> respond(
-            HttpMethod method, String uri, HttpHeaders headers, String body) {
+            InetAddress client, HttpMethod method, String uri, HttpHeaders headers, String body) {
         try {
             QueryStringDecoder query = new QueryStringDecoder(uri);
             String path = query.path();
@@ -71,12 +74,12 @@ final class Api {
                                 .with(HttpHeaderNames.ALLOW, String.join(", ", allowed)));
             }
             if (!needsMesh(path, query.parameters())) {
-                return perform(method, query, headers, body);
+                return perform(client, method, query, headers, body);
             }
             var caughtUp = mesh.catchUp().toCompletableFuture();
             return caughtUp.thenComposeAsync(
                     warning ->
-                            perform(method, query, headers, body)
+                            perform(client, method, query, headers, body)
                                     .thenApply(reply -> warning.map(reply::with).orElse(reply)),
                     caughtUp.isDone() ? Runnable::run : WRITER);
         } catch (IllegalArgumentException e) {
@@ -93,16 +96,21 @@ final class Api {
     }
 
     private CompletionStage<Reply> perform(
-            HttpMethod method, QueryStringDecoder query, HttpHeaders headers, String body) {
+            InetAddress client,
+            HttpMethod method,
+            QueryStringDecoder query,
+            HttpHeaders headers,
+            String body) {
         String path = query.path();
         try {
             if (method.equals(HttpMethod.GET)) {
                 return get(path, query.parameters());
             }
             checkQuery(query.parameters());
+            ChangeLog log = ChangeLog.of(() -> "an HTTP client at " + Addresses.text(client));
             return switch (method.name()) {
-                case "PUT" -> mappings.put(path, headers, body);
-                case "DELETE" -> mappings.delete(path, headers);
+                case "PUT" -> mappings.put(path, headers, body, log);
+                case "DELETE" -> mappings.delete(path, headers, log);
                 default -> ruleResource.post(path, body);
             };
         } catch (IllegalArgumentException e) {
@@ -228,6 +236,7 @@ final class Api {
         return Reply.ok(out ->
                 StatusJson.write(
                         out,
+                        monitoring.meshName(),
                         status,
                         own.joined(),
                         orphaned,

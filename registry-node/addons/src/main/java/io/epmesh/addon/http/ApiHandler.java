@@ -148,7 +148,7 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             return;
         }
         String body = request.content().toString(StandardCharsets.UTF_8);
-        api.respond(method, request.uri(), request.headers(), body)
+        api.respond(client, method, request.uri(), request.headers(), body)
                 .whenComplete((reply, failure) ->
                         ctx.executor()
                                 .execute(() ->

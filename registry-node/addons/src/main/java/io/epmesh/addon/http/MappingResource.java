@@ -1,6 +1,7 @@
 package io.epmesh.addon.http;
 
 import io.epmesh.api.json.MeshJson;
+import io.epmesh.core.mesh.ChangeLog;
 import io.epmesh.core.mesh.Mesh;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.FullName;
@@ -53,7 +54,7 @@ final class MappingResource {
     }
 
     /// @throws IllegalArgumentException if the name, a condition or the body is not valid
-    CompletionStage<Reply> put(String path, HttpHeaders headers, String text) {
+    CompletionStage<Reply> put(String path, HttpHeaders headers, String text, ChangeLog log) {
         JsonBody body = JsonBody.parse(text, Set.of("host", "port", "override"));
         Optional<String> host =
                 body.has("host") ? Optional.of(body.text("host", "")) : Optional.empty();
@@ -67,16 +68,20 @@ final class MappingResource {
         return enqueue(
                 request.node(),
                 Precondition.of(headers),
-                () -> mesh.addMapping(request).thenApply(MappingResource::reply));
+                () ->
+                        log.added(request, mesh.addMapping(request))
+                                .thenApply(MappingResource::reply));
     }
 
     /// @throws IllegalArgumentException if the name or a condition is not valid
-    CompletionStage<Reply> delete(String path, HttpHeaders headers) {
+    CompletionStage<Reply> delete(String path, HttpHeaders headers, ChangeLog log) {
         FullName node = node(path);
         return enqueue(
                 node,
                 Precondition.of(headers),
-                () -> mesh.removeMapping(node.toString()).thenApply(MappingResource::removal));
+                () ->
+                        log.removed(node, mesh.removeMapping(node.toString()))
+                                .thenApply(MappingResource::removal));
     }
 
     /// Serializes the writes to one name, so that none runs between a precondition and its write.

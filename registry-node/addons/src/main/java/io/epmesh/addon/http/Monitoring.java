@@ -13,4 +13,6 @@ public interface Monitoring {
 
     /// {@return the `address:port` of the name server; empty if it does not run}
     Optional<String> dns();
+
+    String meshName();
 }

@@ -24,6 +24,7 @@ public final class PeerMonitoring implements Monitoring {
     private final Duration timeout;
     private final PeerMetrics metrics;
     private final Optional<String> dns;
+    private final String meshName;
 
     /// Callers share the check that is under way, so they cannot use up the port's connections.
     private final AtomicReference<CompletableFuture<Boolean>> check =
@@ -35,9 +36,11 @@ public final class PeerMonitoring implements Monitoring {
         this.timeout =
                 core.registry.deadlines().of(TIMEOUT).plus(core.configuration.epmd().replyDelay());
         this.dns = dns.address().map(Addresses::text);
+        this.meshName = core.configuration.gossip().meshName();
         this.metrics =
                 new PeerMetrics(
                         new PeerMetrics.Sources(
+                                meshName,
                                 core.mesh,
                                 relay,
                                 epmd::statistics,
@@ -79,5 +82,10 @@ public final class PeerMonitoring implements Monitoring {
     @Override
     public Optional<String> dns() {
         return dns;
+    }
+
+    @Override
+    public String meshName() {
+        return meshName;
     }
 }

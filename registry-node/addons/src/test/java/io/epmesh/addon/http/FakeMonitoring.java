@@ -21,4 +21,9 @@ record FakeMonitoring(AtomicBoolean ready) implements Monitoring {
     public Optional<String> dns() {
         return Optional.of("127.0.0.1:4373");
     }
+
+    @Override
+    public String meshName() {
+        return "staging";
+    }
 }

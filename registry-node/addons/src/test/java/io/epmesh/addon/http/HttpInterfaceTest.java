@@ -142,7 +142,7 @@ class HttpInterfaceTest {
                         "silent":[{"id":"0123456789abcdef0123456789abcdef","host":""}],\
                         "spells":{"count":2,"differingMs":800,"lastMs":1200,"p99Ms":2500},\
                         "orphaned":[{"id":"ffeeddccbbaa99887766554433221100","host":""}],\
-                        "joined":true,"joinProblems":[]}\
+                        "joined":true,"joinProblems":[],"mesh":"staging"}\
                         """);
     }
 

@@ -225,6 +225,15 @@ public record Configuration(
                 .value();
     }
 
+    /// {@return those of the settings that an operator has given, and that differ from these}
+    public List<Setting> changesIn(List<Setting> next) {
+        return next.stream()
+                .filter(it -> !it.origin().equals("default"))
+                .filter(it ->
+                        !it.value().equals(value(ConfigurationKey.of(it.key()).orElseThrow())))
+                .toList();
+    }
+
     /// Returns a copy with new host names. The IP literals in `host-name` are kept.
     public Configuration renamed(List<String> hostNames) {
         List<String> names =

@@ -17,13 +17,18 @@ final class ConfigurationFile {
 
     private ConfigurationFile() {}
 
-    static Map<ConfigurationKey, Setting> read(Path path) throws ConfigurationException {
+    static Map<ConfigurationKey, Setting> read(Path path, ConfigurationException.Handler errors)
+            throws ConfigurationException {
         Map<ConfigurationKey, Setting> settings = new EnumMap<>(ConfigurationKey.class);
         List<String> lines = lines(path);
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i).replaceFirst("(^|\\s)#.*", "").strip();
             if (!line.isEmpty()) {
-                add(settings, line, "file %s:%d".formatted(path, i + 1));
+                try {
+                    add(settings, line, "file %s:%d".formatted(path, i + 1));
+                } catch (ConfigurationException e) {
+                    errors.handle(e);
+                }
             }
         }
         return settings;

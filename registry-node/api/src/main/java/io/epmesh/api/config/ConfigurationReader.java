@@ -88,6 +88,7 @@ final class ConfigurationReader {
         boolean on = value(ConfigurationKey.NODE_TLS, Syntax.BOOLEAN);
         if (on && gossip.key().isEmpty()) {
             throw new ConfigurationException(
+                    ConfigurationKey.NODE_TLS,
                     ("node-tls: the nodes' certificates are derived from the mesh's key (expected:"
                                     + " a key-file, made with 'epmesh keys new FILE'; from %s)")
                             .formatted(sources.setting(ConfigurationKey.NODE_TLS, "").origin()));
@@ -131,6 +132,7 @@ final class ConfigurationReader {
         boolean follows = !loopbackOnly && !sources.has(ConfigurationKey.GOSSIP_ADDRESS);
         if (!mayUseNetwork && (follows || !staysOnLoopback)) {
             throw new ConfigurationException(
+                    ConfigurationKey.INSECURE_GOSSIP,
                     "%s: gossip beyond loopback is neither encrypted nor authenticated without a"
                                     .formatted(
                                             follows
@@ -206,6 +208,7 @@ final class ConfigurationReader {
             String origin = sources.setting(ConfigurationKey.MESH_HOST, "").origin();
             if (hostNames.contains(name)) {
                 throw new ConfigurationException(
+                        ConfigurationKey.MESH_HOST,
                         ("mesh-host: '%s' is a name of this host (expected: a name that no host"
                                         + " has; from %s)")
                                 .formatted(name, origin));
@@ -213,6 +216,7 @@ final class ConfigurationReader {
             List<InetAddress> own = facts.dedicatedLoopbacks(name);
             if (own.isEmpty()) {
                 throw new ConfigurationException(
+                        ConfigurationKey.MESH_HOST,
                         ("mesh-host: '%s' has no loopback address of its own in %s (expected: a"
                                         + " line such as '127.77.0.1 %s'; from %s)")
                                 .formatted(
@@ -243,6 +247,7 @@ final class ConfigurationReader {
         int bytes = String.join(", ", names).getBytes(UTF_8).length;
         if (bytes > MAX_HOST_NAME_BYTES) {
             throw new ConfigurationException(
+                    ConfigurationKey.HOST_NAME,
                     "host-name: %d names of %d bytes (expected: at most %d bytes; from %s)"
                             .formatted(
                                     names.size(),

@@ -6,12 +6,8 @@ import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.OwnAddresses;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.StandardSocketOptions;
-import java.nio.channels.DatagramChannel;
-import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -73,26 +69,35 @@ public final class PortBase {
     /// @param usual the configuration that `sources` and `facts` give
     public static Configuration avoidConflict(Configuration usual, Sources sources, HostFacts facts)
             throws ConfigurationException {
+        Optional<Move> move = move(usual, sources, facts);
+        move.ifPresent(it ->
+                LOG.log(
+                        Level.WARNING,
+                        "port-base: {0}, so this peer takes {1} and upwards. Open its gossip"
+                                + " port to the other peers, or set port-base",
+                        it.conflict(),
+                        "" + SPARE));
+        return move.map(Move::moved).orElse(usual);
+    }
+
+    record Move(Configuration moved, String conflict) {}
+
+    /// The decision of [#avoidConflict]; empty if the peer keeps its ports.
+    static Optional<Move> move(Configuration usual, Sources sources, HostFacts facts)
+            throws ConfigurationException {
         if (!usual.isDefault(ConfigurationKey.PORT_BASE)
                 || Files.exists(usual.dataDir().resolve("identity"))) {
-            return usual;
+            return Optional.empty();
         }
         Optional<String> conflict = conflict(usual);
         if (conflict.isEmpty()) {
-            return usual;
+            return Optional.empty();
         }
         Path file = file(usual.dataDir());
         Configuration moved = Configuration.of(sources.with(setting("" + SPARE, file)), facts);
-        if (conflict(moved).isPresent()) {
-            return usual;
-        }
-        LOG.log(
-                Level.WARNING,
-                "port-base: {0}, so this peer takes {1} and upwards. Open its gossip"
-                        + " port to the other peers, or set port-base",
-                conflict.get(),
-                "" + SPARE);
-        return moved;
+        return conflict(moved).isPresent()
+                ? Optional.empty()
+                : Optional.of(new Move(moved, conflict.get()));
     }
 
     /// Saves the spare port base in the data directory, if [#avoidConflict] has selected it.
@@ -159,22 +164,10 @@ public final class PortBase {
         return ports;
     }
 
-    /// Whether a port is in use. The test binds without listening, so that no client can connect.
     private static boolean isTaken(ConfigurationKey key, InetSocketAddress address) {
-        if (!address.getAddress().isAnyLocalAddress()
-                && !OwnAddresses.contains(address.getAddress())) {
-            return false;
-        }
-        try (SocketChannel tcp = SocketChannel.open();
-                DatagramChannel udp = DatagramChannel.open()) {
-            tcp.setOption(StandardSocketOptions.SO_REUSEADDR, true).bind(address);
-            if (key == ConfigurationKey.DNS) {
-                udp.bind(address);
-            }
-            return false;
-        } catch (IOException e) {
-            return e instanceof BindException; // the server reports other errors when it binds
-        }
+        return (address.getAddress().isAnyLocalAddress()
+                        || OwnAddresses.contains(address.getAddress()))
+                && ListenCheck.failure(key, address).isPresent();
     }
 
     private static Path file(Path dataDir) {

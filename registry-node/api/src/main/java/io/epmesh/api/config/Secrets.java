@@ -108,6 +108,7 @@ public final class Secrets {
         if (mayBeSecret && !PATH.matcher(value).matches() && !new File(value).exists()) {
             boolean isDenied = isInaccessible(value);
             throw new ConfigurationException(
+                    key,
                     ("%s: %s. The value is not shown, since it may be the secret itself"
                                     + " (expected: the path of a file; from %s)")
                             .formatted(

@@ -67,19 +67,33 @@ public final class Sources {
             Optional<Path> file,
             Map<String, String> environment)
             throws ConfigurationException {
+        return read(flags, file, environment, ConfigurationException.Handler.THROW);
+    }
+
+    /// @param errors takes the errors of single lines, and of the environment
+    static Sources read(
+            Map<ConfigurationKey, String> flags,
+            Optional<Path> file,
+            Map<String, String> environment,
+            ConfigurationException.Handler errors)
+            throws ConfigurationException {
         Sources sources = new Sources();
         if (file.isPresent()) {
             Path defaults = Path.of(file.get() + DEFAULTS_SUFFIX);
             if (Files.exists(defaults)) {
-                sources.given.putAll(ConfigurationFile.read(defaults));
+                sources.given.putAll(ConfigurationFile.read(defaults, errors));
             }
-            sources.given.putAll(ConfigurationFile.read(file.get()));
+            sources.given.putAll(ConfigurationFile.read(file.get(), errors));
         }
         Map<String, String> variables = new HashMap<>(environment);
         variables.entrySet().removeIf(it -> isServiceLink(it.getKey(), it.getValue()));
         variables.remove(Secrets.KEY_VARIABLE);
-        sources.readEnvironment(variables);
-        sources.readKey(environment);
+        try {
+            sources.readEnvironment(variables);
+            sources.readKey(environment);
+        } catch (ConfigurationException e) {
+            errors.handle(e);
+        }
         for (Map.Entry<ConfigurationKey, String> flag : flags.entrySet()) {
             ConfigurationKey key = flag.getKey();
             sources.given.put(key, normalize(key, flag.getValue(), "flag --" + key.key()));
@@ -98,6 +112,7 @@ public final class Sources {
         return syntax.read(setting.value())
                 .orElseThrow(() ->
                         new ConfigurationException(
+                                key,
                                 "%s: %s (expected: %s; from %s)"
                                         .formatted(
                                                 key.key(),
@@ -108,10 +123,18 @@ public final class Sources {
 
     /// A copy with one value added or replaced. The setting's key must exist.
     public Sources with(Setting setting) {
+        ConfigurationKey key = ConfigurationKey.of(setting.key()).orElseThrow();
+        Sources copy = without(key);
+        copy.given.put(key, setting);
+        return copy;
+    }
+
+    /// A copy in which a key has its default.
+    Sources without(ConfigurationKey key) {
         Sources copy = new Sources();
         copy.given.putAll(given);
         copy.keyText = keyText;
-        copy.given.put(ConfigurationKey.of(setting.key()).orElseThrow(), setting);
+        copy.given.remove(key);
         return copy;
     }
 

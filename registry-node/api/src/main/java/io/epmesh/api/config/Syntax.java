@@ -170,7 +170,7 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
                                     Level::getName,
                                     text.equalsIgnoreCase("warn") ? "warning" : text));
 
-    private static final Pattern TIME_TEXT = Pattern.compile("([0-9]{1,9})(ms|s|m|h)");
+    private static final Pattern TIME_TEXT = Pattern.compile("([0-9]{1,9})(ms|s|m|h|d)");
 
     /// A reader that returns an empty list for `keyword`, and passes other text to `reader`.
     private static <E> Function<String, Optional<List<E>>> emptyOr(
@@ -300,22 +300,26 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
     }
 
     private static Optional<Duration> time(String text) {
+        return anyTime(text)
+                .filter(t -> t.compareTo(Duration.ofSeconds(1)) >= 0)
+                .filter(t -> t.compareTo(Duration.ofHours(1)) <= 0);
+    }
+
+    /// Parses a number with the unit ms, s, m, h or d.
+    public static Optional<Duration> anyTime(String text) {
         Matcher matcher = TIME_TEXT.matcher(text);
         if (!matcher.matches()) {
             return Optional.empty();
         }
         long number = Long.parseLong(matcher.group(1));
-        Duration time =
+        return Optional.of(
                 switch (matcher.group(2)) {
                     case "ms" -> Duration.ofMillis(number);
                     case "s" -> Duration.ofSeconds(number);
                     case "m" -> Duration.ofMinutes(number);
                     case "h" -> Duration.ofHours(number);
-                    default -> throw new IllegalStateException("unit " + matcher.group(2));
-                };
-        return Optional.of(time)
-                .filter(t -> t.compareTo(Duration.ofSeconds(1)) >= 0)
-                .filter(t -> t.compareTo(Duration.ofHours(1)) <= 0);
+                    default -> Duration.ofDays(number);
+                });
     }
 
     private static Optional<List<InetSocketAddress>> loopback(String text) {

@@ -27,6 +27,7 @@ public final class StatusJson {
     ///   empty, for the same reason
     public static void write(
             OutputStream out,
+            String meshName,
             Status status,
             boolean joined,
             List<Status.PeerRef> orphaned,
@@ -50,6 +51,7 @@ public final class StatusJson {
                 MeshJson.array(
                         json, "mistakes", configurationProblems, StatusJson::configurationProblem);
             }
+            json.writeStringField("mesh", meshName);
             json.writeEndObject();
         }
     }

@@ -30,8 +30,7 @@ public record Frame(int type, long request, ByteBuffer body) {
     /// The length of a frame with an empty body: its type and request number.
     static final int MIN_LENGTH = 5;
 
-    /// Longest frame to a peer. No request comes close; the limit keeps untrusted clients from
-    /// filling the peer's memory.
+    /// Longest frame to a peer. The limit keeps untrusted clients from filling the peer's memory.
     public static final int MAX_REQUEST = 1 << 16;
 
     /// Longest frame from a peer.

@@ -43,6 +43,10 @@ public final class MappingCalls {
     public static final Call<Check, Boolean> CHECK =
             Call.of(17, Rights.READER, Check.CODEC, Codec.bool("leadsToClient"));
 
+    /// Adds and removes many mappings, all or none. Peers with [Welcome#BATCHES] know it.
+    public static final Call<MappingBatch, Nothing> BATCH =
+            Call.of(18, Rights.OPERATOR, MappingBatch.CODEC, Codec.EMPTY).afterBarrier();
+
     /// A mapping to add. The last two fields have no marker on the wire, and are absent if the body
     /// ends before them. A further field can therefore be written only if both are present.
     ///

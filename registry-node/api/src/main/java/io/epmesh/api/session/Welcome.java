@@ -6,8 +6,8 @@ package io.epmesh.api.session;
 /// @param peer id of the peer, 32 hexadecimal digits
 /// @param mesh name of its mesh
 /// @param software its software version
-/// @param features bits: [#ASK_FOR_ROUTES], [#CONNECT_THROUGH_PEER], [#RULE_IDS], [#STREAMS] and
-///   [#REPLACES_PLAIN]
+/// @param features bits: [#ASK_FOR_ROUTES], [#CONNECT_THROUGH_PEER], [#RULE_IDS], [#STREAMS],
+///   [#REPLACES_PLAIN] and [#BATCHES]
 public record Welcome(int version, String peer, String mesh, String software, long features) {
     /// Nodes on the peer's host must ask for a route before they connect to another node, because
     /// the relay may apply.
@@ -28,9 +28,13 @@ public record Welcome(int version, String peer, String mesh, String software, lo
     /// EPMD protocol.
     static final long REPLACES_PLAIN = 32;
 
+    /// The peer knows [MappingCalls#BATCH].
+    public static final long BATCHES = 64;
+
     /// {@return the welcome of this protocol version, with the features of every session}
     public static Welcome of(String peer, String mesh, String software) {
-        return new Welcome(MeshCodec.VERSION, peer, mesh, software, RULE_IDS | REPLACES_PLAIN);
+        return new Welcome(
+                MeshCodec.VERSION, peer, mesh, software, RULE_IDS | REPLACES_PLAIN | BATCHES);
     }
 
     /// A copy with more feature bits.

@@ -130,6 +130,12 @@ public final class Usage {
         return operand(label, description, consumer);
     }
 
+    /// Adds the only operand, which is given any number of times.
+    public Usage optionalOperands(String label, String description, Consumer<String> consumer) {
+        repeats = true;
+        return optionalOperand(label, description, consumer);
+    }
+
     /// The words to search for `--help` and `--version`. If the operands are another program's
     /// command line, as in `epmesh run`, they are excluded.
     public List<String> ownWords(List<String> words) {

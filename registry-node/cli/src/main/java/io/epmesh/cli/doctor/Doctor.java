@@ -2,6 +2,7 @@ package io.epmesh.cli.doctor;
 
 import io.epmesh.api.config.Configuration;
 import io.epmesh.api.config.ConfigurationException;
+import io.epmesh.api.config.Obstacle;
 import io.epmesh.api.config.ReportedSettings;
 import io.epmesh.api.config.Setting;
 import io.epmesh.api.session.MeshClient;
@@ -32,10 +33,12 @@ public final class Doctor {
     /// Checks this host and its peer.
     ///
     /// @param next the settings that the next start would use
-    public List<CheckResult> host(Configuration configuration, List<Setting> next) {
+    /// @param obstacles what keeps a running peer from restarting with those settings
+    public List<CheckResult> host(
+            Configuration configuration, List<Setting> next, List<Obstacle> obstacles) {
         try (SystemInspector inspector = new SystemInspector(deadlines)) {
             List<CheckResult> results =
-                    new ArrayList<>(new HostCheck(configuration, next, inspector).run());
+                    new ArrayList<>(new HostCheck(configuration, next, obstacles, inspector).run());
             new Namespaces(Path.of("/proc"))
                     .nodesWithoutHostsFile()
                     .forEach(node -> results.add(withoutHostsFile(node)));

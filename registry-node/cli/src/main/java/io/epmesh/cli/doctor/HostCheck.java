@@ -2,6 +2,8 @@ package io.epmesh.cli.doctor;
 
 import io.epmesh.api.config.AddressSelector;
 import io.epmesh.api.config.Configuration;
+import io.epmesh.api.config.ConfigurationKey;
+import io.epmesh.api.config.Obstacle;
 import io.epmesh.api.config.Setting;
 import io.epmesh.api.report.Readiness;
 import io.epmesh.cli.doctor.inspection.Inspector;
@@ -17,22 +19,27 @@ import io.epmesh.names.PeerEntry;
 import io.epmesh.names.Scope;
 import java.net.InetAddress;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /// Checks this host: its peer's configuration, whether the peer runs, and whether it reaches the
 /// other peers. Not thread-safe.
 final class HostCheck {
     private final Configuration configuration;
     private final List<Setting> next;
+    private final List<Obstacle> obstacles;
     private final Inspector inspector;
     private final CheckResults results = new CheckResults();
 
     /// @param next the settings that the next start would use
-    HostCheck(Configuration configuration, List<Setting> next, Inspector inspector) {
+    /// @param obstacles what keeps the running peer from restarting with those settings
+    HostCheck(
+            Configuration configuration,
+            List<Setting> next,
+            List<Obstacle> obstacles,
+            Inspector inspector) {
         this.configuration = configuration;
         this.next = List.copyOf(next);
+        this.obstacles = List.copyOf(obstacles);
         this.inspector = inspector;
     }
 
@@ -46,9 +53,9 @@ final class HostCheck {
         AddressChoice addresses = new AddressChoice(configuration, occupant);
         PeerCheck peerCheck = new PeerCheck(addresses.effective(), inspector, results);
         HostFiles files = new HostFiles(configuration, id(occupant), results);
-        settings(files);
+        settings(id(occupant));
         if (!(occupant instanceof PortOccupant.Peer)) {
-            next.forEach(this::nextAddress);
+            next.forEach(it -> nextAddress(it, results));
         }
         names(occupant);
         files.run();
@@ -92,31 +99,36 @@ final class HostCheck {
     }
 
     /// Finds a configuration that changed after the peer started, or a peer started without it.
-    private void settings(HostFiles files) {
-        Map<String, String> running =
-                configuration.settings().stream()
-                        .collect(Collectors.toMap(Setting::key, Setting::value));
-        for (Setting setting : next) {
-            String now = running.getOrDefault(setting.key(), setting.value());
-            if (!setting.origin().equals("default") && !setting.value().equals(now)) {
-                wrong(
-                        "configuration",
-                        "%s is '%s' in %s, but '%s' in the running peer"
-                                .formatted(setting.key(), setting.value(), setting.origin(), now),
-                        "restart the peer, unless flags or the environment set its value:"
+    private void settings(Optional<String> peer) {
+        List<Setting> changed = configuration.changesIn(next);
+        CheckResults fatal = new CheckResults();
+        HostFiles files = new HostFiles(configuration, peer, fatal);
+        changed.forEach(files::checkChanged);
+        changed.forEach(it -> nextAddress(it, fatal));
+        obstacles.forEach(
+                it -> fatal.wrong(it.key().key(), it.text(), "correct that, or " + it.key().key()));
+        String advice =
+                fatal.all().stream().allMatch(CheckResult::isOk)
+                        ? "restart the peer, unless flags or the environment set its value:"
                                 + " 'systemctl restart epmesh', or without systemd 'epmesh leave'"
-                                + " and a new start");
-                files.checkChanged(setting);
-                nextAddress(setting);
-            }
+                                + " and a new start"
+                        : "do not restart the peer until 'epmesh config check' passes: see below";
+        for (Setting setting : changed) {
+            String now = configuration.value(ConfigurationKey.of(setting.key()).orElseThrow());
+            wrong(
+                    "configuration",
+                    "%s is '%s' in %s, but '%s' in the running peer"
+                            .formatted(setting.key(), setting.value(), setting.origin(), now),
+                    advice);
         }
+        fatal.all().forEach(results::add);
     }
 
     /// Reports a setting for the next start that names an interface or network in which this host
     /// has no address. A running peer checks its current settings itself.
-    private void nextAddress(Setting setting) {
+    private static void nextAddress(Setting setting, CheckResults results) {
         if (AddressSelector.lacksMatch(setting)) {
-            wrong(
+            results.wrong(
                     setting.key(),
                     "this host has no address in %s, so the peer would not join its mesh"
                             .formatted(setting.value()),

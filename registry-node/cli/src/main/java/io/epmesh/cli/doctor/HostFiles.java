@@ -1,6 +1,7 @@
 package io.epmesh.cli.doctor;
 
 import io.epmesh.api.config.Configuration;
+import io.epmesh.api.config.FileCheck;
 import io.epmesh.api.config.Operator;
 import io.epmesh.api.config.Secrets;
 import io.epmesh.api.config.Setting;
@@ -14,9 +15,6 @@ import io.epmesh.gossip.transport.MeshKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.Optional;
 
@@ -179,14 +177,8 @@ final class HostFiles {
     /// as root. A running peer is affected too: it reloads a changed key, and needs both files at
     /// its next start.
     private void checkReadableByPeer(String step, Path file, String text) throws IOException {
-        Optional<UserPrincipal> user = Optional.empty();
-        if (System.getProperty("user.name").equals("root")
-                && Files.isDirectory(configuration.dataDir())) {
-            user = Optional.of(Files.getOwner(configuration.dataDir()));
-        }
-        if (user.isPresent()
-                && isReadableOnlyByRoot(file)
-                && !user.get().equals(Files.getOwner(file))) {
+        Optional<UserPrincipal> user = FileCheck.excludedUser(file, configuration.dataDir());
+        if (user.isPresent()) {
             wrong(
                     step,
                     "%s cannot be read by %s, the owner of data-dir".formatted(file, user.get()),
@@ -194,18 +186,6 @@ final class HostFiles {
         } else {
             results.ok(step, file + " " + text);
         }
-    }
-
-    private static boolean isReadableOnlyByRoot(Path file) throws IOException {
-        PosixFileAttributeView view =
-                Files.getFileAttributeView(file, PosixFileAttributeView.class);
-        if (view == null) {
-            return false;
-        }
-        PosixFileAttributes attributes = view.readAttributes();
-        boolean hasGroup = attributes.permissions().contains(PosixFilePermission.GROUP_READ);
-        return attributes.owner().getName().equals("root")
-                && !(hasGroup && !attributes.group().getName().equals("root"));
     }
 
     private void reportReadFailure(String step, Path file, IOException reason, String advice) {

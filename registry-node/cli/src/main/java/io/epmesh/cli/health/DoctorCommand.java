@@ -3,8 +3,13 @@ package io.epmesh.cli.health;
 import io.epmesh.addon.dns.DnsClient;
 import io.epmesh.api.config.Configuration;
 import io.epmesh.api.config.ConfigurationException;
+import io.epmesh.api.config.ConfigurationKey;
+import io.epmesh.api.config.FileCheck;
 import io.epmesh.api.config.HostFacts;
+import io.epmesh.api.config.ListenCheck;
+import io.epmesh.api.config.Obstacle;
 import io.epmesh.api.config.PortBase;
+import io.epmesh.api.config.Setting;
 import io.epmesh.api.config.Sources;
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshClientException;
@@ -26,8 +31,10 @@ import io.epmesh.names.NodeEntry;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The command `doctor`.
@@ -61,7 +68,7 @@ public final class DoctorCommand implements Command {
     }
 
     @Override
-    public int run() throws IOException {
+    public int run() throws IOException, InterruptedException {
         Report report = report();
         List<CheckResult> results = report.results();
         switch (peer.format) {
@@ -71,7 +78,7 @@ public final class DoctorCommand implements Command {
         return results.stream().allMatch(CheckResult::isOk) ? ExitCode.OK : ExitCode.NO;
     }
 
-    private Report report() {
+    private Report report() throws InterruptedException {
         try {
             String name = node == null ? "" : node.replaceFirst("\\.$", "");
             if (node != null && (name.contains("@") || !DnsClient.isInMeshZone(name))) {
@@ -97,7 +104,7 @@ public final class DoctorCommand implements Command {
     }
 
     private void print(Report report) {
-        report.results().stream().filter(it -> !it.isHardening()).forEach(this::print);
+        report.summed().stream().filter(it -> !it.isHardening()).forEach(this::print);
         List<CheckResult> hardening =
                 report.results().stream().filter(CheckResult::isHardening).toList();
         if (!hardening.isEmpty()) {
@@ -148,21 +155,42 @@ public final class DoctorCommand implements Command {
         return result.advice().isEmpty() ? "ok" : "note";
     }
 
-    private List<CheckResult> host() throws ConfigurationException {
+    private List<CheckResult> host() throws ConfigurationException, InterruptedException {
         Sources own = peer.sources();
         Optional<Sources> ofPeer = peer.sourcesOfPeer();
         HostFacts facts = HostFacts.read(peer.terminal().environment());
         if (ofPeer.isEmpty()) {
             Configuration next = Configuration.of(PortBase.withSaved(own, facts), facts);
-            return peer.doctor().host(next, next.settings());
+            return peer.doctor().host(next, next.settings(), List.of());
         }
         Configuration running = Configuration.of(ofPeer.get(), facts);
         try {
-            return peer.doctor().host(running, Configuration.of(own, facts).settings());
+            List<Setting> given = Configuration.of(own, facts).settings();
+            List<Setting> changed = running.changesIn(given);
+            if (changed.isEmpty()) {
+                return peer.doctor().host(running, given, List.of());
+            }
+            Configuration next = Configuration.of(PortBase.withSaved(own, facts), facts);
+            return peer.doctor().host(running, given, obstacles(running, next, changed));
         } catch (ConfigurationException e) {
             List<CheckResult> results = new ArrayList<>(Doctor.host(e));
-            results.addAll(peer.doctor().host(running, List.of()));
+            results.addAll(peer.doctor().host(running, List.of(), List.of()));
             return results;
         }
+    }
+
+    /// Checks an edited configuration as `config check` does. Files are checked only if their keys
+    /// have changed, because the running peer may have its own from flags.
+    private List<Obstacle> obstacles(
+            Configuration running, Configuration next, List<Setting> changed)
+            throws InterruptedException {
+        Set<String> keys = new HashSet<>(changed.stream().map(Setting::key).toList());
+        // HostCheck reports the key and the token itself, with advice for each failure.
+        keys.remove(ConfigurationKey.KEY_FILE.key());
+        keys.remove(ConfigurationKey.OPERATOR_FILE.key());
+        List<Obstacle> found = new ArrayList<>(FileCheck.obstacles(next, peer.config()));
+        found.removeIf(it -> !keys.contains(it.key().key()));
+        found.addAll(ListenCheck.obstacles(next, Optional.of(running)));
+        return found;
     }
 }

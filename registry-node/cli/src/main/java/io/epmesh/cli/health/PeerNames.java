@@ -3,6 +3,7 @@ package io.epmesh.cli.health;
 import io.epmesh.api.report.Status;
 import io.epmesh.api.report.Status.Lag;
 import io.epmesh.api.report.Status.PeerRef;
+import io.epmesh.cli.terminal.Words;
 import io.epmesh.names.NaturalOrder;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -10,7 +11,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /// Names the peers of a status. Peers that share a name also get the id that `epmesh peers` shows.
 final class PeerNames {
@@ -28,10 +28,16 @@ final class PeerNames {
     }
 
     String of(List<PeerRef> peers) {
-        return peers.stream()
-                .map(this::of)
-                .sorted(NaturalOrder.TEXTS)
-                .collect(Collectors.joining(" "));
+        return String.join(" ", sorted(peers));
+    }
+
+    /// Names the first few peers, and counts the rest.
+    String firstOf(List<PeerRef> peers) {
+        return Words.first(sorted(peers));
+    }
+
+    private List<String> sorted(List<PeerRef> peers) {
+        return peers.stream().map(this::of).sorted(NaturalOrder.TEXTS).toList();
     }
 
     String ofOwner(Lag lag) {

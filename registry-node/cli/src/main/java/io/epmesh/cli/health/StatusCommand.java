@@ -51,12 +51,15 @@ public final class StatusCommand implements Command {
                 case TABLE -> {
                     PeerNames names = new PeerNames(status, orphaned);
                     new PeerTables(status, names).print(peer.terminal().out());
-                    print(new StatusSummary(status, own, peers, client.settings(), names));
+                    print(
+                            new StatusSummary(status, own, peers, client.settings(), names),
+                            client.welcome().mesh());
                 }
                 case JSON ->
                         peer.json(out ->
                                 StatusJson.write(
                                         out,
+                                        client.welcome().mesh(),
                                         status,
                                         own.joined(),
                                         orphaned,
@@ -69,8 +72,8 @@ public final class StatusCommand implements Command {
 
     /// Prints the summary. Nodes, mappings and cuts are fetched in a separate session, so that the
     /// convergence line stays last even if that session fails or warns about missing hosts.
-    private void print(StatusSummary summary) {
-        summary.hosts().forEach(this::printLine);
+    private void print(StatusSummary summary, String meshName) {
+        summary.hosts(meshName).forEach(this::printLine);
         try (MeshClient client = peer.connect()) {
             StatusSummary.contents(client).forEach(this::printLine);
         } catch (ConfigurationException | MeshClientException e) {

@@ -24,6 +24,7 @@ import io.epmesh.names.PeerEntry;
 import io.epmesh.names.Scope;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -37,7 +38,7 @@ record StatusSummary(
         PeerNames names) {
     private static final int MAX_RULES = 5;
 
-    List<String> hosts() {
+    List<String> hosts(String meshName) {
         String self =
                 peers.stream()
                         .filter(PeerEntry::self)
@@ -45,13 +46,23 @@ record StatusSummary(
                         .findFirst()
                         .orElse("?");
         String hosts = "%d of %d up".formatted(answering(), answering() + missing().size());
-        return List.of(
+        List<String> lines = new ArrayList<>();
+        Collections.addAll(
+                lines,
+                line("mesh", meshName),
                 line("this peer", self + ", " + membership()),
                 line(
                         "hosts",
                         missing().isEmpty()
                                 ? hosts
-                                : hosts + "; not answering: " + names.of(missing())));
+                                : hosts + "; not answering: " + names.firstOf(missing())));
+        if (Status.orphaned(peers.iterator()).size() > Words.MAX_LISTED) {
+            lines.add(
+                    line(
+                            "",
+                            "'epmesh peers' lists them. If they are gone for good: 'epmesh forget --orphaned'"));
+        }
+        return lines;
     }
 
     private String membership() {
@@ -159,7 +170,7 @@ record StatusSummary(
         return missing().isEmpty()
                 ? "%s%s (peers %s)".formatted(state, time, verb)
                 : "%s%s (the peers that answer %s; %s may have other data)"
-                        .formatted(state, time, verb, names.of(missing()));
+                        .formatted(state, time, verb, names.firstOf(missing()));
     }
 
     private int answering() {

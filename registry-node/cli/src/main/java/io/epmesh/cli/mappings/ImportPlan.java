@@ -3,10 +3,13 @@ package io.epmesh.cli.mappings;
 import io.epmesh.cli.mappings.MappingFile.Detail;
 import io.epmesh.cli.mappings.MappingFile.Diagnostic;
 import io.epmesh.cli.mappings.MappingFile.Row;
+import io.epmesh.gossip.Limits;
 import io.epmesh.names.FullName;
+import io.epmesh.names.Glob;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.MappingRequest;
 import io.epmesh.names.MappingTarget;
+import io.epmesh.names.NaturalOrder;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.PeerHosts;
 import java.net.InetAddress;
@@ -49,11 +52,37 @@ final class ImportPlan {
         file.forEach(this::addRow);
     }
 
-    /// Counts the rows that seem unchanged as replaced. Call it if the peer may be behind, since
-    /// another peer may have replaced or removed their mappings.
-    void rewriteUnchanged() {
-        rows(Action.REPLACED).addAll(rows(Action.UNCHANGED));
-        rows(Action.UNCHANGED).clear();
+    /// {@return whether the file has a mapping for this host}
+    boolean hasMappings() {
+        return !seen.isEmpty();
+    }
+
+    /// The existing mappings that match a pattern and are not in the file.
+    List<FullName> missingFromFile(Glob pattern) {
+        return NaturalOrder.byNode(
+                existing.keySet().stream()
+                        .filter(it -> pattern.matches(it) && !seen.containsKey(it))
+                        .toList(),
+                Function.identity());
+    }
+
+    /// The writes, in order. Removals come last, so that an import that stops halfway leaves no
+    /// node without a mapping, unless the mesh needs their room.
+    ///
+    /// @param mayBeBehind whether the peer may lack writes of other peers. The unchanged rows are
+    ///   then written too, which supersedes those writes
+    List<ImportChange> changes(List<FullName> removals, boolean mayBeBehind) {
+        List<ImportChange> changes = new ArrayList<>();
+        rows(Action.REPLACED).forEach(row -> changes.add(ImportChange.of(row)));
+        if (mayBeBehind) {
+            rows(Action.UNCHANGED).forEach(row -> changes.add(ImportChange.of(row)));
+        }
+        rows(Action.ADDED).forEach(row -> changes.add(ImportChange.of(row)));
+        boolean hasRoom = existing.size() + rows(Action.ADDED).size() <= Limits.MAPPINGS;
+        changes.addAll(
+                hasRoom ? changes.size() : 0,
+                removals.stream().map(ImportChange::removal).toList());
+        return changes;
     }
 
     /// The rows with this action. All but the skipped ones have an address.

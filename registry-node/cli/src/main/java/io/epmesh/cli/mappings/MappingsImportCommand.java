@@ -3,7 +3,10 @@ package io.epmesh.cli.mappings;
 import io.epmesh.api.config.ConfigurationException;
 import io.epmesh.api.config.Secrets;
 import io.epmesh.api.json.MeshJson;
+import io.epmesh.api.session.MeshClient;
+import io.epmesh.api.session.MeshClientException;
 import io.epmesh.base.files.TextFile;
+import io.epmesh.cli.command.Arguments;
 import io.epmesh.cli.command.Command;
 import io.epmesh.cli.command.ExitCode;
 import io.epmesh.cli.command.Usage;
@@ -14,20 +17,23 @@ import io.epmesh.cli.mappings.MappingFile.Row;
 import io.epmesh.cli.nodes.NodeRows;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Format;
+import io.epmesh.cli.terminal.Progress;
 import io.epmesh.cli.terminal.Table;
 import io.epmesh.cli.terminal.Terminal;
+import io.epmesh.names.FullName;
+import io.epmesh.names.Glob;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.MappingRequest;
 import java.io.FileInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -39,6 +45,7 @@ public final class MappingsImportCommand implements Command {
     private final PeerOptions peer;
     private String file = "";
     private boolean dryRun;
+    private Optional<Glob> prune = Optional.empty();
 
     public MappingsImportCommand(Terminal terminal) {
         peer = new PeerOptions(terminal);
@@ -46,7 +53,12 @@ public final class MappingsImportCommand implements Command {
 
     @Override
     public Usage usage() {
-        return peer.usage("Adds or replaces the mappings of a file. Other mappings stay.")
+        return peer.usage("Adds or replaces the mappings of a file. Others stay, unless pruned.")
+                .option(
+                        "--prune",
+                        "PATTERN",
+                        "also remove the mappings that match, such as '*' or 'db@*', and are not in the file",
+                        text -> prune = Optional.of(Arguments.checked(() -> Glob.parse(text))))
                 .flag(
                         List.of("--dry-run"),
                         "only check the file, and list what would change",
@@ -56,26 +68,58 @@ public final class MappingsImportCommand implements Command {
                         "output of 'mappings --format json', lines of NODE [HOST:]PORT, or CSV with"
                                 + " a header; - is standard input",
                         text -> file = text)
-                .example("epmesh mappings import mappings.json --dry-run");
+                .example("epmesh mappings import mappings.json --dry-run")
+                .example("epmesh mappings import --prune 'db@*' databases.txt");
     }
 
     @Override
     public int run() throws IOException {
-        MappingFile parsed = MappingFile.parse(read());
+        String text = read();
+        Progress progress = Progress.start(peer.terminal());
+        MappingFile parsed = parse(text, progress);
         if (!parsed.errors().isEmpty()) {
             return reject(parsed.errors());
         }
         return peer.query(client -> {
+            ImportPlan plan = plan(parsed, client, progress);
+            if (!plan.errors().isEmpty()) {
+                return reject(plan.errors());
+            }
+            reportSkipped(plan, parsed.skipped());
+            if (prune.isPresent() && !plan.hasMappings()) {
+                peer.terminal()
+                        .error(
+                                ("%s has no mapping, so nothing was removed. To remove single"
+                                                + " mappings, use 'epmesh remove-node'")
+                                        .formatted(file));
+                return ExitCode.USAGE;
+            }
+            List<FullName> removals = prune.map(plan::missingFromFile).orElse(List.of());
+            int exitCode =
+                    dryRun ? preview(plan, removals) : write(plan, removals, client, progress);
+            if (exitCode == ExitCode.OK) {
+                summarize(plan, parsed.skipped().size(), removals.size());
+                noteLoopback(plan);
+            }
+            return exitCode;
+        });
+    }
+
+    private static MappingFile parse(String text, Progress progress) throws IOException {
+        try (var _ = progress.show(() -> "reading the file")) {
+            return MappingFile.parse(text);
+        }
+    }
+
+    private static ImportPlan plan(MappingFile parsed, MeshClient client, Progress progress)
+            throws MeshClientException {
+        try (var _ = progress.show(() -> "comparing the file with the mesh")) {
             client.extendDeadline();
             // Fetch the mappings before the peer list, because this request waits for the other
             // peers.
             List<MappingEntry> mappings = client.mappings();
-            ImportPlan plan = new ImportPlan(parsed.rows(), client.peers(), mappings);
-            if (client.warning().isPresent()) {
-                plan.rewriteUnchanged();
-            }
-            return plan.errors().isEmpty() ? apply(plan, parsed.skipped()) : reject(plan.errors());
-        });
+            return new ImportPlan(parsed.rows(), client.peers(), mappings);
+        }
     }
 
     private String read() {
@@ -108,7 +152,7 @@ public final class MappingsImportCommand implements Command {
         peer.terminal().error("%s:%s: %s".formatted(file, position, text));
     }
 
-    private int apply(ImportPlan plan, List<Diagnostic> notMappings) throws IOException {
+    private void reportSkipped(ImportPlan plan, List<Diagnostic> notMappings) {
         notMappings.forEach(it -> report(it.position(), it.text()));
         for (Row row : plan.rows(Action.SKIPPED)) {
             report(
@@ -116,27 +160,37 @@ public final class MappingsImportCommand implements Command {
                     "skipped %s, which belongs to %s: import the file there too"
                             .formatted(row.request().node(), row.writer().orElseThrow()));
         }
-        if (!dryRun) {
-            List<Row> rows = new ArrayList<>(plan.rows(Action.REPLACED));
-            rows.addAll(plan.rows(Action.ADDED));
-            ImportWriter writer = new ImportWriter(peer, rows);
-            Optional<ImportWriter.Failure> failure = writer.run();
-            writer.warning().ifPresent(peer::warn);
-            if (failure.isPresent()) {
-                peer.terminal().error(failure.get().text());
-                peer.terminal()
-                        .error(
-                                "stopped after %d of %d changes; another import makes the rest"
-                                        .formatted(writer.written(), rows.size()));
-                return failure.get().exitCode();
-            }
-        } else if (peer.format == Format.TABLE) {
+    }
+
+    private int preview(ImportPlan plan, List<FullName> removals) {
+        if (peer.format == Format.TABLE) {
             plan.rows(Action.ADDED).forEach(row -> printDryRun("add", row.request()));
             plan.rows(Action.REPLACED).forEach(row -> printDryRun("replace", row.request()));
+            removals.forEach(
+                    node -> peer.terminal().out().println(Table.printable("would remove " + node)));
         }
-        summarize(plan, notMappings.size());
-        noteLoopback(plan);
         return ExitCode.OK;
+    }
+
+    /// @param client the session in which the plan was made
+    private int write(
+            ImportPlan plan, List<FullName> removals, MeshClient client, Progress progress) {
+        List<ImportChange> changes = plan.changes(removals, client.warning().isPresent());
+        ImportWriter writer = new ImportWriter(peer);
+        Supplier<String> done =
+                () -> "%d of %d changes".formatted(writer.written(), changes.size());
+        Optional<ImportWriter.Failure> failure;
+        try (var _ = progress.show(() -> "written " + done.get())) {
+            failure = writer.run(changes, client.welcome());
+        }
+        writer.warning().ifPresent(peer::warn);
+        if (failure.isEmpty()) {
+            return ExitCode.OK;
+        }
+        peer.terminal().error(failure.get().text());
+        peer.terminal()
+                .error("stopped after %s; another import makes the rest".formatted(done.get()));
+        return failure.get().exitCode();
     }
 
     private void noteLoopback(ImportPlan plan) {
@@ -162,12 +216,13 @@ public final class MappingsImportCommand implements Command {
                                 "would %s %s at %s".formatted(verb, request.node(), endpoint)));
     }
 
-    private void summarize(ImportPlan plan, int notMappings) throws IOException {
+    private void summarize(ImportPlan plan, int notMappings, int removed) throws IOException {
         Map<String, Integer> counts = new LinkedHashMap<>();
         for (Action action : Action.values()) {
             counts.put(action.name().toLowerCase(Locale.ROOT), plan.rows(action).size());
         }
         counts.merge("skipped", notMappings, Integer::sum);
+        prune.ifPresent(_ -> counts.put("removed", removed));
         String text =
                 counts.entrySet().stream()
                         .map(it -> it.getValue() + " " + it.getKey())

@@ -82,6 +82,11 @@ public final class PeerOptions {
                         text -> operatorFile = text);
     }
 
+    /// The file of `--config`.
+    public Optional<Path> config() {
+        return Optional.ofNullable(config);
+    }
+
     public Terminal terminal() {
         return terminal;
     }
@@ -148,6 +153,11 @@ public final class PeerOptions {
                             case WriteOutcome.Refused(String reason) -> refused(reason);
                             case WriteOutcome.Unknown(String reason) -> unknown(reason);
                         });
+    }
+
+    /// Runs an action in a session that may write. A failure is printed as one sentence.
+    public int change(SessionAction action) throws IOException {
+        return withSession(this::connectToWrite, action);
     }
 
     /// Asks the peer to cut or fix, and prints the outcome.
@@ -252,9 +262,14 @@ public final class PeerOptions {
 
     /// The configuration of this host's peer; empty if none is running.
     public Optional<Sources> sourcesOfPeer() throws ConfigurationException {
+        return sourcesOfPeer(port());
+    }
+
+    /// The configuration of the peer at a port of this host; empty if none answers there.
+    public Optional<Sources> sourcesOfPeer(int port) throws ConfigurationException {
         Map<ConfigurationKey, String> values = new EnumMap<>(ConfigurationKey.class);
         values.put(ConfigurationKey.DNS, "off"); // older peers have no such key
-        try (MeshClient client = MeshClient.connect(loopback(), port(), timing().session())) {
+        try (MeshClient client = MeshClient.connect(loopback(), port, timing().session())) {
             for (Setting setting : client.settings()) {
                 ConfigurationKey.of(setting.key())
                         .ifPresent(key -> values.put(key, setting.value()));
@@ -263,7 +278,7 @@ public final class PeerOptions {
             return Optional.empty();
         }
         // 0 means "any free port", so substitute the port in use.
-        values.replace(ConfigurationKey.EPMD_PORT, "0", String.valueOf(port()));
+        values.replace(ConfigurationKey.EPMD_PORT, "0", String.valueOf(port));
         return Optional.of(Sources.read(values, Optional.empty(), Map.of()));
     }
 

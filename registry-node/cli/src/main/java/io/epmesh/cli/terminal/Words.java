@@ -4,6 +4,7 @@ import io.epmesh.addon.relay.rules.Effect;
 import io.epmesh.addon.relay.rules.RuleEntry;
 import io.epmesh.addon.relay.rules.SortedRules;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -16,6 +17,9 @@ public final class Words {
 
     /// The advice for a node that can be reached only with the Erlang client.
     public static final String USE_CLIENT = "start the calling nodes after: " + CLIENT_LINE;
+
+    /// The most hosts that a summary names.
+    public static final int MAX_LISTED = 5;
 
     /// Explanations for the jargon in listings. The terms themselves cannot be replaced, because
     /// scripts parse them.
@@ -60,6 +64,13 @@ public final class Words {
     /// {@return a number with its noun, which takes an s in the plural}
     public static String count(long number, String noun) {
         return number + " " + noun + (number == 1 ? "" : "s");
+    }
+
+    /// {@return the first [#MAX_LISTED] names, and the number of the others}
+    public static String first(List<String> names) {
+        String listed = String.join(" ", names.subList(0, Math.min(MAX_LISTED, names.size())));
+        int more = names.size() - MAX_LISTED;
+        return more > 0 ? "%s and %d more".formatted(listed, more) : listed;
     }
 
     /// {@return a time in its largest useful unit}

@@ -171,7 +171,7 @@ final class ContainersTest {
                 Configuration.of(
                         Sources.read(Map.of(), Optional.empty(), Map.of()),
                         HostFacts.read(Map.of()));
-        return new HostCheck(configuration, List.of(), inspector)
+        return new HostCheck(configuration, List.of(), List.of(), inspector)
                 .run().stream().filter(it -> it.step().equals(step)).toList();
     }
 

@@ -15,6 +15,7 @@ import io.epmesh.cli.doctor.inspection.Inspector;
 import io.epmesh.cli.doctor.inspection.Namespaces;
 import io.epmesh.cli.doctor.inspection.PortOccupant;
 import io.epmesh.cli.doctor.report.CheckResult;
+import io.epmesh.cli.doctor.report.Report;
 import io.epmesh.epmd.protocol.NamedPort;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.gossip.journal.Identity;
@@ -456,11 +457,23 @@ class HostCheckTest {
                         "agreement: all peers that are up agree");
     }
 
+    @Test
+    void manyDeadPeers_areSummedUpForTheText() throws Exception {
+        inspector.atPort = peer(Samples.withDeadPeers(100), "peers", true);
+        List<CheckResult> all = results();
+
+        assertThat(all).filteredOn(it -> it.step().startsWith("peer dead")).hasSize(100);
+        assertThat(Report.of(all).summed())
+                .hasSize(all.size() - 99)
+                .extracting(CheckResult::text)
+                .contains("100 do not answer: dead1 dead2 dead3 dead4 dead5 and 95 more");
+    }
+
     private List<CheckResult> results() throws Exception {
         Configuration configuration =
                 Configuration.of(
                         Sources.read(flags, Optional.empty(), Map.of()), HostFacts.read(Map.of()));
-        return new HostCheck(configuration, next, inspector).run();
+        return new HostCheck(configuration, next, List.of(), inspector).run();
     }
 
     private static List<PeerEntry> self(String address) {

@@ -39,7 +39,7 @@ class MissingInterfaceTest {
         inspector.hosts.put("h1", OWN);
         inspector.own.add(OWN);
         inspector.atPort = new PortOccupant.Nothing("Connection refused");
-        HostCheck check = new HostCheck(seed(now), seed(next).settings(), inspector);
+        HostCheck check = new HostCheck(seed(now), seed(next).settings(), List.of(), inspector);
         return check.run().stream().filter(it -> !it.isOk()).map(CheckResult::step).toList();
     }
 

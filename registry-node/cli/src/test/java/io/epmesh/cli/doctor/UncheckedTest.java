@@ -68,7 +68,7 @@ final class UncheckedTest {
         Configuration configuration =
                 Configuration.of(
                         Sources.read(flags, Optional.empty(), Map.of()), HostFacts.read(Map.of()));
-        return new HostCheck(configuration, List.of(), inspector)
+        return new HostCheck(configuration, List.of(), List.of(), inspector)
                 .run().stream().filter(it -> it.step().equals(step)).findFirst().orElseThrow();
     }
 }

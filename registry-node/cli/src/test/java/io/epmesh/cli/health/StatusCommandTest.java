@@ -48,6 +48,7 @@ class StatusCommandTest {
                         h2 lacks 4 changes in the names of h1
                         h2 lacks 1 change and is 2 changes ahead in the mappings and cuts
                         h2 disagrees on the state of the names of ffeeddccbbaa99887766554433221100
+                        mesh       epmesh
                         this peer  h1, joined
                         hosts      2 of 4 up; not answering: 0123456789abcdef0123456789abcdef \
                         ffeeddccbbaa99887766554433221100
@@ -79,6 +80,16 @@ class StatusCommandTest {
         assertThat(out.toString(UTF_8))
                 .contains("\"converged\":true")
                 .doesNotContain("not converged");
+    }
+
+    @Test
+    void status_manyDeadHosts_namesAFew_butJsonHasAll() {
+        mesh.peers = Samples.withDeadPeers(100);
+        run("status");
+        assertThat(out.toString(UTF_8)).contains("dead4 and 96 more", "forget --orphaned");
+        assertThat(out.toString(UTF_8)).doesNotContain("dead50");
+        run("status", "--format=json");
+        assertThat(out.toString(UTF_8)).contains("\"dead100\"", "\"mesh\":\"epmesh\"");
     }
 
     @Test

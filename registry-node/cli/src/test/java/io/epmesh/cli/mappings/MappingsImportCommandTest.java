@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.api.config.ConfigurationKey;
+import io.epmesh.api.session.MeshClient;
+import io.epmesh.api.session.MeshClientException;
 import io.epmesh.cli.Epmesh;
 import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.cli.terminal.Timings;
@@ -202,6 +204,49 @@ class MappingsImportCommandTest {
             assertThat(imported(guarded, "a@here 1", 1)).contains("refused", "after 0 of 1");
             assertThat(imported(guarded, "a@here 1", 0, "--operator-file=" + token))
                     .contains("1 added");
+        }
+    }
+
+    @Test
+    void prune_removesWhatMatchesAndIsNotInTheFile() throws Exception {
+        imported(peer, "db1@here 1\ndb2@here 2\nweb@here 3", 0);
+        String file = "db1@here 1\ndb3@here 4";
+
+        assertThat(imported(peer, file, 0, "--prune", "db*", "--dry-run").lines())
+                .containsExactly(
+                        "would add db3@here at 127.0.0.1:4",
+                        "would remove db2@here",
+                        "1 added, 0 replaced, 1 unchanged, 0 skipped, 1 removed (dry run)");
+        assertThat(nodes()).containsExactly("db1@here", "db2@here", "web@here");
+
+        assertThat(imported(peer, file, 0, "--prune", "db*")).contains("1 added", "1 removed");
+        assertThat(nodes()).containsExactly("db1@here", "db3@here", "web@here");
+        assertThat(imported(peer, file, 0, "--prune", "db*", "--format=json"))
+                .startsWith(
+                        "{\"added\":0,\"replaced\":0,\"unchanged\":2,\"skipped\":0,\"removed\":0}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "# all gone\n",
+                "node,port\n",
+                NONE,
+                "b@here 2\nc@here",
+                "b@here [:::]:3"
+            })
+    void prune_fileWithoutMappingsOrWithAnError_removesNothing(String text) throws Exception {
+        imported(peer, "a@here 1", 0);
+
+        assertThat(imported(peer, text, 2, "--prune", "*"))
+                .containsPattern("nothing was (removed|imported)");
+        assertThat(nodes()).containsExactly("a@here");
+    }
+
+    private List<String> nodes() throws MeshClientException {
+        try (MeshClient client = peer.session()) {
+            return client.mappings().stream().map(it -> it.node().toString()).toList();
         }
     }
 

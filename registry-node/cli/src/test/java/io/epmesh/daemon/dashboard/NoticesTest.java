@@ -79,6 +79,25 @@ class NoticesTest extends DashboardFixture {
     }
 
     @Test
+    void header_showsTheMeshsName_andPeersListsTheLivingFirst() {
+        browser.load(mesh.peerOf("h3"), "/peers");
+        browser.awaitText("#mesh-name", "mesh epmesh");
+        browser.awaitText("#strip dl", "Hosts3 up");
+        // The page is told that h1 is dead, because the other tests need it alive.
+        browser.eval(
+                """
+                (window.realFetch = fetch, window.fetch = async (...request) => {
+                  const response = await realFetch(...request);
+                  if (request[0] !== '/api/v1/peers') return response;
+                  const {peers} = await response.json();
+                  peers.find((peer) => peer.hosts[0] === 'h1').state = 'orphaned';
+                  return Response.json({peers});
+                }, true)
+                """);
+        browser.awaitTexts("td[data-title=Host]", "h3 this peer|h2|h1");
+    }
+
+    @Test
     void peersAndMap_countTheSameNodes() throws Exception {
         mesh.register("a@h3");
         try (RegisteringClient node = new RegisteringClient(mesh.peerOf("h3").epmdPort())) {

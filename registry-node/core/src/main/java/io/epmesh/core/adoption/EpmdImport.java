@@ -1,6 +1,7 @@
 package io.epmesh.core.adoption;
 
 import io.epmesh.api.config.Configuration;
+import io.epmesh.api.config.SavedPort;
 import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.base.threads.Deadlines;
 import io.epmesh.core.mesh.DataDirectory;

@@ -1,6 +1,7 @@
 package io.epmesh.core.adoption;
 
 import io.epmesh.api.config.Configuration;
+import io.epmesh.api.config.SocketUnits;
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshClientException;
 import io.epmesh.base.system.ListeningSockets;

@@ -1,6 +1,7 @@
 package io.epmesh.core.adoption;
 
 import io.epmesh.api.config.Configuration;
+import io.epmesh.api.config.SavedPort;
 import io.epmesh.api.disk.UnwrittenFile;
 import io.epmesh.base.system.KernelBoot;
 import io.epmesh.base.system.OwnAddresses;

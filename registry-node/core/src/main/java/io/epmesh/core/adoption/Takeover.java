@@ -1,5 +1,6 @@
 package io.epmesh.core.adoption;
 
+import io.epmesh.api.config.SocketUnits;
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshClientException;
 import io.epmesh.base.network.Addresses;

@@ -6,14 +6,12 @@ import static io.epmesh.api.config.ConfigurationKey.METRICS;
 
 import io.epmesh.api.config.Configuration;
 import io.epmesh.api.config.ConfigurationKey;
+import io.epmesh.api.config.ListenCheck;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.epmd.handshake.DistributionHandshake;
-import java.io.IOException;
-import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.util.List;
 import java.util.Optional;
 
@@ -81,17 +79,9 @@ public sealed interface TakeoverCheck {
     }
 
     private static Optional<String> busy(ConfigurationKey key, InetSocketAddress address) {
-        try (ServerSocket probe = new ServerSocket()) {
-            probe.setReuseAddress(true);
-            probe.bind(address);
-            if (key == DNS) {
-                new DatagramSocket(address).close();
-            }
-            return Optional.empty();
-        } catch (IOException e) {
-            return Optional.of(
-                    "takeover: %s: cannot listen on %s: %s (expected: a free port)"
-                            .formatted(key.key(), Addresses.text(address), e.getMessage()));
-        }
+        return ListenCheck.failure(key, address)
+                .map(reason ->
+                        "takeover: %s: cannot listen on %s: %s (expected: a free port)"
+                                .formatted(key.key(), Addresses.text(address), reason));
     }
 }

@@ -1,13 +1,13 @@
 package io.epmesh.core.epmd;
 
 import io.epmesh.api.config.Configuration;
+import io.epmesh.api.config.SavedPort;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.base.system.SocketHolders;
 import io.epmesh.core.adoption.RecordedNode;
 import io.epmesh.core.adoption.RestartRecovery;
-import io.epmesh.core.adoption.SavedPort;
 import io.epmesh.core.adoption.Takeover;
 import io.epmesh.core.adoption.TakeoverCheck;
 import io.epmesh.core.mesh.Replication;

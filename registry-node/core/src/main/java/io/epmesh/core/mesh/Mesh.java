@@ -5,6 +5,7 @@ import io.epmesh.api.report.Staleness;
 import io.epmesh.api.report.Status;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.FullName;
+import io.epmesh.names.MappingEdits;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.MappingRequest;
 import io.epmesh.names.NodeEntry;
@@ -103,6 +104,9 @@ public interface Mesh {
     /// @param node a valid full node name
     CompletionStage<WriteOutcome> removeMapping(String node);
 
+    /// Adds and removes several mappings, all or none.
+    CompletionStage<WriteOutcome> editMappings(MappingEdits edits);
+
     /// Adds a mapping backdated to `made`, so that it does not replace a mapping written after that
     /// time.
     CompletionStage<WriteOutcome> addLate(MappingRequest request, Instant made);
@@ -110,7 +114,8 @@ public interface Mesh {
     /// Removes a mapping as of the time `made`, so that a mapping written after that time stays.
     CompletionStage<WriteOutcome> removeLate(FullName node, Instant made);
 
-    /// Forgets a peer that will not return, with all of its registrations.
+    /// Forgets a peer that will not return, with all of its registrations. If it has left already,
+    /// that is [WriteOutcome.Done] without a change.
     ///
     /// @param peer its id, a unique prefix of it, or one of its host names
     CompletionStage<WriteOutcome> forget(String peer);

@@ -14,12 +14,13 @@ import io.epmesh.gossip.Key;
 import io.epmesh.gossip.MappingChange;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot.OwnerView;
-import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.gossip.runtime.Gossip;
+import io.epmesh.names.ForgetTarget;
 import io.epmesh.names.FullName;
 import io.epmesh.names.LiveIterator;
+import io.epmesh.names.MappingEdits;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.MappingRequest;
 import io.epmesh.names.MappingTarget;
@@ -37,7 +38,7 @@ import io.epmesh.names.table.NameTable;
 import io.epmesh.names.watch.NameHistory;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -292,6 +293,26 @@ public final class ReplicatedMesh implements Mesh {
     }
 
     @Override
+    public CompletionStage<WriteOutcome> editMappings(MappingEdits edits) {
+        // A large batch takes milliseconds, which would delay lookups on the caller's event loop.
+        return CompletableFuture.supplyAsync(() -> changes(edits, table()), self.hostLookups())
+                .thenCompose(this::write);
+    }
+
+    private static List<MappingChange> changes(MappingEdits edits, NameTable table) {
+        List<MappingChange> changes = new ArrayList<>();
+        String writer = table.hostsHere().getFirst();
+        Function<String, Optional<String>> unused = _ -> Optional.empty(); // all have an address
+        for (MappingRequest request : edits.additions()) {
+            MappingTarget target =
+                    MappingTarget.of(request, table.peerHosts(), unused, unused).orElseThrow();
+            changes.addAll(MappingChanges.put(NodeMapping.of(request, target, writer), table));
+        }
+        edits.removals().forEach(node -> changes.addAll(MappingChanges.remove(node, table)));
+        return changes;
+    }
+
+    @Override
     public CompletionStage<WriteOutcome> addLate(MappingRequest request, Instant made) {
         return add(request, change -> change.asOf(made.toEpochMilli()));
     }
@@ -337,37 +358,23 @@ public final class ReplicatedMesh implements Mesh {
 
     @Override
     public CompletionStage<WriteOutcome> forget(String peer) {
-        Map<PeerId, RememberedMember> absent = new HashMap<>();
-        published.absent().get().stream()
-                .filter(it -> matches(it.id(), Optional.of(it.description()), peer))
-                .forEach(it -> absent.put(it.id(), it));
-        List<PeerId> matching =
-                Stream.concat(
-                                table().snapshot().owners().values().stream()
-                                        .filter(owner -> owner.phase() != Phase.LEFT)
-                                        .map(OwnerView::id)
-                                        .filter(id -> matches(id, table().description(id), peer)),
-                                absent.keySet().stream())
-                        .distinct()
-                        .toList();
-        if (matching.size() != 1) {
-            return CompletableFuture.completedFuture(
-                    new WriteOutcome.Refused(
-                            matching.isEmpty()
-                                    ? "peer '%s' is not known here".formatted(peer)
-                                    : "peer '%s' is ambiguous, it matches %s. Give the full id"
-                                            .formatted(peer, matching)));
-        }
-        if (matching.getFirst().equals(table().snapshot().self())) {
-            return CompletableFuture.completedFuture(
-                    new WriteOutcome.Refused(
-                            "peer '%s' is this one. To remove it from the mesh, run `epmesh leave`"
-                                    .formatted(peer)));
-        }
-        return Optional.ofNullable(absent.get(matching.getFirst()))
-                .map(it ->
-                        gossip.get().forget(it.id(), it.incarnation(), it.description().encode()))
-                .orElseGet(() -> gossip.get().forget(matching.getFirst()));
+        List<PeerEntry> peers = new ArrayList<>();
+        peers().forEachRemaining(peers::add);
+        return switch (ForgetTarget.of(peer, peers)) {
+            case ForgetTarget.Found(PeerEntry found) -> forget(PeerId.parse(found.id()));
+            case ForgetTarget.Left() ->
+                    CompletableFuture.completedFuture(new WriteOutcome.Done(false));
+            case ForgetTarget.Refused(String reason) ->
+                    CompletableFuture.completedFuture(new WriteOutcome.Refused(reason));
+        };
+    }
+
+    private CompletionStage<WriteOutcome> forget(PeerId peer) {
+        return published.absent().get().stream()
+                .filter(it -> it.id().equals(peer))
+                .findFirst()
+                .map(it -> gossip.get().forget(peer, it.incarnation(), it.description().encode()))
+                .orElseGet(() -> gossip.get().forget(peer));
     }
 
     @Override
@@ -414,11 +421,6 @@ public final class ReplicatedMesh implements Mesh {
                 isSelf ? Optional.of(Duration.ZERO) : gossip.get().silence(owner.id()),
                 isSelf,
                 description.map(PeerDescription::relayPort).orElse(0));
-    }
-
-    private static boolean matches(PeerId id, Optional<PeerDescription> description, String peer) {
-        return (peer.length() >= 4 && id.toString().startsWith(peer))
-                || description.filter(it -> it.hosts().contains(peer)).isPresent();
     }
 
     private CompletionStage<WriteOutcome> put(

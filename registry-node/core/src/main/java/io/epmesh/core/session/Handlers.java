@@ -3,6 +3,7 @@ package io.epmesh.core.session;
 import io.epmesh.api.session.Call;
 import io.epmesh.api.session.Nothing;
 import io.epmesh.api.session.Part;
+import io.epmesh.core.mesh.ChangeLog;
 import io.epmesh.gossip.WriteOutcome;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -61,10 +62,16 @@ public final class Handlers {
         add(call, (request, reply) -> reply.parts(ListParts.of(handler.apply(request), PER_PART)));
     }
 
-    /// Adds a handler that changes the mesh.
+    /// Adds a handler that changes the mesh, and reports the change to the session's log.
     public <Q> void write(
-            Call<Q, Nothing> call, Function<Q, CompletionStage<WriteOutcome>> handler) {
-        add(call, (request, reply) -> reply.written(handler.apply(request), _ -> Nothing.NOTHING));
+            Call<Q, Nothing> call,
+            BiFunction<Q, ChangeLog, CompletionStage<WriteOutcome>> handler) {
+        add(
+                call,
+                (request, reply) ->
+                        reply.written(
+                                handler.apply(request, reply.session().changes),
+                                _ -> Nothing.NOTHING));
     }
 
     Optional<Entry<?, ?>> find(int type) {

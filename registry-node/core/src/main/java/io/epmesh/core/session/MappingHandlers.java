@@ -1,28 +1,51 @@
 package io.epmesh.core.session;
 
 import io.epmesh.api.session.MappingCalls;
+import io.epmesh.core.mesh.ChangeLog;
 import io.epmesh.core.mesh.MappingCheck;
 import io.epmesh.core.mesh.Mesh;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.FullName;
+import io.epmesh.names.MappingEdits;
+import io.epmesh.names.MappingRequest;
+import java.util.concurrent.CompletionStage;
 
 /// Answers the [MappingCalls].
 record MappingHandlers(Mesh mesh) {
     void addTo(Handlers handlers) {
         handlers.list(MappingCalls.LIST, _ -> mesh.mappings());
-        handlers.write(MappingCalls.ADD, it -> mesh.addMapping(it.checked(false)));
-        handlers.write(MappingCalls.OVERRIDE, it -> mesh.addMapping(it.checked(true)));
+        handlers.write(MappingCalls.ADD, (it, log) -> add(it.checked(false), log));
+        handlers.write(MappingCalls.OVERRIDE, (it, log) -> add(it.checked(true), log));
         handlers.add(MappingCalls.REMOVE, this::remove);
-        handlers.write(MappingCalls.ADD_LATE, it -> mesh.addLate(it.checked(), it.made()));
-        handlers.write(
-                MappingCalls.REMOVE_LATE,
-                it -> mesh.removeLate(FullName.parse(it.node()), it.made()));
+        handlers.write(MappingCalls.ADD_LATE, this::addLate);
+        handlers.write(MappingCalls.REMOVE_LATE, this::removeLate);
+        handlers.write(MappingCalls.BATCH, (it, log) -> edit(it.checked(), log));
         handlers.add(MappingCalls.CHECK, this::check);
     }
 
-    private void remove(String node, SessionReply<Boolean> reply) {
+    private CompletionStage<WriteOutcome> add(MappingRequest request, ChangeLog log) {
+        return log.added(request, mesh.addMapping(request));
+    }
+
+    private CompletionStage<WriteOutcome> addLate(MappingCalls.AddLate late, ChangeLog log) {
+        MappingRequest request = late.checked();
+        return log.added(request, mesh.addLate(request, late.made()));
+    }
+
+    private CompletionStage<WriteOutcome> removeLate(MappingCalls.RemoveLate late, ChangeLog log) {
+        FullName node = FullName.parse(late.node());
+        return log.removed(node, mesh.removeLate(node, late.made()));
+    }
+
+    private CompletionStage<WriteOutcome> edit(MappingEdits edits, ChangeLog log) {
+        return log.edited(edits, mesh.editMappings(edits));
+    }
+
+    private void remove(String name, SessionReply<Boolean> reply) {
+        FullName node = FullName.parse(name);
         reply.written(
-                mesh.removeMapping(FullName.parse(node).toString()), WriteOutcome.Done::changed);
+                reply.session().changes.removed(node, mesh.removeMapping(node.toString())),
+                WriteOutcome.Done::changed);
     }
 
     private void check(MappingCalls.Check request, SessionReply<Boolean> reply) {

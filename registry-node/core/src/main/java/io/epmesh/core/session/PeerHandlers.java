@@ -4,6 +4,7 @@ import io.epmesh.api.config.Setting;
 import io.epmesh.api.report.Status;
 import io.epmesh.api.session.Nothing;
 import io.epmesh.api.session.PeerCalls;
+import io.epmesh.core.mesh.ChangeLog;
 import io.epmesh.core.mesh.Mesh;
 import io.epmesh.gossip.WriteOutcome;
 import java.util.Iterator;
@@ -36,12 +37,12 @@ record PeerHandlers(Mesh mesh, Supplier<List<Setting>> settings, RefusedNodes re
                 });
     }
 
-    private CompletionStage<WriteOutcome> forget(String peer) {
+    private CompletionStage<WriteOutcome> forget(String peer, ChangeLog log) {
         if (peer.isBlank()) {
             throw new IllegalArgumentException(
                     "peer: '' (expected: an id, a prefix of an id, or a host name)");
         }
-        return mesh.forget(peer);
+        return log.forgot(peer, mesh.forget(peer));
     }
 
     private void leave(SessionReply<Nothing> reply) {

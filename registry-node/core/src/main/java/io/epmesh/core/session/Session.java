@@ -2,6 +2,8 @@ package io.epmesh.core.session;
 
 import io.epmesh.api.session.Rights;
 import io.epmesh.api.session.SessionHello;
+import io.epmesh.base.network.Addresses;
+import io.epmesh.core.mesh.ChangeLog;
 import io.epmesh.core.mesh.Mesh;
 import io.epmesh.epmd.requests.Registrar;
 import io.epmesh.names.FullName;
@@ -31,6 +33,11 @@ public final class Session {
     /// The client's registration, granted or pending.
     Optional<SessionRegistration> registration = Optional.empty();
 
+    /// The name under which the client has last asked to register. The log reads it on any thread.
+    volatile Optional<String> registeredAs = Optional.empty();
+
+    final ChangeLog changes;
+
     private final Channel channel;
     private final InetAddress remote;
     private final Origin origin;
@@ -51,6 +58,11 @@ public final class Session {
         this.registrar = registrar;
         this.mesh = mesh;
         this.watches = watches;
+        boolean isCommand = hello.node().isEmpty() && !hello.answersStopQuery();
+        this.changes =
+                isCommand
+                        ? ChangeLog.ofCommand("a command at " + Addresses.text(remote))
+                        : ChangeLog.of(this::erlangCaller);
         if (rights == Rights.READER) {
             origin = registrar.mayRegister() ? Origin.CONTAINER : Origin.OTHER_HOST;
         } else {
@@ -104,7 +116,15 @@ public final class Session {
                 : entry;
     }
 
+    private String erlangCaller() {
+        String name = node().or(() -> registeredAs).map(it -> "the node " + it).orElse("a node");
+        return name + " at " + Addresses.text(remote);
+    }
+
     void end() {
+        if (!ended.isDone()) {
+            changes.close();
+        }
         watches.close();
         ended.complete(null);
         registration.ifPresent(SessionRegistration::end);

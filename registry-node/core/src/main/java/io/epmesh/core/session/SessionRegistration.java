@@ -64,6 +64,7 @@ final class SessionRegistration implements RegistrationHolder {
         String node = request.node();
         boolean full = node.indexOf('@') >= 0;
         FullName checked = FullName.parse(full ? node : node + "@host");
+        session.registeredAs = Optional.of(node);
         this.host = full ? Optional.of(checked.host()) : Optional.empty();
         if (request.creation().equals(Optional.of(0L))) {
             throw new IllegalArgumentException("creation: 0 (expected: 1..4294967295)");

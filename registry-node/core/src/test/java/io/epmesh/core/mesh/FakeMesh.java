@@ -10,6 +10,7 @@ import io.epmesh.core.session.Session;
 import io.epmesh.core.session.SessionHooks;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.FullName;
+import io.epmesh.names.MappingEdits;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.MappingRequest;
 import io.epmesh.names.MeshState;
@@ -64,6 +65,9 @@ public class FakeMesh implements Mesh {
 
     /// All writes, as text.
     public final List<String> writes = new CopyOnWriteArrayList<>();
+
+    /// The arguments of [#editMappings].
+    public final List<MappingEdits> batches = new CopyOnWriteArrayList<>();
 
     /// Called by [#leave].
     public volatile Runnable left = () -> {};
@@ -200,6 +204,15 @@ public class FakeMesh implements Mesh {
     @Override
     public CompletionStage<WriteOutcome> removeMapping(String node) {
         return write("remove " + node);
+    }
+
+    /// Records each change as a single write would.
+    @Override
+    public CompletionStage<WriteOutcome> editMappings(MappingEdits edits) {
+        batches.add(edits);
+        edits.additions().forEach(this::addMapping);
+        edits.removals().forEach(it -> removeMapping(it.toString()));
+        return result;
     }
 
     @Override

@@ -216,12 +216,11 @@ class ReplicatedMeshTest {
     }
 
     @Test
-    void forget_unknownAmbiguousOrSelf_isRefused() {
+    void forget_unknownAmbiguousOrSelf_isRefused() throws Exception {
+        replication.start();
         mesh.describe(4, "10.0.0.4", "h2"); // as if h2 had lost its data directory
-        mesh.phase(3, Phase.LEFT);
 
         assertRefused(view.forget("nobody"), "peer 'nobody' is not known here");
-        assertRefused(view.forget("h3"), "peer 'h3' is not known here");
         assertRefused(
                 view.forget("h1"),
                 "peer 'h1' is this one. To remove it from the mesh, run `epmesh leave`");
@@ -239,6 +238,14 @@ class ReplicatedMeshTest {
                                                 id(4).toString(),
                                                 "Give the full id"));
         assertRefused(view.forget("000"), "peer '000' is not known here"); // too short a prefix
+    }
+
+    @Test
+    void forget_peerThatHasLeft_succeedsWithoutAChange() throws Exception {
+        replication.start();
+        mesh.phase(3, Phase.LEFT);
+        assertThat(outcome(view.forget("h3"))).isEqualTo(new WriteOutcome.Done(false));
+        assertThat(outcome(view.forget(id(3).toString()))).isEqualTo(new WriteOutcome.Done(false));
     }
 
     @Test

@@ -29,6 +29,9 @@ public final class SessionServer implements AutoCloseable {
     private final ChannelGroup channels = new DefaultChannelGroup(group.next(), true);
     private final Channel listener;
 
+    /// The answer to a hello.
+    public volatile Welcome welcome = Welcome.of(Samples.ID_1, "epmesh", "0.1.0");
+
     /// Listens on a free port of loopback.
     ///
     /// @param mesh the mesh to serve
@@ -47,7 +50,7 @@ public final class SessionServer implements AutoCloseable {
                 new MeshSessions(
                         mesh,
                         mesh.hooks(),
-                        () -> Welcome.of(Samples.ID_1, "epmesh", "0.1.0"),
+                        () -> welcome,
                         () -> settings,
                         new SessionAccess(_ -> true, _ -> true, operator));
         listener =

@@ -9,6 +9,7 @@ import io.epmesh.addon.relay.api.RelayStatistics;
 import io.epmesh.addon.relay.rules.RuleEntry;
 import io.epmesh.api.config.SoftwareVersion;
 import io.epmesh.api.disk.UnwrittenFile;
+import io.epmesh.api.report.Readiness;
 import io.epmesh.api.report.Status;
 import io.epmesh.core.log.DaemonLog;
 import io.epmesh.core.mesh.Mesh;
@@ -45,6 +46,7 @@ public final class PeerMetrics {
 
     /// The sources read at each scrape.
     public record Sources(
+            String meshName,
             Mesh mesh,
             RelayStatistics relay,
             Supplier<EpmdStatistics> epmd,
@@ -67,13 +69,15 @@ public final class PeerMetrics {
                         sources.relay().ownCables(),
                         (status, cables) -> {
                             Exposition out = new Exposition();
+                            Readiness own = sources.mesh().readiness(Optional.empty());
                             build(out);
+                            mesh(out, sources.meshName(), own.joined());
                             epmd(out, sources.epmd().get());
                             dns(out, sources.dns().get());
                             names(out, sources.mesh().names(Scope.MESH), sources.mesh().mappings());
                             peers(out, sources.mesh().peers());
-                            status(out, status);
-                            unwritten(out, sources.mesh().readiness(Optional.empty()).unwritten());
+                            status(out, status, own.joined());
+                            unwritten(out, own.unwritten());
                             gossip(out, sources.gossip().get());
                             sources.network().get().ifPresent(network -> network(out, network));
                             cables(out, cables);
@@ -93,6 +97,16 @@ public final class PeerMetrics {
     private static void build(Exposition out) {
         out.metric("epmesh_build_info", MetricType.GAUGE, "1, with the versions as labels.")
                 .sample(1, "version", SoftwareVersion.text(), "java", Runtime.version().toString());
+    }
+
+    private static void mesh(Exposition out, String name, boolean hasJoined) {
+        out.metric("epmesh_mesh_info", MetricType.GAUGE, "1, with the mesh's name as a label.")
+                .sample(1, "mesh", name);
+        out.metric(
+                        "epmesh_joined",
+                        MetricType.GAUGE,
+                        "1 if this peer has joined its mesh, otherwise 0.")
+                .sample(hasJoined ? 1 : 0);
     }
 
     private static void epmd(Exposition out, EpmdStatistics epmd) {
@@ -188,12 +202,12 @@ public final class PeerMetrics {
                 .sample(registrations);
     }
 
-    private static void status(Exposition out, Status status) {
+    private static void status(Exposition out, Status status, boolean hasJoined) {
         out.metric(
                         "epmesh_converged",
                         MetricType.GAUGE,
-                        "1 if this peer and its neighbours have the same data, otherwise 0.")
-                .sample(status.converged() ? 1 : 0);
+                        "1 if this peer has joined and has its neighbours' data, otherwise 0.")
+                .sample(hasJoined && status.converged() ? 1 : 0);
         out.metric(
                         "epmesh_digest_groups",
                         MetricType.GAUGE,

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.addon.dns.DnsStatistics;
 import io.epmesh.addon.relay.MeshRules;
+import io.epmesh.api.Samples;
+import io.epmesh.api.report.DivergenceTimes;
+import io.epmesh.api.report.Readiness;
+import io.epmesh.api.report.Status;
 import io.epmesh.core.mesh.FakeMesh;
 import io.epmesh.epmd.admission.EpmdStatistics;
 import io.epmesh.gossip.MembershipStatistics;
@@ -39,6 +43,26 @@ class PeerMetricsTest {
         assertThat(scrape()).contains("epmesh_conflicts 0\n");
     }
 
+    @Test
+    void peerThatHasNotJoined_isNotConverged() throws Exception {
+        mesh.status =
+                CompletableFuture.completedFuture(
+                        new Status(
+                                Samples.ID_1,
+                                true,
+                                List.of(),
+                                List.of(),
+                                DivergenceTimes.Summary.NONE));
+        assertThat(scrape())
+                .contains(
+                        "epmesh_joined 1\n",
+                        "epmesh_converged 1\n",
+                        "epmesh_mesh_info{mesh=\"staging\"} 1\n");
+
+        mesh.readiness = _ -> new Readiness(false, List.of(), false, 0);
+        assertThat(scrape()).contains("epmesh_joined 0\n", "epmesh_converged 0\n");
+    }
+
     private String scrape() throws Exception {
         try (MeshRules rules =
                 new MeshRules(
@@ -49,6 +73,7 @@ class PeerMetricsTest {
             PeerMetrics metrics =
                     new PeerMetrics(
                             new PeerMetrics.Sources(
+                                    "staging",
                                     mesh,
                                     rules,
                                     this::epmd,

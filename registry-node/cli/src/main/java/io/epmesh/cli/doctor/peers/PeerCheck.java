@@ -286,7 +286,8 @@ public final class PeerCheck {
                             + " peers; for a direct connection open its gossip port, or correct"
                             + " gossip-advertise");
         } else if (failure.isPresent()) {
-            wrong(
+            results.silent(
+                    other,
                     step,
                     "%s cannot be reached from here: %s"
                             .formatted(other.gossipAddress(), failure.get()),
@@ -294,7 +295,8 @@ public final class PeerCheck {
                             + " gossip-advertise there; if it is gone for good: 'epmesh forget %s'"
                                     .formatted(other.id().substring(0, 8)));
         } else if (other.state() == PeerEntry.State.ORPHANED) {
-            wrong(
+            results.silent(
+                    other,
                     step,
                     "is not answering, although %s accepts connections"
                             .formatted(other.gossipAddress()),

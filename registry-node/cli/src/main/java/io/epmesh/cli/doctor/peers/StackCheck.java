@@ -83,7 +83,8 @@ final class StackCheck {
                 && peer.status().silent().stream().noneMatch(it -> it.id().equals(other.id()))) {
             results.ok(step, "is up");
         } else {
-            results.wrong(
+            results.silent(
+                    other,
                     step,
                     "does not answer",
                     "run 'epmesh doctor' there; if it is gone for good: 'epmesh forget %s'"

@@ -8,17 +8,20 @@ package io.epmesh.cli.doctor.report;
 /// @param isChecked false if the step was skipped or could not run
 /// @param text what was found, or why the step did not run, as a clause
 /// @param advice what to fix or improve; empty if there is nothing to do
-/// @param isHardening whether the advice only improves the security of a working setup
 public record CheckResult(
-        String step,
-        boolean isOk,
-        boolean isChecked,
-        String text,
-        String advice,
-        boolean isHardening) {
-    /// A result that is not about hardening.
+        String step, boolean isOk, boolean isChecked, String text, String advice, Group group) {
+    /// How the text output presents a result.
+    public enum Group {
+        NONE,
+        /// The advice only improves the security of a working setup. These are listed last.
+        HARDENING,
+        /// Another peer is down. Many of these are summed up.
+        DEAD_PEER
+    }
+
+    /// A result in no group.
     public CheckResult(String step, boolean isOk, boolean isChecked, String text, String advice) {
-        this(step, isOk, isChecked, text, advice, false);
+        this(step, isOk, isChecked, text, advice, Group.NONE);
     }
 
     /// The result of a step that was checked.
@@ -36,5 +39,9 @@ public record CheckResult(
 
     public static CheckResult failed(String step, String text, String advice) {
         return new CheckResult(step, false, false, text, advice);
+    }
+
+    public boolean isHardening() {
+        return group == Group.HARDENING;
     }
 }

@@ -1,6 +1,7 @@
 package io.epmesh.cli.doctor.report;
 
 import io.epmesh.cli.doctor.inspection.QueryException;
+import io.epmesh.names.PeerEntry;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,6 +17,15 @@ public final class CheckResults {
         add(CheckResult.wrong(step, text, advice));
     }
 
+    /// Records that another peer does not answer, under the step `peer HOST`.
+    public void silent(PeerEntry peer, String step, String text, String advice) {
+        CheckResult.Group group =
+                peer.state() == PeerEntry.State.ORPHANED
+                        ? CheckResult.Group.DEAD_PEER
+                        : CheckResult.Group.NONE;
+        add(new CheckResult(step, false, true, text, advice, group));
+    }
+
     /// Records something that works, but could be better.
     public void note(String step, String text, String advice) {
         add(new CheckResult(step, true, text, advice));
@@ -23,7 +33,7 @@ public final class CheckResults {
 
     /// Records something that works, but could be safer.
     public void hardening(String step, String text, String advice) {
-        add(new CheckResult(step, true, true, text, advice, true));
+        add(new CheckResult(step, true, true, text, advice, CheckResult.Group.HARDENING));
     }
 
     /// Records a step that cannot be checked from here. This does not fail the command.

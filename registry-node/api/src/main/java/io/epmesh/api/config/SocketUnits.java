@@ -1,6 +1,5 @@
-package io.epmesh.core.adoption;
+package io.epmesh.api.config;
 
-import io.epmesh.api.config.Configuration;
 import io.epmesh.base.system.ListeningSockets;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -18,10 +17,10 @@ import java.util.regex.Pattern;
 ///
 /// @param sockets the active socket units
 /// @param services the units that those start
-record SocketUnits(List<String> sockets, List<String> services) {
+public record SocketUnits(List<String> sockets, List<String> services) {
     private static final Path SYSTEMD = Path.of("/run/systemd");
 
-    static Optional<SocketUnits> at(int port) throws InterruptedException {
+    public static Optional<SocketUnits> at(int port) throws InterruptedException {
         if (!Files.isDirectory(SYSTEMD.resolve("system")) || !isInNetworkOfSystemd(port)) {
             return Optional.empty();
         }
@@ -75,11 +74,16 @@ record SocketUnits(List<String> sockets, List<String> services) {
         return rows.stream().map(it -> it.group(group)).distinct().toList();
     }
 
+    /// Whether systemd holds the port for the packaged peer.
+    boolean isForPeer() {
+        return sockets.contains("epmesh.socket");
+    }
+
     /// An error text that names the units and tells the user what to do. It advises
     /// `--job-mode=ignore-requirements`, because a plain `systemctl stop` would also stop the
     /// services that require epmd.
-    String explanation() {
-        if (sockets.contains("epmesh.socket")) {
+    public String explanation() {
+        if (isForPeer()) {
             return "systemd holds it for another epmesh peer, the service. Put your settings into"
                     + " /etc/epmesh.conf, and run 'sudo systemctl restart epmesh'";
         }

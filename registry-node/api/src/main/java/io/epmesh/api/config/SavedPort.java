@@ -1,9 +1,5 @@
-package io.epmesh.core.adoption;
+package io.epmesh.api.config;
 
-import io.epmesh.api.config.Configuration;
-import io.epmesh.api.config.ConfigurationException;
-import io.epmesh.api.config.ConfigurationKey;
-import io.epmesh.api.config.Setting;
 import io.epmesh.base.files.AtomicFile;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.ListeningSockets;
@@ -119,7 +115,7 @@ public final class SavedPort {
     }
 
     /// The port that the peer has served last; 0 if that is unknown.
-    int lastServed() {
+    public int lastServed() {
         try {
             return read(portFile).map(Integer::parseInt).orElse(0);
         } catch (IOException | NumberFormatException e) {

@@ -1,4 +1,4 @@
-package io.epmesh.core.adoption;
+package io.epmesh.api.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

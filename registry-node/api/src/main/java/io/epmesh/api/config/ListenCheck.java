@@ -1,0 +1,180 @@
+package io.epmesh.api.config;
+
+import io.epmesh.base.network.Addresses;
+import io.epmesh.base.system.ListeningSockets;
+import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.base.system.SocketHolders;
+import io.epmesh.base.system.SocketHolders.Holder;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.channels.UnsupportedAddressTypeException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Checks whether a peer could open its ports. It binds each for a moment without listening, so no
+/// client can connect and no starting program is hindered.
+public final class ListenCheck {
+    private final Configuration next;
+
+    /// The ports of the running peer, which a restart frees.
+    private final List<Port> own;
+
+    /// A port that a peer opens.
+    ///
+    /// @param addressKey the setting that gives the address
+    private record Port(ConfigurationKey key, ConfigurationKey addressKey, InetSocketAddress at) {
+        Port(ConfigurationKey key, InetSocketAddress at) {
+            this(key, key, at);
+        }
+
+        boolean overlaps(InetAddress address, int port) {
+            return port == at.getPort()
+                    && (address.isAnyLocalAddress()
+                            || at.getAddress().isAnyLocalAddress()
+                            || address.equals(at.getAddress()));
+        }
+    }
+
+    private ListenCheck(Configuration next, Optional<Configuration> running) {
+        this.next = next;
+        this.own = running.map(ListenCheck::ports).orElse(List.of());
+    }
+
+    /// @param running the configuration of the peer that `next` would replace
+    public static List<Obstacle> obstacles(Configuration next, Optional<Configuration> running)
+            throws InterruptedException {
+        ListenCheck check = new ListenCheck(next, running);
+        Set<Obstacle> found = new LinkedHashSet<>();
+        List<Port> ports = ports(next);
+        // The peer runs without DNS if the default port is in use.
+        ports.removeIf(it -> it.key() == ConfigurationKey.DNS && next.isDefault(it.key()));
+        for (int i = 0; i < ports.size(); i++) {
+            duplicate(ports.get(i), ports.subList(0, i)).ifPresent(found::add);
+            check.obstacle(ports.get(i)).ifPresent(found::add);
+        }
+        return List.copyOf(found);
+    }
+
+    /// {@return the system's reason why an address cannot be bound for a key}
+    public static Optional<String> failure(ConfigurationKey key, InetSocketAddress address) {
+        try (SocketChannel tcp = SocketChannel.open();
+                DatagramChannel udp = DatagramChannel.open()) {
+            tcp.setOption(StandardSocketOptions.SO_REUSEADDR, true).bind(address);
+            if (key == ConfigurationKey.DNS) {
+                udp.bind(address);
+            }
+            return Optional.empty();
+        } catch (UnsupportedAddressTypeException _) {
+            return Optional.of("this host has no IPv6");
+        } catch (IOException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static List<Port> ports(Configuration peer) {
+        List<Port> ports = new ArrayList<>();
+        List<InetAddress> epmd = new ArrayList<>(peer.epmd().addresses());
+        epmd.add(epmd.isEmpty() ? Addresses.ANY_V4 : OwnAddresses.loopback());
+        for (InetAddress address : epmd) {
+            var at = new InetSocketAddress(address, peer.epmd().port());
+            ports.add(new Port(ConfigurationKey.EPMD_PORT, ConfigurationKey.EPMD_ADDRESS, at));
+        }
+        InetAddress gossip = peer.gossip().address();
+        if (peer.gossip().dialsPeers()) { // other stacks choose their own ports
+            var at = new InetSocketAddress(gossip, peer.gossip().port());
+            ports.add(new Port(ConfigurationKey.GOSSIP_PORT, ConfigurationKey.GOSSIP_ADDRESS, at));
+        }
+        if (peer.relay().isOn()) {
+            var at = new InetSocketAddress(gossip, peer.relay().port());
+            ports.add(new Port(ConfigurationKey.RELAY_PORT, ConfigurationKey.GOSSIP_ADDRESS, at));
+        }
+        peer.http().ifPresent(it -> ports.add(new Port(ConfigurationKey.HTTP, it)));
+        peer.metrics().ifPresent(it -> ports.add(new Port(ConfigurationKey.METRICS, it)));
+        peer.dns().ifPresent(it -> ports.add(new Port(ConfigurationKey.DNS, it)));
+        return ports;
+    }
+
+    private static Optional<Obstacle> duplicate(Port port, List<Port> earlier) {
+        int number = port.at().getPort();
+        return earlier.stream()
+                .filter(it -> number != 0 && it.key() != port.key())
+                .filter(it -> it.overlaps(port.at().getAddress(), number))
+                .findFirst()
+                .map(it ->
+                        new Obstacle(
+                                port.key(),
+                                "port %d is also that of %s (expected: different ports)"
+                                        .formatted(number, it.key().key())));
+    }
+
+    private Optional<Obstacle> obstacle(Port port) throws InterruptedException {
+        InetAddress address = port.at().getAddress();
+        if (failure(port.key(), new InetSocketAddress(address, 0)).isPresent()) {
+            String text = "%s is not an address of this host".formatted(Addresses.text(address));
+            return Optional.of(new Obstacle(port.addressKey(), text));
+        }
+        Optional<String> failure = failure(port.key(), port.at());
+        if (failure.isEmpty()) {
+            return Optional.empty();
+        }
+        List<Holder> holders = holders(port);
+        if (isOwn(port, holders)) {
+            return Optional.empty();
+        }
+        int number = port.at().getPort();
+        String text =
+                holders.isEmpty()
+                        ? "cannot listen on %s: %s"
+                                .formatted(Addresses.text(port.at()), failure.get())
+                        : "port %d is in use by %s".formatted(number, holders.getFirst());
+        return (port.key() == ConfigurationKey.EPMD_PORT
+                        ? atEpmdPort(text, holders)
+                        : Optional.of(text + " (expected: a free port)"))
+                .map(it -> new Obstacle(port.key(), it));
+    }
+
+    /// Whether only the running peer is in the way. If it has the port at another address, a second
+    /// program may have it at the new one.
+    private boolean isOwn(Port port, List<Holder> holders) {
+        return own.stream().anyMatch(it -> it.at().equals(port.at()))
+                || (own.stream()
+                                .anyMatch(it ->
+                                        port.overlaps(it.at().getAddress(), it.at().getPort()))
+                        && holders.stream()
+                                .allMatch(it -> Set.of("java", "systemd").contains(it.program())));
+    }
+
+    /// The peer can get its EPMD port from systemd, or take it from an epmd.
+    private Optional<String> atEpmdPort(String inUse, List<Holder> holders)
+            throws InterruptedException {
+        Optional<SocketUnits> units = SocketUnits.at(next.epmd().port());
+        if (units.isPresent()) {
+            return units.filter(it -> !it.isForPeer()).map(SocketUnits::explanation);
+        }
+        if (holders.isEmpty() || !holders.stream().allMatch(Holder::isEpmd)) {
+            return Optional.of(inUse + " (expected: a free port)");
+        }
+        return next.takeover() || new SavedPort(next).mayReclaim()
+                ? Optional.empty()
+                : Optional.of(inUse + ". To replace it and keep its nodes, set takeover = true");
+    }
+
+    /// The programs whose listeners keep a port from being bound, as far as this user may see them.
+    private static List<Holder> holders(Port port) {
+        int number = port.at().getPort();
+        return SocketHolders.of(
+                ListeningSockets.read(Set.of(number)).stream()
+                        .flatMap(it -> it.at(number).stream())
+                        .filter(it -> port.overlaps(it.address(), number))
+                        .map(ListeningSockets.Listener::inode)
+                        .collect(Collectors.toSet()));
+    }
+}

@@ -1,0 +1,161 @@
+package io.epmesh.cli.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.api.config.ConfigurationKey;
+import io.epmesh.cli.terminal.Invocation;
+import io.epmesh.daemon.RunningPeer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ConfigCheckCommandTest {
+    private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
+
+    @TempDir private Path directory;
+
+    @Test
+    void validFile_passes_andNothingIsCreated() throws IOException {
+        assertThat(check("log-file = " + directory.resolve("log")).exits(0).out())
+                .startsWith("ok: ");
+        try (Stream<Path> files = Files.list(directory)) {
+            assertThat(files).containsExactly(directory.resolve("conf"));
+        }
+        assertThat(run("", "config", "check", "--format=json").out())
+                .isEqualTo("{\"valid\":true,\"errors\":[]}\n");
+    }
+
+    @Test
+    void manyErrors_areAllReported() throws IOException {
+        try (ServerSocket taken = new ServerSocket(0, 1, LOOPBACK)) {
+            String file =
+                    """
+                    mesh-nme = x
+                    relay sometimes
+                    log-level = loud
+                    packet-timeout = 0
+                    key-file = /nowhere/key.pem
+                    operator-file = /nowhere/token
+                    log-file = /nowhere/log
+                    join-password-file = /nowhere/password
+                    gossip-address = 192.0.2.77
+                    advertise = 198.51.100.0/24
+                    metrics = 127.0.0.1:%d
+                    """
+                            .formatted(taken.getLocalPort());
+            assertThat(check(file).exits(2).err().lines())
+                    .hasSize(11)
+                    .anyMatch(it -> it.contains("unknown key 'mesh-nme'"))
+                    .anyMatch(it -> it.contains("'relay sometimes'"))
+                    .anyMatch(it -> it.contains("log-level: loud"))
+                    .anyMatch(it -> it.contains("packet-timeout: 0"))
+                    .anyMatch(it -> it.contains("key-file: ") && it.contains("/nowhere/key.pem"))
+                    .anyMatch(it -> it.contains("operator-file: /nowhere/token: no such file"))
+                    .anyMatch(it -> it.contains("log-file: /nowhere: no such directory"))
+                    .anyMatch(it -> it.contains("/nowhere/password: no such file"))
+                    .anyMatch(it -> it.contains("gossip-address: 192.0.2.77 is not an address of"))
+                    .anyMatch(it -> it.contains("advertise: this host has no address in"))
+                    .anyMatch(it ->
+                            it.contains("metrics: ") && it.contains("" + taken.getLocalPort()));
+        }
+    }
+
+    @Test
+    void secretInPlaceOfTheKeyFile_isOneError_andIsNotShown() throws IOException {
+        String error =
+                check("key-file = Zm9vYmFyYmF6cXV4MTIzNDU2\njoin = h2\nnode-tls = true")
+                        .exits(2)
+                        .err();
+
+        assertThat(error.lines()).hasSize(1);
+        assertThat(error).doesNotContain("Zm9v");
+    }
+
+    @Test
+    void dataDirectoryBelowAFile_andOnePortTwice_areErrors() throws IOException {
+        int port = freePort();
+        String file =
+                "data-dir = %s\nhttp = 127.0.0.1:%d\nmetrics = 0.0.0.0:%d"
+                        .formatted(directory.resolve("conf/data"), port, port);
+
+        assertThat(check(file).exits(2).err())
+                .contains("conf: no such directory", "is also that of http");
+    }
+
+    @Test
+    void missingFile_isAnError() {
+        Invocation result = Invocation.of(Map.of(), "config", "check", "--config", "/nowhere.conf");
+        assertThat(result.exits(2).err()).contains("/nowhere.conf: no such file");
+    }
+
+    @Test
+    void runningPeersPorts_areFree_alsoIfTheEpmdPortChanges() throws Exception {
+        String http = "127.0.0.1:" + freePort();
+        try (RunningPeer peer =
+                RunningPeer.start(directory.resolve("data"), Map.of(ConfigurationKey.HTTP, http))) {
+            check("epmd-port = %d\nhttp = %s".formatted(peer.epmdPort(), http)).exits(0);
+            check("epmd-port = %d\nmetrics = %s".formatted(freePort(), http)).exits(0);
+
+            String secondPeer =
+                    "data-dir = %s\nhttp = %s".formatted(directory.resolve("other"), http);
+            assertThat(check(secondPeer).exits(2).err()).contains("http: ");
+        }
+    }
+
+    @Test
+    void doctor_editWithATakenPort_advisesAgainstARestart() throws Exception {
+        try (RunningPeer peer = RunningPeer.start(directory.resolve("data"), Map.of());
+                ServerSocket taken = new ServerSocket(0, 1, LOOPBACK)) {
+            String edit = "epmd-port = " + peer.epmdPort() + "\nmetrics = 127.0.0.1:";
+
+            assertThat(run(edit + freePort(), "doctor").out())
+                    .contains("-> restart the peer")
+                    .doesNotContain("WRONG metrics");
+            assertThat(run(edit + taken.getLocalPort(), "doctor").out())
+                    .contains("-> do not restart", "WRONG metrics")
+                    .doesNotContain("-> restart the peer");
+        }
+    }
+
+    private Invocation check(String settings) throws IOException {
+        return run(settings, "config", "check");
+    }
+
+    /// Adds settings that keep the command away from this machine's own ports and directories.
+    private Invocation run(String settings, String... command) throws IOException {
+        StringBuilder text = new StringBuilder(settings);
+        Map.of(
+                        "epmd-port",
+                        "0",
+                        "gossip-port",
+                        "0",
+                        "http",
+                        "off",
+                        "dns",
+                        "off",
+                        "port-base",
+                        "4370",
+                        "data-dir",
+                        "" + directory.resolve("data"))
+                .forEach((key, value) ->
+                        text.append(
+                                settings.contains(key + " =") ? "" : "\n" + key + " = " + value));
+        Path file = Files.writeString(directory.resolve("conf"), text);
+        return Invocation.of(
+                Map.of(),
+                Stream.concat(Stream.of(command), Stream.of("--config", "" + file))
+                        .toArray(String[]::new));
+    }
+
+    private static int freePort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, LOOPBACK)) {
+            return socket.getLocalPort();
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package io.epmesh.cli.mappings;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.api.Samples;
+import io.epmesh.api.report.Staleness;
+import io.epmesh.api.session.Welcome;
+import io.epmesh.cli.terminal.Invocation;
+import io.epmesh.core.mesh.FakeMesh;
+import io.epmesh.core.session.SessionServer;
+import io.epmesh.gossip.WriteOutcome;
+import io.epmesh.names.FullName;
+import io.epmesh.names.MappingEntry;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The requests that an import sends.
+class ImportWriterTest {
+    private final FakeMesh mesh = new FakeMesh();
+    @AutoClose private final SessionServer server = new SessionServer(mesh, List.of());
+
+    @TempDir private Path directory;
+
+    @Test
+    void manyMappings_areSentInFullBatches() throws IOException {
+        imported(lines(5_000)).exits(0);
+
+        assertThat(mesh.writes).hasSize(5_000).doesNotHaveDuplicates();
+        assertThat(mesh.batches).hasSizeBetween(3, 6);
+    }
+
+    @Test
+    void olderPeer_getsSingleRequests() throws IOException {
+        server.welcome = new Welcome(1, Samples.ID_1, "epmesh", "0.7.0", Welcome.RULE_IDS);
+        imported(lines(100), "--prune", "*").exits(0);
+
+        assertThat(mesh.batches).isEmpty();
+        assertThat(mesh.writes).hasSize(101).contains("remove b@h2");
+    }
+
+    @Test
+    void removals_comeAfterTheAdditions() throws IOException {
+        imported(lines(3_000), "--prune", "*").exits(0);
+
+        assertThat(mesh.batches.getLast().removals()).containsExactly(FullName.parse("b@h2"));
+    }
+
+    @Test
+    void refusedBatch_namesTheLine_andStops() throws IOException {
+        mesh.result = CompletableFuture.completedFuture(new WriteOutcome.Refused("full"));
+
+        assertThat(imported(lines(3_000)).exits(1).err())
+                .contains("line 1: refused: full", "after 0 of 3000");
+        assertThat(mesh.batches).hasSize(1);
+    }
+
+    @Test
+    void unchangedRow_whileAHostIsDown_isWrittenAgainButCountsAsUnchanged() throws IOException {
+        mesh.mappings =
+                List.of(
+                        new MappingEntry(
+                                FullName.parse("n1@db"),
+                                Optional.of("192.0.2.1"),
+                                "192.0.2.1",
+                                1,
+                                Optional.of("h1"),
+                                Instant.EPOCH,
+                                List.of(),
+                                false,
+                                Optional.empty()));
+        assertThat(imported(lines(1)).exits(0).out())
+                .startsWith("0 added, 0 replaced, 1 unchanged");
+        assertThat(mesh.writes).isEmpty();
+
+        mesh.caughtUp =
+                CompletableFuture.completedFuture(Optional.of(new Staleness(true, List.of("h2"))));
+        assertThat(imported(lines(1), "--dry-run").exits(0).out())
+                .startsWith("0 added, 0 replaced, 1 unchanged");
+        assertThat(imported(lines(1)).exits(0).out())
+                .startsWith("0 added, 0 replaced, 1 unchanged");
+        assertThat(mesh.writes).containsExactly("add n1@db 192.0.2.1 1");
+    }
+
+    private static String lines(int count) {
+        return IntStream.rangeClosed(1, count)
+                .mapToObj(i -> "n%d@db 192.0.2.1:%d".formatted(i, i))
+                .collect(Collectors.joining("\n"));
+    }
+
+    private Invocation imported(String text, String... options) throws IOException {
+        Path file = Files.writeString(directory.resolve("list"), text);
+        List<String> words = new ArrayList<>(List.of("mappings", "import", file.toString()));
+        words.addAll(List.of(options));
+        return Invocation.at(server.port(), words.toArray(String[]::new));
+    }
+}
