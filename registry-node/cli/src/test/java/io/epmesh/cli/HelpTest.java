@@ -40,6 +40,7 @@ class HelpTest {
     private static final Set<String> ONLY_PARSED =
             Set.of(
                     "run",
+                    "config check",
                     "demo",
                     "doctor",
                     "import",

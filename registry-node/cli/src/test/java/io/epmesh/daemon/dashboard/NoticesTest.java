@@ -81,7 +81,7 @@ class NoticesTest extends DashboardFixture {
     @Test
     void header_showsTheMeshsName_andPeersListsTheLivingFirst() {
         browser.load(mesh.peerOf("h3"), "/peers");
-        browser.awaitText("#mesh-name", "mesh epmesh");
+        browser.awaitText("#mesh-name", "mesh test");
         browser.awaitText("#strip dl", "Hosts3 up");
         // The page is told that h1 is dead, because the other tests need it alive.
         browser.eval(
