@@ -189,20 +189,55 @@ public final class AddressBook {
         }
     }
 
-    /// Stops looking for a peer that has left the mesh or was forgotten. Its address stays if
-    /// another member listens there, and returns if the peer joins again.
+    /// Stops looking for a peer that has left the mesh. Its address stays if another member listens
+    /// there, and returns if the peer joins again.
     public synchronized void left(PeerId peer, long incarnation, InetSocketAddress listened) {
+        forgetUnlessMember(List.of(listened, depart(peer, incarnation, listened)));
+    }
+
+    /// Notes that a dead peer was forgotten. It may run behind a partition and have forgotten this
+    /// peer too, so its address is still tried: until [#purged], or until it has another key.
+    public synchronized void forgotten(PeerId peer, long incarnation, InetSocketAddress listened) {
+        InetSocketAddress address = depart(peer, incarnation, listened);
+        if (met.contains(address) && !hasMemberAt(address)) {
+            met.addFirst(address);
+        }
+    }
+
+    /// Notes that the mesh no longer lists a peer, not even as one that has left.
+    public synchronized void purged(PeerId peer) {
+        if (departed.containsKey(peer)) {
+            find(peer).ifPresent(it -> forgetUnlessMember(List.of(it.listens())));
+        }
+    }
+
+    /// Returns where the peer was last known to listen.
+    private InetSocketAddress depart(PeerId peer, long incarnation, InetSocketAddress listened) {
         Destination last = new Destination(peer, incarnation, listened);
-        Destination known =
-                peers.computeIfAbsent(peer, _ -> new Incarnations(last, nanoTime.getAsLong(), last))
-                        .current();
+        Incarnations known =
+                peers.computeIfAbsent(
+                        peer, _ -> new Incarnations(last, nanoTime.getAsLong(), last));
         departed.put(peer, incarnation);
-        forgetUnlessMember(List.of(listened, known.listens()));
         dropSurplusPeer();
+        return known.current().listens();
+    }
+
+    /// Stops looking at addresses that have refused this peer's key, and so belong to another mesh
+    /// by now. A peer that is alone may have the wrong key itself, so it drops only the addresses
+    /// of forgotten peers.
+    synchronized void refusedKey(Set<InetSocketAddress> addresses) {
+        forgetUnlessMember(
+                living.isEmpty()
+                        ? departed.keySet().stream()
+                                .flatMap(peer -> find(peer).stream())
+                                .map(Destination::listens)
+                                .filter(addresses::contains)
+                                .toList()
+                        : addresses);
     }
 
     /// Stops looking at those of the addresses where no known member listens.
-    synchronized void forgetUnlessMember(Collection<InetSocketAddress> addresses) {
+    private void forgetUnlessMember(Collection<InetSocketAddress> addresses) {
         for (InetSocketAddress address : addresses) {
             if (met.contains(address) && !hasMemberAt(address)) {
                 met.remove(address);

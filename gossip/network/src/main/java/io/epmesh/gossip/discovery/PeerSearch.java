@@ -96,10 +96,9 @@ public final class PeerSearch implements AutoCloseable {
     /// Saves the addresses of the peers that were met, and logs why a peer stays alone. Call it
     /// every few seconds.
     public void review() {
+        book.refusedKey(problems.refusingKey());
         if (!book.living().isEmpty()) {
             lastPeerSeenAt = nanoTime.getAsLong();
-            // Another mesh uses these addresses by now, unless one of our members has a wrong key.
-            book.forgetUnlessMember(problems.refusingKey());
             problems.joined();
             problems.setKeyProven(true);
             key.ifPresent(now -> memory.ifPresent(it -> it.metWith(now)));

@@ -104,6 +104,17 @@ class AddressBookTest {
     }
 
     @Test
+    void forgotten_isStillTried_untilItRefusesTheKey() {
+        book.remember(List.of(B));
+        book.learn(ONE, 1, A);
+        book.forgotten(ONE, 1, A);
+        assertThat(tried(60)).contains(A);
+
+        book.refusedKey(Set.of(A, B));
+        assertThat(book.met()).containsExactly(B);
+    }
+
+    @Test
     void left_addressOfAnotherMemberOrASeed_isStillTried() {
         book.offer("join", List.of(B));
         book.learn(ONE, 1, A);

@@ -5,18 +5,13 @@ import io.epmesh.api.config.ConfigurationKey;
 import io.epmesh.api.config.Setting;
 import io.epmesh.api.config.SoftwareVersion;
 import io.epmesh.api.disk.UnwrittenFile;
-import io.epmesh.base.bytes.Bytes;
 import io.epmesh.base.network.Addresses;
-import io.epmesh.base.network.HostPort;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.core.local.LocalNodes;
 import io.epmesh.gossip.Changes;
-import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Network;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
-import io.epmesh.gossip.Snapshot.OwnerView;
-import io.epmesh.gossip.discovery.AddressBook;
 import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.gossip.discovery.MeshNetwork;
 import io.epmesh.gossip.discovery.NetworkReport;
@@ -31,9 +26,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -44,6 +37,7 @@ import java.util.stream.Stream;
 public final class PeerNetwork {
     private static final Logger LOG = System.getLogger(PeerNetwork.class.getName());
 
+    private final AddressUpdates addresses = new AddressUpdates();
     private final Configuration configuration;
     private final LocalNodes nodes;
     private final DefaultGossipAddress byDefault;
@@ -244,35 +238,6 @@ public final class PeerNetwork {
     /// Passes the changed gossip addresses of other peers to the network, and those of peers that
     /// have left. A peer talks to few others, but must be able to reach any.
     public void published(Snapshot snapshot, Changes changes) {
-        network.ifPresent(it -> updateAddresses(snapshot, changes, it.search().book()));
-    }
-
-    private static void updateAddresses(Snapshot snapshot, Changes changes, AddressBook book) {
-        for (Map.Entry<PeerId, Set<Key>> changed : changes.entries().entrySet()) {
-            OwnerView owner = snapshot.owners().get(changed.getKey());
-            if (owner != null && changed.getValue().contains(PeerDescription.KEY)) {
-                Optional.ofNullable(owner.entries().get(PeerDescription.KEY))
-                        .flatMap(PeerNetwork::addressIn)
-                        .ifPresent(it -> book.learn(owner.id(), incarnation(owner), it));
-            }
-        }
-        for (PeerId changed : changes.owners()) {
-            OwnerView owner = snapshot.owners().get(changed);
-            if (owner != null
-                    && owner.phase() == Snapshot.Phase.LEFT
-                    && !changed.equals(snapshot.self())) {
-                addressIn(owner.description())
-                        .ifPresent(it -> book.left(changed, incarnation(owner), it));
-            }
-        }
-    }
-
-    private static long incarnation(OwnerView owner) {
-        return owner.stateVersion().incarnation();
-    }
-
-    private static Optional<InetSocketAddress> addressIn(Bytes description) {
-        return PeerDescription.decode(description)
-                .flatMap(it -> HostPort.parseAddress(it.gossipAddress()));
+        network.ifPresent(it -> addresses.update(snapshot, changes, it.search().book()));
     }
 }
