@@ -6,10 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.UserPrincipal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -22,70 +18,64 @@ public final class FileCheck {
     private final Configuration configuration;
     private final List<Obstacle> found = new ArrayList<>();
 
-    private FileCheck(Configuration configuration) {
+    private final Optional<PeerUser> peerUser;
+
+    private FileCheck(Configuration configuration, Optional<PeerUser> peerUser) {
         this.configuration = configuration;
+        this.peerUser = peerUser;
     }
 
-    /// @param config the file from which the configuration was read
-    public static List<Obstacle> obstacles(Configuration configuration, Optional<Path> config) {
-        FileCheck check = new FileCheck(configuration);
-        // A pipe is left out, because it can be read only once.
-        configuration
-                .gossip()
-                .key()
-                .filter(it -> !(it instanceof KeySource.Pipe))
-                .ifPresent(check::key);
-        configuration.operatorFile().ifPresent(check::token);
+    /// @param config the file from which `next` was read
+    /// @param running the configuration of the peer that `next` would replace
+    public static List<Obstacle> obstacles(
+            Configuration next, Optional<Path> config, Optional<Configuration> running)
+            throws InterruptedException {
+        Optional<PeerUser> user =
+                PeerUser.of(next.dataDir())
+                        .or(() -> running.flatMap(it -> PeerUser.of(it.dataDir())));
+        FileCheck check = new FileCheck(next, user);
+        check.key();
+        check.token();
         check.dataDirectory();
-        configuration.logFile().ifPresent(it -> check.log(it, config));
+        if (next.logFile().isPresent()) {
+            check.log(next.logFile().get(), config);
+        }
         check.input(ConfigurationKey.JOIN_PASSWORD_FILE, "file", Files::isRegularFile);
         check.input(ConfigurationKey.GOSSIP_STACK, "file", Files::isRegularFile);
         check.input(ConfigurationKey.GOSSIP_PLUGINS, "directory", Files::isDirectory);
         return check.found;
     }
 
-    /// Finds a file that root can read, but the peer cannot. The peer's user is taken to be the
-    /// owner of the data directory.
-    ///
-    /// @return that user; empty if it can read the file, or this program does not run as root
-    public static Optional<UserPrincipal> excludedUser(Path file, Path dataDir) throws IOException {
-        PosixFileAttributeView view =
-                Files.getFileAttributeView(file, PosixFileAttributeView.class);
-        if (view == null
-                || !System.getProperty("user.name").equals("root")
-                || !Files.isDirectory(dataDir)) {
-            return Optional.empty();
+    /// Leaves out a pipe, which can be read only once.
+    private void key() throws InterruptedException {
+        KeySource source = configuration.gossip().key().orElse(null);
+        if (source == null || source instanceof KeySource.Pipe) {
+            return;
         }
-        PosixFileAttributes attributes = view.readAttributes();
-        boolean isShared =
-                attributes.permissions().contains(PosixFilePermission.OTHERS_READ)
-                        || (attributes.permissions().contains(PosixFilePermission.GROUP_READ)
-                                && !attributes.group().getName().equals("root"));
-        boolean isOnlyForRoot = attributes.owner().getName().equals("root") && !isShared;
-        return Optional.of(Files.getOwner(dataDir))
-                .filter(user -> isOnlyForRoot && !user.equals(attributes.owner()));
-    }
-
-    private void key(KeySource source) {
         try {
             var _ = source.read();
-            source.file().ifPresent(it -> readableByPeer(ConfigurationKey.KEY_FILE, it));
+            if (source instanceof KeySource.File(Path file)) {
+                readableByPeer(ConfigurationKey.KEY_FILE, file);
+            }
         } catch (IOException e) {
             found.add(Obstacle.of(ConfigurationKey.KEY_FILE, e));
         }
     }
 
-    private void token(Path file) {
+    private void token() throws InterruptedException {
+        if (configuration.operatorFile().isEmpty()) {
+            return;
+        }
         try {
-            var _ = Operator.read(file);
-            readableByPeer(ConfigurationKey.OPERATOR_FILE, file);
+            var _ = Operator.read(configuration.operatorFile().get());
+            readableByPeer(ConfigurationKey.OPERATOR_FILE, configuration.operatorFile().get());
         } catch (IOException e) {
             found.add(Obstacle.of(ConfigurationKey.OPERATOR_FILE, e));
         }
     }
 
     /// A start creates the directory and its missing parents.
-    private void dataDirectory() {
+    private void dataDirectory() throws InterruptedException {
         Path existing = configuration.dataDir();
         while (!Files.exists(existing, LinkOption.NOFOLLOW_LINKS) && existing.getParent() != null) {
             existing = existing.getParent();
@@ -93,14 +83,14 @@ public final class FileCheck {
         writableDirectory(ConfigurationKey.DATA_DIR, existing);
     }
 
-    private void log(Path file, Optional<Path> config) {
+    private void log(Path file, Optional<Path> config) throws InterruptedException {
         ConfigurationKey key = ConfigurationKey.LOG_FILE;
         if (!Files.exists(file)) {
             writableDirectory(key, Objects.requireNonNullElse(file.getParent(), file));
         } else if (Files.isDirectory(file)) {
             add(key, "%s is a directory (expected: a file, or none)".formatted(file));
-        } else if (!Files.isWritable(file)) {
-            cannot("write", key, file);
+        } else {
+            writable(key, file);
         }
         try {
             Secrets.refuseAsLog(configuration, config);
@@ -109,16 +99,26 @@ public final class FileCheck {
         }
     }
 
-    private void writableDirectory(ConfigurationKey key, Path directory) {
+    private void writableDirectory(ConfigurationKey key, Path directory)
+            throws InterruptedException {
         if (!Files.isDirectory(directory)) {
             add(key, "%s: no such directory".formatted(directory));
-        } else if (!Files.isWritable(directory)) {
-            cannot("write", key, directory);
+        } else {
+            writable(key, directory);
+        }
+    }
+
+    private void writable(ConfigurationKey key, Path path) throws InterruptedException {
+        if (!Files.isWritable(path)) {
+            cannot("write", key, path);
+        } else if (peerUser.isPresent() && !peerUser.get().mayWrite(path)) {
+            peerCannot("write", key, path);
         }
     }
 
     /// Checks a key whose value is a path if it is absolute, and otherwise a word such as `none`.
-    private void input(ConfigurationKey key, String kind, Predicate<Path> isOfKind) {
+    private void input(ConfigurationKey key, String kind, Predicate<Path> isOfKind)
+            throws InterruptedException {
         Path path = Path.of(configuration.value(key));
         if (!path.isAbsolute()) {
             return;
@@ -132,18 +132,22 @@ public final class FileCheck {
         }
     }
 
-    private void readableByPeer(ConfigurationKey key, Path file) {
+    private void readableByPeer(ConfigurationKey key, Path file) throws InterruptedException {
         try {
-            excludedUser(file, configuration.dataDir())
-                    .ifPresent(user ->
-                            add(
-                                    key,
-                                    ("%s cannot be read by %s, the owner of data-dir. Use chgrp to"
-                                                    + " give it a group of that user, and chmod g+r")
-                                            .formatted(file, user)));
+            if (peerUser.isPresent() && !peerUser.get().mayRead(file)) {
+                peerCannot("read", key, file);
+            }
         } catch (IOException e) {
             add(key, "%s: %s".formatted(file, FileErrors.reason(e)));
         }
+    }
+
+    private void peerCannot(String verb, ConfigurationKey key, Path path) {
+        add(
+                key,
+                ("%s, the owner of data-dir, cannot %s %s. Correct its owner or mode, or those of"
+                                + " its directory")
+                        .formatted(peerUser.orElseThrow().user(), verb, path));
     }
 
     private void cannot(String verb, ConfigurationKey key, Path path) {

@@ -1,10 +1,13 @@
 package io.epmesh.api.config;
 
+import io.epmesh.api.session.MeshClient;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.base.system.SocketHolders;
 import io.epmesh.base.system.SocketHolders.Holder;
+import io.epmesh.epmd.client.EpmdClient;
+import io.epmesh.epmd.client.EpmdResult;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -159,12 +162,18 @@ public final class ListenCheck {
         if (units.isPresent()) {
             return units.filter(it -> !it.isForPeer()).map(SocketUnits::explanation);
         }
-        if (holders.isEmpty() || !holders.stream().allMatch(Holder::isEpmd)) {
+        // A user cannot see the programs of other users.
+        if (holders.isEmpty() ? !answersLikeEpmd() : !holders.stream().allMatch(Holder::isEpmd)) {
             return Optional.of(inUse + " (expected: a free port)");
         }
         return next.takeover() || new SavedPort(next).mayReclaim()
                 ? Optional.empty()
                 : Optional.of(inUse + ". To replace it and keep its nodes, set takeover = true");
+    }
+
+    private boolean answersLikeEpmd() {
+        var address = new InetSocketAddress(OwnAddresses.loopback(), next.epmd().port());
+        return new EpmdClient(address, MeshClient.TIMEOUT).names() instanceof EpmdResult.Listed;
     }
 
     /// The programs whose listeners keep a port from being bound, as far as this user may see them.

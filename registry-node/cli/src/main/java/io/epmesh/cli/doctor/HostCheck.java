@@ -105,8 +105,15 @@ final class HostCheck {
         HostFiles files = new HostFiles(configuration, peer, fatal);
         changed.forEach(files::checkChanged);
         changed.forEach(it -> nextAddress(it, fatal));
-        obstacles.forEach(
-                it -> fatal.wrong(it.key().key(), it.text(), "correct that, or " + it.key().key()));
+        for (Obstacle obstacle : obstacles) {
+            String key = obstacle.key().key();
+            if (fatal.all().stream().noneMatch(it -> it.step().equals(key) && !it.isOk())) {
+                fatal.wrong(
+                        key,
+                        obstacle.text(),
+                        "before a restart, change %s or remove the cause".formatted(key));
+            }
+        }
         String advice =
                 fatal.all().stream().allMatch(CheckResult::isOk)
                         ? "restart the peer, unless flags or the environment set its value:"

@@ -1,8 +1,8 @@
 package io.epmesh.cli.doctor;
 
 import io.epmesh.api.config.Configuration;
-import io.epmesh.api.config.FileCheck;
 import io.epmesh.api.config.Operator;
+import io.epmesh.api.config.PeerUser;
 import io.epmesh.api.config.Secrets;
 import io.epmesh.api.config.Setting;
 import io.epmesh.api.config.Syntax;
@@ -177,8 +177,8 @@ final class HostFiles {
     /// as root. A running peer is affected too: it reloads a changed key, and needs both files at
     /// its next start.
     private void checkReadableByPeer(String step, Path file, String text) throws IOException {
-        Optional<UserPrincipal> user = FileCheck.excludedUser(file, configuration.dataDir());
-        if (user.isPresent()) {
+        Optional<UserPrincipal> user = PeerUser.of(configuration.dataDir()).map(PeerUser::user);
+        if (user.isPresent() && PeerUser.isOnlyForRoot(file)) {
             wrong(
                     step,
                     "%s cannot be read by %s, the owner of data-dir".formatted(file, user.get()),

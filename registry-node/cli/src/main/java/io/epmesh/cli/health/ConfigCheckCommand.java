@@ -85,7 +85,8 @@ public final class ConfigCheckCommand implements Command {
     }
 
     private List<Obstacle> obstacles(Configuration next) throws InterruptedException {
-        List<Obstacle> found = new ArrayList<>(FileCheck.obstacles(next, config));
+        Optional<Configuration> running = running(next);
+        List<Obstacle> found = new ArrayList<>(FileCheck.obstacles(next, config, running));
         for (Setting setting : next.settings()) {
             if (AddressSelector.lacksMatch(setting)) {
                 found.add(
@@ -94,7 +95,7 @@ public final class ConfigCheckCommand implements Command {
                                 "this host has no address in " + setting.value()));
             }
         }
-        found.addAll(ListenCheck.obstacles(next, running(next)));
+        found.addAll(ListenCheck.obstacles(next, running));
         return found;
     }
 

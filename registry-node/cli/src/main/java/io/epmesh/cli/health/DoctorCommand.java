@@ -166,12 +166,7 @@ public final class DoctorCommand implements Command {
         Configuration running = Configuration.of(ofPeer.get(), facts);
         try {
             List<Setting> given = Configuration.of(own, facts).settings();
-            List<Setting> changed = running.changesIn(given);
-            if (changed.isEmpty()) {
-                return peer.doctor().host(running, given, List.of());
-            }
-            Configuration next = Configuration.of(PortBase.withSaved(own, facts), facts);
-            return peer.doctor().host(running, given, obstacles(running, next, changed));
+            return peer.doctor().host(running, given, obstacles(running, own, facts));
         } catch (ConfigurationException e) {
             List<CheckResult> results = new ArrayList<>(Doctor.host(e));
             results.addAll(peer.doctor().host(running, List.of(), List.of()));
@@ -179,17 +174,33 @@ public final class DoctorCommand implements Command {
         }
     }
 
-    /// Checks an edited configuration as `config check` does. Files are checked only if their keys
-    /// have changed, because the running peer may have its own from flags.
-    private List<Obstacle> obstacles(
-            Configuration running, Configuration next, List<Setting> changed)
-            throws InterruptedException {
-        Set<String> keys = new HashSet<>(changed.stream().map(Setting::key).toList());
-        // HostCheck reports the key and the token itself, with advice for each failure.
-        keys.remove(ConfigurationKey.KEY_FILE.key());
-        keys.remove(ConfigurationKey.OPERATOR_FILE.key());
-        List<Obstacle> found = new ArrayList<>(FileCheck.obstacles(next, peer.config()));
-        found.removeIf(it -> !keys.contains(it.key().key()));
+    /// Checks an edited configuration as `config check` does. The next start is taken to have the
+    /// flags and the environment of the running peer.
+    private List<Obstacle> obstacles(Configuration running, Sources edited, HostFacts facts)
+            throws ConfigurationException, InterruptedException {
+        Configuration given = Configuration.of(edited, facts);
+        Set<String> changed = new HashSet<>();
+        running.changesIn(given.settings()).forEach(it -> changed.add(it.key()));
+        Sources restarted = edited;
+        for (Setting used : peer.settingsOfPeer()) {
+            if (ConfigurationKey.of(used.key()).filter(given::isDefault).isEmpty()) {
+                continue;
+            }
+            if (!used.origin().startsWith("file ") && !used.origin().equals("default")) {
+                restarted = restarted.with(used);
+            } else if (peer.config()
+                    .filter(it -> used.origin().startsWith("file " + it + ":"))
+                    .isPresent()) {
+                changed.add(used.key()); // its line was removed
+            }
+        }
+        if (changed.isEmpty()) {
+            return List.of();
+        }
+        Configuration next = Configuration.of(PortBase.withSaved(restarted, facts), facts);
+        List<Obstacle> found =
+                new ArrayList<>(FileCheck.obstacles(next, peer.config(), Optional.of(running)));
+        found.removeIf(it -> !changed.contains(it.key().key())); // HostCheck has the other files
         found.addAll(ListenCheck.obstacles(next, Optional.of(running)));
         return found;
     }

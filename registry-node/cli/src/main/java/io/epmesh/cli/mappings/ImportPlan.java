@@ -66,6 +66,11 @@ final class ImportPlan {
                 Function.identity());
     }
 
+    /// {@return the number of mappings after the import}
+    int mappingsAfter(List<FullName> removals) {
+        return existing.size() + rows(Action.ADDED).size() - removals.size();
+    }
+
     /// The writes, in order. Removals come last, so that an import that stops halfway leaves no
     /// node without a mapping, unless the mesh needs their room.
     ///
@@ -78,7 +83,7 @@ final class ImportPlan {
             rows(Action.UNCHANGED).forEach(row -> changes.add(ImportChange.of(row)));
         }
         rows(Action.ADDED).forEach(row -> changes.add(ImportChange.of(row)));
-        boolean hasRoom = existing.size() + rows(Action.ADDED).size() <= Limits.MAPPINGS;
+        boolean hasRoom = mappingsAfter(List.of()) <= Limits.MAPPINGS;
         changes.addAll(
                 hasRoom ? changes.size() : 0,
                 removals.stream().map(ImportChange::removal).toList());

@@ -20,6 +20,7 @@ import io.epmesh.cli.terminal.Format;
 import io.epmesh.cli.terminal.Progress;
 import io.epmesh.cli.terminal.Table;
 import io.epmesh.cli.terminal.Terminal;
+import io.epmesh.gossip.Limits;
 import io.epmesh.names.FullName;
 import io.epmesh.names.Glob;
 import io.epmesh.names.MappingEntry;
@@ -95,6 +96,14 @@ public final class MappingsImportCommand implements Command {
                 return ExitCode.USAGE;
             }
             List<FullName> removals = prune.map(plan::missingFromFile).orElse(List.of());
+            int total = plan.mappingsAfter(removals);
+            if (total > Limits.MAPPINGS && !plan.rows(Action.ADDED).isEmpty()) {
+                peer.terminal()
+                        .error(
+                                "nothing was imported: the mesh would have %d mappings (expected: at most %d)"
+                                        .formatted(total, Limits.MAPPINGS));
+                return ExitCode.NO;
+            }
             int exitCode =
                     dryRun ? preview(plan, removals) : write(plan, removals, client, progress);
             if (exitCode == ExitCode.OK) {

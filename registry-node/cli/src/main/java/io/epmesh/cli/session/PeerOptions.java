@@ -282,6 +282,15 @@ public final class PeerOptions {
         return Optional.of(Sources.read(values, Optional.empty(), Map.of()));
     }
 
+    /// The settings of this host's peer with their origins; none if it does not answer.
+    public List<Setting> settingsOfPeer() throws ConfigurationException {
+        try (MeshClient client = MeshClient.connect(loopback(), port(), timing().session())) {
+            return client.settings();
+        } catch (MeshClientException noPeer) {
+            return List.of();
+        }
+    }
+
     /// The data directory according to this command's flags, environment and configuration file. A
     /// running peer is not asked.
     public Path dataDir(HostFacts host) throws ConfigurationException {

@@ -1,17 +1,22 @@
 package io.epmesh.cli.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.api.config.ConfigurationKey;
 import io.epmesh.cli.terminal.Invocation;
 import io.epmesh.daemon.RunningPeer;
+import io.epmesh.gossip.transport.MeshKey;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -121,6 +126,30 @@ class ConfigCheckCommandTest {
                     .contains("-> do not restart", "WRONG metrics")
                     .doesNotContain("-> restart the peer");
         }
+    }
+
+    @Tag("integration")
+    @Test
+    void asRoot_filesAreCheckedForTheOwnerOfTheDataDirectory() throws IOException {
+        assumeTrue(System.getProperty("user.name").equals("root"), "needs root");
+        UserPrincipal nobody =
+                directory
+                        .getFileSystem()
+                        .getUserPrincipalLookupService()
+                        .lookupPrincipalByName("nobody");
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Path data = Files.setOwner(Files.createDirectory(directory.resolve("data")), nobody);
+        Path closed = Files.createTempDirectory(directory, "closed");
+        MeshKey.create(closed.resolve("key"));
+        Files.setOwner(closed.resolve("key"), nobody);
+        String file = "gossip-address = 127.0.0.1\nkey-file = %s/key\nlog-file = %s/log";
+
+        assertThat(check(file.formatted(closed, directory)).exits(2).err())
+                .contains(
+                        "key-file: nobody, the owner of data-dir, cannot read", "log-file: nobody");
+
+        Files.setOwner(closed, nobody);
+        check(file.formatted(closed, data)).exits(0);
     }
 
     private Invocation check(String settings) throws IOException {

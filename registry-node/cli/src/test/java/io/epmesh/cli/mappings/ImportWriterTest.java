@@ -8,6 +8,7 @@ import io.epmesh.api.session.Welcome;
 import io.epmesh.cli.terminal.Invocation;
 import io.epmesh.core.mesh.FakeMesh;
 import io.epmesh.core.session.SessionServer;
+import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
@@ -92,9 +93,16 @@ class ImportWriterTest {
         assertThat(mesh.writes).containsExactly("add n1@db 192.0.2.1 1");
     }
 
+    @Test
+    void moreThanTheMeshHolds_isRefusedBeforeAnyWrite() throws IOException {
+        assertThat(imported(lines(Limits.MAPPINGS + 1), "--prune", "*").exits(1).err())
+                .contains("would have 100001 mappings");
+        assertThat(mesh.writes).isEmpty();
+    }
+
     private static String lines(int count) {
         return IntStream.rangeClosed(1, count)
-                .mapToObj(i -> "n%d@db 192.0.2.1:%d".formatted(i, i))
+                .mapToObj(i -> "n%d@db 192.0.2.1:1".formatted(i))
                 .collect(Collectors.joining("\n"));
     }
 
