@@ -381,6 +381,10 @@ final class JGroupsStackNetwork implements MeshNetwork {
     /// connected to those that answer. So the addresses of former peers are included only while
     /// this peer is alone.
     ///
+    /// A living peer stays among the hosts until it is in the view. `TCPPING` remembers a peer by
+    /// itself only if that peer is not among the hosts when they meet. And `MERGE3` compares views
+    /// only with the peers that `TCPPING` asks, so without this the views might never merge.
+    ///
     /// Returns whether gossip knows living peers that JGroups has not found. Until JGroups finds
     /// them, their updates arrive only through the peer that introduced them.
     private boolean discover(StackChannel running) {
@@ -388,14 +392,9 @@ final class JGroupsStackNetwork implements MeshNetwork {
             return false;
         }
         AddressBook book = search.book();
-        List<InetSocketAddress> unfound =
-                book.living().stream()
-                        .filter(it -> running.group().find(it).isEmpty())
-                        .flatMap(it -> book.find(it).stream())
-                        .map(Destination::listens)
-                        .toList();
+        List<Destination> outsiders = outsiders(running.group());
         List<InetSocketAddress> hosts = new ArrayList<>(seeds());
-        hosts.addAll(unfound);
+        outsiders.forEach(it -> hosts.add(it.listens()));
         if (book.living().isEmpty()) {
             hosts.addAll(book.met());
             seeds().forEach(it -> search.seeds().alternativeTo(it).ifPresent(hosts::add));
@@ -406,7 +405,15 @@ final class JGroupsStackNetwork implements MeshNetwork {
                         .filter(it -> !search.initial().isSelf(it))
                         .limit(AddressBook.MAX_PER_SOURCE)
                         .toList());
-        return !unfound.isEmpty();
+        return outsiders.stream().anyMatch(it -> running.group().find(it.peer()).isEmpty());
+    }
+
+    /// The living peers that gossip knows, but JGroups' view lacks.
+    private List<Destination> outsiders(Group group) {
+        return search.book().living().stream()
+                .filter(it -> group.find(it).filter(group.view()::contains).isEmpty())
+                .flatMap(it -> search.book().find(it).stream())
+                .toList();
     }
 
     /// Sends a discovery request to one random peer that gossip knows but JGroups' view lacks. The
@@ -416,12 +423,7 @@ final class JGroupsStackNetwork implements MeshNetwork {
         if (!running.plan().dialsByItself()) {
             return;
         }
-        Group group = running.group();
-        List<Destination> outsiders =
-                search.book().living().stream()
-                        .filter(it -> group.find(it).filter(group.view()::contains).isEmpty())
-                        .flatMap(it -> search.book().find(it).stream())
-                        .toList();
+        List<Destination> outsiders = outsiders(running.group());
         if (!outsiders.isEmpty()) {
             running.ask(
                     outsiders.get(ThreadLocalRandom.current().nextInt(outsiders.size())).listens());
