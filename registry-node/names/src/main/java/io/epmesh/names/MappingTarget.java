@@ -3,7 +3,6 @@ package io.epmesh.names;
 import io.epmesh.base.bytes.FieldReader;
 import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.base.network.Addresses;
-import io.epmesh.names.PeerHosts.Host;
 import java.net.InetAddress;
 import java.util.Optional;
 import java.util.function.Function;
@@ -24,7 +23,7 @@ import java.util.function.Function;
 /// @param address the address that other hosts currently use. Older peers cannot follow hosts, and
 ///   always use this value
 public record MappingTarget(String address, Optional<FollowedHost> follows) {
-    /// Finds the target of a request.
+    /// Finds the target of a request, by the [TargetRules].
     ///
     /// @param resolver the system resolver, which returns an address literal for a host and may
     ///   block
@@ -36,26 +35,9 @@ public record MappingTarget(String address, Optional<FollowedHost> follows) {
             PeerHosts hosts,
             Function<String, Optional<String>> resolver,
             Function<String, Optional<String>> quickResolver) {
-        String name = request.hostName();
-        // Do not look for a peer by a loopback name or an IP address: any peer may list those among
-        // its host names.
-        Optional<Host> named =
-                Hosts.isLoopback(name) || Hosts.isLiteral(name)
-                        ? Optional.empty()
-                        : hosts.named(name);
-        Function<String, MappingTarget> ofFound =
-                found ->
-                        named.flatMap(host -> ofNamed(host, found, request))
-                                .orElseGet(
-                                        () -> ofAddress(found, request, named.isPresent(), hosts));
-        return request.target()
-                .or(() ->
-                        request.address()
-                                .or(() -> named.map(host -> addressOf(host, name, quickResolver)))
-                                .or(() -> ownLoopback(request, quickResolver))
-                                .or(() -> resolve(name, resolver))
-                                .map(ofFound))
-                .map(it -> it.pinGivenAddress(request.node(), name).among(hosts));
+        return new TargetRules(request, hosts, resolver, quickResolver)
+                .decide()
+                .map(it -> it.pinGivenAddress(request.node(), request.hostName()).among(hosts));
     }
 
     /// Pins the address if the user specified it as a literal, either in the node's name or as
@@ -74,7 +56,7 @@ public record MappingTarget(String address, Optional<FollowedHost> follows) {
         return Hosts.isLiteral(host) ? pinning() : this;
     }
 
-    private MappingTarget pinning() {
+    MappingTarget pinning() {
         return new MappingTarget(address, follows.map(it -> it.pinning(address)));
     }
 
@@ -107,84 +89,5 @@ public record MappingTarget(String address, Optional<FollowedHost> follows) {
     /// {@return the target that was written with [#write]}
     public static MappingTarget read(FieldReader in) {
         return new MappingTarget(in.string("target"), in.optional("follows", FollowedHost::read));
-    }
-
-    /// Chooses the address for a peer's host name. For a live peer, the resolver's answer is used
-    /// only if it is one of the secondary addresses that the peer has published. For a dead peer
-    /// any answer is used, because the host may have moved. The fallback is the advertised address.
-    private static String addressOf(
-            Host host, String name, Function<String, Optional<String>> quickResolver) {
-        Optional<String> resolved =
-                host.isLiving() && !host.hasAnySecondaryAddress()
-                        ? Optional.empty()
-                        : resolve(name, quickResolver);
-        return resolved.filter(it -> !host.isLiving() || host.hasSecondaryAddress(it))
-                .orElse(host.advertise().getFirst());
-    }
-
-    /// The address of a node such as `x@localhost`, if no other host is given.
-    private static Optional<String> ownLoopback(
-            MappingRequest request, Function<String, Optional<String>> quickResolver) {
-        String name = request.hostName();
-        return request.host().isEmpty() && Hosts.isLocalhost(name)
-                ? quickResolver
-                        .apply(name)
-                        .filter(Hosts::isLoopbackAddress)
-                        .or(() -> Optional.of("127.0.0.1"))
-                : Optional.empty();
-    }
-
-    /// Builds a target that follows the peer whose host name the request uses. Returns empty if the
-    /// address should determine the target instead. Requests from older backups and clients carry
-    /// both a name and an address, and the address may be out of date.
-    private static Optional<MappingTarget> ofNamed(
-            Host host, String address, MappingRequest request) {
-        if (request.address().isEmpty() && host.hasSecondaryAddress(address)) {
-            return Optional.of(following(host, address, Optional.empty()).pinning());
-        }
-        boolean nameCounts =
-                Hosts.isLoopbackAddress(address)
-                        ? request.host().isPresent() || request.address().isEmpty()
-                        : host.isLiving() && request.host().isPresent() && !host.has(address);
-        return nameCounts || host.advertise().contains(address)
-                ? Optional.of(following(host, host.successorOf(address), Optional.empty()))
-                : Optional.empty();
-    }
-
-    private static MappingTarget ofAddress(
-            String address, MappingRequest request, boolean isPeersName, PeerHosts hosts) {
-        String name = request.hostName();
-        MappingTarget fixed = new MappingTarget(address, Optional.empty());
-        if (Hosts.isLoopbackAddress(address)) {
-            // A loopback address identifies this host only if the name was resolved here. An
-            // address supplied in the request may have been resolved on any host.
-            boolean meansThisHost = !Hosts.isLiteral(name) && request.address().isEmpty();
-            return hosts.here()
-                    .filter(_ -> meansThisHost && !request.node().hasLoopbackHost())
-                    .map(here -> following(here, here.successorOf(address), Optional.of(address)))
-                    .orElse(fixed);
-        }
-        Optional<Host> host = hosts.advertising(address);
-        if (host.isPresent()) {
-            return following(host.get(), address, Optional.empty()).pinning();
-        }
-        return isPeersName || Hosts.isLiteral(name) || Hosts.isLoopback(name)
-                ? fixed
-                : new MappingTarget(
-                        address,
-                        Optional.of(new FollowedHost(name, Optional.empty(), Optional.empty())));
-    }
-
-    private static MappingTarget following(Host host, String address, Optional<String> loopback) {
-        return new MappingTarget(
-                address,
-                Optional.of(
-                        new FollowedHost(
-                                host.names().getFirst(), Optional.of(host.peer()), loopback)));
-    }
-
-    private static Optional<String> resolve(
-            String host, Function<String, Optional<String>> resolver) {
-        return MappingRequest.isShortAddress(host) ? Optional.empty() : resolver.apply(host);
     }
 }
