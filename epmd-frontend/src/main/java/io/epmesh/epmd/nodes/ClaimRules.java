@@ -59,17 +59,19 @@ final class ClaimRules {
         Slot slot = slots.get(claim.name());
         if (slot == null) {
             boolean _ = admit(claim, new WaitingClaims(), now);
-        } else if (slot.holder != null && claim.resumes(slot.holder)) {
-            slots.emit(new Effect.Dismiss(slot.holder));
-            boolean isSuccessor = slot.isInDoubt() && claim.contradicts(slot.node);
-            if (claim.hasEndpointOf(slot.node) && !isSuccessor) {
+        } else if (slot.holder() instanceof RegistrationHolder holder && claim.resumes(holder)) {
+            slots.emit(new Effect.Dismiss(holder));
+            boolean isSuccessor = slot.isInDoubt() && claim.contradicts(slot.node());
+            if (claim.hasEndpointOf(slot.node()) && !isSuccessor) {
                 handOver(slot, claim, now);
             } else {
                 replace(slot, claim, now);
             }
-        } else if (!slot.isHeld() && claim.identifies(slot.node)) {
+        } else if (!slot.isHeld() && claim.identifies(slot.node())) {
             handOver(slot, claim, now);
-        } else if (!slot.isHeld() && claim.isInOtherNamespace() && claim.hasEndpointOf(slot.node)) {
+        } else if (!slot.isHeld()
+                && claim.isInOtherNamespace()
+                && claim.hasEndpointOf(slot.node())) {
             handOverInDoubt(slot, claim, now);
         } else {
             slot.waiting.add(claim, now.plus(grace));
@@ -116,45 +118,41 @@ final class ClaimRules {
     /// Attaches an existing record to the claimant's connection. The node keeps its id, its
     /// registration time, and the identity that it has reported, unless the claim carries one.
     private void handOver(Slot slot, Claim claim, Now now) {
-        Registration before = slot.node.registration();
-        slot.counter = Creations.after(slot.counter);
-        Registration after = claim.registration(before.id(), slot.counter, before.since());
-        NodeRecord node = slot.node.with(after).with(RegistrationState.HELD);
+        Registration before = slot.node().registration();
+        long counter = slot.advanceCounter();
+        Registration after = claim.registration(before.id(), counter, before.since());
+        NodeRecord node = slot.node().with(after).with(RegistrationState.HELD);
         if (claim.isFromClientLibrary()) {
             node = node.with(Identity.of(after));
             node = node.naming() == Naming.DECLINED ? node : node.with(Naming.NAMED);
-            slot.doubt = null;
+            slot.confirmHolder();
         } else if (!node.identity().isVerified()) {
             Identity known = node.identity();
             long creation = known.creation() == 0 ? after.creation() : known.creation();
             node = node.with(new Identity(known.host().or(after::host), creation, false));
         }
-        slot.node = node;
-        slot.checkAt = Now.NEVER;
+        slot.revise(node);
         probes.cancelQueued(slot);
         slots.moveToFront(slot);
         grant(slot, claim, now);
     }
 
     private void handOverInDoubt(Slot slot, Claim claim, Now now) {
-        if (claim.contradicts(slot.node) || !slot.node.canRegisterAgain()) {
+        if (claim.contradicts(slot.node()) || !slot.node().canRegisterAgain()) {
             replace(slot, claim, now);
             return;
         }
-        Naming naming = slot.node.naming() == Naming.DECLINED ? Naming.DECLINED : Naming.UNASKED;
-        slot.node = slot.node.with(naming).withSocket(OptionalLong.empty());
-        slot.doubt = new Slot.Doubt(now.wall());
-        slot.firstProbe = FirstProbe.AFTER_BOOT;
+        Naming naming = slot.node().naming() == Naming.DECLINED ? Naming.DECLINED : Naming.UNASKED;
+        slot.revise(slot.node().with(naming).withSocket(OptionalLong.empty()));
+        slot.doubtHolder(now);
         handOver(slot, claim, now);
     }
 
     private void grant(Slot slot, Claim claim, Now now) {
-        slot.holder = claim.holder();
-        slot.waiting.remove(claim.holder());
-        slot.waiting.reopen();
+        slot.grantTo(claim.holder());
         probes.plan(slot, now);
-        slots.emit(new Effect.Grant(claim.holder(), slot.node));
-        slots.emit(new Effect.Inspect(slot.node));
+        slots.emit(new Effect.Grant(claim.holder(), slot.node()));
+        slots.emit(new Effect.Inspect(slot.node()));
     }
 
     /// Removes a node's record, and gives its name to the first waiting claim.
@@ -174,7 +172,7 @@ final class ClaimRules {
     private void free(Slot slot) {
         probes.cancelQueued(slot);
         slots.remove(slot);
-        creations.remember(slot.node, slot.counter);
+        creations.remember(slot.node(), slot.counter());
     }
 
     private void passOn(WaitingClaims waiting, Now now) {
@@ -185,9 +183,10 @@ final class ClaimRules {
     }
 
     void checkConnectionIfDue(Slot slot, Now now) {
-        while (slot.holder != null && slot.waiting.nextEndOfGrace() <= now.nanos()) {
+        while (slot.holder() instanceof RegistrationHolder holder
+                && slot.waiting.nextEndOfGrace() <= now.nanos()) {
             RegistrationHolder rival = slot.waiting.beginNextReview().holder();
-            slots.emit(new Effect.CheckConnection(slot.node.name(), slot.holder, rival));
+            slots.emit(new Effect.CheckConnection(slot.node().name(), holder, rival));
         }
     }
 
@@ -204,16 +203,18 @@ final class ClaimRules {
         List<Claim> underReview = slot.waiting.underReview();
         Optional<Claim> own =
                 underReview.reversed().stream()
-                        .filter(it -> it.hasEndpointOf(slot.node) && !check.isAmbiguous())
+                        .filter(it -> it.hasEndpointOf(slot.node()) && !check.isAmbiguous())
                         .findFirst();
         if (own.isPresent() && outcome == ProbeOutcome.PROVEN) {
             handOver(slot, own.get(), now);
         } else if (own.isPresent() && outcome != ProbeOutcome.GONE) {
             handOverInDoubt(slot, own.get(), now);
-        } else if (isGone(slot, check) || isBackUnderShortName(slot.node)) {
+        } else if (isGone(slot, check) || isBackUnderShortName(slot.node())) {
             log(
                     slot,
-                    slot.node.isListed() ? "dropped, no proof that" : "not adopted, no proof that");
+                    slot.node().isListed()
+                            ? "dropped, no proof that its node is alive"
+                            : "not adopted, no proof that its node is alive");
             end(slot, now);
         } else {
             keep(slot, outcome, now);
@@ -223,15 +224,13 @@ final class ClaimRules {
 
     private boolean isGone(Slot slot, NodeProbe check) {
         boolean isContested = !slot.waiting.underReview().isEmpty();
-        boolean isOverdue =
-                !slot.node.isListed()
-                        && check.begunAt - slot.unclearSince >= NodeTimes.RESERVED.toNanos();
+        boolean isOverdue = slot.isOverdue(check);
         return switch (check.outcome()) {
             case PROVEN -> false;
-            case SILENT -> isContested && isEndpointReused(slot.node);
+            case SILENT -> isContested && isEndpointReused(slot.node());
             case UNCHECKED -> isOverdue;
             case PLAUSIBLE ->
-                    isOverdue || (isContested && (check.isShared || isEndpointReused(slot.node)));
+                    isOverdue || (isContested && (check.isShared || isEndpointReused(slot.node())));
             case UNKNOWN -> isOverdue || isContested;
             case GONE -> true;
         };
@@ -251,33 +250,28 @@ final class ClaimRules {
         return !node.isListed()
                 && first != null
                 && first.isHeld()
-                && first.node.registration().source().equals(node.registration().source());
+                && first.node().registration().source().equals(node.registration().source());
     }
 
     private void keep(Slot slot, ProbeOutcome outcome, Now now) {
-        boolean isClear = outcome == ProbeOutcome.PROVEN || outcome == ProbeOutcome.SILENT;
-        slot.unclearSince = isClear ? Now.NEVER : Math.min(slot.unclearSince, now.nanos());
+        slot.checked(outcome, now);
         if (outcome == ProbeOutcome.PROVEN) {
-            slot.provenAt = now.nanos();
-            if (!slot.node.isListed()) {
+            if (!slot.node().isListed()) {
                 probes.plan(slot, now);
-                slots.update(slot, slot.node.with(RegistrationState.ADOPTED));
-                slots.emit(new Effect.Inspect(slot.node));
-                log(slot, "adopted late,");
+                slots.update(slot, slot.node().with(RegistrationState.ADOPTED));
+                slots.emit(new Effect.Inspect(slot.node()));
+                log(slot, "adopted late, its node is alive");
             }
-        } else if (slot.node.isListed()
+        } else if (slot.node().isListed()
                 && outcome != ProbeOutcome.UNCHECKED
-                && now.nanos() - slot.provenAt > NodeTimes.LISTED.toNanos()) {
-            slots.update(slot, slot.node.with(RegistrationState.UNDECIDED));
-            log(slot, "not listed until there is proof that");
+                && slot.hasStaleProof(now)) {
+            slots.update(slot, slot.node().with(RegistrationState.UNDECIDED));
+            log(slot, "not listed until there is proof that its node is alive");
         }
-        slot.checkAt =
-                slot.node.isListed()
-                        ? NodeTimes.nextCheck(now.nanos())
-                        : NodeTimes.nextCheck(now.nanos(), slot.provenAt);
+        slot.scheduleCheck(now);
     }
 
-    private void log(Slot slot, String prefix) {
-        slots.emit(new Effect.Log(prefix + " its node is alive: " + slot.node.name()));
+    private void log(Slot slot, String message) {
+        slots.emit(new Effect.Log(message + ": " + slot.node().name()));
     }
 }

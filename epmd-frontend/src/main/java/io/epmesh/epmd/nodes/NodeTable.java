@@ -54,10 +54,10 @@ public final class NodeTable {
             case Event.Missed _ -> slot.ifPresent(it -> probes.missed(it, now));
             case Event.Needed _ -> slot.ifPresent(it -> probes.probeNow(it, now));
             case Event.StillHeld(_, var holder, var rival) ->
-                    slot.filter(it -> holder.equals(it.holder) && it.waiting.isUnderReview(rival))
+                    slot.filter(it -> holder.equals(it.holder()) && it.waiting.isUnderReview(rival))
                             .ifPresent(it -> claims.refuse(it, rival));
             case Event.Inspected result ->
-                    slot.filter(it -> it.node.registration().id() == result.id())
+                    slot.filter(it -> it.node().registration().id() == result.id())
                             .ifPresent(it -> probes.inspected(it, result, now));
             case Event.Looked(_, long number, var listeners) ->
                     slot.ifPresent(it -> checked(it, probes.looked(it, number, listeners), now));
@@ -91,7 +91,7 @@ public final class NodeTable {
     }
 
     private void left(Slot slot, RegistrationHolder holder, Now now) {
-        if (holder.equals(slot.holder)) {
+        if (holder.equals(slot.holder())) {
             claims.end(slot, now);
         } else {
             slot.waiting.remove(holder);
@@ -99,8 +99,8 @@ public final class NodeTable {
     }
 
     private void stopped(Slot slot, Now now) {
-        if (slot.holder != null) {
-            slots.emit(new Effect.Dismiss(slot.holder));
+        if (slot.holder() instanceof RegistrationHolder holder) {
+            slots.emit(new Effect.Dismiss(holder));
         }
         claims.end(slot, now);
     }
@@ -111,8 +111,7 @@ public final class NodeTable {
         }
         Registration earlier = event.node().registration();
         NodeRecord node = event.node().with(earlier.asNode(slots.nextId(), earlier.since()));
-        Slot slot = new Slot(node, creations.recovered(earlier, now), new WaitingClaims());
-        slot.provenAt = now.nanos();
+        Slot slot = Slot.recovered(node, creations.recovered(earlier, now), now);
         slots.add(slot);
         slots.emit(new Effect.Put(node));
         claims.recovered(node);
@@ -123,7 +122,7 @@ public final class NodeTable {
 
     private void checked(Slot slot, Optional<NodeProbe> check, Now now) {
         if (check.isPresent()) {
-            recovering.remove(slot.node.name());
+            recovering.remove(slot.node().name());
             claims.decide(slot, check.get(), now);
         }
     }
@@ -169,20 +168,20 @@ public final class NodeTable {
 
     /// The record of a name, even if it is hidden from lookups.
     public Optional<NodeRecord> node(NodeName name) {
-        return slot(name).map(it -> it.node);
+        return slot(name).map(it -> it.node());
     }
 
     /// The registration with which to answer a lookup; empty if the name is unknown or only
     /// reserved.
     public Optional<Registration> find(NodeName name) {
         Slot slot = slots.get(name);
-        return slot != null && slot.node.isListed()
-                ? Optional.of(slot.node.registration())
+        return slot != null && slot.node().isListed()
+                ? Optional.of(slot.node().registration())
                 : Optional.empty();
     }
 
     public Optional<RegistrationHolder> holder(NodeName name) {
-        return slot(name).map(it -> it.holder);
+        return slot(name).map(it -> it.holder());
     }
 
     /// The claims for a name that wait for the result of the running check of its current node.

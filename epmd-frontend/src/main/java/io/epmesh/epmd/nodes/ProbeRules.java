@@ -45,20 +45,19 @@ final class ProbeRules {
     /// unless its full name is known or it must not be probed. The caller must publish the changed
     /// record.
     void plan(Slot slot, Now now) {
-        Naming naming = slot.node.naming();
+        Naming naming = slot.node().naming();
         if (naming == Naming.NAMED || naming == Naming.DECLINED) {
-            slot.nameProbeAt = Now.NEVER;
-        } else if (!mayAsk.test(slot.node.registration())) {
-            slot.node = slot.node.with(Naming.UNANSWERED);
+            slot.stopNameProbes();
+        } else if (!mayAsk.test(slot.node().registration())) {
+            slot.revise(slot.node().with(Naming.UNANSWERED));
         } else if (naming != Naming.BEING_ASKED) {
-            slot.node = slot.node.with(Naming.UNASKED);
-            slot.nameProbeAt = now.plus(NodeTimes.BOOT);
-            slot.retries = 0;
+            slot.revise(slot.node().with(Naming.UNASKED));
+            slot.planNameProbes(now);
         }
     }
 
     void inspected(Slot slot, Event.Inspected result, Now now) {
-        NodeRecord node = slot.node;
+        NodeRecord node = slot.node();
         List<Listener> listeners = result.listeners();
         List<InetAddress> bound =
                 listeners.stream()
@@ -74,28 +73,26 @@ final class ProbeRules {
                 && node.boundTo().isEmpty()
                 && node.naming() == Naming.NAMED
                 && mayAsk.test(node.registration())) {
-            slot.nameProbeAt = now.plus(NodeTimes.BOOT);
+            slot.askNameAt(now.plus(NodeTimes.BOOT));
         }
-        slot.firstProbe = result.when();
-        if (result.when() == FirstProbe.AT_ONCE) {
+        slot.allowFirstProbe(result.when());
+        if (result.when() == FirstProbe.AT_ONCE || slot.isNameInDemand()) {
             probeNow(slot, now);
-        } else if (slot.isMissed) {
-            missed(slot, now);
         }
     }
 
     /// Handles a failed lookup that may have been for this node, whose full name is not known yet.
     /// Probes the node early if its [FirstProbe] allows that.
     void missed(Slot slot, Now now) {
-        slot.isMissed = true;
-        if (slot.firstProbe == FirstProbe.ON_DEMAND) {
+        slot.missed();
+        if (slot.isNameInDemand()) {
             probeNow(slot, now);
         }
     }
 
     void probeNow(Slot slot, Now now) {
-        if (slot.node.naming() == Naming.UNASKED) {
-            slot.nameProbeAt = now.nanos();
+        if (slot.node().naming() == Naming.UNASKED) {
+            slot.askNameAt(now.nanos());
         }
     }
 
@@ -104,32 +101,32 @@ final class ProbeRules {
         if (isContested) {
             cancelQueued(slot);
         }
-        if (slot.probe != null) {
+        if (slot.probe() != null) {
             return;
         }
-        if (isContested || slot.checkAt <= now.nanos()) {
+        if (isContested || slot.isCheckDue(now)) {
             while (slot.waiting.hasQueued()) {
                 var _ = slot.waiting.beginNextReview();
             }
-            slots.emit(new Effect.Look(slot.node, open(slot, Purpose.CHECK, now)));
-        } else if (slot.node.isListed() && slot.nameProbeAt <= now.nanos()) {
-            if (slot.node.naming() == Naming.UNASKED) {
-                slots.update(slot, slot.node.with(Naming.BEING_ASKED));
+            slots.emit(new Effect.Look(slot.node(), open(slot, Purpose.CHECK, now)));
+        } else if (slot.isNameProbeDue(now)) {
+            if (slot.node().naming() == Naming.UNASKED) {
+                slots.update(slot, slot.node().with(Naming.BEING_ASKED));
             }
-            slots.emit(new Effect.Look(slot.node, open(slot, Purpose.NAME, now)));
+            slots.emit(new Effect.Look(slot.node(), open(slot, Purpose.NAME, now)));
         }
     }
 
     /// {@return the number of the new probe}
     long open(Slot slot, Purpose purpose, Now now) {
-        slot.probe = new NodeProbe(++lastNumber, purpose, now.nanos());
+        slot.beginProbe(new NodeProbe(++lastNumber, purpose, now.nanos()));
         return lastNumber;
     }
 
     /// Cancels the slot's probe if that probe is still queued for a connection.
     void cancelQueued(Slot slot) {
         if (queue.remove(slot)) {
-            slot.probe = null;
+            slot.endProbe();
         }
     }
 
@@ -138,19 +135,19 @@ final class ProbeRules {
         if (probe == null) {
             return Optional.empty();
         }
-        if (probe.purpose == Purpose.CHECK ? slot.isHeld() : slot.nameProbeAt == Now.NEVER) {
+        if (probe.purpose == Purpose.CHECK ? slot.isHeld() : !slot.plansNameProbe()) {
             // A node has registered since the probe began, which makes the probe unnecessary.
-            slot.probe = null;
+            slot.endProbe();
             return Optional.empty();
         }
-        probe.chooseAddresses(slot.node, listeners);
+        probe.chooseAddresses(slot.node(), listeners);
         Optional<ProbeOutcome> found =
                 probe.purpose == Purpose.CHECK
-                        ? bySockets(slot.node, probe, listeners)
+                        ? bySockets(slot.node(), probe, listeners)
                         : Optional.empty();
         if (found.isPresent()) {
             probe.outcomes.add(found.get());
-            slot.probe = null;
+            slot.endProbe();
             return Optional.of(probe);
         }
         if (dials < MAX_DIALS || (!slot.isHeld() && !slot.waiting.underReview().isEmpty())) {
@@ -164,7 +161,8 @@ final class ProbeRules {
     /// The slot's running probe if it has this number. Returns null for a stale number, such as
     /// that of a probe of an earlier node with the same name.
     private static @Nullable NodeProbe current(Slot slot, long number) {
-        return slot.probe != null && slot.probe.number == number ? slot.probe : null;
+        NodeProbe probe = slot.probe();
+        return probe != null && probe.number == number ? probe : null;
     }
 
     /// Tries to decide a liveness check from the list of listening sockets alone. Returns empty if
@@ -195,8 +193,9 @@ final class ProbeRules {
 
     private void dial(Slot slot, NodeProbe probe) {
         dials++;
-        boolean asksName = slot.node.naming() != Naming.DECLINED;
-        slots.emit(new Effect.Dial(slot.node, probe.number, probe.addresses.getFirst(), asksName));
+        boolean asksName = slot.node().naming() != Naming.DECLINED;
+        slots.emit(
+                new Effect.Dial(slot.node(), probe.number, probe.addresses.getFirst(), asksName));
     }
 
     /// Starts the next queued probe. Called whenever a probe connection ends, even if the probed
@@ -205,7 +204,7 @@ final class ProbeRules {
         dials--;
         if (dials < MAX_DIALS && !queue.isEmpty()) {
             Slot next = queue.removeFirst();
-            dial(next, Objects.requireNonNull(next.probe));
+            dial(next, Objects.requireNonNull(next.probe()));
         }
     }
 
@@ -229,7 +228,7 @@ final class ProbeRules {
         boolean isCheck = probe.purpose == Purpose.CHECK;
         boolean isOvertaken = isCheck && slot.isHeld();
         probe.isDeclined |= reply == ProbeReply.Unnamed.DECLINED;
-        probe.outcomes.add(ProbeOutcome.of(reply, slot.node));
+        probe.outcomes.add(ProbeOutcome.of(reply, slot.node()));
         boolean hasReached =
                 reply != ProbeReply.Unnamed.CLOSED && reply != ProbeReply.Unnamed.UNREACHABLE;
         if (reply instanceof ProbeReply.Named named && isOwn(slot, probe, named)) {
@@ -238,16 +237,16 @@ final class ProbeRules {
             dial(slot, probe);
             return Optional.empty();
         } else if (probe.isDeclined) {
-            slot.nameProbeAt = Now.NEVER;
-            slots.update(slot, slot.node.with(Naming.DECLINED));
+            slot.stopNameProbes();
+            slots.update(slot, slot.node().with(Naming.DECLINED));
         } else if (!isCheck) {
             unanswered(slot, now);
         } else if (reply == ProbeReply.Unnamed.CLOSED && slot.isInDoubt()) {
-            slot.node = successor(slot);
+            slot.revise(successor(slot));
             plan(slot, now);
-            slots.update(slot, slot.node);
+            slots.update(slot, slot.node());
         }
-        slot.probe = null;
+        slot.endProbe();
         return isCheck && !isOvertaken ? Optional.of(probe) : Optional.empty();
     }
 
@@ -257,8 +256,8 @@ final class ProbeRules {
             // previous node. Accept it then only with the newly assigned creation.
             case CHECK ->
                     probe.outcome() == ProbeOutcome.PROVEN
-                            && (!slot.isHeld() || hasStarted(slot.node, reply));
-            case NAME -> reply.name().equals(slot.node.name().withoutHost().value());
+                            && (!slot.isHeld() || hasStarted(slot.node(), reply));
+            case NAME -> reply.name().equals(slot.node().name().withoutHost().value());
         };
     }
 
@@ -269,7 +268,7 @@ final class ProbeRules {
     }
 
     private void named(Slot slot, NodeProbe probe, ProbeReply.Named reply, InetAddress address) {
-        NodeRecord node = slot.node;
+        NodeRecord node = slot.node();
         Identity known = node.identity();
         long creation = reply.creation().orElse(known.creation());
         boolean isNew =
@@ -283,32 +282,29 @@ final class ProbeRules {
         if (!address.equals(node.registration().source())) {
             node = node.at(address);
         }
-        slot.doubt = null;
-        slot.nameProbeAt = Now.NEVER;
+        slot.confirmHolder();
+        slot.stopNameProbes();
         Identity identity =
                 new Identity(Optional.of(reply.host()), creation, reply.creation().isPresent());
         node = node.with(identity).with(Naming.NAMED);
-        if (!node.equals(slot.node)) {
+        if (!node.equals(slot.node())) {
             slots.update(slot, node);
         }
     }
 
     /// Builds a fresh record once the name's holder has turned out to be a new node at the old
-    /// node's port (see [Slot.Doubt]). The node gets a new id, and the time of its own
+    /// node's port (see [Slot#doubtHolder]). The node gets a new id, and the time of its own
     /// registration.
     private NodeRecord successor(Slot slot) {
-        Instant since = Objects.requireNonNull(slot.doubt).claimedAt();
-        slot.doubt = null;
-        Registration own = slot.node.registration().asNode(slots.nextId(), since);
-        return slot.node.with(own).with(Identity.of(own)).with(Naming.UNASKED);
+        Instant since = slot.holderIsNew();
+        Registration own = slot.node().registration().asNode(slots.nextId(), since);
+        return slot.node().with(own).with(Identity.of(own)).with(Naming.UNASKED);
     }
 
     private void unanswered(Slot slot, Now now) {
-        boolean triesAgain =
-                slot.node.naming() != Naming.NAMED && slot.retries < NodeTimes.RETRIES.size();
-        slot.nameProbeAt = triesAgain ? now.plus(NodeTimes.RETRIES.get(slot.retries++)) : Now.NEVER;
-        if (slot.node.isPending()) {
-            slots.update(slot, slot.node.with(Naming.UNANSWERED));
+        slot.retryNameProbe(now);
+        if (slot.node().isPending()) {
+            slots.update(slot, slot.node().with(Naming.UNANSWERED));
         }
     }
 }

@@ -16,9 +16,9 @@ final class Slots {
 
     private final TreeSet<Slot> byDeadline =
             new TreeSet<>((a, b) ->
-                    a.wakeAt != b.wakeAt
-                            ? Long.compare(a.wakeAt, b.wakeAt)
-                            : a.node.name().value().compareTo(b.node.name().value()));
+                    a.wakeAt() != b.wakeAt()
+                            ? Long.compare(a.wakeAt(), b.wakeAt())
+                            : a.node().name().value().compareTo(b.node().name().value()));
 
     private final int capacity;
     private final SourceQuotas quotas;
@@ -36,7 +36,7 @@ final class Slots {
     }
 
     Stream<NodeRecord> nodes() {
-        return byName.values().stream().map(it -> it.node);
+        return byName.values().stream().map(it -> it.node());
     }
 
     boolean keepInvariants() {
@@ -62,45 +62,45 @@ final class Slots {
     }
 
     void add(Slot slot) {
-        if (slot.node.isInOtherNamespace()) {
-            quotas.take(slot.node.registration().source());
+        if (slot.node().isInOtherNamespace()) {
+            quotas.take(slot.node().registration().source());
         }
         moveToFront(slot);
     }
 
     void moveToFront(Slot slot) {
-        byName.putFirst(slot.node.name(), slot);
+        byName.putFirst(slot.node().name(), slot);
         changes++;
     }
 
     void update(Slot slot, NodeRecord node) {
-        if (node.isListed() != slot.node.isListed()) {
+        if (node.isListed() != slot.node().isListed()) {
             changes++;
         }
-        slot.node = node;
+        slot.revise(node);
         emit(new Effect.Put(node));
     }
 
     void remove(Slot slot) {
-        byName.remove(slot.node.name());
+        byName.remove(slot.node().name());
         byDeadline.remove(slot);
         changes++;
-        if (slot.node.isInOtherNamespace()) {
-            quotas.giveBack(slot.node.registration().source());
+        if (slot.node().isInOtherNamespace()) {
+            quotas.giveBack(slot.node().registration().source());
         }
-        emit(new Effect.Remove(slot.node));
+        emit(new Effect.Remove(slot.node()));
     }
 
     void schedule(Slot slot) {
         byDeadline.remove(slot);
-        slot.wakeAt = slot.nextDeadline();
-        if (slot.wakeAt != Now.NEVER) {
+        slot.reschedule();
+        if (slot.wakeAt() != Now.NEVER) {
             byDeadline.add(slot);
         }
     }
 
     long nextDeadline() {
-        return byDeadline.isEmpty() ? Now.NEVER : byDeadline.first().wakeAt;
+        return byDeadline.isEmpty() ? Now.NEVER : byDeadline.first().wakeAt();
     }
 
     Slot earliest() {
