@@ -70,7 +70,4 @@ jobs:
     uses: ./.github/workflows/debian.yml
     with:
       name: verify-${{ matrix.layer }}
-      # A layer that did not run fails the job.
-      command: |
-        bin/verify --all ${{ matrix.layer }} | tee /tmp/verify.out
-        ! grep '^INCOMPLETE:' /tmp/verify.out
+      command: bin/verify --strict --all ${{ matrix.layer }}

@@ -23,3 +23,13 @@ layers_missing() {
             END { exit !ran }' "$1" || echo "not run: $kind"
     done <<<"$layers_kinds"
 }
+
+# The reasons for which a test is skipped on any machine: it belongs to a long run, to another
+# release of Erlang, or to a user who is not root.
+layers_planned_skips='verify --long|[(]otp-|root may read every file'
+
+# Prints each other reason for which the file $1 has skipped tests, such as a missing tool.
+layers_forced_skips() {
+    awk -F '\t' -v planned="$layers_planned_skips" \
+        '$1 == "skipped" && $3 !~ planned && !seen[$3]++ { print "not run: " $2 ": " $3 }' "$1"
+}

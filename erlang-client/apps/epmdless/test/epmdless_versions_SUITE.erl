@@ -10,8 +10,8 @@
 
 -import(epmesh_world, [call/2]).
 
-%% The commits of the versions 0.6.0 and 0.7.0.
--define(RELEASES, ["615c563a", "1f99414e"]).
+%% The first version that the library supports.
+-define(FIRST_VERSION, "0.6.0").
 
 all() ->
     [library_onOlderClients_works, olderLibraries_onThisClient_work].
@@ -21,9 +21,10 @@ suite() ->
 
 init_per_suite(Config) ->
     Dir = ?config(priv_dir, Config),
-    case os:find_executable("git") =/= false andalso lists:all(fun is_in_git/1, ?RELEASES) of
+    Releases = releases(),
+    case os:find_executable("git") =/= false andalso lists:all(fun is_in_git/1, Releases) of
         true ->
-            Older = [compile(checkout(It, Dir), Dir ++ It ++ "-lib") || It <- ?RELEASES],
+            Older = [compile(checkout(It, Dir), Dir ++ It ++ "-lib") || It <- Releases],
             Current = compile(epmesh_tree:root(), Dir ++ "lib"),
             epmesh_world:suite_peer([], [{older, Older}, {current, Current} | Config]);
         false ->
@@ -114,3 +115,10 @@ checkout(Commit, Dir) ->
 compile(Tree, Lib) ->
     {0, _} = epmesh_project:run("sh", ["erlang-client/compile", Lib], Tree, []),
     Lib.
+
+%% The commits of the first supported release and of all later ones.
+releases() ->
+    {ok, Text} = file:read_file(filename:join(epmesh_tree:root(), "packaging/releases.tsv")),
+    Rows = [string:lexemes(Line, "\t") || Line <- string:lexemes(binary_to_list(Text), "\n")],
+    [_ | _] = Supported = lists:dropwhile(fun([First | _]) -> First =/= ?FIRST_VERSION end, Rows),
+    [Commit || [_Version, Commit] <- Supported].

@@ -1,7 +1,6 @@
 package io.epmesh.chaos.scenes;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.chaos.hosts.Hosts;
 import io.epmesh.chaos.hosts.Timed;
@@ -83,16 +82,14 @@ final class ScenesTest {
         }
     }
 
-    /// Skipped if `OLDER_PACKAGE` is not set, so that a long run without the comparison with the
-    /// last release is reported as incomplete.
+    /// A long run must compare with the last release, which `bin/verify` builds.
     @Test
     @EnabledIfSystemProperty(
             named = "epmesh.scenes.long",
             matches = "true",
             disabledReason = "only in bin/verify --long")
     void lastRelease_inALongRun_isAvailableForComparison() {
-        assumeTrue(
-                OLDER.isPresent(), "OLDER_PACKAGE names no unpacked package of the last release");
+        assertThat(OLDER).as("OLDER_PACKAGE, the unpacked package of the last release").isPresent();
         assertThat(Path.of(Release.older(OLDER.orElseThrow()).launcher())).isExecutable();
     }
 

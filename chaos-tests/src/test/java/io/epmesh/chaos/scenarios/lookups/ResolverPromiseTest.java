@@ -10,7 +10,6 @@ import static io.epmesh.chaos.programs.ScriptedNameServer.Behaviour.SLOW;
 import static io.epmesh.chaos.programs.ScriptedNameServer.Behaviour.WILDCARD;
 import static java.util.Collections.frequency;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.chaos.hosts.Commands;
 import io.epmesh.chaos.hosts.Hosts;
@@ -188,10 +187,10 @@ final class ResolverPromiseTest {
                                 .isEqualTo("'late@h1.corp.test' ok"));
     }
 
-    /// Skipped if the newest OTP is missing, to make visible that the other tests ran without it.
+    /// The other tests leave out the newest OTP if it is missing, so this one must fail then.
     @Test
     void newestOtpRelease_isInstalled() {
-        assumeTrue(Files.exists(NEWEST), "OTP 29: fetched by bin/verify --all");
+        assertThat(NEWEST).as("OTP 29, which bin/verify --all fetches").isExecutable();
         String release = "io:put_chars(erlang:system_info(otp_release)), halt().";
         assertThat(run(NEWEST + " -noinput -eval '" + release + "'")).isGreaterThanOrEqualTo("29");
     }
