@@ -8,7 +8,7 @@ let token = '';
 /** Sends a change. Returns {ok, status, body}, or null if the user gives no token. */
 export async function write(method, path, body) {
   const answer = await send(method, path, body);
-  if (answer.status !== 403 || !/operator/.test(answer.body.error ?? '')) return answer;
+  if (!answer.body.needsToken) return answer;
   const given = await promptForToken();
   if (given === null) return null;
   token = given;

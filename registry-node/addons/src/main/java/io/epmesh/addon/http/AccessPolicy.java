@@ -71,9 +71,9 @@ sealed interface AccessPolicy {
         @Override
         public Optional<Reply> rejection(InetAddress client, HttpRequest request) {
             return hosts.violation(request.headers())
+                    .map(text -> Reply.error(HttpResponseStatus.FORBIDDEN, text))
                     .or(() ->
-                            reads(request) ? Optional.empty() : guard.violation(request.headers()))
-                    .map(text -> Reply.error(HttpResponseStatus.FORBIDDEN, text));
+                            reads(request) ? Optional.empty() : guard.rejection(request.headers()));
         }
     }
 

@@ -1,8 +1,13 @@
 package io.epmesh.addon.http;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.epmesh.api.config.Operator;
+import io.epmesh.api.json.MeshJson;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,10 +17,17 @@ record WriteGuard(Operator operator) {
     private static final String HEADER = "X-Epmesh";
     private static final String BEARER = "Bearer ";
 
-    /// Returns the rule that the headers of a write violate, if any.
-    Optional<String> violation(HttpHeaders headers) {
+    private static final String NOT_AUTHORIZED =
+            "not authorized (expected: the header Authorization: Bearer with the token from the"
+                    + " peer's operator-file)";
+
+    /// Returns the answer to a write whose headers violate a rule.
+    Optional<Reply> rejection(HttpHeaders headers) {
         if (!headers.getAll(HEADER).equals(List.of("1"))) {
-            return Optional.of("a request other than GET needs the header X-Epmesh: 1");
+            return Optional.of(
+                    Reply.error(
+                            HttpResponseStatus.FORBIDDEN,
+                            "a request other than GET needs the header X-Epmesh: 1"));
         }
         List<String> credentials = headers.getAll(HttpHeaderNames.AUTHORIZATION);
         String token =
@@ -24,8 +36,15 @@ record WriteGuard(Operator operator) {
                         : "";
         return operator.admits(token)
                 ? Optional.empty()
-                : Optional.of(
-                        "not authorized (expected: the header Authorization: Bearer with the token"
-                                + " from the peer's operator-file)");
+                : Optional.of(Reply.of(HttpResponseStatus.FORBIDDEN, WriteGuard::needsToken));
+    }
+
+    private static void needsToken(OutputStream out) throws IOException {
+        try (JsonGenerator json = MeshJson.generator(out)) {
+            json.writeStartObject();
+            json.writeStringField("error", NOT_AUTHORIZED);
+            json.writeBooleanField("needsToken", true);
+            json.writeEndObject();
+        }
     }
 }

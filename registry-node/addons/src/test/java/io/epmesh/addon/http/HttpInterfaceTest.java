@@ -203,11 +203,14 @@ class HttpInterfaceTest {
                         "",
                         "Authorization: Bearer 0123456789abcdeX\r\n",
                         "Authorization: 0123456789abcdef\r\n")) {
-            assertError(
-                    exchange(request + header),
-                    403,
-                    "not authorized (expected: the header Authorization: Bearer with the token from"
-                            + " the peer's operator-file)");
+            Response response = exchange(request + header);
+            assertThat(response.status()).isEqualTo(403);
+            assertThat(response.body())
+                    .isEqualTo(
+                            """
+                            {"error":"not authorized (expected: the header Authorization: Bearer \
+                            with the token from the peer's operator-file)","needsToken":true}\
+                            """);
         }
         assertThat(exchange(request + "Authorization: Bearer 0123456789abcdef\r\n").status())
                 .isEqualTo(405);
