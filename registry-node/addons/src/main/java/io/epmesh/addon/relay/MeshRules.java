@@ -150,9 +150,11 @@ public final class MeshRules implements Rules, RelayStatistics, AutoCloseable {
         this.stopped = new StoppedNodes(() -> clock.get().nanos());
     }
 
-    /// Takes a change of the replicated state. Called on the gossip thread. For the first snapshot
-    /// under a new peer id, this blocks until the rules have been passed to the relay, so that no
-    /// lookup is answered without them.
+    /// Takes a change of the replicated state. On the gossip thread it never blocks.
+    ///
+    /// The first snapshot under a peer id comes from the thread that creates gossip, before gossip
+    /// runs. That call waits until the relay has the rules, so that no lookup is answered without
+    /// them.
     public void published(Snapshot snapshot, Changes changes) {
         stopped.published(names.get());
         boolean isNewIdentity = !publisher.equals(Optional.of(snapshot.self()));
@@ -284,6 +286,14 @@ public final class MeshRules implements Rules, RelayStatistics, AutoCloseable {
                     "%d cuts and fixes are already in progress. Try again later"
                             .formatted(MAX_PENDING_COMMANDS));
         }
+        // Inside a stage, an exception cannot skip the release.
+        return CompletableFuture.completedFuture(query)
+                .thenCompose(it -> decideAndRetry(it, decide))
+                .whenComplete((_, _) -> commandPermits.release());
+    }
+
+    private CompletionStage<RuleResult> decideAndRetry(
+            Supplier<CompletionStage<MeshCables>> query, Function<RuleCommands, Decision> decide) {
         Set<NodeEntry> fresh = freshNodes();
         Function<Set<NodeEntry>, CompletionStage<RuleResult>> attempt =
                 unnamed ->
@@ -295,8 +305,7 @@ public final class MeshRules implements Rules, RelayStatistics, AutoCloseable {
                 .thenCompose(result ->
                         !fresh.isEmpty() && result.outcome() instanceof WriteOutcome.Refused
                                 ? afterNames().thenCompose(_ -> attempt.apply(Set.of()))
-                                : CompletableFuture.completedFuture(result))
-                .whenComplete((_, _) -> commandPermits.release());
+                                : CompletableFuture.completedFuture(result));
     }
 
     /// The nodes that have just registered, and whose host parts are not verified yet. Users' tests

@@ -28,6 +28,7 @@ import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.names.events.Event;
+import io.epmesh.names.table.NameTable;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -40,6 +41,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -79,6 +81,21 @@ class MeshRulesTest {
         mesh.register(1, MeshState.verified("c@h1", 2));
         mesh.register(2, MeshState.verified("b@h2", 3));
         open();
+    }
+
+    @Test
+    void commandThatThrows_releasesItsPermit() {
+        Supplier<NameTable> broken =
+                () -> {
+                    throw new IllegalStateException("a bug");
+                };
+        try (MeshRules failing =
+                new MeshRules(broken, _ -> new CompletableFuture<>(), _ -> {}, _ -> {})) {
+            for (int i = 0; i < 300; i++) {
+                assertThat(failing.end(RuleId.parse("0".repeat(16))).toCompletableFuture())
+                        .isCompletedExceptionally();
+            }
+        }
     }
 
     @AfterEach
