@@ -203,6 +203,11 @@ final class ArchiveTraining {
                         .forEach(it -> lines.add(it.replaceFirst(" id: .*", "")));
             }
         }
+        // A list in another format would give an archive that is valid, but holds nothing of ours.
+        if (!lines.contains("io/epmesh/cli/Epmesh")
+                || lines.stream().noneMatch(it -> it.startsWith("@lambda-proxy io/epmesh/"))) {
+            throw new IOException("the JVM's class list for " + kind + " has an unknown format");
+        }
         return Stream.of("[^#@].*", "@lambda.*", "@cp.*")
                 .flatMap(part -> lines.stream().filter(Pattern.compile(part).asMatchPredicate()))
                 .toList();

@@ -37,6 +37,9 @@ import java.nio.channels.NotYetConnectedException;
 /// pipeline costs as much again. A client could then open connections faster than they are closed,
 /// and lookups would wait behind them in the kernel's queue. Without epoll there is no descriptor
 /// to read, so only the source of a connection is checked here.
+///
+/// The direct reads rely on Netty's internals, and are worth it: with them a peer answers 0.88 to
+/// 1.06 times as many lookups as epmd, and without them about 0.6 times (`bin/bench lookup`).
 @Sharable
 public final class FastLookupHandler extends ChannelInboundHandlerAdapter {
     /// Enough for a name and an Extra field of 1,020 bytes each, and the fixed fields.

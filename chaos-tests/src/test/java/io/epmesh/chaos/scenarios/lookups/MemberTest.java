@@ -120,6 +120,27 @@ final class MemberTest {
         eventually().until(() -> h1.epmdOf(h3.address()).lookup("db").isPresent());
     }
 
+    /// Without a signature, Linux drops even the first packet, so no other host sees the port.
+    @Test
+    void clientsOwnEpmd_isHiddenFromOtherHosts() throws Exception {
+        Peer.first(h1).awaitHttp();
+        ErlangNode db = member(h3, "db", "");
+        assertThat(db.eval("epmesh_local_epmd:start_link(<<\"h3\">>, 4444).")).isEqualTo("ok");
+        assertThat(droppedAtH3()).isZero();
+
+        String connect = "echo >/dev/tcp/%s/4444".formatted(h3.address());
+        h3.run("bash", "-c", connect).orFail();
+        Process outsider = h1.process("bash", "-c", connect).start();
+        eventually().until(() -> droppedAtH3() > 0);
+        assertThat(outsider.isAlive()).as("still connecting").isTrue();
+        h1.kill(outsider);
+    }
+
+    private long droppedAtH3() {
+        String counters = h3.run("nstat", "-asz", "TcpExtTCPMD5NotFound").orFail().out();
+        return Long.parseLong(counters.lines().toList().getLast().split(" +", -1)[1]);
+    }
+
     @Test
     void list_namesThisHostToo_nodeUsesOnlyItsOwnPeer() throws Exception {
         Host h2 = hosts.host(2);

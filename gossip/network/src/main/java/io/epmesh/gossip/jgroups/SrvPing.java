@@ -62,7 +62,7 @@ final class SrvPing extends DNS_PING implements Source {
 
     @Override
     public Found find() throws IOException {
-        Resolver resolver = new Resolver(context());
+        Resolver resolver = new Resolver(context(NameServers.url(ResolvConf.FILE)));
         try {
             requested.clear();
             dnsResolver(resolver).findMembers(null, false, new Responses(false));
@@ -92,10 +92,10 @@ final class SrvPing extends DNS_PING implements Source {
         return "give the full name, and check it with 'dig SRV %s'".formatted(dns_query);
     }
 
-    private static InitialDirContext context() throws IOException {
+    static InitialDirContext context(String nameServers) throws IOException {
         Properties settings = new Properties();
         settings.setProperty(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
-        settings.setProperty(Context.PROVIDER_URL, NameServers.url(ResolvConf.FILE));
+        settings.setProperty(Context.PROVIDER_URL, nameServers);
         settings.setProperty("com.sun.jndi.dns.timeout.retries", "2"); // 3 s for each server
         try {
             return new InitialDirContext(settings);

@@ -24,6 +24,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -39,6 +40,24 @@ class SystemInspectorTest {
     @AfterEach
     void close() {
         inspector.close();
+    }
+
+    @Test
+    void refusedConnection_reasonLacksTheAddress() throws Exception {
+        try (Socket closed = new Socket()) {
+            closed.bind(new InetSocketAddress(LOOPBACK, 0));
+            InetSocketAddress address = new InetSocketAddress(LOOPBACK, closed.getLocalPort());
+
+            assertThat(
+                            Stream.of(
+                                    inspector.connect(address),
+                                    inspector.probePort(address),
+                                    inspector.names(address),
+                                    inspector.identify(address),
+                                    inspector.atPort(address.getPort())))
+                    .extracting(Object::toString)
+                    .allMatch(it -> it.contains("refused") && !it.contains("127.0.0.1"));
+        }
     }
 
     @Test
