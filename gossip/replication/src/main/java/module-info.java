@@ -7,5 +7,5 @@ module io.epmesh.gossip {
     exports io.epmesh.gossip;
     exports io.epmesh.gossip.journal;
     exports io.epmesh.gossip.runtime;
-    exports io.epmesh.gossip.survey;
+    exports io.epmesh.gossip.status;
 }

@@ -131,7 +131,7 @@ function noAnswerSince(time) {
 // Figures.
 
 /**
- * The peer answers requests that wait together with one survey, at most every 2 s. Without
+ * The peer answers requests that wait together with one query, at most every 2 s. Without
  * no-store, the browser sends those for one URL one after the other, across all its pages.
  * The timeout includes the wait for one of the browser's six connections to the peer.
  */

@@ -12,7 +12,7 @@ import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.mappings.Mappings;
 import io.epmesh.gossip.membership.MemberState.Alive;
 import io.epmesh.gossip.replica.Replica;
-import io.epmesh.gossip.survey.Vitals;
+import io.epmesh.gossip.status.Vitals;
 import io.epmesh.gossip.wire.Message.MemberSummary;
 import io.epmesh.gossip.wire.Message.OwnerState;
 import io.epmesh.gossip.wire.VerificationResult;

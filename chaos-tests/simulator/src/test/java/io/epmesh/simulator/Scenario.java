@@ -9,8 +9,8 @@ import io.epmesh.gossip.Mapping;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.replica.StatusQueryProtocol;
-import io.epmesh.gossip.survey.PeerReport;
-import io.epmesh.gossip.survey.Reach;
+import io.epmesh.gossip.status.PeerReport;
+import io.epmesh.gossip.status.Reach;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -47,7 +47,7 @@ import org.pcollections.HashTreePMap;
 /// expect P entry WHOM NAME VALUE|none, expect P finding WHOM NAME FINDING
 /// expect P identity kept|taken, expect converged
 /// expect calm                 no running peer was ever orphaned
-/// expect P status converged   all living peers answer a survey, with one digest
+/// expect P status converged   all living peers answer a status query, with one digest
 /// expect rate N               in the next 30 s, at most N messages for each peer and second
 /// never P …                   as expect, the other way round
 /// ```

@@ -51,7 +51,7 @@ public final class Core {
     private static final long HOST_NAME_SECONDS = 2;
 
     /// How often the peer polls its [HostNamePropagation].
-    private static final long INTRODUCTION_MILLIS = 200;
+    private static final long PROPAGATION_MILLIS = 200;
 
     /// How long the thread `epmd` may take to end, if no server has started on it.
     private static final Duration EPMD_STOP = Duration.ofSeconds(5);
@@ -82,7 +82,7 @@ public final class Core {
     public final MeshSessions sessions;
     private final Hooks hooks;
     private final Lifetime lifetime;
-    private final HostNamePropagation introduction;
+    private final HostNamePropagation propagation;
     private final EpmdStarter epmdStarter;
 
     /// Empty if the operator has set `host-name`.
@@ -102,8 +102,9 @@ public final class Core {
         this.hooks = hooks;
         this.lifetime = lifetime;
         Replication replication = registry.replication();
-        introduction =
-                registry.introduction(() -> hooks.files().apply(Optional.empty()).hostsPending());
+        propagation =
+                registry.hostNamePropagation(
+                        () -> hooks.files().apply(Optional.empty()).hostsPending());
         defaultNames =
                 configuration.isDefault(ConfigurationKey.HOST_NAME)
                         ? Optional.of(
@@ -199,7 +200,7 @@ public final class Core {
     public void join() throws IOException {
         Replication replication = registry.replication();
         replication.start();
-        followIntroduction();
+        pollPropagation();
         if (defaultNames.isPresent()) {
             var _ =
                     registry.scheduler()
@@ -227,16 +228,16 @@ public final class Core {
         boolean hasNewName = !registry.nodes().hosts().containsAll(names);
         registry.network().renamed(names);
         if (hasNewName) {
-            introduction.renamed();
-            followIntroduction();
+            propagation.renamed();
+            pollPropagation();
         }
     }
 
     /// Polls the [HostNamePropagation] until it is over. Its timer starts only at the first
     /// `isOver` call after the peer has joined, so without polling it would start late.
-    private void followIntroduction() {
-        if (!introduction.isOver()) {
-            registry.schedule(this::followIntroduction, INTRODUCTION_MILLIS);
+    private void pollPropagation() {
+        if (!propagation.isOver()) {
+            registry.schedule(this::pollPropagation, PROPAGATION_MILLIS);
         }
     }
 
@@ -254,7 +255,7 @@ public final class Core {
         // Read in this order, because a check restarts the propagation before it notes the name.
         boolean isNew =
                 defaultNames.filter(DefaultHostNames::isOutdated).isPresent()
-                        || !introduction.isOver();
+                        || !propagation.isOver();
         return (hasJoined && isNew ? own.onNewHost() : own)
                 .withConfigurationProblems(sessions.problems());
     }

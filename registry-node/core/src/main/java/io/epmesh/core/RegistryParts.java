@@ -88,7 +88,7 @@ public record RegistryParts(
 
     /// Creates the tracker of the startup phase in which this peer waits for the others to learn of
     /// its host. Call this once, before gossip starts.
-    HostNamePropagation introduction(BooleanSupplier hostsPending) {
+    HostNamePropagation hostNamePropagation(BooleanSupplier hostsPending) {
         return new HostNamePropagation(
                 replication.previouslyKnownPeers(),
                 () -> {

@@ -13,7 +13,7 @@ import io.epmesh.gossip.discovery.NetworkSettings;
 import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.runtime.Gossip;
 import io.epmesh.gossip.runtime.GossipStatistics;
-import io.epmesh.gossip.survey.Vitals;
+import io.epmesh.gossip.status.Vitals;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -22,18 +22,18 @@ class LayeringTest {
 
     @ParameterizedTest
     @CsvSource({
-        "runtime, replica mappings wire journal entries membership survey",
-        "replica, entries mappings membership wire survey",
+        "runtime, replica mappings wire journal entries membership status",
+        "replica, entries mappings membership wire status",
         "entries, membership wire",
-        "mappings, wire survey",
+        "mappings, wire status",
         "membership, wire",
         "stack, jgroups discovery transport",
         "jgroups, discovery transport",
         "discovery, transport",
         "transport, ''",
-        "wire, survey",
+        "wire, status",
         "journal, ''",
-        "survey, ''"
+        "status, ''"
     })
     void package_usesOnlyThoseBelowIt(String name, String below) {
         String[] allowed =

@@ -7,7 +7,7 @@ import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.Mapping;
 import io.epmesh.gossip.Mapping.Candidate;
 import io.epmesh.gossip.WriterId;
-import io.epmesh.gossip.survey.Difference;
+import io.epmesh.gossip.status.Difference;
 import io.epmesh.gossip.wire.Arrival;
 import io.epmesh.gossip.wire.Fingerprint;
 import io.epmesh.gossip.wire.MappingWrite;

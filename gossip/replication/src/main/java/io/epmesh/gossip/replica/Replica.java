@@ -19,7 +19,7 @@ import io.epmesh.gossip.mappings.Writes;
 import io.epmesh.gossip.membership.Broadcast;
 import io.epmesh.gossip.membership.Member;
 import io.epmesh.gossip.membership.Membership;
-import io.epmesh.gossip.survey.Vitals;
+import io.epmesh.gossip.status.Vitals;
 import io.epmesh.gossip.wire.Arrival;
 import io.epmesh.gossip.wire.MappingWrite;
 import io.epmesh.gossip.wire.Message;

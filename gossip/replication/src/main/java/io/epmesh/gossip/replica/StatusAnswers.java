@@ -2,9 +2,9 @@ package io.epmesh.gossip.replica;
 
 import io.epmesh.gossip.Digest;
 import io.epmesh.gossip.PeerId;
-import io.epmesh.gossip.survey.Difference;
-import io.epmesh.gossip.survey.PeerReport;
-import io.epmesh.gossip.survey.Vitals;
+import io.epmesh.gossip.status.Difference;
+import io.epmesh.gossip.status.PeerReport;
+import io.epmesh.gossip.status.Vitals;
 import io.epmesh.gossip.wire.Message.Summary;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -7,7 +7,7 @@ import io.epmesh.gossip.Key;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.StateVersion;
 import io.epmesh.gossip.WriterId;
-import io.epmesh.gossip.survey.Vitals;
+import io.epmesh.gossip.status.Vitals;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;

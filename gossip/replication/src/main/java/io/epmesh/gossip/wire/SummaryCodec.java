@@ -4,7 +4,7 @@ import io.epmesh.base.bytes.FieldReader;
 import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.gossip.Digest;
-import io.epmesh.gossip.survey.Vitals;
+import io.epmesh.gossip.status.Vitals;
 import io.epmesh.gossip.wire.Message.Probe;
 import io.epmesh.gossip.wire.Message.Summary;
 import java.util.HashMap;

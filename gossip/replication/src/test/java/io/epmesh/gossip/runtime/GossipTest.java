@@ -18,8 +18,8 @@ import io.epmesh.gossip.WriteOutcome.Refused;
 import io.epmesh.gossip.journal.Journal;
 import io.epmesh.gossip.mappings.JournalCodec;
 import io.epmesh.gossip.mappings.Mappings;
-import io.epmesh.gossip.survey.PeerReport;
-import io.epmesh.gossip.survey.Reach;
+import io.epmesh.gossip.status.PeerReport;
+import io.epmesh.gossip.status.Reach;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -108,7 +108,7 @@ class GossipTest {
                                             A)))); // a no-op that returns after the query is sent
             mayShow.release();
             Polling.await("it is about to show the removal").until(() -> held.get() == 2);
-            networks.time.advanceUntil("the survey has ended", statuses::isDone);
+            networks.time.advanceUntil("the query has ended", statuses::isDone);
 
             assertThat(
                             await(statuses)

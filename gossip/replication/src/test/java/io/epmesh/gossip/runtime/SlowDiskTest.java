@@ -12,7 +12,7 @@ import io.epmesh.gossip.WriteOutcome.Done;
 import io.epmesh.gossip.WriteOutcome.Refused;
 import io.epmesh.gossip.WriteOutcome.Unknown;
 import io.epmesh.gossip.journal.FaultyDisk;
-import io.epmesh.gossip.survey.PeerReport;
+import io.epmesh.gossip.status.PeerReport;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.epmesh.gossip.Key;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.StateVersion;
 import io.epmesh.gossip.WriterId;
-import io.epmesh.gossip.survey.Vitals;
+import io.epmesh.gossip.status.Vitals;
 import io.epmesh.gossip.wire.Message.Alive;
 import io.epmesh.gossip.wire.Message.BroadcastUpdate;
 import io.epmesh.gossip.wire.Message.Bundle;

@@ -17,7 +17,7 @@ import io.epmesh.core.lookup.TargetLocator;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.UnavailableException;
 import io.epmesh.gossip.WriteOutcome;
-import io.epmesh.gossip.survey.PeerReport;
+import io.epmesh.gossip.status.PeerReport;
 import io.epmesh.names.table.NameTable;
 import java.time.Duration;
 import java.util.ArrayList;

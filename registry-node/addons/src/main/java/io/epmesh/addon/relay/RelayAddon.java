@@ -9,7 +9,7 @@ import io.epmesh.core.lookup.Resolver;
 import io.epmesh.core.mesh.Replication;
 import io.epmesh.core.session.SessionHooks;
 import io.epmesh.core.session.StoppingNodes;
-import io.epmesh.gossip.survey.Reach;
+import io.epmesh.gossip.status.Reach;
 import io.netty.util.concurrent.Ticker;
 import java.io.IOException;
 

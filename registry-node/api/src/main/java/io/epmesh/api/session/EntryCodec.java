@@ -145,7 +145,7 @@ final class EntryCodec {
                 f.time("since"),
                 new NodeEntry.Protocol(
                         f.u16("highestVersion"), f.u16("lowestVersion"), f.u8("protocol")),
-                f.choice("standing", RANKS),
+                f.choice("rank", RANKS),
                 f.hasMore() ? f.bool("mayAsk") : type == NodeEntry.Type.NORMAL,
                 Optional.of(f.hasMore() ? f.string("localAddress") : "")
                         .filter(it -> !it.isEmpty()),
@@ -258,7 +258,9 @@ final class EntryCodec {
                 in.hasMore() ? in.list("unwritten", EntryCodec::unwritten) : List.of(),
                 in.hasMore() ? in.list("refused", EntryCodec::refused) : List.of(),
                 in.hasMore() && in.bool("hostIsNew"),
-                in.hasMore() ? in.list("mistakes", EntryCodec::configurationProblem) : List.of());
+                in.hasMore()
+                        ? in.list("configurationProblems", EntryCodec::configurationProblem)
+                        : List.of());
     }
 
     static void configurationProblem(FieldWriter out, ConfigurationProblem it) {
@@ -269,7 +271,7 @@ final class EntryCodec {
     static ConfigurationProblem configurationProblem(FieldReader in) {
         return entry(
                 in,
-                "mistake",
+                "configurationProblem",
                 f ->
                         new ConfigurationProblem(
                                 f.string("node"),
@@ -418,7 +420,7 @@ final class EntryCodec {
                                 f.string("id"),
                                 f.string("host"),
                                 f.hasMore()
-                                        ? f.optional("told", EntryCodec::measurement)
+                                        ? f.optional("measurement", EntryCodec::measurement)
                                         : Optional.empty(),
                                 f.hasMore() ? f.list("lags", EntryCodec::lag) : List.of()));
     }
@@ -433,7 +435,7 @@ final class EntryCodec {
 
     private static Status.Measurement measurement(FieldReader in) {
         return in.record(
-                "told",
+                "measurement",
                 f ->
                         new Status.Measurement(
                                 Duration.ofMillis(f.i64("uptime")),

@@ -16,7 +16,7 @@ import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.journal.Journal;
 import io.epmesh.gossip.runtime.Gossip;
-import io.epmesh.gossip.survey.Vitals;
+import io.epmesh.gossip.status.Vitals;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.names.table.NameEvents;
 import io.epmesh.names.table.NameTable;

@@ -1,4 +1,4 @@
-package io.epmesh.gossip.survey;
+package io.epmesh.gossip.status;
 
 /// Which peers a status query asks.
 public enum Reach {

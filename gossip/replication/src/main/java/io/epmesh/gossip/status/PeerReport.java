@@ -1,4 +1,4 @@
-package io.epmesh.gossip.survey;
+package io.epmesh.gossip.status;
 
 import io.epmesh.gossip.Digest;
 import java.time.Duration;
