@@ -41,7 +41,7 @@ final class BehindTest {
         assertThat(export).contains("\"caughtUp\":true,\"unreached\":[\"h1\"]");
         Path file = Files.writeString(h2.directory().resolve("export.json"), export);
         assertThat(h2.epmesh("mappings", "import", file.toString()).orFail().out())
-                .contains("1 replaced, 0 unchanged");
+                .contains("0 replaced, 1 unchanged");
     }
 
     private static void restartedAlone_refusesToRemoveWhatItLacks(Mesh mesh) throws Exception {

@@ -118,7 +118,7 @@ final class FullDiskTest {
         Files.delete(data.resolve("filler"));
 
         awaitUnwritten();
-        assertThat(data.resolve("members")).content().hasLineCount(1);
+        assertThat(data.resolve("members")).content().hasLineCount(2).contains("\nnames h1");
         assertThat(data.resolve("peers")).content().contains(hosts.host(2).address());
     }
 

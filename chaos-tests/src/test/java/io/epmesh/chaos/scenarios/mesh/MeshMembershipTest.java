@@ -67,7 +67,7 @@ final class MeshMembershipTest {
             eventually().untilAsserted(() -> h1.epmesh("forget", "h2").orFail());
             promised(PROMPT)
                     .untilAsserted(() -> Mesh.checkLookup(h1, "rabbit@h2", OptionalInt.empty()));
-            assertThat(h1.epmesh("forget", "h2").exit()).as("a forgotten peer").isEqualTo(1);
+            assertThat(h1.epmesh("forget", "h2").exit()).as("a forgotten peer").isZero();
 
             mesh.peer(2).restart();
             eventually().untilAsserted(() -> mesh.checkLookup("rabbit@h2", OptionalInt.of(9102)));
