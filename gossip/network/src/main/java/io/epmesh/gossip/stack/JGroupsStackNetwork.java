@@ -140,6 +140,11 @@ final class JGroupsStackNetwork implements MeshNetwork {
         return isOnlySeed;
     }
 
+    /// The channel, while the stack runs.
+    Optional<StackChannel> channel() {
+        return channel;
+    }
+
     @Override
     public PeerSearch search() {
         return search;
