@@ -336,7 +336,10 @@ public final class SystemInspector implements Inspector, AutoCloseable {
 
     @Override
     public EpmdResult.OfNames names(InetSocketAddress epmd) {
-        return new EpmdClient(epmd, timeout).names();
+        EpmdResult.OfNames result = new EpmdClient(epmd, timeout).names();
+        return result instanceof EpmdResult.Unavailable(String reason)
+                ? new EpmdResult.Unavailable(withoutAddress(reason))
+                : result;
     }
 
     @Override
