@@ -85,11 +85,11 @@ for count in 10000 100000; do
         time_etcd "$count"
         line+=" $millis"
         [[ ! $older ]] || time_epmesh "$older" "$count"
-        echo "$line $millis"
+        echo "$line $millis" | awk '{ printf "%d %d %.2f %d\n", $1, $2, $1 / $2, $3 }'
     done >"$work/times"
     cells=("$count")
-    for column in '$1' '$2' 'sprintf("%.2f", $1 / $2)' ${older:+'$3'}; do
-        cells+=("$(awk "{ print $column }" "$work/times" | spread)")
+    for column in 1 2 3 ${older:+4}; do
+        cells+=("$(cut -d ' ' -f "$column" "$work/times" | spread)")
     done
     printf '| %s ' "${cells[@]}"
     echo '|'

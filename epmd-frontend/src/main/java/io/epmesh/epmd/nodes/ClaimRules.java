@@ -57,9 +57,10 @@ final class ClaimRules {
         lastClaims.replace(
                 new InetSocketAddress(claim.source(), claim.request().info().port()), claim.name());
         Slot slot = slots.get(claim.name());
+        RegistrationHolder holder = slot == null ? null : slot.holder();
         if (slot == null) {
             boolean _ = admit(claim, new WaitingClaims(), now);
-        } else if (slot.holder() instanceof RegistrationHolder holder && claim.resumes(holder)) {
+        } else if (holder != null && claim.resumes(holder)) {
             slots.emit(new Effect.Dismiss(holder));
             boolean isSuccessor = slot.isInDoubt() && claim.contradicts(slot.node());
             if (claim.hasEndpointOf(slot.node()) && !isSuccessor) {
@@ -183,8 +184,8 @@ final class ClaimRules {
     }
 
     void checkConnectionIfDue(Slot slot, Now now) {
-        while (slot.holder() instanceof RegistrationHolder holder
-                && slot.waiting.nextEndOfGrace() <= now.nanos()) {
+        RegistrationHolder holder = slot.holder();
+        while (holder != null && slot.waiting.nextEndOfGrace() <= now.nanos()) {
             RegistrationHolder rival = slot.waiting.beginNextReview().holder();
             slots.emit(new Effect.CheckConnection(slot.node().name(), holder, rival));
         }

@@ -99,7 +99,8 @@ public final class NodeTable {
     }
 
     private void stopped(Slot slot, Now now) {
-        if (slot.holder() instanceof RegistrationHolder holder) {
+        RegistrationHolder holder = slot.holder();
+        if (holder != null) {
             slots.emit(new Effect.Dismiss(holder));
         }
         claims.end(slot, now);

@@ -19,10 +19,10 @@ class AddressOrderTest {
     private static final String HOST =
             """
             unshare --map-root-user --net sh -ec '
-                ip link add a type veth peer name b
-                for last in 5 2 9; do ip address add 10.9.0.$last/24 dev a; done
-                ip link set a up
-                ip link set b up
+                ip link add eth0 type veth peer name eth1
+                for last in 5 2 9; do ip address add 10.9.0.$last/24 dev eth0; done
+                ip link set eth0 up
+                ip link set eth1 up
                 exec "$@"' sh\
             """;
 

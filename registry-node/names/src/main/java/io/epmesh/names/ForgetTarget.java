@@ -14,6 +14,8 @@ public sealed interface ForgetTarget {
 
     record Refused(String reason) implements ForgetTarget {}
 
+    /// Finds the peer among those of a listing.
+    ///
     /// @param name an id, a unique prefix of an id, or a host name
     static ForgetTarget of(String name, List<PeerEntry> peers) {
         List<PeerEntry> named =

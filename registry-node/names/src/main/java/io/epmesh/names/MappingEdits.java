@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 ///
 /// @param additions each has an address
 public record MappingEdits(List<MappingRequest> additions, List<FullName> removals) {
-    /// @throws IllegalArgumentException if two changes are for the same node
+    /// Throws [IllegalArgumentException] if two changes are for the same node.
     public MappingEdits {
         additions = List.copyOf(additions);
         removals = List.copyOf(removals);

@@ -33,7 +33,7 @@ record TargetRules(
 
     private record Stored(MappingTarget target) implements Given {}
 
-    /// @return empty if the host is not known
+    /// {@return the target; empty if the host is not known}
     Optional<MappingTarget> decide() {
         return switch (classify()) {
             case PeerName(Host host) -> Optional.of(ofPeerName(host));

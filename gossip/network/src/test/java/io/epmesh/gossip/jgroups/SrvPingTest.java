@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 class SrvPingTest {
     /// The JDK asks four times, for 15 s in all, unless it knows our retry property.
     @Test
+    @SuppressWarnings("BanJNDI") // the server never answers, and DNS carries no Java objects
     void silentNameServer_isAskedTwice() throws Exception {
         try (DatagramChannel server = DatagramChannel.open()) {
             server.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0))

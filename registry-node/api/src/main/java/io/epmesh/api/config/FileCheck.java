@@ -25,6 +25,8 @@ public final class FileCheck {
         this.peerUser = peerUser;
     }
 
+    /// Finds the files of `next` that its peer could not use.
+    ///
     /// @param config the file from which `next` was read
     /// @param running the configuration of the peer that `next` would replace
     public static List<Obstacle> obstacles(

@@ -1,6 +1,5 @@
 package io.epmesh.api.config;
 
-import io.epmesh.api.session.MeshClient;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.base.system.OwnAddresses;
@@ -15,6 +14,7 @@ import java.net.StandardSocketOptions;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.channels.UnsupportedAddressTypeException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,6 +25,8 @@ import java.util.stream.Collectors;
 /// Checks whether a peer could open its ports. It binds each for a moment without listening, so no
 /// client can connect and no starting program is hindered.
 public final class ListenCheck {
+    private static final Duration EPMD_TIMEOUT = Duration.ofSeconds(5);
+
     private final Configuration next;
 
     /// The ports of the running peer, which a restart frees.
@@ -51,6 +53,8 @@ public final class ListenCheck {
         this.own = running.map(ListenCheck::ports).orElse(List.of());
     }
 
+    /// Finds the addresses and ports of `next` that cannot be opened.
+    ///
     /// @param running the configuration of the peer that `next` would replace
     public static List<Obstacle> obstacles(Configuration next, Optional<Configuration> running)
             throws InterruptedException {
@@ -173,7 +177,7 @@ public final class ListenCheck {
 
     private boolean answersLikeEpmd() {
         var address = new InetSocketAddress(OwnAddresses.loopback(), next.epmd().port());
-        return new EpmdClient(address, MeshClient.TIMEOUT).names() instanceof EpmdResult.Listed;
+        return new EpmdClient(address, EPMD_TIMEOUT).names() instanceof EpmdResult.Listed;
     }
 
     /// The programs whose listeners keep a port from being bound, as far as this user may see them.

@@ -27,7 +27,7 @@ public record MappingBatch(List<Change> changes) {
     ///
     /// @param put empty for a removal
     public record Change(String node, Optional<Put> put) {
-        /// @param request has an address
+        /// {@return the addition of a mapping whose request has an address}
         public static Change of(MappingRequest request) {
             Put put =
                     new Put(
@@ -88,6 +88,8 @@ public record MappingBatch(List<Change> changes) {
         }
     }
 
+    /// Validates the changes.
+    ///
     /// @throws IllegalArgumentException if a change is invalid, or their number is
     public MappingEdits checked() {
         Ranges.check("changes", changes.size(), 1, MAX_CHANGES);

@@ -79,7 +79,7 @@ public final class ForgetCommand implements Command {
             throw new UsageException(
                     orphaned
                             ? "PEER and --orphaned are both given (expected: one of them)"
-                            : "missing PEER: id, prefix of an id, or host name; or give --orphaned");
+                            : "missing PEER: id, prefix of an id, or host name; or --orphaned");
         }
         if (olderThan.isPresent() && !orphaned) {
             throw new UsageException("--older-than needs --orphaned");
@@ -130,8 +130,8 @@ public final class ForgetCommand implements Command {
         if (unheard > 0) {
             peer.terminal()
                     .error(
-                            ("note: skipped %s that this peer has not heard of since its start. Name"
-                                            + " them, or leave out --older-than")
+                            ("note: skipped %s that this peer has not heard of since its"
+                                            + " start. Name them, or leave out --older-than")
                                     .formatted(Words.count(unheard, "orphaned peer")));
         }
         return labels;

@@ -50,6 +50,7 @@ public final class Progress {
 
     /// Java tells only whether standard input and output are both a terminal, which they are not in
     /// a pipeline. Linux shows standard error itself.
+    @SuppressWarnings("SystemConsoleNull") // JDK 25 has no console without a terminal
     private static boolean errorsGoToTerminal() {
         try {
             String device = Files.readSymbolicLink(Path.of("/proc/self/fd/2")).toString();

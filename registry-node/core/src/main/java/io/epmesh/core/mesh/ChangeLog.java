@@ -30,6 +30,8 @@ public final class ChangeLog {
         this.maxLines = maxLines;
     }
 
+    /// Creates a log with a line for each change.
+    ///
     /// @param caller describes the caller, whose name may become known later; any thread calls it
     public static ChangeLog of(Supplier<String> caller) {
         return new ChangeLog(caller, Long.MAX_VALUE);
