@@ -27,9 +27,9 @@ class AddressOrderTest {
             """;
 
     @Test
-    void primaryAddress_comesFirst_andIsPreferred() throws Exception {
+    void primaryAddress_isListedLast_andIsPreferred() throws Exception {
         assertThat(RestrictedJvm.run(HOST, Probe.class, "").lines())
-                .contains("first: /10.9.0.5", "best: /10.9.0.5");
+                .contains("last: /10.9.0.5", "best: /10.9.0.5");
     }
 
     /// Runs on that host.
@@ -38,8 +38,8 @@ class AddressOrderTest {
 
         public static void main(String[] arguments) {
             List<InetAddress> addresses = OwnAddresses.nonLoopback();
-            System.out.println("first: " + addresses.getFirst());
-            System.out.println("best: " + AddressPreference.NONE.best(addresses.reversed()));
+            System.out.println("last: " + addresses.getLast());
+            System.out.println("best: " + AddressPreference.NONE.best(addresses));
         }
     }
 }
