@@ -59,8 +59,8 @@ public final class ConfigCheckCommand implements Command {
                         text -> peer.format = Usage.choice(Format.class, "--format", text))
                 .note(
                         "It changes nothing, and needs no running peer. If one runs, its own ports"
-                                + " count as free. The exit code is 2 if there are errors. Run it as"
-                                + " root or as the peer's user.")
+                                + " count as free. The exit code is 2 if there are errors. Run it"
+                                + " as root or as the peer's user.")
                 .example("epmesh config check --config epmesh.conf");
     }
 
