@@ -24,12 +24,12 @@ layers_missing() {
     done <<<"$layers_kinds"
 }
 
-# The skipped tests that no installation would bring back: they belong to a long run, to another
-# release of Erlang or to a user who is not root, or they need the history that a source archive lacks.
-layers_planned_skips='verify --long|[(]otp-|root may read every file|epmdless_versions_SUITE'
+# The reasons for which a test is skipped on any machine: it belongs to a long run, to another
+# release of Erlang, or to a user who is not root.
+layers_planned_skips='verify --long|[(]otp-|root may read every file'
 
 # Prints each other reason for which the file $1 has skipped tests, such as a missing tool.
 layers_forced_skips() {
     awk -F '\t' -v planned="$layers_planned_skips" \
-        '$1 == "skipped" && $0 !~ planned && !seen[$3]++ { print "not run: " $2 ": " $3 }' "$1"
+        '$1 == "skipped" && $3 !~ planned && !seen[$3]++ { print "not run: " $2 ": " $3 }' "$1"
 }
