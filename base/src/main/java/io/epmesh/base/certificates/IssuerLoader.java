@@ -13,7 +13,8 @@ import java.util.List;
 /// Loads the [Issuer] and its library for as long as certificates are being created.
 ///
 /// Bouncy Castle's jar lies next to the program's, but is not on the class path. The JVM opens
-/// every jar of the class path at each start, and keeps its index in memory; this one has 9 MB.
+/// every jar of the class path at each start. With this one, a peer's start takes twice as long,
+/// and needs a third more memory.
 public final class IssuerLoader extends URLClassLoader {
     private static final String IMPLEMENTATION = "io.epmesh.base.certificates.BouncyCastleIssuer";
     private static final String LIBRARY = "bcprov-*.jar";

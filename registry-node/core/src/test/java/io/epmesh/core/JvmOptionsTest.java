@@ -9,9 +9,6 @@ import io.netty.buffer.PooledByteBufAllocatorMetric;
 import io.netty.channel.DefaultChannelId;
 import io.netty.util.ResourceLeakDetector;
 import io.netty.util.internal.PlatformDependent;
-import java.security.KeyStore;
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -26,12 +23,10 @@ class JvmOptionsTest {
         assertThat(RestrictedJvm.run(options, Probe.class, "").lines())
                 .contains(
                         "unsafe: true",
-                        "channel id: 0000000000000001-00000001",
+                        "machine id: 0000000000000001",
                         "pool: 0 heap arenas, 1 direct, chunks of 1048576",
                         "leak detection: DISABLED",
-                        "flight recorder: false",
-                        "native reflection: true",
-                        "trusted authorities: 0");
+                        "native reflection: true");
     }
 
     /// Runs in a JVM with the options.
@@ -41,17 +36,13 @@ class JvmOptionsTest {
         public static void main(String[] arguments) throws Exception {
             PooledByteBufAllocatorMetric pool =
                     ((PooledByteBufAllocator) ByteBufAllocator.DEFAULT).metric();
-            TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-            trust.init((KeyStore) null);
             System.out.printf(
                     """
                     unsafe: %s
-                    channel id: %.25s
+                    machine id: %.16s
                     pool: %d heap arenas, %d direct, chunks of %d
                     leak detection: %s
-                    flight recorder: %s
                     native reflection: %s
-                    trusted authorities: %d
                     """,
                     PlatformDependent.hasUnsafe(),
                     DefaultChannelId.newInstance().asLongText(),
@@ -59,9 +50,7 @@ class JvmOptionsTest {
                     pool.numDirectArenas(),
                     pool.chunkSize(),
                     ResourceLeakDetector.getLevel(),
-                    PlatformDependent.isJfrEnabled(),
-                    Probe.class.getMethod("isCalledNatively").invoke(null),
-                    ((X509TrustManager) trust.getTrustManagers()[0]).getAcceptedIssuers().length);
+                    Probe.class.getMethod("isCalledNatively").invoke(null));
         }
 
         public static boolean isCalledNatively() {

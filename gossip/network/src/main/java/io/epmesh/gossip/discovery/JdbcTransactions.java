@@ -30,7 +30,6 @@ public final class JdbcTransactions {
     private static final int LOCK_MILLIS = 1_000;
 
     private static final int MAX_PASSWORD_BYTES = 4_096;
-    private static final String TRUST_STORE = "javax.net.ssl.trustStore";
 
     /// Matches the URL's `currentSchema` parameter, which is removed and applied to each
     /// transaction instead. A value with an invalid percent escape does not match, so it stays in
@@ -55,18 +54,6 @@ public final class JdbcTransactions {
                         .map(it -> URLDecoder.decode(it.group(1), StandardCharsets.UTF_8))
                         .reduce((_, last) -> last);
         passwordFile = database.passwordFile();
-        if (url.contains("sslfactory=")) {
-            restoreTrustStore();
-        }
-    }
-
-    /// Turns Java's default trust store back on. The launcher sets it to `NONE` to save memory,
-    /// since connections between peers never use it, but the driver's `DefaultJavaSSLFactory` needs
-    /// it. If a store type such as PKCS11 is set too, `NONE` comes from the operator and stays.
-    public static void restoreTrustStore() {
-        if (System.getProperty(TRUST_STORE + "Type") == null) {
-            System.getProperties().remove(TRUST_STORE, "NONE");
-        }
     }
 
     /// Commits the work, or rolls it back. A pooler would drop a connection to the server that is

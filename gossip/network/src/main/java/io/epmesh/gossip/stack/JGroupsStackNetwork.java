@@ -4,7 +4,6 @@ import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.discovery.AddressBook;
-import io.epmesh.gossip.discovery.JdbcTransactions;
 import io.epmesh.gossip.discovery.JoinLoop;
 import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.gossip.discovery.MeshNetwork;
@@ -94,7 +93,6 @@ final class JGroupsStackNetwork implements MeshNetwork {
     @Override
     public void start(Listener listener) {
         JGroupsProcess.prepare();
-        JdbcTransactions.restoreTrustStore(); // discovery may use HTTPS or a database
         loop.start(Thread.ofPlatform().daemon(), search, RETRY, () -> attempt(listener));
     }
 
