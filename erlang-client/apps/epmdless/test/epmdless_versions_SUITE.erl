@@ -21,14 +21,12 @@ suite() ->
 
 init_per_suite(Config) ->
     Dir = ?config(priv_dir, Config),
-    Releases = releases(),
-    case os:find_executable("git") =/= false andalso lists:all(fun is_in_git/1, Releases) of
-        true ->
-            Older = [compile(checkout(It, Dir), Dir ++ It ++ "-lib") || It <- Releases],
-            Current = compile(epmesh_tree:root(), Dir ++ "lib"),
+    case epmesh_releases:since(?FIRST_VERSION, Dir) of
+        {ok, Older} ->
+            Current = epmesh_releases:compile(epmesh_tree:root(), Dir ++ "lib"),
             epmesh_world:suite_peer([], [{older, Older}, {current, Current} | Config]);
-        false ->
-            {skip, "needs git, and a clone with the history of the releases"}
+        {skip, _} = Skip ->
+            Skip
     end.
 
 end_per_suite(Config) ->
@@ -102,23 +100,3 @@ chunks(Ebin, Name) ->
 
 unique() ->
     list_to_atom("n" ++ integer_to_list(erlang:unique_integer([positive]))).
-
-is_in_git(Commit) ->
-    element(1, epmesh_project:run("git", ["cat-file", "-e", Commit], epmesh_tree:root(), [])) =:= 0.
-
-checkout(Commit, Dir) ->
-    Tree = filename:join(Dir, Commit),
-    Script = "mkdir \"$1\" && git archive \"$0\" erlang-client | tar -x -C \"$1\"",
-    {0, _} = epmesh_project:run("sh", ["-c", Script, Commit, Tree], epmesh_tree:root(), []),
-    Tree.
-
-compile(Tree, Lib) ->
-    {0, _} = epmesh_project:run("sh", ["erlang-client/compile", Lib], Tree, []),
-    Lib.
-
-%% The commits of the first supported release and of all later ones.
-releases() ->
-    {ok, Text} = file:read_file(filename:join(epmesh_tree:root(), "packaging/releases.tsv")),
-    Rows = [string:lexemes(Line, "\t") || Line <- string:lexemes(binary_to_list(Text), "\n")],
-    [_ | _] = Supported = lists:dropwhile(fun([First | _]) -> First =/= ?FIRST_VERSION end, Rows),
-    [Commit || [_Version, Commit] <- Supported].

@@ -10,13 +10,16 @@
 %% module executes them. Without a second carrier, bytes are only copied. The *window* bounds the
 %% buffered bytes; a busy stream borrows a larger window from the node's epmesh_budget.
 %%
+%% A carrier has a timer, its *tick*, only while there is something to do, so an idle one costs no
+%% processor time. epmesh_heartbeat decides what a stream sends at a tick.
+%%
 %% A carrier never blocks in a callback. It has no supervisor, because a connection must outlive the
 %% application and each gen_server of this library.
 -module(epmesh_carrier).
 
 -behaviour(gen_server).
 
--export([spawn/2, copy/3, stream/4, offer/4, tell/2, progress/1, abandon/1]).
+-export([spawn/2, copy/3, stream/4, offer/4, tell/2, probe/2, progress/1, abandon/1]).
 -export([init/1, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
 -export_type([progress/0]).
@@ -35,8 +38,12 @@
     peer := binary() | undefined
 }.
 %% forwarded: the other node reaches its peer through a forwarded port (EPMESH_VIA).
+%% quiet: the other node has said that it needs no heartbeats.
 -type identity() :: #{
-    ends := epmesh_liveness:ends(), key := epmesh_stream_auth:key(), forwarded := boolean()
+    ends := epmesh_liveness:ends(),
+    key := epmesh_stream_auth:key(),
+    forwarded := boolean(),
+    quiet := boolean()
 }.
 
 -record(state, {
@@ -45,9 +52,8 @@
     %% draining: one socket has closed, and the carrier waits for the other's receiver to close.
     mode :: copying | streaming | draining,
     copied = 0 :: non_neg_integer(),
-    ticks = 0 :: non_neg_integer(),
-    %% Whether the cable has brought bytes since the last tick.
-    is_heard = false :: boolean(),
+    is_ticking = false :: boolean(),
+    heartbeat :: epmesh_heartbeat:heartbeat() | undefined,
     is_polling = false :: boolean(),
     stream = epmesh_stream:new() :: epmesh_stream:stream(),
     chunks = epmesh_chunks:new() :: epmesh_chunks:reader(),
@@ -56,6 +62,8 @@
     key :: epmesh_stream_auth:key() | undefined,
     %% The epmesh_streams process with which this stream is registered.
     registry :: pid() | undefined,
+    %% The ends by which that process has assigned this stream to a group of epmesh_probes.
+    probed_as :: epmesh_liveness:ends() | undefined,
     window = epmesh_budget:min_window() :: pos_integer(),
     %% The demand for memory since the last tick. asked: a larger window was requested, but not
     %% granted yet. grown: a larger window was granted.
@@ -83,14 +91,21 @@ copy(Near, Far, Early) ->
     gen_server:enter_loop(?MODULE, [], flow(State)).
 
 -spec stream(gen_tcp:socket(), gen_tcp:socket(), epmesh_chunks:input(), identity()) -> no_return().
-stream(Near, Far, Input, #{ends := Ends, key := Key, forwarded := IsForwarded}) ->
-    State = (new(Near, Far, streaming, IsForwarded))#state{
-        ends = epmesh_liveness:locate(Ends), key = Key, registry = whereis(epmesh_streams)
+stream(Near, Far, Input, #{ends := Ends, key := Key, forwarded := IsForwarded, quiet := IsQuiet}) ->
+    New = (new(Near, Far, streaming, IsForwarded))#state{
+        heartbeat = epmesh_heartbeat:new(map_get(role, Ends)),
+        ends = epmesh_liveness:locate(Ends),
+        key = Key,
+        registry = monitor_registry(whereis(epmesh_streams))
     },
-    gen_server:enter_loop(?MODULE, [], flow(input(Input, State))).
+    Agreed =
+        case IsQuiet of
+            true -> output(epmesh_stream:quiet(New#state.stream), New);
+            false -> New
+        end,
+    gen_server:enter_loop(?MODULE, [], keep_ticking(flow(input(Input, Agreed)))).
 
 new(Near, Far, Mode, IsForwarded) ->
-    _ = erlang:send_after(ms(tick), self(), tick),
     #state{
         near = epmesh_socket:new(Near, epmesh_budget:min_window()),
         far = epmesh_socket:new(Far, epmesh_budget:min_window()),
@@ -111,6 +126,10 @@ offer(Carrier, Far, Number, Input) ->
 %% decided.
 -spec tell(pid(), dial | give_up) -> ok.
 tell(Carrier, Decision) -> gen_server:cast(Carrier, Decision).
+
+%% Tells the carrier of a quiet stream to check its cable, as epmesh_probes has decided.
+-spec probe(pid(), epmesh_probes:kind()) -> ok.
+probe(Carrier, Kind) -> gen_server:cast(Carrier, {probe, Kind}).
 
 %% Returns how many bytes of this node's output were read and delivered. Also asks the other end for
 %% an ack, so that the next call has newer counts.
@@ -133,7 +152,7 @@ handle_call(progress, _From, #state{mode = streaming, stream = Stream} = State) 
             true -> 0;
             false -> epmesh_stream:unacknowledged(Stream)
         end,
-    {reply, progress(epmesh_stream:sent(Stream), Held, State), ping(State)};
+    {reply, progress(epmesh_stream:sent(Stream), Held, State), keep_ticking(ping(State))};
 handle_call(progress, _From, #state{copied = Copied, far = Far} = State) ->
     {reply, progress(Copied, epmesh_socket:queued(Far), State), State};
 handle_call(abandon, _From, State) ->
@@ -156,6 +175,13 @@ handle_cast({offered, Far, Number, Input}, State) ->
 handle_cast(dial, #state{ends = Ends, key = Key} = State) ->
     _ = spawn_opt(epmesh_redial, run, [Ends, Key, self()], [monitor, {priority, max}]),
     {noreply, State};
+handle_cast({probe, Kind}, #state{mode = streaming, stream = Stream} = State) ->
+    case epmesh_heartbeat:probe(Kind, now_ms(), Stream, State#state.heartbeat) of
+        {[], _} -> {noreply, State};
+        Probe -> next(act(Probe, State))
+    end;
+handle_cast({probe, _Kind}, State) ->
+    {noreply, State};
 handle_cast(give_up, State) ->
     next(step(give_up, State)).
 
@@ -172,20 +198,25 @@ handle_info({tcp_closed, Port}, #state{far = {Port, _}, mode = streaming} = Stat
     next(cable_ended(no_notice, State));
 handle_info({tcp_closed, Port}, #state{far = {Port, _}} = State) ->
     next(finish(State));
-handle_info(tick, #state{ticks = Ticks} = State) ->
-    _ = erlang:send_after(ms(tick), self(), tick),
-    next(tick(shrink(State#state{ticks = Ticks + 1})));
+handle_info(tick, State) ->
+    Ticked = tick(shrink(State#state{is_ticking = false})),
+    case is_idle(Ticked) of
+        true -> {noreply, Ticked};
+        false -> next(Ticked)
+    end;
 handle_info({window, Window}, State) ->
     next(resize(Window, State));
 handle_info({poll, Ms}, State) ->
     %% The near socket's queue may have shrunk. Send an ack now, because a sender with a small
     %% window may be waiting for it.
-    Acknowledged = heartbeat(State#state{is_polling = false}),
+    Acknowledged = ack(State#state{is_polling = false}),
     {noreply, flow(min(2 * Ms, ms(last_queue_poll)), Acknowledged)};
 handle_info(wake, State) ->
     next(step(wake, State));
 handle_info(drained, State) ->
     {stop, normal, State};
+handle_info({'DOWN', _, process, Registry, _}, #state{registry = Registry} = State) ->
+    next(State#state{registry = undefined});
 handle_info({'DOWN', _, process, _, {redialled, Result}}, State) ->
     next(redialled(Result, State));
 handle_info({'DOWN', _, process, _, _Crash}, State) ->
@@ -203,18 +234,25 @@ terminate(Reason, #state{near = Near, far = Far, resume = Resume}) ->
     epmesh_restarter:exit_quietly(Reason).
 
 next(#state{mode = draining, near = none, far = none} = State) -> {stop, normal, State};
-next(State) -> {noreply, flow(State)}.
+next(State) -> {noreply, keep_ticking(flow(State))}.
 
 %% Forwarding data.
 
 from_near(Bytes, #state{mode = streaming, stream = Stream} = State) ->
-    output(epmesh_stream:send(Bytes, State#state.window, Stream), State);
+    %% An ack that travels with the data saves a packet at the next tick.
+    {Ack, Acknowledged} =
+        case epmesh_stream:owes_ack(Stream) of
+            true -> epmesh_stream:heartbeat(epmesh_socket:queued(State#state.near), Stream);
+            false -> {[], Stream}
+        end,
+    {Data, Sent} = epmesh_stream:send(Bytes, State#state.window, Acknowledged),
+    output({Ack ++ Data, Sent}, State);
 from_near(Bytes, #state{far = Far, copied = Copied} = State) ->
     ok = epmesh_socket:write(Far, Bytes),
     State#state{copied = Copied + byte_size(Bytes)}.
 
 from_far(Bytes, #state{mode = streaming, chunks = Chunks} = State) ->
-    input(epmesh_chunks:read(Bytes, Chunks), State#state{is_heard = true});
+    input(epmesh_chunks:read(Bytes, Chunks), State);
 from_far(Bytes, #state{near = Near} = State) ->
     ok = epmesh_socket:write(Near, Bytes),
     State.
@@ -222,7 +260,8 @@ from_far(Bytes, #state{near = Near} = State) ->
 input({Pieces, Chunks}, #state{stream = Before, near = Near} = State) ->
     {Status, Data, Reply, Stream} = epmesh_stream:read(Pieces, Before),
     ok = epmesh_socket:write(Near, Data),
-    Read = output({Reply, Stream}, State#state{chunks = Chunks}),
+    Heard = epmesh_heartbeat:heard(Data, now_ms(), State#state.heartbeat),
+    Read = output({Reply, Stream}, State#state{chunks = Chunks, heartbeat = Heard}),
     Next =
         case is_resuming(Before) andalso not is_resuming(Stream) of
             true -> resumed(Read);
@@ -249,9 +288,9 @@ ping(#state{mode = streaming, stream = Stream} = State) ->
 ping(State) ->
     State.
 
-heartbeat(#state{mode = streaming, near = Near, stream = Stream} = State) ->
+ack(#state{mode = streaming, near = Near, stream = Stream} = State) ->
     output(epmesh_stream:heartbeat(epmesh_socket:queued(Near), Stream), State);
-heartbeat(State) ->
+ack(State) ->
     State.
 
 flow(State) ->
@@ -294,11 +333,11 @@ grow(Read, #state{demand = Demand, window = Window, stream = Stream} = State) ->
         false -> State
     end.
 
-%% Shrinks an idle window, and forces a periodic garbage collection. A process that allocates little
-%% is rarely collected, and would keep the binaries of a burst.
+%% Shrinks an idle window, and forces a garbage collection at each tick. A process that allocates
+%% little is rarely collected, and would keep the binaries of a burst.
 shrink(#state{demand = Demand, has_loan = HasLoan} = State) ->
     IsStalled = HasLoan andalso is_waiting(State),
-    _ = is_heartbeat_due(State) andalso not IsStalled andalso garbage_collect(),
+    _ = IsStalled orelse garbage_collect(),
     case Demand of
         none when HasLoan -> borrow(less, State);
         none -> State;
@@ -348,20 +387,55 @@ malformed(#state{ends = #{other := Other}} = State) ->
     logger:warning("epmesh: ending the connection with ~0tp: its stream is malformed.", [Other]),
     finish(State).
 
-%% Sending events to the state machine epmesh_resume, and executing the effects that it returns.
+%% Ticks.
 
-tick(#state{mode = streaming, far = Far, is_heard = IsHeard} = State) ->
-    Event = {tick, IsHeard orelse epmesh_socket:is_paused(Far)},
-    Ticked = step(Event, State#state{is_heard = false}),
-    case is_heartbeat_due(Ticked) of
-        true -> reregister(whereis(epmesh_streams), locate(heartbeat(Ticked)));
-        false -> Ticked
-    end;
+keep_ticking(#state{is_ticking = true} = State) ->
+    State;
+keep_ticking(State) ->
+    _ = erlang:send_after(epmesh_times:next(tick), self(), tick, [{abs, true}]),
+    State#state{is_ticking = true}.
+
+is_idle(#state{demand = Demand, has_loan = HasLoan}) when Demand =/= none; HasLoan ->
+    false;
+is_idle(#state{mode = streaming, registry = Registry, stream = Stream} = State) ->
+    is_pid(Registry) andalso not is_waiting(State) andalso
+        epmesh_heartbeat:is_idle(Stream, State#state.heartbeat);
+%% A tick may have ended the stream, and next/1 must then stop this process.
+is_idle(#state{near = none, far = none}) ->
+    false;
+is_idle(_State) ->
+    true.
+
+tick(#state{mode = streaming, stream = Stream, heartbeat = Heartbeat} = State) ->
+    Ticked = act(epmesh_heartbeat:tick(Stream, Heartbeat), State),
+    join_probes(reregister(whereis(epmesh_streams), locate(Ticked)));
 tick(State) ->
     State.
 
-is_heartbeat_due(#state{ticks = Ticks}) ->
-    Ticks rem (ms(heartbeat) div ms(tick)) =:= 0.
+act({Actions, Heartbeat}, State) ->
+    lists:foldl(fun take_action/2, State#state{heartbeat = Heartbeat}, Actions).
+
+take_action(ack, State) ->
+    ack(State);
+take_action(ping, State) ->
+    ping(State);
+take_action(late, #state{ends = Ends} = State) ->
+    ok = epmesh_streams_api:late(Ends),
+    State;
+take_action({Event, IsHeard}, #state{far = Far} = State) ->
+    %% While flow control has paused reading, bytes may be waiting in the cable.
+    step({Event, IsHeard orelse epmesh_socket:is_paused(Far)}, State).
+
+join_probes(#state{ends = Ends, probed_as = Ends} = State) ->
+    State;
+join_probes(#state{ends = Ends, stream = Stream, resume = Resume} = State) ->
+    case epmesh_stream:is_quiet(Stream) andalso epmesh_resume:status(Resume) =:= flows of
+        true ->
+            ok = epmesh_streams_api:probe_later(Ends),
+            State#state{probed_as = Ends};
+        false ->
+            State
+    end.
 
 locate(#state{ends = Ends} = State) ->
     case is_waiting(State) of
@@ -376,11 +450,20 @@ reregister(undefined, State) ->
         undefined -> step(give_up, State);
         _ -> State
     end;
-reregister(Registry, #state{registry = Registry} = State) ->
+reregister(_Registry, #state{registry = Known} = State) when is_pid(Known) ->
     State;
 reregister(Registry, #state{ends = Ends, key = Key, resume = Resume} = State) ->
     ok = epmesh_streams_api:rejoin(Ends, Key),
-    execute({report, epmesh_resume:status(Resume)}, State#state{registry = Registry}).
+    Registered = State#state{registry = monitor_registry(Registry)},
+    execute({report, epmesh_resume:status(Resume)}, Registered).
+
+monitor_registry(undefined) ->
+    undefined;
+monitor_registry(Registry) ->
+    _ = erlang:monitor(process, Registry),
+    Registry.
+
+%% Sending events to the state machine epmesh_resume, and executing the effects that it returns.
 
 cable_ended(Notice, #state{stream = Stream} = State) ->
     step({cable_ended, Notice, epmesh_stream:received(Stream) > 0}, State).
@@ -400,7 +483,7 @@ resumed(State) ->
     ping(step(continued, State)).
 
 step(Event, #state{resume = Before} = State) ->
-    {Effects, Resume} = epmesh_resume:step(Event, erlang:monotonic_time(millisecond), Before),
+    {Effects, Resume} = epmesh_resume:step(Event, now_ms(), Before),
     lists:foldl(fun execute/2, State#state{resume = Resume}, Effects).
 
 execute({use, Port, Number, {Nonces, Input}}, #state{key = Key, stream = Stream} = State) ->
@@ -421,10 +504,12 @@ execute({close, Port}, State) ->
     State;
 execute({report, Status}, #state{ends = Ends} = State) ->
     ok = epmesh_streams_api:report(Status, Ends),
-    State;
+    State#state{probed_as = undefined};
 execute({wake_after, Ms}, State) ->
     _ = erlang:send_after(Ms, self(), wake),
     State.
+
+now_ms() -> erlang:monotonic_time(millisecond).
 
 is_resuming(Stream) ->
     epmesh_stream:phase(Stream) =:= resuming.

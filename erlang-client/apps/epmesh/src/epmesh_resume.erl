@@ -3,7 +3,7 @@
 %% end. The functions are pure: an event and the time go in, and effects for epmesh_carrier come
 %% out. epmesh_reconnect decides when to reconnect.
 %%
-%%              nothing is heard for 2 s
+%%              no expected bytes for 2 s
 %%    FLOWS ◄──────────────────────────────► SILENT
 %%     ▲ │       bytes, or a new cable          │
 %%     │ └─────────────► BROKEN ◄───────────────┘    the cable ends
@@ -28,8 +28,10 @@
 -type opening() :: term().
 
 -type event() ::
-    %% IsHeard: bytes have arrived since the last tick, or flow control has paused reading.
+    %% IsHeard: bytes have arrived since the last tick, or none were expected.
     {tick, IsHeard :: boolean()}
+    %% This end has sent a ping. IsHeard: bytes had arrived between the last tick and the ping.
+    | {pinged, IsHeard :: boolean()}
     %% HasBegun: the stream has received data. Before that, there is no connection worth resuming.
     | {cable_ended, epmesh_chunks:notice() | no_notice, HasBegun :: boolean()}
     %% A new, authenticated cable: `dialled` on the caller's side, `offered` on the target's side.
@@ -110,6 +112,11 @@ step({tick, false}, _Now, #resume{quiet_ticks = Quiet} = S) ->
         true -> become(silent, [], S);
         false -> {[], S#resume{quiet_ticks = Quiet + 1}}
     end;
+%% The ack for a ping comes a tick earlier than that for data, so the wait starts at one tick.
+step({pinged, IsHeard}, _Now, #resume{status = flows, quiet_ticks = Quiet} = S) ->
+    {[], S#resume{quiet_ticks = lists:max([1 | [Quiet || not IsHeard]])}};
+step({pinged, _IsHeard}, _Now, S) ->
+    {[], S};
 step(continued, _Now, #resume{replaced = Replaced} = S) ->
     {[{reset, Cable} || Cable <- Replaced], S#resume{is_shared = true, replaced = []}};
 step({cable_ended, Notice, HasBegun}, Now, S) ->

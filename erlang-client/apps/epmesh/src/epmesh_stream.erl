@@ -7,11 +7,12 @@
 %%   continue  3 position:64      first on each later cable: send again from here
 %%   end       4
 %%   ping      5                  asks for an ack
+%%   quiet     6                  the sender neither sends nor expects an ack each second
 -module(epmesh_stream).
 
 -export([new/0, send/2, finish/1, read/2, acknowledge/2, heartbeat/2, ping/1, break/1, resume/1]).
 -export([phase/1, sent/1, unacknowledged/1, received/1, window/0, send/3]).
--export([keeps_only_ticks/1]).
+-export([keeps_only_ticks/1, are_ticks/1, quiet/1, is_quiet/1, awaits_answer/1, owes_ack/1]).
 
 -export_type([stream/0]).
 
@@ -20,6 +21,7 @@
 -define(CONTINUE, 3).
 -define(END, 4).
 -define(PING, 5).
+-define(QUIET, 6).
 
 -define(WINDOW_BYTES, 4194304).
 -define(ACK_BYTES, 524288).
@@ -37,6 +39,9 @@
 -record(stream, {
     phase = open :: phase(),
     is_complete = false :: boolean(),
+    is_quiet = false :: boolean(),
+    %% Whether no bytes have arrived since the last call of ping/1.
+    has_pinged = false :: boolean(),
     %% Invariant: kept has the bytes from acked to sent.
     kept = queue:new() :: queue:queue(binary()),
     acked = 0 :: position(),
@@ -67,15 +72,37 @@ sent(#stream{sent = Sent}) -> Sent.
 -spec unacknowledged(stream()) -> non_neg_integer().
 unacknowledged(#stream{sent = Sent, acked = Acked}) -> Sent - Acked.
 
-%% Whether the unacknowledged bytes are nothing but distribution's ticks. A tick is four zero bytes,
-%% or with TLS a record of application data that is too short for any message.
+%% Whether the unacknowledged bytes are nothing but distribution's ticks.
 -spec keeps_only_ticks(stream()) -> boolean().
-keeps_only_ticks(#stream{kept = Kept}) -> lists:all(fun are_ticks/1, queue:to_list(Kept)).
+keeps_only_ticks(#stream{kept = Kept}) -> are_ticks(queue:to_list(Kept)).
 
-are_ticks(<<0:32, Rest/bits>>) -> are_ticks(Rest);
-are_ticks(<<23, 3, 3, Size:16, _:Size/binary, Rest/bits>>) when Size =< ?TLS_TICK_BYTES ->
-    are_ticks(Rest);
-are_ticks(Rest) -> Rest =:= <<>>.
+%% A tick is four zero bytes, or with TLS a record of application data that is too short for any
+%% message.
+-spec are_ticks([binary()]) -> boolean().
+are_ticks([]) -> true;
+are_ticks([<<>> | Others]) -> are_ticks(Others);
+are_ticks([<<0:32, Rest/bits>> | Others]) -> are_ticks([Rest | Others]);
+are_ticks([<<23, 3, 3, Size:16, _:Size/binary, Rest/bits>> | Others]) when
+    Size =< ?TLS_TICK_BYTES
+->
+    are_ticks([Rest | Others]);
+are_ticks(_) -> false.
+
+%% Stops the heartbeats of both ends. Call this only if the other end has offered it, because a
+%% client of 0.7.0 or older would find the frame malformed.
+-spec quiet(stream()) -> {iolist(), stream()}.
+quiet(S) -> {if_open([?QUIET], S), S#stream{is_quiet = true}}.
+
+-spec is_quiet(stream()) -> boolean().
+is_quiet(#stream{is_quiet = IsQuiet}) -> IsQuiet.
+
+%% Whether the other end has a reason to send something.
+-spec awaits_answer(stream()) -> boolean().
+awaits_answer(#stream{phase = Phase, has_pinged = HasPinged, sent = Sent, acked = Acked}) ->
+    Phase =/= open orelse HasPinged orelse Sent > Acked.
+
+-spec owes_ack(stream()) -> boolean().
+owes_ack(#stream{received = Received, reported = Reported}) -> Received > Reported.
 
 -spec received(stream()) -> position().
 received(#stream{received = Received}) -> Received.
@@ -102,7 +129,7 @@ finish(#stream{phase = open} = S) -> {[?END], S#stream{is_complete = true, phase
 finish(S) -> {[], S#stream{is_complete = true}}.
 
 -spec ping(stream()) -> {iolist(), stream()}.
-ping(S) -> {if_open([?PING], S), S}.
+ping(S) -> {if_open([?PING], S), S#stream{has_pinged = true}}.
 
 %% Returns an ack if one is due. Held counts the received bytes that the consumer has not taken yet.
 %% They are not acknowledged, so they still occupy the sender's window.
@@ -127,15 +154,15 @@ break(S) -> S#stream{phase = broken}.
 %% Changes to a new cable. No more may be read from an earlier one.
 -spec resume(stream()) -> {iolist(), stream()}.
 resume(#stream{received = Received} = S) ->
-    %% Make an ack due at once, because the last ack may have been lost with the old cable.
+    %% The last ack or the quiet frame may have been lost with the old cable, so both are repeated.
     Next = S#stream{phase = resuming, partial = <<>>, frames_until_ack = 0},
-    {[<<?CONTINUE, Received:64>>], Next}.
+    {[<<?CONTINUE, Received:64>> | [?QUIET || S#stream.is_quiet]], Next}.
 
 %% Parses the next bytes from the cable. The pieces need not end at frame boundaries.
 -spec read([binary()], stream()) ->
     {more | ended | malformed, Data :: [binary()], Reply :: iolist(), stream()}.
 read(Pieces, S) ->
-    read(Pieces, [], [], S).
+    read(Pieces, [], [], S#stream{has_pinged = false}).
 
 read([], Data, Reply, S) ->
     {more, lists:reverse(Data), Reply, S};
@@ -175,6 +202,8 @@ frame(<<?ACK, Taken:64, Rest/bits>>, #stream{acked = Acked, kept = Kept} = S) wh
     {Rest, [], S#stream{acked = Taken, kept = drop(Taken - Acked, Kept)}};
 frame(<<?PING, Rest/bits>>, S) ->
     {Rest, [], S#stream{frames_until_ack = 0}};
+frame(<<?QUIET, Rest/bits>>, S) ->
+    {Rest, [], S#stream{is_quiet = true}};
 frame(<<?END, _/bits>>, _S) ->
     ended;
 frame(<<Type, _/bits>> = Start, S) when

@@ -2,7 +2,7 @@
 %% cable). On the first cable, the connecting node (caller) sends a secret to the accepting node
 %% (target). On each later cable, both prove that they know the secret.
 %%
-%%   first   caller   version:8 id:128 secret:128 creation:32 forwarded:8 length:16 name
+%%   first   caller   version:8 id:128 secret:128 creation:32 kind:8 length:16 name
 %%   later   caller   id:128 nonce:128
 %%           target   known:8 nonce:128 proof:128
 %%           caller   number:64 proof:128
@@ -19,9 +19,17 @@
 
 -define(VERSION, 1).
 
+%% The kinds of caller. Clients of 0.7.0 or older send 0 for QUIET, and read QUIET as 0. A forwarded
+%% caller keeps its heartbeats, since a forwarder may drop each of its connections separately.
+-define(FORWARDED, 1).
+-define(QUIET, 2).
+
 -type key() :: {Id :: binary(), Secret :: binary()}.
 %% forwarded: the caller reaches its peer through a forwarded port (EPMESH_VIA).
--type caller() :: #{node := binary(), creation := non_neg_integer(), forwarded := boolean()}.
+%% quiet: the caller needs no heartbeats. first/2 sets it unless the caller is forwarded.
+-type caller() :: #{
+    node := binary(), creation := non_neg_integer(), forwarded := boolean(), quiet => boolean()
+}.
 
 %% Returns 16 secure random bytes. Uses prim_file, because the file server may not be running yet.
 -spec random() -> {ok, binary()} | error.
@@ -47,18 +55,23 @@ new_key() ->
 
 -spec first(key(), caller()) -> iolist().
 first({Id, Secret}, #{node := Node, creation := Creation, forwarded := Forwarded}) ->
-    [?VERSION, Id, Secret, <<Creation:32>>, flag(Forwarded), epmesh_fields:string(Node)].
+    [?VERSION, Id, Secret, <<Creation:32>>, kind(Forwarded), epmesh_fields:string(Node)].
 
-flag(true) -> 1;
-flag(false) -> 0.
+kind(_IsForwarded = true) -> ?FORWARDED;
+kind(false) -> ?QUIET.
 
 -spec read_first(gen_tcp:socket()) -> {ok, key(), caller(), epmesh_chunks:input()} | error.
 read_first(Socket) ->
     case recv(Socket, 40, {[], epmesh_chunks:new()}) of
-        {ok, <<?VERSION, Id:16/binary, Secret:16/binary, Creation:32, Flag, Size:16>>, More} ->
+        {ok, <<?VERSION, Id:16/binary, Secret:16/binary, Creation:32, Kind, Size:16>>, More} ->
             case recv(Socket, Size, More) of
                 {ok, Node, Input} ->
-                    Caller = #{node => Node, creation => Creation, forwarded => Flag =:= 1},
+                    Caller = #{
+                        node => Node,
+                        creation => Creation,
+                        forwarded => Kind =:= ?FORWARDED,
+                        quiet => Kind =:= ?QUIET
+                    },
                     {ok, {Id, Secret}, Caller, Input};
                 {error, _} ->
                     error

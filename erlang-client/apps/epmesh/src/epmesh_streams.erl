@@ -1,7 +1,7 @@
 %% The registry of this node's streams: distribution connections through the peer's relay that can
 %% resume on a new TCP connection (a cable). This server tracks their memory (epmesh_budget), owns
-%% the port at which the relay delivers incoming cables, and runs epmesh_reconnect for interrupted
-%% streams. Its client functions are in epmesh_streams_api.
+%% the port at which the relay delivers incoming cables, and runs epmesh_probes for idle streams and
+%% epmesh_reconnect for interrupted ones. Its client functions are in epmesh_streams_api.
 -module(epmesh_streams).
 
 -behaviour(gen_server).
@@ -23,6 +23,9 @@
     %% them.
     streams = #{} :: #{pid() => epmesh_stream_auth:key() | none},
     loans = #{} :: epmesh_budget:loans(),
+    probes = epmesh_probes:new() :: epmesh_probes:probes(),
+    %% Whether the timer for the next round of probes runs.
+    is_probing = false :: boolean(),
     reconnect = epmesh_reconnect:new() :: epmesh_reconnect:state(),
     %% Fires at epmesh_reconnect:deadline/1.
     timer :: reference() | undefined,
@@ -93,6 +96,13 @@ handle_cast({event, {listed, Nodes}}, #state{reconnect = Reconnect} = State) ->
     Awaited = sets:from_list(epmesh_reconnect:awaited(Reconnect)),
     Back = [Node || Node <- Nodes, sets:is_element(Node, Awaited), is_registered(Node)],
     {noreply, step({listed, Back}, State)};
+handle_cast({probe_later, Pid, Ends}, #state{probes = Probes} = State) ->
+    {noreply, plan_round(State#state{probes = epmesh_probes:add(Pid, Ends, Probes)})};
+handle_cast({late, Ends}, #state{probes = Probes} = State) ->
+    {noreply, probe(suspicion, epmesh_probes:suspect(Ends, Probes), State)};
+handle_cast({event, {_SilentOrBroken, Pid, #{role := _} = Ends} = Event}, State) ->
+    Others = epmesh_probes:remove(Pid, State#state.probes),
+    {noreply, step(Event, probe(suspicion, epmesh_probes:suspect(Ends, Others), State))};
 handle_cast({event, Event}, State) ->
     {noreply, step(Event, State)};
 handle_cast({give_up, Peer}, #state{given_up = GivenUp} = State) when is_map_key(Peer, GivenUp) ->
@@ -119,6 +129,9 @@ handle_info({timeout, Timer, wake}, #state{timer = Timer} = State) ->
     {noreply, step(wake, State)};
 handle_info({timeout, Timer, given_up}, #state{given_up = GivenUp} = State) ->
     {noreply, State#state{given_up = maps:filter(fun(_, Its) -> Its =/= Timer end, GivenUp)}};
+handle_info(round, #state{probes = Probes} = State) ->
+    Probed = probe(turn, epmesh_probes:next_round(Probes), State),
+    {noreply, plan_round(Probed#state{is_probing = false})};
 handle_info(accept, State) ->
     {noreply, accept(State)};
 handle_info(_, State) ->
@@ -133,9 +146,25 @@ add(Pid, Key, #state{streams = All, handshakes = Handshakes} = State) ->
 
 remove(Pid, #state{streams = All, handshakes = Handshakes} = State) ->
     Without = State#state{
-        streams = maps:remove(Pid, All), handshakes = lists:delete(Pid, Handshakes)
+        streams = maps:remove(Pid, All),
+        handshakes = lists:delete(Pid, Handshakes),
+        probes = epmesh_probes:remove(Pid, State#state.probes)
     },
     step({done, Pid}, Without).
+
+probe(Kind, {Carriers, Probes}, State) ->
+    lists:foreach(fun(Carrier) -> epmesh_carrier:probe(Carrier, Kind) end, Carriers),
+    State#state{probes = Probes}.
+
+plan_round(#state{is_probing = IsProbing, probes = Probes} = State) ->
+    case IsProbing orelse epmesh_probes:is_empty(Probes) of
+        true ->
+            State;
+        false ->
+            At = epmesh_times:next(heartbeat) + ms(probe_delay),
+            _ = erlang:send_after(At, self(), round, [{abs, true}]),
+            State#state{is_probing = true}
+    end.
 
 is_registered(Node) ->
     case epmesh_names:info(Node) of

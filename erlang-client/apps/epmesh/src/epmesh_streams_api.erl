@@ -8,6 +8,7 @@
 
 -export([is_on/0, check_setting/0, address/2, listen/1, ticket/0, accepted/0, join/0, publish/1]).
 -export([rejoin/2, leave/0, find/1, resumed/0, exist/0, have_room/0, info/0, borrow/2]).
+-export([probe_later/1, late/1]).
 -export([report/2, dialled/1, linked/1, listed/1, are_waiting/0, awaits/1, give_up/1, back/1]).
 
 -define(SERVER, epmesh_streams).
@@ -105,6 +106,14 @@ info() -> (call(info, #{streams => 0, resumptions => 0}))#{resume => setting()}.
 %% Requests a buffer size for the calling carrier. The answer is the message {window, Bytes}.
 -spec borrow(Wanted :: pos_integer(), Held :: non_neg_integer()) -> ok.
 borrow(Wanted, Held) -> gen_server:cast(?SERVER, {borrow, self(), Wanted, Held}).
+
+%% Lets the calling stream take its turns in epmesh_probes, until it reports an interruption.
+-spec probe_later(epmesh_liveness:ends()) -> ok.
+probe_later(Ends) -> gen_server:cast(?SERVER, {probe_later, self(), Ends}).
+
+%% Reports that the calling stream's probe has had no answer yet.
+-spec late(epmesh_liveness:ends()) -> ok.
+late(Ends) -> gen_server:cast(?SERVER, {late, Ends}).
 
 %% Events for epmesh_reconnect. Carriers call report/2 and dialled/1, and the session calls linked/1
 %% and listed/1.

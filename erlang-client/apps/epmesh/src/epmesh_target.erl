@@ -65,14 +65,14 @@ answer(Far, Ok) ->
     _ = gen_tcp:send(Far, ["epmesh-stream!", Ok]),
     ok.
 
-open(Near, Far, {ok, Key, #{node := Node, creation := Creation, forwarded := Forwarded}, Input}) ->
+open(Near, Far, {ok, Key, #{node := Node, creation := Creation} = Caller, Input}) ->
     case epmesh_streams_api:publish(Key) of
         true ->
             ok = epmesh_flush:watch(self()),
             Ends = #{
                 role => target, own => epmesh_self:name(), other => Node, creation => Creation
             },
-            Identity = #{ends => Ends, key => Key, forwarded => Forwarded},
+            Identity = (maps:with([forwarded, quiet], Caller))#{ends => Ends, key => Key},
             epmesh_carrier:stream(Near, Far, Input, Identity);
         false ->
             ok

@@ -8,7 +8,7 @@
 %% A *stream* is a relayed connection that can resume on a new TCP connection (a *cable*).
 -module(epmesh_times).
 
--export([ms/1, default/1]).
+-export([ms/1, default/1, next/1]).
 
 -spec ms(Name :: atom()) -> pos_integer().
 ms(Name) ->
@@ -16,6 +16,13 @@ ms(Name) ->
         {pause, Ms} -> Ms;
         {limit, Ms} -> hd([Its || {Key, Its} <- given(), Key =:= Name orelse Key =:= all] ++ [Ms])
     end.
+
+%% The next monotonic time that is a multiple of an interval. Timers that use it fire together, so
+%% that they wake the node only once.
+-spec next(Name :: atom()) -> integer().
+next(Name) ->
+    Interval = ms(Name),
+    (floor(erlang:monotonic_time(millisecond) / Interval) + 1) * Interval.
 
 given() ->
     case application:get_env(epmesh, times) of
@@ -144,8 +151,11 @@ default(greeting) -> {limit, 5000};
 %% Timeout for each read in a stream's handshake. It is long, because a rule may delay the traffic.
 default(opening) -> {limit, 30000};
 default(tick) -> {pause, 500};
+%% The interval between the heartbeats of a stream, or between the probes of a group of quiet ones.
 default(heartbeat) -> {pause, 1000};
-%% A cable counts as silent after two missed heartbeats, since its peer may have vanished.
+%% Probes are sent this long after a tick, so that their answers have until the next one.
+default(probe_delay) -> {pause, 50};
+%% A cable counts as silent if expected bytes are this late, since its peer may have vanished.
 default(silence) -> {pause, 2000};
 %% How long a stream waits for a new cable when the relay cannot tell whether the other node still
 %% runs. A running node reconnects within this time.

@@ -78,7 +78,7 @@ join(Near, Node) ->
             Ends = #{role => caller, own => Own, other => Node},
             Input = epmesh_chunks:read(Early, epmesh_chunks:new()),
             ok = epmesh_flush:watch(self()),
-            Identity = #{ends => Ends, key => Key, forwarded => false},
+            Identity = #{ends => Ends, key => Key, forwarded => false, quiet => false},
             epmesh_carrier:stream(Near, Far, Input, Identity);
         {ok, Far, Early} ->
             ok = epmesh_streams_api:leave(),

@@ -28,6 +28,8 @@ long() ->
 
 quick() ->
     [
+        idleStreams_areQuiet_andNoticeASilentBreak,
+        olderClients_getHeartbeats_andResume,
         nodeStopsOrDisconnects_streamEnds,
         resetRule_fixedAtOnce_streamDoesNotResume,
         stallingCut_deliversNothing_andBoundsMemory,
@@ -106,6 +108,56 @@ network_resetOrSilent_isUnnoticed(Config) ->
     [epmesh_proxy:tell(Proxy, silence) || Proxy <- [One, Two]],
     flows(Pair),
     [epmesh_proxy:tell(Proxy, close) || Proxy <- [One, Two]].
+
+idleStreams_areQuiet_andNoticeASilentBreak(Config) ->
+    Proxy = epmesh_proxy:start(port(h1, Config)),
+    A = node(h1, maps:with([port], Proxy), Config),
+    Targets = [node(h2, Config) || _ <- lists:seq(1, 4)],
+    [connect(A, Target) || Target <- Targets],
+    %% With heartbeats, each carrier would write twice during this sleep.
+    until(fun() ->
+        Before = written(A),
+        timer:sleep(2100),
+        Before -- written(A) =/= Before
+    end),
+    true = call(A, {epmesh_traffic, sink, []}),
+    ok = epmesh_proxy:tell(Proxy, silence),
+    [ok = call(Target, {epmesh_traffic, send, [name(A), 1]}) || Target <- Targets],
+    until(fun() -> call(A, {epmesh_traffic, count, []}) =:= length(Targets) end),
+    ok = epmesh_proxy:tell(Proxy, close).
+
+olderClients_getHeartbeats_andResume(Config) ->
+    case epmesh_releases:since("0.6.0", ?config(priv_dir, Config)) of
+        {ok, [Oldest, Newest | _]} -> mixed_versions([Oldest, Newest], Config);
+        {skip, _} = Skip -> Skip
+    end.
+
+%% The current node calls one node of each older release, and is called by another.
+mixed_versions(Libs, Config) ->
+    Proxy = epmesh_proxy:start(port(h1, Config)),
+    Own = node(h1, maps:with([port], Proxy), Config),
+    Older = fun(Lib) ->
+        Flags = (epmesh_world:flags() -- [epmesh_world:ebin()]) ++ [Lib ++ "/epmesh/ebin"],
+        Node = node(h1, #{port => map_get(port, Proxy), flags => Flags}, Config),
+        ?assert(lists:prefix(Lib, call(Node, {code, which, [epmesh_carrier]}))),
+        Node
+    end,
+    Callers = [{Older(Lib), Own} || Lib <- Libs],
+    Pairs = Callers ++ [{Own, Older(Lib)} || Lib <- Libs],
+    [connect(A, B) || {A, B} <- Pairs],
+    %% An ack has nine bytes, and a ping one.
+    until(fun() ->
+        Before = written(Own),
+        timer:sleep(2100),
+        Writes = [{N - M, Y - X} || {{M, X}, {N, Y}} <- lists:zip(Before, written(Own))],
+        lists:all(fun({Count, Bytes}) -> Count >= 2 andalso Bytes =:= 9 * Count end, Writes)
+    end),
+    lists:foreach(fun traffic/1, Pairs),
+    ok = epmesh_proxy:tell(Proxy, reset),
+    until(fun() -> maps:get(resumptions, info(Own)) >= length(Pairs) end),
+    lists:foreach(fun flows/1, Pairs).
+
+written(Node) -> call(Node, {epmesh_traffic, written, []}).
 
 nodeStopsOrDisconnects_streamEnds(Config) ->
     A = node(h1, Config),

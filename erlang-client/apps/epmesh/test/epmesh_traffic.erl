@@ -4,7 +4,7 @@
 -include("epmesh_test.hrl").
 
 -export([start/1, rounds/1, echo/1, sink/0, send/2, count/0, hog/1, reload/0, fill/1, knock/3]).
--export([job/1, carriers/0, carried_bytes/0]).
+-export([job/1, carriers/0, carried_bytes/0, written/0]).
 
 %% Starts a process that sends numbered messages to Node and checks their echoes. Any other message,
 %% such as nodedown, crashes the process.
@@ -88,6 +88,18 @@ carriers() ->
 carried_bytes() ->
     Infos = [process_info(Carrier, binary) || Carrier <- carriers()],
     lists:sum([Size || {binary, Binaries} <- Infos, {_, Size, _} <- Binaries]).
+
+%% For each carrier, the number of writes to its sockets, and their bytes.
+written() ->
+    [written(Carrier) || Carrier <- lists:sort(carriers())].
+
+written(Carrier) ->
+    {links, Links} = process_info(Carrier, links),
+    Stats = lists:append([
+        Its
+     || Port <- Links, is_port(Port), {ok, Its} <- [inet:getstat(Port, [send_cnt, send_oct])]
+    ]),
+    list_to_tuple([lists:sum(proplists:get_all_values(It, Stats)) || It <- [send_cnt, send_oct]]).
 
 %% Registers Count dummy processes as streams, to reach the node's limit.
 fill(Count) ->
