@@ -1,6 +1,6 @@
-%% A node of bin/bench restart. It calls each of the other nodes at intervals. For each line on its
-%% input it waits for one more answer from all, and prints "MILLISECONDS ENDED": the longest call
-%% since the last line, and how many connections have ended so far.
+%% A node of bin/bench restart and idle. It calls each of the other nodes at intervals. For each
+%% line on its input it waits for one more answer from all, and prints "MILLISECONDS ENDED": the
+%% longest call since the last line, and how many connections have ended so far.
 -module(epmesh_bench_calls).
 
 -export([main/1]).

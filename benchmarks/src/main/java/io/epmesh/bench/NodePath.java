@@ -71,10 +71,6 @@ final class NodePath {
     }
 
     private double micros(List<Process> processes) throws IOException {
-        long nanos = 0;
-        for (Process each : processes) {
-            nanos += clock.of(each.pid());
-        }
-        return nanos / 1e3;
+        return clock.millisOf(processes) * 1e3;
     }
 }

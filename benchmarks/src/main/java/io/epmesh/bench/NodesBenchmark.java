@@ -57,9 +57,11 @@ public final class NodesBenchmark {
         Path directory = Files.createTempDirectory("epmesh-bench");
         Machine.run(List.of("erlc", "-o", directory.toString(), args[4]));
         NodesBenchmark lab = new NodesBenchmark(Path.of(args[2]), args[3], directory);
-        NodePath peers = lab.throughPeers();
+        List<Process> relays = lab.startPeers();
+        NodePath peers = lab.throughPeers("two peers", relays, true);
+        NodePath copying = lab.throughPeers("two peers, `EPMESH_RESUME=false`", relays, false);
         NodePath proxies = lab.throughHaproxy();
-        List<NodePath> all = List.of(lab.direct(), proxies, peers);
+        List<NodePath> all = List.of(lab.direct(), proxies, peers, copying);
         for (NodePath each : all) {
             System.err.println("bench: warming up: " + each.name());
             for (Work work : Work.values()) {
@@ -149,17 +151,23 @@ public final class NodesBenchmark {
         return path(title, "b@" + dialled.address(), erl, erl, between);
     }
 
-    private NodePath throughPeers() throws IOException, InterruptedException {
+    private List<Process> startPeers() throws IOException, InterruptedException {
         List<Process> peers = List.of(programs.peer(near, sending), programs.peer(far, receiving));
         for (LabHost host : List.of(near, far)) {
             programs.awaitJoin(host);
         }
+        return peers;
+    }
+
+    private NodePath throughPeers(String title, List<Process> peers, boolean resumes)
+            throws IOException {
+        String env = "env EPMESH_RESUME=" + resumes + " ";
         // The host name does not resolve, so the sender can only connect through the peers.
         return path(
-                "two peers",
-                "b@container.invalid",
-                ContainerLab.erlWithPeer(near),
-                ContainerLab.erlWithPeer(far),
+                title,
+                "b-" + resumes + "@container.invalid",
+                env + ContainerLab.erlWithPeer(near),
+                env + ContainerLab.erlWithPeer(far),
                 peers);
     }
 
@@ -171,10 +179,13 @@ public final class NodesBenchmark {
             List<Process> between)
             throws IOException {
         Process receiver = programs.node(receiving, receiverErl + " -name " + target);
+        // Senders that register with the same peer need different names.
+        String name = "to-" + target.replace('@', '-').replace('.', '-') + "@sender.invalid";
         Process sender =
                 programs.node(
                         sending,
-                        senderErl + " -name a@sender.invalid -s epmesh_bench_nodes main " + target);
+                        "%s -name %s -s epmesh_bench_nodes main %s"
+                                .formatted(senderErl, name, target));
         return new NodePath(title, sender, receiver, between);
     }
 }

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
+import java.util.List;
 
 /// Processor time of other processes: user and system time of all threads, including ended ones. It
 /// is exact, while `/proc` counts in steps of 10 ms.
@@ -27,6 +28,15 @@ final class ProcessorTime {
     long of(long pid) throws IOException {
         call(clockGettime, (~(int) pid << 3) | CPUCLOCK_SCHED);
         return result.getAtIndex(JAVA_LONG, 0) * 1_000_000_000L + result.getAtIndex(JAVA_LONG, 1);
+    }
+
+    /// Time of several running processes, in ms.
+    double millisOf(List<Process> processes) throws IOException {
+        long nanos = 0;
+        for (Process each : processes) {
+            nanos += of(each.pid());
+        }
+        return nanos / 1e6;
     }
 
     /// Time of all children that have ended and were waited for, with their own children, in ns.

@@ -1,7 +1,8 @@
 package io.epmesh.bench;
 
+import io.epmesh.bench.CallingNodes.Calls;
+import io.epmesh.bench.CallingNodes.Side;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Measures what the restart of a peer costs a full mesh of Erlang nodes, half of which are in the
@@ -27,9 +27,6 @@ public final class RestartBenchmark {
     private static final int LARGE_MESH = 20;
     private static final int LARGE_PAUSE_MILLIS = 1_000;
 
-    /// @param ended the number of connections lost since the nodes started
-    private record Calls(long longestMillis, long ended) {}
-
     /// The result of one restart. Processor times count from the stop until all calls succeed
     /// again.
     private record Round(Calls calls, double nodesMillis, double peersMillis) {}
@@ -37,7 +34,6 @@ public final class RestartBenchmark {
     private final ContainerLab lab;
     private final List<LabHost> hosts;
     private final ProcessorTime clock = new ProcessorTime();
-    private final List<Process> nodes = new ArrayList<>();
 
     /// @param hosts four hosts: that of the peer that keeps running, that of the peer that
     ///   restarts, and then the hosts of their nodes, in the same order
@@ -102,20 +98,26 @@ public final class RestartBenchmark {
         Process restarted = peer(1);
         lab.awaitJoin(hosts.get(0));
         lab.awaitJoin(hosts.get(1));
-        startNodes(count);
+        List<Side> sides =
+                List.of(
+                        Side.behind(hosts.get(0), hosts.get(2)),
+                        Side.behind(hosts.get(1), hosts.get(3)));
+        int pause = count > LARGE_MESH ? LARGE_PAUSE_MILLIS : PAUSE_MILLIS;
+        CallingNodes mesh = CallingNodes.start(lab, sides, count, pause);
+        List<Process> nodes = mesh.processes();
         List<Round> rounds = new ArrayList<>();
         for (int round = 0; round < restarts; round++) {
-            var _ = awaitCalls();
+            var _ = mesh.awaitCalls();
             TimeUnit.SECONDS.sleep(REST.toSeconds());
-            var _ = awaitCalls();
-            double nodesBefore = millis(nodes);
-            double peersBefore = millis(List.of(staying));
+            var _ = mesh.awaitCalls();
+            double nodesBefore = clock.millisOf(nodes);
+            double peersBefore = clock.millisOf(List.of(staying));
             restarted.destroy();
             restarted.waitFor();
             restarted = peer(1);
-            Calls calls = awaitCalls();
-            double peers = millis(List.of(staying, restarted)) - peersBefore;
-            rounds.add(new Round(calls, millis(nodes) - nodesBefore, peers));
+            Calls calls = mesh.awaitCalls();
+            double peers = clock.millisOf(List.of(staying, restarted)) - peersBefore;
+            rounds.add(new Round(calls, clock.millisOf(nodes) - nodesBefore, peers));
         }
         for (Process each : Stream.concat(nodes.stream(), Stream.of(staying, restarted)).toList()) {
             each.destroyForcibly().waitFor();
@@ -125,67 +127,5 @@ public final class RestartBenchmark {
 
     private Process peer(int index) throws IOException {
         return lab.peer(hosts.get(index), hosts.get(index + 2));
-    }
-
-    /// Starts the nodes, with a host name that does not resolve, so that they must connect through
-    /// the peers. They start one at a time, because `global` mistakes a slow connection for a
-    /// partition.
-    private void startNodes(int count) throws IOException {
-        List<String> names =
-                IntStream.range(0, count).mapToObj("n%03d@container.invalid"::formatted).toList();
-        int pause = count > LARGE_MESH ? LARGE_PAUSE_MILLIS : PAUSE_MILLIS;
-        String calls =
-                "-run epmesh_bench_calls main %d %s".formatted(pause, String.join(" ", names));
-        for (int i = count - 1; i >= 0; i--) {
-            int host = 2 * i / count;
-            String erl = ContainerLab.erlWithPeer(hosts.get(host));
-            Process node =
-                    lab.node(
-                            hosts.get(host + 2),
-                            "%s -name %s %s".formatted(erl, names.get(i), calls));
-            nodes.add(node);
-            ask(node);
-            var _ = answer(node);
-        }
-    }
-
-    /// Waits until each pair has made one more call.
-    private Calls awaitCalls() throws IOException {
-        for (Process node : nodes) {
-            ask(node);
-        }
-        Calls all = new Calls(0, 0);
-        for (Process node : nodes) {
-            Calls its = answer(node);
-            all =
-                    new Calls(
-                            Math.max(all.longestMillis(), its.longestMillis()),
-                            all.ended() + its.ended());
-        }
-        return all;
-    }
-
-    private static void ask(Process node) throws IOException {
-        node.outputWriter(StandardCharsets.UTF_8).append('\n').flush();
-    }
-
-    /// Reads a node's next result, a line with two numbers, and skips its log output.
-    private static Calls answer(Process node) throws IOException {
-        String[] words =
-                node.inputReader(StandardCharsets.UTF_8)
-                        .lines()
-                        .filter(line -> line.matches("\\d+ \\d+"))
-                        .findFirst()
-                        .orElseThrow(() -> new IOException("a node has ended"))
-                        .split(" ", -1);
-        return new Calls(Long.parseLong(words[0]), Long.parseLong(words[1]));
-    }
-
-    private double millis(List<Process> processes) throws IOException {
-        long nanos = 0;
-        for (Process each : processes) {
-            nanos += clock.of(each.pid());
-        }
-        return nanos / 1e6;
     }
 }
