@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /// Measures what a full mesh of Erlang nodes on two hosts costs while no application sends
@@ -97,10 +98,10 @@ public final class IdleBenchmark {
     private void measure(String program, CallingNodes mesh, List<Process> servers)
             throws IOException, InterruptedException {
         List<Process> nodes = mesh.processes();
-        Thread.sleep(SETTLE);
+        TimeUnit.SECONDS.sleep(SETTLE.toSeconds());
         double nodesBefore = clock.millisOf(nodes);
         double serversBefore = clock.millisOf(servers);
-        Thread.sleep(WINDOW);
+        TimeUnit.SECONDS.sleep(WINDOW.toSeconds());
         double percent = 100.0 / WINDOW.toMillis();
         System.out.printf(
                 Locale.ROOT,

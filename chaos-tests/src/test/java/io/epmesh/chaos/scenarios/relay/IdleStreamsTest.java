@@ -2,6 +2,7 @@ package io.epmesh.chaos.scenarios.relay;
 
 import static io.epmesh.chaos.hosts.BridgeNetworks.shell;
 import static io.epmesh.chaos.hosts.Polling.eventually;
+import static io.epmesh.chaos.hosts.Polling.throughout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -65,11 +66,11 @@ final class IdleStreamsTest {
 
             sendAround("the network is cut", 1_600, () -> hosts.cut(h1, h2), hosts::heal);
 
-            Thread.sleep(IDLE);
+            throughout(IDLE, this::checkConnected);
             dropState(h1, tunnelPorts(h1));
             sendAfterDrop("a NAT forgets all connections", 3_400);
 
-            Thread.sleep(IDLE);
+            throughout(IDLE, this::checkConnected);
             h1.dropNothing();
             dropState(h1, tunnelPorts(h1).subList(0, 1));
             sendAfterDrop("a NAT forgets one connection", 5_500);
@@ -132,13 +133,13 @@ final class IdleStreamsTest {
     /// The first target sends during the outage, and the others after it.
     private void sendAround(String what, long limitMillis, Action breakIt, Action repair)
             throws Exception {
-        Thread.sleep(IDLE);
-        long end = System.currentTimeMillis() + OUTAGE.toMillis();
+        throughout(IDLE, this::checkConnected);
+        long end = now() + OUTAGE.toMillis();
         breakIt.run();
         send(targets.getFirst());
-        Thread.sleep(Math.max(0, end - System.currentTimeMillis()));
+        throughout(Duration.ofMillis(Math.max(0, end - now())), this::checkConnected);
         repair.run();
-        long repaired = System.currentTimeMillis();
+        long repaired = now();
         for (ErlangNode target : targets.subList(1, targets.size())) {
             send(target);
         }
@@ -146,11 +147,23 @@ final class IdleStreamsTest {
     }
 
     private void sendAfterDrop(String what, long limitMillis) throws Exception {
-        long dropped = System.currentTimeMillis();
+        long dropped = now();
         for (ErlangNode target : targets) {
             send(target);
         }
         check(what, dropped, limitMillis);
+    }
+
+    /// Sends nothing over the streams.
+    private void checkConnected() throws Exception {
+        for (ErlangNode target : targets) {
+            assertThat(target.eval("nodes().")).isEqualTo("[a@h3]");
+        }
+    }
+
+    /// The clock of Erlang's `os:system_time(millisecond)`.
+    private static long now() {
+        return System.currentTimeMillis();
     }
 
     /// The local ports of the host's tunnel connections, one for each stream.
