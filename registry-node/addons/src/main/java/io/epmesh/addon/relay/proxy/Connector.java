@@ -47,6 +47,11 @@ final class Connector {
     /// do so within 2 s. A remote relay that is waiting for this relay has a longer timeout.
     private static final Duration REREGISTER_TIMEOUT = Duration.ofMillis(2_500);
 
+    /// How long another relay may take to connect a new cable. An Erlang node waits as long by
+    /// default. A relay on a busy host should not fail sooner, because `global` takes a failed
+    /// connection for a partition.
+    static final Duration JOIN_TIMEOUT = Duration.ofSeconds(7);
+
     private static final Duration REREGISTER_POLL = Duration.ofMillis(50);
 
     private final Bootstrap bootstrap;
@@ -59,7 +64,7 @@ final class Connector {
     /// Creates a connector.
     ///
     /// @param bootstrap has its event loop group, channel type and options set
-    /// @param limits its `connect` timeout also limits the wait for another relay's answer
+    /// @param limits its `connect` timeout also limits the wait for a resumed stream
     Connector(Bootstrap bootstrap, TunnelClient tunnels, Gatekeeper keeper, RelayLimits limits) {
         this.bootstrap = bootstrap;
         this.tunnels = tunnels;
@@ -203,12 +208,13 @@ final class Connector {
         TunnelRequest.Join request = new TunnelRequest.Join(cable.source(), cable.target(), mode);
         Supplier<ChannelHandler> answer = () -> new Answered(cable, tunnel, mode, listener);
         Runnable refuse = () -> fail(cable, TunnelAnswer.NOT_REACHED, listener);
-        Supplier<CompletionStage<Boolean>> call =
-                () -> tunnels.call(tunnel, request, deadlineNanos, answer, refuse);
         if (mode == ConnectMode.RESUME_STREAM) {
+            Supplier<CompletionStage<Boolean>> call =
+                    () -> tunnels.call(tunnel, request, deadlineNanos, answer, refuse);
             resumptions.add(tunnel, request, new ResumeQueue.Attempt(call, refuse));
         } else {
-            var _ = call.get();
+            long joinNanos = deadlines.of(JOIN_TIMEOUT).toNanos();
+            var _ = tunnels.call(tunnel, request, joinNanos, answer, refuse);
         }
     }
 

@@ -15,7 +15,6 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.CorruptedFrameException;
 import io.netty.handler.codec.DecoderException;
-import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -29,8 +28,6 @@ final class TunnelPort extends ChannelInitializer<Channel> {
     /// The maximum number of connections that have not yet sent a complete request. At the limit,
     /// each new connection closes the oldest.
     static final int MAX_PENDING_CONNECTIONS = 256;
-
-    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
     private final TunnelSettings settings;
     private final TunnelVersions versions;
@@ -55,7 +52,7 @@ final class TunnelPort extends ChannelInitializer<Channel> {
         this.connector = connector;
         this.sources = sources;
         this.tlsExecutor = tlsExecutor;
-        this.requestNanos = deadlines.of(REQUEST_TIMEOUT).toNanos();
+        this.requestNanos = deadlines.of(Connector.JOIN_TIMEOUT).toNanos();
     }
 
     @Override

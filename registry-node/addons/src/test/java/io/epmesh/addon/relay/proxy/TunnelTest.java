@@ -1,5 +1,6 @@
 package io.epmesh.addon.relay.proxy;
 
+import static io.epmesh.addon.relay.api.CableView.State.JOINED;
 import static io.epmesh.addon.relay.proxy.Nodes.LOOPBACK;
 import static io.epmesh.addon.relay.proxy.Nodes.accept;
 import static io.epmesh.addon.relay.proxy.Nodes.address;
@@ -50,6 +51,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class TunnelTest {
     private static final Treatment CUT = new Treatment(Effect.stall(), Effect.stall());
+
+    /// The length of a request to join a@h1 to b@h2.
+    private static final int JOIN_BYTES = 16;
 
     @TempDir private static Path directory;
     private static TunnelSettings.Tls key;
@@ -159,6 +163,29 @@ class TunnelTest {
             send(source, greeting("a@h1"));
             assertThatThrownBy(() -> source.getInputStream().read())
                     .isInstanceOf(SocketException.class);
+        }
+    }
+
+    /// Both relays stand still for six seconds, as on a host whose processors are saturated.
+    @Test
+    void slowRelays_connectACable_whileErlangWouldStillWait() throws Exception {
+        Duration stall = Duration.ofSeconds(6);
+        ManualIoThread loop = new ManualIoThread();
+        Optional<TunnelSettings> settings = Optional.of(plainSettings());
+        try (Relay slow = Relays.start(loop, settings, RelayLimits.DEFAULTS, Nodes.ANY_TLS);
+                ServerSocket network = Nodes.listening();
+                Socket source = connect(open(slow, route(address(network), "b@h2")))) {
+            send(source, greeting("a@h1"));
+            try (Socket out = accept(network);
+                    Socket in = connect(slow.tunnelAddress().orElseThrow().getPort())) {
+                loop.advance(Duration.ZERO); // lets the relay accept the connection
+                loop.advance(Duration.ZERO);
+                loop.advance(stall);
+                send(in, out.getInputStream().readNBytes(JOIN_BYTES));
+                send(out, in.getInputStream().readNBytes(1));
+                assertThat(out.getInputStream().readNBytes(Integer.BYTES)).hasSize(Integer.BYTES);
+                assertThat(cables(slow)).hasSize(2).allMatch(it -> it.state() == JOINED);
+            }
         }
     }
 
@@ -402,15 +429,22 @@ class TunnelTest {
     }
 
     private int open(Relay far, String name) throws Exception {
-        OpenResult result = get(here.open(route(far, name)));
-        return ((OpenResult.Opened) result).port();
+        return open(here, route(far, name));
+    }
+
+    private static int open(Relay relay, Route route) throws Exception {
+        return ((OpenResult.Opened) get(relay.open(route))).port();
     }
 
     private static Route route(Relay far, String name) {
+        return route(tunnel(far), name);
+    }
+
+    private static Route route(InetSocketAddress tunnel, String name) {
         return new Route(
                 LOOPBACK,
                 name,
-                new Target.Tunnelled(tunnel(far)),
+                new Target.Tunnelled(tunnel),
                 Optional.empty(),
                 "unknown@h1",
                 PortRange.ANY,
