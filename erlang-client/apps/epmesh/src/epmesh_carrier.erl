@@ -93,7 +93,7 @@ copy(Near, Far, Early) ->
 -spec stream(gen_tcp:socket(), gen_tcp:socket(), epmesh_chunks:input(), identity()) -> no_return().
 stream(Near, Far, Input, #{ends := Ends, key := Key, forwarded := IsForwarded, quiet := IsQuiet}) ->
     New = (new(Near, Far, streaming, IsForwarded))#state{
-        heartbeat = epmesh_heartbeat:new(map_get(role, Ends)),
+        heartbeat = epmesh_heartbeat:new(map_get(role, Ends), now_ms()),
         ends = epmesh_liveness:locate(Ends),
         key = Key,
         registry = monitor_registry(whereis(epmesh_streams))
@@ -239,14 +239,15 @@ next(State) -> {noreply, keep_ticking(flow(State))}.
 %% Forwarding data.
 
 from_near(Bytes, #state{mode = streaming, stream = Stream} = State) ->
-    %% An ack that travels with the data saves a packet at the next tick.
+    %% An ack that travels with the data saves a packet of its own.
     {Ack, Acknowledged} =
         case epmesh_stream:owes_ack(Stream) of
             true -> epmesh_stream:heartbeat(epmesh_socket:queued(State#state.near), Stream);
             false -> {[], Stream}
         end,
     {Data, Sent} = epmesh_stream:send(Bytes, State#state.window, Acknowledged),
-    output({Ack ++ Data, Sent}, State);
+    Heartbeat = epmesh_heartbeat:acknowledged(State#state.heartbeat),
+    output({Ack ++ Data, Sent}, State#state{heartbeat = Heartbeat});
 from_near(Bytes, #state{far = Far, copied = Copied} = State) ->
     ok = epmesh_socket:write(Far, Bytes),
     State#state{copied = Copied + byte_size(Bytes)}.

@@ -6,12 +6,15 @@
 %% send an ack each second, and always expect one.
 -module(epmesh_heartbeat).
 
--export([new/1, heard/3, tick/2, probe/4, is_idle/2]).
+-export([new/2, heard/3, acknowledged/1, tick/2, probe/4, is_idle/2]).
 
 -export_type([heartbeat/0, action/0]).
 
 -import(epmesh_times, [ms/1]).
 
+%% Data is acknowledged at this tick after its arrival, unless data in the other direction has
+%% carried the ack. So nodes that call each other every second need no packets for acks.
+-define(TICKS_UNTIL_ACK, 3).
 %% A caller pings at this tick after the target's last message. If only the target sends, nothing
 %% else would tell the caller that more messages are stuck in a broken cable.
 -define(TICKS_UNTIL_PING, 3).
@@ -29,16 +32,19 @@
     ticks = 0 :: non_neg_integer(),
     %% Whether the cable has brought bytes since the last tick or probe.
     is_heard = false :: boolean(),
-    heard_at :: integer() | undefined,
+    heard_at :: integer(),
     is_probing = false :: boolean(),
+    %% For how many ticks this end has owed an ack, and has waited for any bytes.
+    owed = 0 :: non_neg_integer(),
+    waited = 0 :: non_neg_integer(),
     %% 0 if no ping is planned.
     until_ping = 0 :: 0..?TICKS_UNTIL_PING
 }).
 
 -opaque heartbeat() :: #heartbeat{}.
 
--spec new(caller | target) -> heartbeat().
-new(Role) -> #heartbeat{role = Role}.
+-spec new(caller | target, NowMs :: integer()) -> heartbeat().
+new(Role, Now) -> #heartbeat{role = Role, heard_at = Now}.
 
 %% Records that the cable has brought bytes, of which Data is the part for distribution.
 -spec heard(Data :: [binary()], NowMs :: integer(), heartbeat()) -> heartbeat().
@@ -49,45 +55,64 @@ heard(Data, Now, #heartbeat{role = Role} = H) ->
         false -> Heard
     end.
 
+%% Records that an ack has travelled with data.
+-spec acknowledged(heartbeat()) -> heartbeat().
+acknowledged(H) -> H#heartbeat{owed = 0}.
+
 -spec tick(epmesh_stream:stream(), heartbeat()) -> {[action()], heartbeat()}.
-tick(Stream, #heartbeat{ticks = Ticks, until_ping = Until} = H) ->
+tick(Stream, #heartbeat{ticks = Ticks, is_heard = IsHeard, until_ping = Until} = H) ->
     Next = H#heartbeat{
         ticks = Ticks + 1, is_heard = false, is_probing = false, until_ping = max(0, Until - 1)
     },
     case epmesh_stream:is_quiet(Stream) of
-        true -> {quiet_tick(Stream, H), Next};
-        false -> {[{tick, H#heartbeat.is_heard} | [ack || is_ack_due(Next)]], Next}
+        true -> quiet_tick(Stream, H, Next);
+        false -> {[{tick, IsHeard} | [ack || is_ack_due(Next)]], Next}
     end.
 
-quiet_tick(Stream, #heartbeat{is_heard = IsHeard, is_probing = IsProbing, until_ping = Until}) ->
-    lists:append([
-        [{tick, IsHeard orelse not epmesh_stream:awaits_answer(Stream)}],
-        [late || IsProbing],
-        [ack || epmesh_stream:owes_ack(Stream)],
+quiet_tick(Stream, #heartbeat{is_heard = IsHeard, until_ping = Until} = H, Next) ->
+    Owed = count(epmesh_stream:owes_ack(Stream), H#heartbeat.owed),
+    Awaits = epmesh_stream:awaits(Stream),
+    Waited = count(Awaits =/= nothing andalso not IsHeard, H#heartbeat.waited),
+    IsMissed =
+        case Awaits of
+            answer -> not IsHeard;
+            _AckOrNothing -> Waited >= ?TICKS_UNTIL_ACK
+        end,
+    Actions = lists:append([
+        [{tick, not IsMissed}],
+        [late || H#heartbeat.is_probing],
+        [ack || Owed =:= ?TICKS_UNTIL_ACK],
         [Action || Until =:= 1, Action <- [{pinged, false}, ping]]
-    ]).
+    ]),
+    {Actions, Next#heartbeat{owed = Owed rem ?TICKS_UNTIL_ACK, waited = Waited}}.
+
+count(true, Ticks) -> Ticks + 1;
+count(false, _Ticks) -> 0.
 
 is_ack_due(#heartbeat{ticks = Ticks}) ->
     Ticks rem (ms(heartbeat) div ms(tick)) =:= 0.
 
-%% Pings the other end, unless it was heard recently enough for this kind of probe.
+%% Pings the other end, unless this kind of probe can do without.
 -spec probe(epmesh_probes:kind(), NowMs :: integer(), epmesh_stream:stream(), heartbeat()) ->
     {[action()], heartbeat()}.
-probe(Kind, Now, Stream, #heartbeat{role = Role, heard_at = At, is_heard = IsHeard} = H) ->
-    IsRecent = is_integer(At) andalso Now - At < recent_ms(Kind, Role),
-    case epmesh_stream:phase(Stream) =:= open andalso not IsRecent of
+probe(Kind, Now, Stream, #heartbeat{is_heard = IsHeard} = H) ->
+    case epmesh_stream:phase(Stream) =:= open andalso is_needed(Kind, Now, Stream, H) of
         true -> {[{pinged, IsHeard}, ping], H#heartbeat{is_heard = false, is_probing = true}};
         false -> {[], H}
     end.
 
 %% A caller never skips its turn, because only it can dial again. A target does if the caller has
 %% pinged since the last round, so that a pair of nodes does not exchange two probes each second.
-recent_ms(turn, caller) -> 0;
-recent_ms(turn, target) -> ms(heartbeat) - ms(probe_delay);
-recent_ms(suspicion, _Role) -> ms(tick).
+is_needed(turn, _Now, _Stream, #heartbeat{role = caller}) ->
+    true;
+is_needed(turn, Now, _Stream, #heartbeat{heard_at = At}) ->
+    Now - At >= ms(heartbeat) - ms(probe_delay);
+%% A stream that is about to ping, or already waits for an answer, will find a break by itself.
+is_needed(suspicion, _Now, Stream, #heartbeat{until_ping = Until}) ->
+    Until =:= 0 andalso epmesh_stream:awaits(Stream) =/= answer.
 
 %% Whether further ticks would do nothing, until the next bytes or probe.
 -spec is_idle(epmesh_stream:stream(), heartbeat()) -> boolean().
 is_idle(Stream, #heartbeat{until_ping = Until}) ->
     epmesh_stream:is_quiet(Stream) andalso Until =:= 0 andalso
-        not (epmesh_stream:awaits_answer(Stream) orelse epmesh_stream:owes_ack(Stream)).
+        epmesh_stream:awaits(Stream) =:= nothing andalso not epmesh_stream:owes_ack(Stream).

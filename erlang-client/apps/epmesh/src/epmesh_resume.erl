@@ -3,7 +3,7 @@
 %% end. The functions are pure: an event and the time go in, and effects for epmesh_carrier come
 %% out. epmesh_reconnect decides when to reconnect.
 %%
-%%              no expected bytes for 2 s
+%%              expected bytes are missing
 %%    FLOWS ◄──────────────────────────────► SILENT
 %%     ▲ │       bytes, or a new cable          │
 %%     │ └─────────────► BROKEN ◄───────────────┘    the cable ends
@@ -112,7 +112,7 @@ step({tick, false}, _Now, #resume{quiet_ticks = Quiet} = S) ->
         true -> become(silent, [], S);
         false -> {[], S#resume{quiet_ticks = Quiet + 1}}
     end;
-%% The ack for a ping comes a tick earlier than that for data, so the wait starts at one tick.
+%% A ping is answered at once, and may have waited a second for its turn. So it gets one tick less.
 step({pinged, IsHeard}, _Now, #resume{status = flows, quiet_ticks = Quiet} = S) ->
     {[], S#resume{quiet_ticks = lists:max([1 | [Quiet || not IsHeard]])}};
 step({pinged, _IsHeard}, _Now, S) ->

@@ -12,7 +12,7 @@
 
 -export([new/0, send/2, finish/1, read/2, acknowledge/2, heartbeat/2, ping/1, break/1, resume/1]).
 -export([phase/1, sent/1, unacknowledged/1, received/1, window/0, send/3]).
--export([keeps_only_ticks/1, are_ticks/1, quiet/1, is_quiet/1, awaits_answer/1, owes_ack/1]).
+-export([keeps_only_ticks/1, are_ticks/1, quiet/1, is_quiet/1, awaits/1, owes_ack/1]).
 
 -export_type([stream/0]).
 
@@ -96,10 +96,12 @@ quiet(S) -> {if_open([?QUIET], S), S#stream{is_quiet = true}}.
 -spec is_quiet(stream()) -> boolean().
 is_quiet(#stream{is_quiet = IsQuiet}) -> IsQuiet.
 
-%% Whether the other end has a reason to send something.
--spec awaits_answer(stream()) -> boolean().
-awaits_answer(#stream{phase = Phase, has_pinged = HasPinged, sent = Sent, acked = Acked}) ->
-    Phase =/= open orelse HasPinged orelse Sent > Acked.
+%% What the other end has a reason to send. An ack for data may be delayed, unlike the answer to a
+%% ping, a new cable or the end frame.
+-spec awaits(stream()) -> answer | ack | nothing.
+awaits(#stream{phase = Phase, has_pinged = HasPinged}) when Phase =/= open; HasPinged -> answer;
+awaits(#stream{sent = Sent, acked = Acked}) when Sent > Acked -> ack;
+awaits(_S) -> nothing.
 
 -spec owes_ack(stream()) -> boolean().
 owes_ack(#stream{received = Received, reported = Reported}) -> Received > Reported.

@@ -8,7 +8,7 @@
 -define(DATA(Bytes), <<1, (byte_size(Bytes)):32, Bytes/binary>>).
 
 olderStream_acksEachSecond_andAlwaysExpectsBytes_test() ->
-    {Actions, End} = ticks(4, {epmesh_stream:new(), epmesh_heartbeat:new(caller)}),
+    {Actions, End} = ticks(4, {epmesh_stream:new(), epmesh_heartbeat:new(caller, 0)}),
     Silent = {tick, false},
     ?assertEqual([[Silent], [Silent, ack], [Silent], [Silent, ack]], Actions),
     ?assertNot(is_idle(End)).
@@ -21,21 +21,27 @@ quietStream_withoutTraffic_isIdle_test() ->
 sentData_expectsBytesUntilAllIsAcknowledged_test() ->
     {Stream, Heartbeat} = quiet(target),
     {_, Sent} = epmesh_stream:send(<<"message">>, Stream),
-    {Waiting, Partly} = ticks(2, read(?ACK(3), 0, {Sent, Heartbeat})),
-    ?assertEqual([[{tick, true}], [{tick, false}]], Waiting),
+    %% The first tick has bytes, and during the next two the other end may delay its ack.
+    {Waiting, Partly} = ticks(5, read(?ACK(3), 0, {Sent, Heartbeat})),
+    ?assertEqual([[{tick, IsHeard}] || IsHeard <- [true, true, true, false, false]], Waiting),
     ?assertNot(is_idle(Partly)),
     ?assert(is_idle(read(?ACK(7), 0, Partly))).
 
 distributionTick_isAcknowledgedOnce_test() ->
     Received = read(?DATA(<<0:32>>), 0, quiet(caller)),
     ?assertNot(is_idle(Received)),
-    {Actions, End} = ticks(1, Received),
-    ?assertEqual([[{tick, true}, ack]], Actions),
+    {Actions, End} = ticks(3, Received),
+    ?assertEqual([[{tick, true}], [{tick, true}], [{tick, true}, ack]], Actions),
     ?assert(is_idle(End)).
+
+messageAtEachTick_isAcknowledgedAtEveryThird_test() ->
+    Tick = fun(_, End) -> ticks(1, read(?DATA(<<"message">>), 0, End)) end,
+    {Ticks, _} = lists:mapfoldl(Tick, quiet(target), lists:seq(1, 7)),
+    ?assertEqual([3, 6], [N || {N, [[_, ack]]} <- lists:zip(lists:seq(1, 7), Ticks)]).
 
 targetsMessages_stop_callerChecksTheCable_test() ->
     {[_, _, Third], Pinged} = ticks(3, read(?DATA(<<"message">>), 0, quiet(caller))),
-    ?assertEqual([{tick, true}, {pinged, false}, ping], Third),
+    ?assertEqual([{tick, true}, ack, {pinged, false}, ping], Third),
     ?assertMatch({[[{tick, false}]], _}, ticks(1, Pinged)),
     ?assert(is_idle(read(?ACK(0), 0, Pinged))).
 
@@ -45,13 +51,15 @@ probe_unansweredAtTheNextTick_isLateOnce_test() ->
     ?assertMatch({[[{tick, false}, late], [{tick, false}]], _}, ticks(2, Probed)),
     ?assertMatch({[[{tick, true}]], _}, ticks(1, read(?ACK(0), 1, Probed))).
 
-probe_afterRecentBytes_isSkippedExceptForACallersTurn_test() ->
-    Pings = fun(Kind, Role, Now) ->
-        lists:member(ping, element(1, probe(Kind, Now, read(?ACK(0), 0, quiet(Role)))))
-    end,
-    ?assert(Pings(turn, caller, 1)),
-    ?assertEqual([false, true], [Pings(turn, target, Now) || Now <- [900, 990]]),
-    ?assertEqual([false, true], [Pings(suspicion, caller, Now) || Now <- [400, 500]]).
+turn_afterRecentBytes_isSkippedOnlyByATarget_test() ->
+    Heard = fun(Role) -> read(?ACK(0), 0, quiet(Role)) end,
+    ?assert(pings(turn, 1, Heard(caller))),
+    ?assertEqual([false, true], [pings(turn, Now, Heard(target)) || Now <- [900, 990]]).
+
+suspicion_ofAStreamThatChecksItself_isSkipped_test() ->
+    ?assert(pings(suspicion, 0, quiet(caller))),
+    ?assertNot(pings(suspicion, 0, element(2, probe(turn, 0, quiet(caller))))),
+    ?assertNot(pings(suspicion, 0, read(?DATA(<<"message">>), 0, quiet(caller)))).
 
 unansweredPing_makesTheStreamSilentAtTheThirdTick_test() ->
     Status = fun(Events) ->
@@ -71,7 +79,8 @@ quietFrame_lostWithItsCable_isRepeated_test() ->
     {more, [], _, Resumed} = epmesh_stream:read([iolist_to_binary(Again)], Caller),
     ?assert(epmesh_stream:is_quiet(Resumed)).
 
-quiet(Role) -> {element(2, epmesh_stream:quiet(epmesh_stream:new())), epmesh_heartbeat:new(Role)}.
+quiet(Role) ->
+    {element(2, epmesh_stream:quiet(epmesh_stream:new())), epmesh_heartbeat:new(Role, 0)}.
 
 is_idle({Stream, Heartbeat}) -> epmesh_heartbeat:is_idle(Stream, Heartbeat).
 
@@ -81,6 +90,8 @@ read(Bytes, Now, {Stream, Heartbeat}) ->
 
 probe(Kind, Now, {Stream, Heartbeat}) ->
     act(epmesh_heartbeat:probe(Kind, Now, Stream, Heartbeat), Stream).
+
+pings(Kind, Now, End) -> lists:member(ping, element(1, probe(Kind, Now, End))).
 
 ticks(Count, End) ->
     Tick = fun(_, {Stream, Heartbeat}) -> act(epmesh_heartbeat:tick(Stream, Heartbeat), Stream) end,
