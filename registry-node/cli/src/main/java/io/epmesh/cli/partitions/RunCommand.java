@@ -15,8 +15,8 @@ import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.command.UsageException;
 import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.core.log.DaemonLog;
-import io.epmesh.daemon.DnsCache;
 import io.epmesh.daemon.EmbeddedPeer;
+import io.epmesh.daemon.JvmDefaults;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -96,7 +96,7 @@ public final class RunCommand implements Command {
         if (property == null) {
             throw new UsageException("it needs the launcher. Run 'epmesh run', not 'java -jar'");
         }
-        DnsCache.shorten();
+        JvmDefaults.apply();
         Path token = Path.of(property, "operator");
         try {
             createToken(token);

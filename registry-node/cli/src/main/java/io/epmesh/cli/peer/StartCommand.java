@@ -16,7 +16,7 @@ import io.epmesh.cli.command.HelpText;
 import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.core.log.DaemonLog;
-import io.epmesh.daemon.DnsCache;
+import io.epmesh.daemon.JvmDefaults;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumMap;
@@ -108,7 +108,7 @@ public final class StartCommand implements Command {
 
     @Override
     public int run() throws Exception {
-        DnsCache.shorten();
+        JvmDefaults.apply();
         Configuration configuration;
         try {
             HostFacts facts = HostFacts.read(terminal.environment());
