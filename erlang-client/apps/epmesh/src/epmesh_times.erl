@@ -131,8 +131,7 @@ default(probe) -> {limit, 1500};
 %% How long a local proxy port waits for distribution to connect. Distribution connects at once,
 %% unless it only wanted to know the address.
 default(accept) -> {limit, 10000};
-%% Timeout for the peer to connect a cable to another node. It ends just before distribution
-%% gives up.
+%% Timeout for the peer to connect a cable to another node. The peer itself tries for 6 s.
 default(join) -> {limit, 6500};
 %% How long a new connection waits for a restarting peer: half of distribution's setup time.
 default(outage) -> {limit, 3500};

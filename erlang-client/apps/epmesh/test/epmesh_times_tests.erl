@@ -18,6 +18,7 @@ newConnection_fitsIntoDistributionsTime_test() ->
 
 clientTimeouts_exceedRelayTimeouts_test() ->
     ?assert(default(join) > of_relay("CALL_TIMEOUT") + of_relay("REREGISTER_TIMEOUT")),
+    ?assert(default(join) > of_relay("JOIN_TIMEOUT")),
     ?assert(default(greeting) > of_relay("CALL_TIMEOUT")).
 
 relayTimeout_exceedsClientRetryIntervals_test() ->

@@ -47,10 +47,10 @@ final class Connector {
     /// do so within 2 s. A remote relay that is waiting for this relay has a longer timeout.
     private static final Duration REREGISTER_TIMEOUT = Duration.ofMillis(2_500);
 
-    /// How long another relay may take to connect a new cable. An Erlang node waits as long by
-    /// default. A relay on a busy host should not fail sooner, because `global` takes a failed
-    /// connection for a partition.
-    static final Duration JOIN_TIMEOUT = Duration.ofSeconds(7);
+    /// How long another relay may take to connect a new cable. It is nearly the 7 s that an Erlang
+    /// node waits by default, because `global` takes a failed connection for a partition. In the
+    /// last second, a client can still go around a peer that was declared dead meanwhile.
+    static final Duration JOIN_TIMEOUT = Duration.ofMillis(6_000);
 
     private static final Duration REREGISTER_POLL = Duration.ofMillis(50);
 

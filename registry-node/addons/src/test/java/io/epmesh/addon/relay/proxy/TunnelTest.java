@@ -166,10 +166,10 @@ class TunnelTest {
         }
     }
 
-    /// Both relays stand still for six seconds, as on a host whose processors are saturated.
+    /// Both relays stand still for 5.5 s, as on a host whose processors are saturated.
     @Test
     void slowRelays_connectACable_whileErlangWouldStillWait() throws Exception {
-        Duration stall = Duration.ofSeconds(6);
+        Duration stall = Duration.ofMillis(5_500);
         ManualIoThread loop = new ManualIoThread();
         Optional<TunnelSettings> settings = Optional.of(plainSettings());
         try (Relay slow = Relays.start(loop, settings, RelayLimits.DEFAULTS, Nodes.ANY_TLS);
