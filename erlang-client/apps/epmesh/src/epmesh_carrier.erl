@@ -246,7 +246,7 @@ from_near(Bytes, #state{mode = streaming, stream = Stream} = State) ->
             false -> {[], Stream}
         end,
     {Data, Sent} = epmesh_stream:send(Bytes, State#state.window, Acknowledged),
-    Heartbeat = epmesh_heartbeat:acknowledged(State#state.heartbeat),
+    Heartbeat = epmesh_heartbeat:sent(Bytes, State#state.heartbeat),
     output({Ack ++ Data, Sent}, State#state{heartbeat = Heartbeat});
 from_near(Bytes, #state{far = Far, copied = Copied} = State) ->
     ok = epmesh_socket:write(Far, Bytes),

@@ -6,18 +6,22 @@
 %% send an ack each second, and always expect one.
 -module(epmesh_heartbeat).
 
--export([new/2, heard/3, acknowledged/1, tick/2, probe/4, is_idle/2]).
+-export([new/2, heard/3, sent/2, tick/2, probe/4, is_idle/2]).
 
 -export_type([heartbeat/0, action/0]).
 
 -import(epmesh_times, [ms/1]).
 
-%% Data is acknowledged at this tick after its arrival, unless data in the other direction has
-%% carried the ack. So nodes that call each other every second need no packets for acks.
+%% An end that has sent a message since its last separate ack waits this many ticks for another one
+%% to carry the next ack. So nodes that call each other every second need no packets for acks. Other
+%% ends acknowledge at the next tick, because a stopping node waits until its data is acknowledged.
 -define(TICKS_UNTIL_ACK, 3).
 %% A caller pings at this tick after the target's last message. If only the target sends, nothing
 %% else would tell the caller that more messages are stuck in a broken cable.
 -define(TICKS_UNTIL_PING, 3).
+
+%% Only data up to this size is checked for being distribution's ticks, which bounds the work.
+-define(MAX_TICK_BYTES, 128).
 
 -type action() ::
     %% Events for epmesh_resume.
@@ -34,6 +38,7 @@
     is_heard = false :: boolean(),
     heard_at :: integer(),
     is_probing = false :: boolean(),
+    has_sent = false :: boolean(),
     %% For how many ticks this end has owed an ack, and has waited for any bytes.
     owed = 0 :: non_neg_integer(),
     waited = 0 :: non_neg_integer(),
@@ -50,14 +55,17 @@ new(Role, Now) -> #heartbeat{role = Role, heard_at = Now}.
 -spec heard(Data :: [binary()], NowMs :: integer(), heartbeat()) -> heartbeat().
 heard(Data, Now, #heartbeat{role = Role} = H) ->
     Heard = H#heartbeat{is_heard = true, heard_at = Now, is_probing = false},
-    case Role =:= caller andalso not epmesh_stream:are_ticks(Data) of
+    case Role =:= caller andalso has_message(Data) of
         true -> Heard#heartbeat{until_ping = ?TICKS_UNTIL_PING};
         false -> Heard
     end.
 
-%% Records that an ack has travelled with data.
--spec acknowledged(heartbeat()) -> heartbeat().
-acknowledged(H) -> H#heartbeat{owed = 0}.
+%% Records that this end has sent Data, together with the ack that it owed.
+-spec sent(Data :: binary(), heartbeat()) -> heartbeat().
+sent(Data, #heartbeat{has_sent = HasSent} = H) ->
+    H#heartbeat{owed = 0, has_sent = HasSent orelse has_message([Data])}.
+
+has_message(Data) -> iolist_size(Data) > ?MAX_TICK_BYTES orelse not epmesh_stream:are_ticks(Data).
 
 -spec tick(epmesh_stream:stream(), heartbeat()) -> {[action()], heartbeat()}.
 tick(Stream, #heartbeat{ticks = Ticks, is_heard = IsHeard, until_ping = Until} = H) ->
@@ -71,6 +79,7 @@ tick(Stream, #heartbeat{ticks = Ticks, is_heard = IsHeard, until_ping = Until} =
 
 quiet_tick(Stream, #heartbeat{is_heard = IsHeard, until_ping = Until} = H, Next) ->
     Owed = count(epmesh_stream:owes_ack(Stream), H#heartbeat.owed),
+    Acks = Owed >= ?TICKS_UNTIL_ACK orelse (Owed > 0 andalso not H#heartbeat.has_sent),
     Awaits = epmesh_stream:awaits(Stream),
     Waited = count(Awaits =/= nothing andalso not IsHeard, H#heartbeat.waited),
     IsMissed =
@@ -81,10 +90,13 @@ quiet_tick(Stream, #heartbeat{is_heard = IsHeard, until_ping = Until} = H, Next)
     Actions = lists:append([
         [{tick, not IsMissed}],
         [late || H#heartbeat.is_probing],
-        [ack || Owed =:= ?TICKS_UNTIL_ACK],
+        [ack || Acks],
         [Action || Until =:= 1, Action <- [{pinged, false}, ping]]
     ]),
-    {Actions, Next#heartbeat{owed = Owed rem ?TICKS_UNTIL_ACK, waited = Waited}}.
+    case Acks of
+        true -> {Actions, Next#heartbeat{owed = 0, has_sent = false, waited = Waited}};
+        false -> {Actions, Next#heartbeat{owed = Owed, waited = Waited}}
+    end.
 
 count(true, Ticks) -> Ticks + 1;
 count(false, _Ticks) -> 0.

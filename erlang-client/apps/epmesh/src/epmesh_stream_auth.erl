@@ -19,14 +19,15 @@
 
 -define(VERSION, 1).
 
-%% The kinds of caller. Clients of 0.7.0 or older send 0 for QUIET, and read QUIET as 0. A forwarded
-%% caller keeps its heartbeats, since a forwarder may drop each of its connections separately.
+%% The kinds of caller. Clients of 0.7.0 or older read QUIET as ORDINARY. A forwarded caller keeps
+%% its heartbeats, since a forwarder may drop each of its connections separately.
+-define(ORDINARY, 0).
 -define(FORWARDED, 1).
 -define(QUIET, 2).
 
 -type key() :: {Id :: binary(), Secret :: binary()}.
 %% forwarded: the caller reaches its peer through a forwarded port (EPMESH_VIA).
-%% quiet: the caller needs no heartbeats. first/2 sets it unless the caller is forwarded.
+%% quiet: the caller needs no heartbeats.
 -type caller() :: #{
     node := binary(), creation := non_neg_integer(), forwarded := boolean(), quiet => boolean()
 }.
@@ -54,11 +55,12 @@ new_key() ->
     end.
 
 -spec first(key(), caller()) -> iolist().
-first({Id, Secret}, #{node := Node, creation := Creation, forwarded := Forwarded}) ->
-    [?VERSION, Id, Secret, <<Creation:32>>, kind(Forwarded), epmesh_fields:string(Node)].
+first({Id, Secret}, #{node := Node, creation := Creation} = Caller) ->
+    [?VERSION, Id, Secret, <<Creation:32>>, kind(Caller), epmesh_fields:string(Node)].
 
-kind(_IsForwarded = true) -> ?FORWARDED;
-kind(false) -> ?QUIET.
+kind(#{forwarded := true}) -> ?FORWARDED;
+kind(#{quiet := true}) -> ?QUIET;
+kind(_Caller) -> ?ORDINARY.
 
 -spec read_first(gen_tcp:socket()) -> {ok, key(), caller(), epmesh_chunks:input()} | error.
 read_first(Socket) ->

@@ -70,9 +70,12 @@ join(Near, Node) ->
     NewKey = epmesh_streams_api:join() andalso epmesh_stream_auth:new_key(),
     case open(Own, Node, NewKey) of
         {stream, Far, Early, Key} ->
-            Creation = erlang:system_info(creation),
-            IsForwarded = epmesh_situation:is_forwarded(),
-            Caller = #{node => Own, creation => Creation, forwarded => IsForwarded},
+            Caller = #{
+                node => Own,
+                creation => erlang:system_info(creation),
+                forwarded => epmesh_situation:is_forwarded(),
+                quiet => is_known_to_relay()
+            },
             %% If sending fails, the carrier sees the socket close.
             _ = gen_tcp:send(Far, epmesh_stream_auth:first(Key, Caller)),
             Ends = #{role => caller, own => Own, other => Node},
@@ -87,6 +90,12 @@ join(Near, Node) ->
         {error, Reason} ->
             report(Node, Reason)
     end.
+
+%% Whether the relay can check that this node still runs when a cable breaks. If it cannot, the
+%% target waits only a second for a new cable, so this node needs heartbeats to notice in time.
+is_known_to_relay() ->
+    maps:get(registered, epmesh_registration:info()) =:= mesh andalso
+        epmesh_streams_api:ticket() =/= undefined.
 
 %% A node that can only connect through its peer tries once. Other nodes wait for a restarting peer,
 %% and can fall back to another route.

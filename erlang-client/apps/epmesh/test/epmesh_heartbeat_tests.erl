@@ -30,18 +30,25 @@ sentData_expectsBytesUntilAllIsAcknowledged_test() ->
 distributionTick_isAcknowledgedOnce_test() ->
     Received = read(?DATA(<<0:32>>), 0, quiet(caller)),
     ?assertNot(is_idle(Received)),
-    {Actions, End} = ticks(3, Received),
-    ?assertEqual([[{tick, true}], [{tick, true}], [{tick, true}, ack]], Actions),
+    {Actions, End} = ticks(1, Received),
+    ?assertEqual([[{tick, true}, ack]], Actions),
     ?assert(is_idle(End)).
 
-messageAtEachTick_isAcknowledgedAtEveryThird_test() ->
-    Tick = fun(_, End) -> ticks(1, read(?DATA(<<"message">>), 0, End)) end,
-    {Ticks, _} = lists:mapfoldl(Tick, quiet(target), lists:seq(1, 7)),
-    ?assertEqual([3, 6], [N || {N, [[_, ack]]} <- lists:zip(lists:seq(1, 7), Ticks)]).
+ack_waitsForDataToCarryIt_onlyAfterThisEndHasSentAMessage_test() ->
+    AckTicks = fun(Sent) ->
+        {Stream, Heartbeat} = quiet(target),
+        Tick = fun(_, End) -> ticks(1, read(?DATA(<<"message">>), 0, End)) end,
+        Start = {Stream, epmesh_heartbeat:sent(Sent, Heartbeat)},
+        {Ticks, _} = lists:mapfoldl(Tick, Start, lists:seq(1, 4)),
+        [N || {N, [[_, ack]]} <- lists:zip(lists:seq(1, 4), Ticks)]
+    end,
+    ?assertEqual([3, 4], AckTicks(<<"message">>)),
+    ?assertEqual([3, 4], AckTicks(<<0:8000>>)),
+    ?assertEqual([1, 2, 3, 4], AckTicks(<<0:32>>)).
 
 targetsMessages_stop_callerChecksTheCable_test() ->
     {[_, _, Third], Pinged} = ticks(3, read(?DATA(<<"message">>), 0, quiet(caller))),
-    ?assertEqual([{tick, true}, ack, {pinged, false}, ping], Third),
+    ?assertEqual([{tick, true}, {pinged, false}, ping], Third),
     ?assertMatch({[[{tick, false}]], _}, ticks(1, Pinged)),
     ?assert(is_idle(read(?ACK(0), 0, Pinged))).
 

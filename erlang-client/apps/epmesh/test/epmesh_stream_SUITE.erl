@@ -30,6 +30,7 @@ quick() ->
     [
         idleStreams_areQuiet_andNoticeASilentBreak,
         olderClients_getHeartbeats_andResume,
+        unregisteredCaller_keepsItsHeartbeats,
         nodeStopsOrDisconnects_streamEnds,
         resetRule_fixedAtOnce_streamDoesNotResume,
         stallingCut_deliversNothing_andBoundsMemory,
@@ -145,17 +146,26 @@ mixed_versions(Libs, Config) ->
     Callers = [{Older(Lib), Own} || Lib <- Libs],
     Pairs = Callers ++ [{Own, Older(Lib)} || Lib <- Libs],
     [connect(A, B) || {A, B} <- Pairs],
-    %% An ack has nine bytes, and a ping one.
-    until(fun() ->
-        Before = written(Own),
-        timer:sleep(2100),
-        Writes = [{N - M, Y - X} || {{M, X}, {N, Y}} <- lists:zip(Before, written(Own))],
-        lists:all(fun({Count, Bytes}) -> Count >= 2 andalso Bytes =:= 9 * Count end, Writes)
-    end),
+    await_heartbeats(Own),
     lists:foreach(fun traffic/1, Pairs),
     ok = epmesh_proxy:tell(Proxy, reset),
     until(fun() -> maps:get(resumptions, info(Own)) >= length(Pairs) end),
     lists:foreach(fun flows/1, Pairs).
+
+unregisteredCaller_keepsItsHeartbeats(Config) ->
+    Options = #{args => ["-dist_listen", "false"], env => [{"EPMESH_RESUME", "true"}]},
+    Shell = start_node(h1, Options, Config),
+    connect(Shell, node(h1, Config)),
+    await_heartbeats(Shell).
+
+%% Waits until each of the node's carriers writes only acks, which have nine bytes. A ping has one.
+await_heartbeats(Node) ->
+    until(fun() ->
+        Before = written(Node),
+        timer:sleep(2100),
+        [_ | _] = Writes = [{N - M, Y - X} || {{M, X}, {N, Y}} <- lists:zip(Before, written(Node))],
+        lists:all(fun({Count, Bytes}) -> Count >= 2 andalso Bytes =:= 9 * Count end, Writes)
+    end).
 
 written(Node) -> call(Node, {epmesh_traffic, written, []}).
 

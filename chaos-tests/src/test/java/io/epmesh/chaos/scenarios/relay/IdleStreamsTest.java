@@ -168,17 +168,20 @@ final class IdleStreamsTest {
 
     /// The local ports of the host's tunnel connections, one for each stream.
     private static List<String> tunnelPorts(Host host) {
-        String list = "ss -Htn state established dport = :%d | awk '{ print $3 }' | sed 's/.*://'";
-        List<String> ports =
-                host.run("sh", "-c", list.formatted(RELAY_PORT)).out().lines().toList();
+        String list =
+                "ss -Htn state established dport = :%d | awk '{ print $3 }' | sed 's/.*://'"
+                        .formatted(RELAY_PORT);
+        List<String> ports = host.run("sh", "-c", list).out().lines().toList();
         assertThat(ports).hasSize(3);
         return ports;
     }
 
     /// Drops the packets that the host receives on these connections.
     private static void dropState(Host host, List<String> ports) {
-        String drop = "iptables -w -I INPUT -p tcp -m multiport --dports %s -j DROP";
-        shell(host, drop.formatted(String.join(",", ports)));
+        shell(
+                host,
+                "iptables -w -I INPUT -p tcp -m multiport --dports %s -j DROP"
+                        .formatted(String.join(",", ports)));
     }
 
     /// Starts a call to the caller, and records when it has been answered.
