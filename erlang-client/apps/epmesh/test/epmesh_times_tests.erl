@@ -43,6 +43,7 @@ default(Name) -> element(2, epmesh_times:default(Name)).
 of_relay(Name) ->
     File = "registry-node/addons/src/main/java/io/epmesh/addon/relay/proxy/Connector.java",
     {ok, Source} = file:read_file(filename:join(epmesh_tree:root(), File)),
-    Pattern = [" ", Name, " = Duration\\.ofMillis\\(([0-9_]+)\\)"],
-    {match, [Digits]} = re:run(Source, Pattern, [{capture, all_but_first, list}]),
-    list_to_integer([Digit || Digit <- Digits, Digit =/= $_]).
+    Pattern = [" ", Name, " = Duration\\.of(Millis|Seconds)\\(([0-9_]+)\\)"],
+    {match, [Unit, Digits]} = re:run(Source, Pattern, [{capture, all_but_first, list}]),
+    Number = list_to_integer([Digit || Digit <- Digits, Digit =/= $_]),
+    Number * map_get(Unit, #{"Millis" => 1, "Seconds" => 1000}).

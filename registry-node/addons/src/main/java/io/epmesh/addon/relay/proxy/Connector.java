@@ -50,7 +50,7 @@ final class Connector {
     /// How long another relay may take to connect a new cable. It is nearly the 7 s that an Erlang
     /// node waits by default, because `global` takes a failed connection for a partition. In the
     /// last second, a client can still go around a peer that was declared dead meanwhile.
-    static final Duration JOIN_TIMEOUT = Duration.ofMillis(6_000);
+    static final Duration JOIN_TIMEOUT = Duration.ofSeconds(6);
 
     private static final Duration REREGISTER_POLL = Duration.ofMillis(50);
 
