@@ -12,9 +12,9 @@
 
 -import(epmesh_times, [ms/1]).
 
-%% An end that has sent a message since its last separate ack waits this many ticks for another one
-%% to carry the next ack. So nodes that call each other every second need no packets for acks. Other
-%% ends acknowledge at the next tick, because a stopping node waits until its data is acknowledged.
+%% For this many ticks after it has sent a message, an end waits for another one to carry its ack.
+%% So nodes that call each other every second need no packets for acks. Otherwise the ack is sent
+%% at the next tick, because a stopping node waits until its data is acknowledged.
 -define(TICKS_UNTIL_ACK, 3).
 %% A caller pings at this tick after the target's last message. If only the target sends, nothing
 %% else would tell the caller that more messages are stuck in a broken cable.
@@ -38,9 +38,9 @@
     is_heard = false :: boolean(),
     heard_at :: integer(),
     is_probing = false :: boolean(),
-    has_sent = false :: boolean(),
-    %% For how many ticks this end has owed an ack, and has waited for any bytes.
-    owed = 0 :: non_neg_integer(),
+    %% 0 if this end has sent no message recently.
+    until_ack = 0 :: 0..?TICKS_UNTIL_ACK,
+    %% For how many ticks this end has waited for any bytes.
     waited = 0 :: non_neg_integer(),
     %% 0 if no ping is planned.
     until_ping = 0 :: 0..?TICKS_UNTIL_PING
@@ -62,15 +62,22 @@ heard(Data, Now, #heartbeat{role = Role} = H) ->
 
 %% Records that this end has sent Data, together with the ack that it owed.
 -spec sent(Data :: binary(), heartbeat()) -> heartbeat().
-sent(Data, #heartbeat{has_sent = HasSent} = H) ->
-    H#heartbeat{owed = 0, has_sent = HasSent orelse has_message([Data])}.
+sent(Data, H) ->
+    case has_message([Data]) of
+        true -> H#heartbeat{until_ack = ?TICKS_UNTIL_ACK};
+        false -> H
+    end.
 
 has_message(Data) -> iolist_size(Data) > ?MAX_TICK_BYTES orelse not epmesh_stream:are_ticks(Data).
 
 -spec tick(epmesh_stream:stream(), heartbeat()) -> {[action()], heartbeat()}.
 tick(Stream, #heartbeat{ticks = Ticks, is_heard = IsHeard, until_ping = Until} = H) ->
     Next = H#heartbeat{
-        ticks = Ticks + 1, is_heard = false, is_probing = false, until_ping = max(0, Until - 1)
+        ticks = Ticks + 1,
+        is_heard = false,
+        is_probing = false,
+        until_ack = max(0, H#heartbeat.until_ack - 1),
+        until_ping = max(0, Until - 1)
     },
     case epmesh_stream:is_quiet(Stream) of
         true -> quiet_tick(Stream, H, Next);
@@ -78,10 +85,12 @@ tick(Stream, #heartbeat{ticks = Ticks, is_heard = IsHeard, until_ping = Until} =
     end.
 
 quiet_tick(Stream, #heartbeat{is_heard = IsHeard, until_ping = Until} = H, Next) ->
-    Owed = count(epmesh_stream:owes_ack(Stream), H#heartbeat.owed),
-    Acks = Owed >= ?TICKS_UNTIL_ACK orelse (Owed > 0 andalso not H#heartbeat.has_sent),
     Awaits = epmesh_stream:awaits(Stream),
-    Waited = count(Awaits =/= nothing andalso not IsHeard, H#heartbeat.waited),
+    Waited =
+        case IsHeard orelse Awaits =:= nothing of
+            true -> 0;
+            false -> H#heartbeat.waited + 1
+        end,
     IsMissed =
         case Awaits of
             answer -> not IsHeard;
@@ -90,16 +99,10 @@ quiet_tick(Stream, #heartbeat{is_heard = IsHeard, until_ping = Until} = H, Next)
     Actions = lists:append([
         [{tick, not IsMissed}],
         [late || H#heartbeat.is_probing],
-        [ack || Acks],
+        [ack || Next#heartbeat.until_ack =:= 0, epmesh_stream:owes_ack(Stream)],
         [Action || Until =:= 1, Action <- [{pinged, false}, ping]]
     ]),
-    case Acks of
-        true -> {Actions, Next#heartbeat{owed = 0, has_sent = false, waited = Waited}};
-        false -> {Actions, Next#heartbeat{owed = Owed, waited = Waited}}
-    end.
-
-count(true, Ticks) -> Ticks + 1;
-count(false, _Ticks) -> 0.
+    {Actions, Next#heartbeat{waited = Waited}}.
 
 is_ack_due(#heartbeat{ticks = Ticks}) ->
     Ticks rem (ms(heartbeat) div ms(tick)) =:= 0.
@@ -125,6 +128,6 @@ is_needed(suspicion, _Now, Stream, #heartbeat{until_ping = Until}) ->
 
 %% Whether further ticks would do nothing, until the next bytes or probe.
 -spec is_idle(epmesh_stream:stream(), heartbeat()) -> boolean().
-is_idle(Stream, #heartbeat{until_ping = Until}) ->
-    epmesh_stream:is_quiet(Stream) andalso Until =:= 0 andalso
+is_idle(Stream, #heartbeat{until_ack = UntilAck, until_ping = UntilPing}) ->
+    epmesh_stream:is_quiet(Stream) andalso UntilAck + UntilPing =:= 0 andalso
         epmesh_stream:awaits(Stream) =:= nothing andalso not epmesh_stream:owes_ack(Stream).

@@ -46,6 +46,14 @@ ack_waitsForDataToCarryIt_onlyAfterThisEndHasSentAMessage_test() ->
     ?assertEqual([3, 4], AckTicks(<<0:8000>>)),
     ?assertEqual([1, 2, 3, 4], AckTicks(<<0:32>>)).
 
+ack_longAfterThisEndHasSentAMessage_comesAtTheNextTick_test() ->
+    {Stream, Heartbeat} = quiet(target),
+    Sent = {Stream, epmesh_heartbeat:sent(<<"message">>, Heartbeat)},
+    ?assertNot(is_idle(Sent)),
+    {_, Idle} = ticks(3, Sent),
+    ?assert(is_idle(Idle)),
+    ?assertMatch({[[_, ack]], _}, ticks(1, read(?DATA(<<"message">>), 0, Idle))).
+
 targetsMessages_stop_callerChecksTheCable_test() ->
     {[_, _, Third], Pinged} = ticks(3, read(?DATA(<<"message">>), 0, quiet(caller))),
     ?assertEqual([{tick, true}, {pinged, false}, ping], Third),
