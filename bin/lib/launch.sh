@@ -133,6 +133,21 @@ launch_check_runtime() {
     esac
 }
 
+# A peer works for all nodes of its host. But Linux may share busy processors equally among sessions,
+# and then connections time out in the relay when many nodes start. So a peer that leads its session
+# takes the share of nine, as CPUWeight does in the unit for systemd. A priority that the operator
+# has set is kept. Without the right to raise it, as for most users, the share stays as it is.
+launch_raise_share() {
+    [ -w /proc/self/autogroup ] || return 0
+    read -r launch_group </proc/self/autogroup || return 0
+    read -r launch_stat </proc/self/stat
+    # shellcheck disable=SC2086 # split on purpose: $4 is the session, and ${17} the nice value
+    set -- ${launch_stat##*) }
+    if [ "$4" = "${launch_stat%% *}" ] && [ "${17}" = 0 ] && [ "${launch_group##* }" = 0 ]; then
+        { echo -10 >/proc/self/autogroup; } 2>/dev/null || true
+    fi
+}
+
 launch_program() {
     launch_java=$1 launch_lib=$2 launch_archives=$3 launch_jar=$4
     shift 4
@@ -169,6 +184,7 @@ launch_program() {
     launch_archive=$launch_archives/commands.jsa
     case $launch_command in
     start | takeover)
+        launch_raise_share
         launch_archive=$launch_archives/peer.jsa
         set -- "@$launch_lib/peer.options" "$@"
         ;;
