@@ -222,18 +222,16 @@ public final class AddressBook {
         return known.current().listens();
     }
 
-    /// Stops looking at addresses that have refused this peer's key, and so belong to another mesh
-    /// by now. A peer that is alone may have the wrong key itself, so it drops only the addresses
-    /// of forgotten peers.
+    /// Stops looking for forgotten peers whose addresses have refused this peer's key, and so
+    /// belong to another mesh by now. Other addresses stay, because either side may have a wrong
+    /// key.
     synchronized void refusedKey(Set<InetSocketAddress> addresses) {
         forgetUnlessMember(
-                living.isEmpty()
-                        ? departed.keySet().stream()
-                                .flatMap(peer -> find(peer).stream())
-                                .map(Destination::listens)
-                                .filter(addresses::contains)
-                                .toList()
-                        : addresses);
+                departed.keySet().stream()
+                        .flatMap(peer -> find(peer).stream())
+                        .map(Destination::listens)
+                        .filter(addresses::contains)
+                        .toList());
     }
 
     /// Stops looking at those of the addresses where no known member listens.

@@ -114,6 +114,18 @@ class AddressBookTest {
         assertThat(book.met()).containsExactly(B);
     }
 
+    /// Half of a mesh has restarted with a wrong key, and only these addresses lead back to it.
+    @Test
+    void rememberedAddress_refusesTheKeyOfAPeerWithCompany_isStillTried() {
+        book.remember(List.of(A, B));
+        book.learn(ONE, 1, A);
+        book.view(Set.of(ONE));
+
+        book.refusedKey(Set.of(B));
+
+        assertThat(tried(60)).contains(B);
+    }
+
     @Test
     void left_addressOfAnotherMemberOrASeed_isStillTried() {
         book.offer("join", List.of(B));
