@@ -92,14 +92,16 @@ record RankedEntry(Ref ref, NodeEntry entry, boolean override, boolean shadowed)
         return List.copyOf(ranked);
     }
 
-    /// Whether this entry is a mapping whose node has registered elsewhere since, at a peer that is
-    /// now dead. That registration stays the better answer until other peers find that its node has
-    /// stopped, and withdraw it. They would never find that of a node that they may not probe.
+    /// Whether this entry is a mapping whose node has since registered another port on that host,
+    /// at a peer that is now dead. That registration stays the better answer until other peers find
+    /// that its node has stopped, and withdraw it. They would never find that of a node that they
+    /// may not probe. A mapping to another host may lead to a standby, which must win at once.
     private boolean isOutdatedAmong(List<RankedEntry> held, EntryDecoder view) {
         return ref.owner().isEmpty()
                 && held.stream()
                         .filter(one -> one.entry().state() == NodeEntry.State.ORPHANED)
-                        .filter(one -> one.entry().mayProbe() && !isMappingOf(one, view))
+                        .filter(one -> one.entry().mayProbe() && leadsToHostOf(one, view))
+                        .filter(one -> !isMappingOf(one, view))
                         .anyMatch(one -> one.entry().since().isAfter(entry.since()));
     }
 
@@ -132,13 +134,20 @@ record RankedEntry(Ref ref, NodeEntry entry, boolean override, boolean shadowed)
     /// Whether this entry is a mapping for the same node as `registration`: it either overrides the
     /// registration, or points to the same host and port.
     private boolean isMappingOf(RankedEntry registration, EntryDecoder view) {
-        Optional<PeerId> owner = registration.ref().owner();
-        if (ref.owner().isPresent() || owner.isEmpty()) {
+        if (ref.owner().isPresent() || registration.ref().owner().isEmpty()) {
             return false;
         }
-        boolean isSameHost =
-                entry.address().equals(registration.entry().address())
-                        || view.isAddressOf(owner.get(), entry.address());
-        return override || (isSameHost && entry.port() == registration.entry().port());
+        return override
+                || (leadsToHostOf(registration, view)
+                        && entry.port() == registration.entry().port());
+    }
+
+    private boolean leadsToHostOf(RankedEntry registration, EntryDecoder view) {
+        return entry.address().equals(registration.entry().address())
+                || registration
+                        .ref()
+                        .owner()
+                        .filter(owner -> view.isAddressOf(owner, entry.address()))
+                        .isPresent();
     }
 }

@@ -107,8 +107,18 @@ class NameTableTest {
     }
 
     @Test
-    void conflict_orphanedRegistrationBeforeOlderMapping_untilItsNodeIsGone() {
+    void conflict_olderMappingToAStandby_winsOnceTheNodesPeerIsDead() {
         mesh.map("a@x", "10.9.9.9", 1);
+        mesh.register(3, verified("a@x", 2));
+        assertRanking("a@x", 2, 1);
+
+        mesh.phase(3, Phase.ORPHANED);
+        assertRanking("a@x", 1, 2);
+    }
+
+    @Test
+    void conflict_orphanedRegistrationBeforeOlderMappingToItsHost_untilItsNodeIsGone() {
+        mesh.map("a@x", "10.0.0.3", 1);
         mesh.register(3, verified("a@x", 2));
         mesh.phase(3, Phase.ORPHANED);
         assertRanking("a@x", 2, 1);
