@@ -60,7 +60,8 @@ public final class FileCheck {
                 readableByPeer(ConfigurationKey.KEY_FILE, file);
             }
         } catch (IOException e) {
-            found.add(Obstacle.of(ConfigurationKey.KEY_FILE, e));
+            boolean isDenied = source instanceof KeySource.File(Path file) && isDenied(file);
+            add(Obstacle.of(ConfigurationKey.KEY_FILE, e), isDenied);
         }
     }
 
@@ -72,8 +73,13 @@ public final class FileCheck {
             var _ = Operator.read(configuration.operatorFile().get());
             readableByPeer(ConfigurationKey.OPERATOR_FILE, configuration.operatorFile().get());
         } catch (IOException e) {
-            found.add(Obstacle.of(ConfigurationKey.OPERATOR_FILE, e));
+            Path file = configuration.operatorFile().get();
+            add(Obstacle.of(ConfigurationKey.OPERATOR_FILE, e), isDenied(file));
         }
+    }
+
+    private static boolean isDenied(Path file) {
+        return !Files.isReadable(file) && !Files.notExists(file);
     }
 
     /// A start creates the directory and its missing parents.
@@ -103,7 +109,7 @@ public final class FileCheck {
 
     private void writableDirectory(ConfigurationKey key, Path directory)
             throws InterruptedException {
-        if (!Files.isDirectory(directory)) {
+        if (!Files.isDirectory(directory) && !FileErrors.isInaccessible(directory)) {
             add(key, "%s: no such directory".formatted(directory));
         } else {
             writable(key, directory);
@@ -153,10 +159,16 @@ public final class FileCheck {
     }
 
     private void cannot(String verb, ConfigurationKey key, Path path) {
-        add(
-                key,
+        String text =
                 "this user cannot %s %s. Correct its owner or mode, or check as the peer's user"
-                        .formatted(verb, path));
+                        .formatted(verb, path);
+        add(new Obstacle(key, text), true);
+    }
+
+    /// What root is denied, the peer's user is denied too.
+    private void add(Obstacle obstacle, boolean isDenied) {
+        boolean isRoot = System.getProperty("user.name").equals("root");
+        found.add(new Obstacle(obstacle.key(), obstacle.text(), isDenied && !isRoot));
     }
 
     private void add(ConfigurationKey key, String text) {

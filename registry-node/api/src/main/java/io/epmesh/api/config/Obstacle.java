@@ -4,7 +4,12 @@ package io.epmesh.api.config;
 ///
 /// @param key the setting that must change, unless the host does
 /// @param text what is wrong and what to do, without the key
-public record Obstacle(ConfigurationKey key, String text) {
+/// @param isOfThisUser whether only a permission is missing that the peer's user may have
+public record Obstacle(ConfigurationKey key, String text, boolean isOfThisUser) {
+    public Obstacle(ConfigurationKey key, String text) {
+        this(key, text, false);
+    }
+
     /// Takes a message that may begin with the key.
     static Obstacle of(ConfigurationKey key, Exception error) {
         String text = String.valueOf(error.getMessage());

@@ -107,7 +107,13 @@ final class HostCheck {
         changed.forEach(it -> nextAddress(it, fatal));
         for (Obstacle obstacle : obstacles) {
             String key = obstacle.key().key();
-            if (fatal.all().stream().noneMatch(it -> it.step().equals(key) && !it.isOk())) {
+            List<CheckResult> known =
+                    fatal.all().stream().filter(it -> it.step().equals(key)).toList();
+            if (obstacle.isOfThisUser()) {
+                if (known.isEmpty()) {
+                    fatal.skipped(key, "not checked: " + obstacle.text(), "");
+                }
+            } else if (known.stream().allMatch(CheckResult::isOk)) {
                 fatal.wrong(
                         key,
                         obstacle.text(),

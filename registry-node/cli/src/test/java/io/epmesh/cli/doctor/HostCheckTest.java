@@ -6,6 +6,7 @@ import io.epmesh.api.Samples;
 import io.epmesh.api.config.Configuration;
 import io.epmesh.api.config.ConfigurationKey;
 import io.epmesh.api.config.HostFacts;
+import io.epmesh.api.config.Obstacle;
 import io.epmesh.api.config.Setting;
 import io.epmesh.api.config.Sources;
 import io.epmesh.api.report.DivergenceTimes;
@@ -48,6 +49,7 @@ class HostCheckTest {
     private final FakeInspector inspector = new FakeInspector();
     private final Map<ConfigurationKey, String> flags = new EnumMap<>(ConfigurationKey.class);
     private final List<Setting> next = new ArrayList<>();
+    private final List<Obstacle> obstacles = new ArrayList<>();
 
     @BeforeEach
     void aHealthyHost() throws IOException {
@@ -469,11 +471,21 @@ class HostCheckTest {
                 .contains("100 do not answer: dead1 dead2 dead3 dead4 dead5 and 95 more");
     }
 
+    @Test
+    void fileThatOnlyThisUserCannotUse_isNotChecked_andIsNoFailure() throws Exception {
+        obstacles.add(new Obstacle(ConfigurationKey.LOG_FILE, "this user cannot write", true));
+
+        assertThat(results())
+                .filteredOn(it -> it.step().equals("log-file"))
+                .singleElement()
+                .matches(it -> it.isOk() && !it.isChecked());
+    }
+
     private List<CheckResult> results() throws Exception {
         Configuration configuration =
                 Configuration.of(
                         Sources.read(flags, Optional.empty(), Map.of()), HostFacts.read(Map.of()));
-        return new HostCheck(configuration, next, List.of(), inspector).run();
+        return new HostCheck(configuration, next, obstacles, inspector).run();
     }
 
     private static List<PeerEntry> self(String address) {
