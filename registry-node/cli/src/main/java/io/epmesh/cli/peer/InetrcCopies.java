@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 
 /// The inetrc files that `epmesh env` writes for a user when the peer's inetrc is missing or
@@ -16,12 +18,22 @@ import java.util.UUID;
 /// state directory, which unlike the cache is not cleaned up, and later calls reuse the same file
 /// name. Root saves the variables for services, whose users cannot enter its home, so its copies go
 /// into a directory of the system.
-record InetrcCopies(Map<String, String> environment) {
+///
+/// @param ofSystem that directory, if this user is root
+record InetrcCopies(Map<String, String> environment, Optional<Path> ofSystem) {
     /// The launcher's property for the directory of root's copies.
     private static final String SYSTEM_DIRECTORY = "epmesh.inetrcs";
 
     private static final String PLAIN = "inetrc-plain-";
     private static final String EXTENDED = "inetrc-extended-";
+
+    InetrcCopies(Map<String, String> environment) {
+        this(
+                environment,
+                Optional.ofNullable(System.getProperty(SYSTEM_DIRECTORY))
+                        .filter(_ -> System.getProperty("user.name").equals("root"))
+                        .map(Path::of));
+    }
 
     /// Writes a copy, to the cache if the user has no writable state directory.
     ///
@@ -31,22 +43,25 @@ record InetrcCopies(Map<String, String> environment) {
         String name =
                 (own.isEmpty() ? PLAIN : EXTENDED)
                         + UUID.nameUUIDFromBytes((peer + own).getBytes(StandardCharsets.UTF_8));
-        Path state = stateDirectory();
         Path cache = base("XDG_CACHE_HOME", ".cache").resolve("epmesh");
-        try {
-            return writeIn(isShared(cache) || isOfAnotherUser(state) ? cache : state, name, text);
-        } catch (IOException noStateDirectory) {
-            return writeIn(cache, name, text);
+        for (Path state : isShared(cache) ? List.<Path>of() : stateDirectories()) {
+            try {
+                if (!isOfAnotherUser(state)) {
+                    return writeIn(state, name, text);
+                }
+            } catch (IOException notWritable) {
+                continue; // the error of the last attempt is reported
+            }
         }
+        return writeIn(cache, name, text);
     }
 
-    /// It is not called "epmesh", because that is the default data directory of this user's peer.
-    private Path stateDirectory() {
-        String ofSystem = System.getProperty(SYSTEM_DIRECTORY);
-        boolean isRoot = System.getProperty("user.name").equals("root");
-        return ofSystem != null && isRoot && !environment.containsKey("XDG_STATE_HOME")
-                ? Path.of(ofSystem)
-                : base("XDG_STATE_HOME", ".local/state").resolve("epmesh-env");
+    /// The user's is not called "epmesh", because that is the default data directory of a peer.
+    private List<Path> stateDirectories() {
+        Path own = base("XDG_STATE_HOME", ".local/state").resolve("epmesh-env");
+        return ofSystem.isPresent() && !environment.containsKey("XDG_STATE_HOME")
+                ? List.of(ofSystem.get(), own)
+                : List.of(own);
     }
 
     /// Whether to prefer the cache because it is outside the home directory. The user may have
