@@ -17,6 +17,7 @@
 
 -record(state, {
     listener :: {inet:ip_address(), gen_tcp:socket(), Ticket :: binary()} | undefined,
+    is_reached = false :: boolean(),
     acceptor :: pid() | undefined,
     handshakes = [] :: [pid()],
     %% The process of each stream. Only incoming streams have a key, by which a new cable finds
@@ -46,7 +47,7 @@ init([]) ->
     {ok, #state{}}.
 
 handle_call({listen, Address}, _From, State) ->
-    case move(Address, State) of
+    case move(Address, State#state{is_reached = false}) of
         #state{listener = {_, Socket, Ticket}} = Next ->
             {ok, Port} = inet:port(Socket),
             {reply, {Port, Ticket}, Next};
@@ -57,6 +58,8 @@ handle_call(ticket, _From, #state{listener = {_, _, Ticket}} = State) ->
     {reply, Ticket, State};
 handle_call(ticket, _From, State) ->
     {reply, undefined, State};
+handle_call(is_reached, _From, State) ->
+    {reply, State#state.is_reached, State};
 handle_call(have_room, _From, #state{streams = All} = State) ->
     {reply, map_size(All) < ?MAX_STREAMS, State};
 handle_call(join, _From, #state{streams = All} = State) when map_size(All) >= ?MAX_STREAMS ->
@@ -83,6 +86,8 @@ handle_cast({accepted, Pid}, #state{acceptor = Pid, handshakes = Before} = State
     {noreply, accept(State#state{acceptor = undefined, handshakes = [Pid | Kept]})};
 handle_cast({accepted, _AtAnEarlierPort}, State) ->
     {noreply, State};
+handle_cast(reached, State) ->
+    {noreply, State#state{is_reached = true}};
 handle_cast({rejoin, Pid, Key}, State) ->
     {noreply, add(Pid, Key, State)};
 handle_cast({leave, Pid}, State) ->

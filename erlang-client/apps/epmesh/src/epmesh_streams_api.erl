@@ -8,7 +8,7 @@
 
 -export([is_on/0, check_setting/0, address/2, listen/1, ticket/0, accepted/0, join/0, publish/1]).
 -export([rejoin/2, leave/0, find/1, resumed/0, exist/0, have_room/0, info/0, borrow/2]).
--export([probe_later/1, late/1]).
+-export([reached/0, is_reached/0, probe_later/1, late/1]).
 -export([report/2, dialled/1, linked/1, listed/1, are_waiting/0, awaits/1, give_up/1, back/1]).
 
 -define(SERVER, epmesh_streams).
@@ -67,6 +67,14 @@ listen(Address) ->
 
 -spec ticket() -> binary() | undefined.
 ticket() -> call(ticket, undefined).
+
+%% Records that the relay has connected to the port, and shown the ticket.
+-spec reached() -> ok.
+reached() -> gen_server:cast(?SERVER, reached).
+
+%% Whether that has happened since the last listen/1.
+-spec is_reached() -> boolean().
+is_reached() -> call(is_reached, false).
 
 %% Tells the server that the calling acceptor now serves a connection, so a new acceptor is needed.
 -spec accepted() -> ok.

@@ -26,7 +26,9 @@ step(accept, Listener) ->
     gen_tcp:accept(Listener);
 step({serve, Ticket}, {ok, Far}) ->
     ok = epmesh_streams_api:accepted(),
-    serve(mode(gen_tcp:recv(Far, ?GREETING_BYTES, ms(greeting)), Ticket), Far);
+    Mode = mode(gen_tcp:recv(Far, ?GREETING_BYTES, ms(greeting)), Ticket),
+    _ = Mode =:= false orelse epmesh_streams_api:reached(),
+    serve(Mode, Far);
 step({serve, _Ticket}, {error, _}) ->
     ok.
 

@@ -95,7 +95,7 @@ join(Near, Node) ->
 %% target waits only a second for a new cable, so this node needs heartbeats to notice in time.
 is_known_to_relay() ->
     maps:get(registered, epmesh_registration:info()) =:= mesh andalso
-        epmesh_streams_api:ticket() =/= undefined.
+        epmesh_streams_api:is_reached().
 
 %% A node that can only connect through its peer tries once. Other nodes wait for a restarting peer,
 %% and can fall back to another route.

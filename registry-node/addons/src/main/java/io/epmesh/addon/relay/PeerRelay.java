@@ -316,6 +316,8 @@ public final class PeerRelay implements AutoCloseable {
         InetAddress client = ((InetSocketAddress) channel.remoteAddress()).getAddress();
         return switch (resolver.resolve(wanted.lookup(), table.get())) {
             case Resolution.ViaRelay target -> {
+                // After a restart of this peer, a node may resume before it registers again.
+                Optional<StreamPort> known = streamPorts.ofClient(source, client);
                 // The constructor validates the names, so it runs before the detach, while the
                 // session can still report an error.
                 Handover handover =
@@ -330,9 +332,15 @@ public final class PeerRelay implements AutoCloseable {
                                         : eligibility(target)
                                                 .obstacle()
                                                 .orElse(NotResumableReason.UNKNOWN),
-                                streamPorts.ofClient(source, client),
+                                () -> known.or(() -> streamPorts.ofClient(source, client)),
                                 reply);
                 detach.run();
+                if (wanted.purpose() == ConnectMode.OPEN_STREAM) {
+                    // A node gives up its heartbeats only once the relay has reached its port.
+                    known.ifPresent(port -> {
+                        var _ = prove(port);
+                    });
+                }
                 adopt(handover);
                 if (client.isLoopbackAddress()
                         && !wanted.byLocalNode()

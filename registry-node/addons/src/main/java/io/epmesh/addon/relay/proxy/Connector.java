@@ -136,8 +136,14 @@ final class Connector {
     }
 
     /// The handler for the connection of a node with a stream.
-    StreamEnd endOf(Optional<StreamPort> node) {
-        return new StreamEnd(node.map(it -> probe(it, PROBE_TIMEOUT)).orElse(StreamEnd.Probe.NONE));
+    ///
+    /// @param node called when the connection breaks
+    StreamEnd endOf(Supplier<Optional<StreamPort>> node) {
+        return new StreamEnd(result ->
+                node.get()
+                        .map(it -> probe(it, PROBE_TIMEOUT))
+                        .orElse(StreamEnd.Probe.NONE)
+                        .ask(result));
     }
 
     private void stream(
@@ -152,7 +158,7 @@ final class Connector {
                 (result, channel) -> {
                     if (result == StreamCall.Result.ACCEPTED) {
                         cable.carryStream();
-                        channel.pipeline().addLast(endOf(destination.streams()));
+                        channel.pipeline().addLast(endOf(destination::streams));
                         join(cable, channel, listener, Connector::alwaysAllowTls);
                     } else {
                         cable.recordNotResumable(notResumableReason(result));

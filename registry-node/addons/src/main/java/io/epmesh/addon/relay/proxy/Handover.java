@@ -9,6 +9,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// A connection that another server in this process has accepted, and hands to the relay to be
 /// forwarded to a node as a cable. Before any data from the target, the relay sends the client one
@@ -19,7 +20,8 @@ import java.util.function.Function;
 /// @param source name of the client's node, 1 to 1,500 bytes of UTF-8
 /// @param target name of the node to reach, with the same limits
 /// @param notResumableReason why the cable will not be resumable, if that is already known
-/// @param sourcePort the stream port of the client's node, if it has registered one with this peer
+/// @param sourcePort finds the stream port of the client's node, if it has registered one with this
+///   peer; called on the relay's thread
 /// @param reply encodes the reply; called on the relay's thread
 public record Handover(
         Channel channel,
@@ -28,7 +30,7 @@ public record Handover(
         Target destination,
         ConnectMode mode,
         NotResumableReason notResumableReason,
-        Optional<StreamPort> sourcePort,
+        Supplier<Optional<StreamPort>> sourcePort,
         Function<Outcome, byte[]> reply) {
     /// The result that the reply reports. A connection that is reset by a policy or a limit gets no
     /// reply.

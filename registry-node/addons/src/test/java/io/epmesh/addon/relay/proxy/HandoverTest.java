@@ -180,7 +180,7 @@ class HandoverTest {
                             destination,
                             ConnectMode.PLAIN,
                             NotResumableReason.UNKNOWN,
-                            Optional.empty(),
+                            Optional::empty,
                             outcome -> outcome.name().getBytes(StandardCharsets.UTF_8)));
         }
     }

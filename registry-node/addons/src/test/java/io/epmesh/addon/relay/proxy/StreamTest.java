@@ -60,6 +60,7 @@ class StreamTest {
     private final Relay first;
     private final Relay last;
     private Target destination;
+    private volatile Optional<StreamPort> sourcePort = Optional.empty();
 
     StreamTest(Policy.Span span) throws IOException {
         Target.Direct node =
@@ -134,6 +135,16 @@ class StreamTest {
         abort(ends.target());
 
         assertThat(rest(ends.source())).isEqualTo(" CLOSED");
+    }
+
+    @Test
+    void callerRegistersAfterItHasConnected_isProbedWhenItsConnectionBreaks() throws Exception {
+        Relays.Ends ends = stream();
+        sourcePort = Optional.of(new StreamPort(Nodes.address(streams), TICKET));
+
+        abort(ends.source());
+
+        assertThat(read(accept(streams), 47)).isEqualTo("epmesh-stream?\0" + TICKET);
     }
 
     @Test
@@ -361,7 +372,7 @@ class StreamTest {
                                         destination,
                                         mode,
                                         NotResumableReason.UNKNOWN,
-                                        Optional.empty(),
+                                        () -> sourcePort,
                                         it -> it.name().getBytes(StandardCharsets.UTF_8)));
                     }
                 };
