@@ -13,9 +13,11 @@
 -import(epmesh_times, [ms/1]).
 
 %% For this many ticks after it has sent a message, an end waits for another one to carry its ack.
-%% So nodes that call each other every second need no packets for acks. Otherwise the ack is sent
-%% at the next tick, because a stopping node waits until its data is acknowledged.
--define(TICKS_UNTIL_ACK, 3).
+%% Otherwise the ack is sent at the next tick. It never takes longer than a second, because a
+%% stopping node waits until its data is acknowledged.
+-define(TICKS_UNTIL_ACK, 2).
+%% An ack counts as missing from this tick on.
+-define(TICKS_FOR_ACK, 3).
 %% A caller pings at this tick after the target's last message. If only the target sends, nothing
 %% else would tell the caller that more messages are stuck in a broken cable.
 -define(TICKS_UNTIL_PING, 3).
@@ -94,7 +96,7 @@ quiet_tick(Stream, #heartbeat{is_heard = IsHeard, until_ping = Until} = H, Next)
     IsMissed =
         case Awaits of
             answer -> not IsHeard;
-            _AckOrNothing -> Waited >= ?TICKS_UNTIL_ACK
+            _AckOrNothing -> Waited >= ?TICKS_FOR_ACK
         end,
     Actions = lists:append([
         [{tick, not IsMissed}],

@@ -42,15 +42,15 @@ ack_waitsForDataToCarryIt_onlyAfterThisEndHasSentAMessage_test() ->
         {Ticks, _} = lists:mapfoldl(Tick, Start, lists:seq(1, 4)),
         [N || {N, [[_, ack]]} <- lists:zip(lists:seq(1, 4), Ticks)]
     end,
-    ?assertEqual([3, 4], AckTicks(<<"message">>)),
-    ?assertEqual([3, 4], AckTicks(<<0:8000>>)),
+    ?assertEqual([2, 3, 4], AckTicks(<<"message">>)),
+    ?assertEqual([2, 3, 4], AckTicks(<<0:8000>>)),
     ?assertEqual([1, 2, 3, 4], AckTicks(<<0:32>>)).
 
 ack_longAfterThisEndHasSentAMessage_comesAtTheNextTick_test() ->
     {Stream, Heartbeat} = quiet(target),
     Sent = {Stream, epmesh_heartbeat:sent(<<"message">>, Heartbeat)},
     ?assertNot(is_idle(Sent)),
-    {_, Idle} = ticks(3, Sent),
+    {_, Idle} = ticks(2, Sent),
     ?assert(is_idle(Idle)),
     ?assertMatch({[[_, ack]], _}, ticks(1, read(?DATA(<<"message">>), 0, Idle))).
 
