@@ -32,7 +32,7 @@ prefer_loopback(Entry, Listed, Port, Family) ->
     MayUseLoopback = Route =/= remote andalso not is_bound_to_device(),
     case MayUseLoopback andalso named(Entry, Route, Port, Family) of
         {ok, Named} ->
-            case is_loopback(Named) andalso listens(Entry, Route, Named, Port) of
+            case is_loopback(Named) andalso listens(Entry, Route, Named, Port, ms(probe)) of
                 true -> Named;
                 false -> Listed
             end;
@@ -47,7 +47,7 @@ named(#{node := Node} = Entry, Route, Port, Family) ->
     [_Name, Host] = binary:split(Node, <<"@">>),
     Loopback = {127, 0, 1, 1},
     IsOwnName = Family =:= inet andalso is_linux() andalso is_own_name_without_address(Host),
-    case IsOwnName andalso listens(Entry, Route, Loopback, Port) of
+    case IsOwnName andalso listens(Entry, Route, Loopback, Port, ms(probe_guess)) of
         true -> {ok, Loopback};
         false -> by_resolver(Host, Family)
     end.
@@ -109,9 +109,9 @@ system_route(Address, Family) ->
 %% Whether to assume that the node listens on loopback. A C node may not tolerate a test connection
 %% that sends nothing, so it is dialled at loopback only if its listed address has no route. A
 %% mapped node may be a C node too, so it is probed only on Linux, where it does not notice.
-listens(#{may_ask := MayAsk, source := Source}, Route, Address, Port) ->
+listens(#{may_ask := MayAsk, source := Source}, Route, Address, Port, Timeout) ->
     case MayAsk andalso (Source =/= mapping orelse is_linux()) of
-        true -> probe(Address, Port) =:= open;
+        true -> probe(Address, Port, Timeout) =:= open;
         false -> Route =:= none
     end.
 
@@ -127,9 +127,12 @@ is_loopback(Address) -> Address =:= {0, 0, 0, 0, 0, 0, 0, 1}.
 %% program never accepts it.
 -spec probe(inet:ip_address(), inet:port_number()) -> open | closed | silent.
 probe(Address, Port) ->
+    probe(Address, Port, ms(probe)).
+
+probe(Address, Port, Timeout) ->
     Unnoticed = [{raw, ?IPPROTO_TCP, ?TCP_QUICKACK, <<0:32>>}, {linger, {true, 0}}],
     Options = [{inet_backend, inet}, {active, false} | [It || is_linux(), It <- Unnoticed]],
-    case gen_tcp:connect(Address, Port, Options, ms(probe)) of
+    case gen_tcp:connect(Address, Port, Options, Timeout) of
         {ok, Socket} ->
             ok = gen_tcp:close(Socket),
             open;

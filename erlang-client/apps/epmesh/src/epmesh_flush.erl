@@ -153,7 +153,8 @@ flush(Carrier, Last, Goal, MovedAt, Deadline) ->
         _ when Now > Deadline ->
             epmesh_carrier:abandon(Carrier);
         Next ->
-            case has_moved(Last, Next) orelse (IsStuck andalso awaits_restart(Next)) of
+            Waited = Now - (Deadline - ms(flush)),
+            case has_moved(Last, Next) orelse (IsStuck andalso awaits_restart(Next, Waited)) of
                 true -> flush(Carrier, Next, goal(Last, Next, Goal), Now, Deadline);
                 false when IsStuck -> epmesh_carrier:abandon(Carrier);
                 false -> flush(Carrier, Next, goal(Last, Next, Goal), MovedAt, Deadline)
@@ -163,11 +164,13 @@ flush(Carrier, Last, Goal, MovedAt, Deadline) ->
 has_moved(#{is_broken := true}, #{is_broken := false}) -> true;
 has_moved(#{delivered := Before}, #{delivered := Delivered}) -> Delivered =/= Before.
 
-awaits_restart(#{is_broken := IsBroken, peer := Peer}) ->
+%% A peer that has left the mesh rarely comes back. But with leave-on-stop, each restart leaves it.
+awaits_restart(#{is_broken := IsBroken, peer := Peer}, WaitedMs) ->
     IsBroken andalso not is_host_shutting_down() andalso
-        not epmesh_shared_state:has_peer_left() andalso not has_left(Peer).
+        (WaitedMs < ms(flush_left) orelse
+            not (epmesh_shared_state:has_peer_left() orelse has_left(Peer))).
 
-%% Whether the other node's peer has left the mesh, and so will not come back.
+%% Whether the other node's peer has left the mesh.
 has_left(Peer) ->
     case is_binary(Peer) andalso epmesh_directory:peer(Peer) of
         {ok, #{state := State}} -> State =:= left;

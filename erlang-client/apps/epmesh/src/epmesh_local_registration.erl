@@ -119,6 +119,9 @@ attempt(#{node := Node, port := Port}, MayServe) ->
                     ok = gen_tcp:close(Socket),
                     retry_after(ms(register_again))
             end;
+        %% The next tool starts an epmd, and must find this node there.
+        {error, econnrefused} when not MayServe ->
+            retry_after(ms(poll));
         {error, _} ->
             retry_after(ms(register_again))
     end.

@@ -27,9 +27,13 @@ addresses(Host, Family, Timeout) ->
 connect(Address, Port, Options, Timeout) when is_tuple(Address) ->
     gen_tcp:connect(Address, Port, Options, Timeout);
 connect(Name, Port, Options, Timeout) ->
+    Began = erlang:monotonic_time(millisecond),
     case connect_in(family(), Name, Port, Options, Timeout) of
         {error, Reason} when Reason =:= nxdomain; Reason =:= enetunreach ->
-            connect_in_other_family(Name, Port, Options, Timeout, Reason);
+            %% Some name servers never answer for the other family. So that query may take only a
+            %% little longer than the first.
+            ResolveMs = erlang:monotonic_time(millisecond) - Began + ms(resolve),
+            connect_in_other_family(Name, Port, Options, Timeout, Reason, ResolveMs);
         Result ->
             Result
     end.
@@ -43,9 +47,9 @@ connect_in(Family, Name, Port, Options, Timeout) ->
 %% The name or this host may have only the other family. But the name may also have appeared since
 %% the first query, as that of a starting container does. So the usual family gets another try,
 %% because the peer's permissions may cover only that one.
-connect_in_other_family(Name, Port, Options, Timeout, Reason) ->
+connect_in_other_family(Name, Port, Options, Timeout, Reason, ResolveMs) ->
     [Other] = [inet, inet6] -- [family()],
-    case addresses(Name, Other, ms(resolve_required)) of
+    case addresses(Name, Other, ResolveMs) of
         {ok, Addresses} ->
             case connect_in(family(), Name, Port, Options, Timeout) of
                 {error, Reason} -> connect_first(Addresses, Port, Options, Timeout);

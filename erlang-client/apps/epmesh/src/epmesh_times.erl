@@ -128,6 +128,8 @@ default(current_port) -> {limit, 500};
 %% Timeout for a test connection to a node's port, which a firewall may drop. Allows for one lost
 %% SYN.
 default(probe) -> {limit, 1500};
+%% The same at 127.0.1.1, which a firewall may block. The host's name is resolved after a timeout.
+default(probe_guess) -> {limit, 50};
 %% How long a local proxy port waits for distribution to connect. Distribution connects at once,
 %% unless it only wanted to know the address.
 default(accept) -> {limit, 10000};
@@ -186,6 +188,8 @@ default(missing) -> {limit, 8000};
 
 default(flush) -> {limit, 30000};
 default(flush_stuck) -> {limit, 3000};
+%% After this time, the next check gives up on a peer that has left the mesh.
+default(flush_left) -> {limit, 10000};
 default(flush_poll) -> {pause, 10};
 
 %% Automatic connections; see epmesh_autoconnect.

@@ -17,7 +17,8 @@ all() ->
         node_stopsTooSlowly_countsAsEnded,
         node_drainsInItsOwnSignalHandler_countsAsStopping,
         stop_afterTheOtherPeerHasLeft_awaitsNoRestart,
-        stop_afterItsOwnPeerHasLeft_awaitsNoRestart
+        stop_afterItsOwnPeerHasLeft_awaitsNoRestart,
+        stop_whileAPeerRestartsWithLeaveOnStop_deliversAll
     ].
 
 suite() ->
@@ -53,6 +54,24 @@ stop_afterTheOtherPeerHasLeft_awaitsNoRestart(Config) ->
 stop_afterItsOwnPeerHasLeft_awaitsNoRestart(Config) ->
     stop_after_leave(fun(Staying, Leaving) -> {Leaving, Staying} end, Config).
 
+stop_whileAPeerRestartsWithLeaveOnStop_deliversAll(Config) ->
+    Flags = ["--gossip-port", "0", "--join", ?config(seed, Config), "--leave-on-stop"],
+    #{port := Port} = Peer = peer(Flags, [], Config),
+    Sender = node(?config(other, Config), Config),
+    #{node := Name} = Receiver = node(Peer, Config),
+    connect(Sender, Name),
+    true = call(Receiver, {epmesh_traffic, sink, []}),
+    ok = epmesh_world:signal(Peer, "TERM"),
+    ok = epmesh_world:gone(Peer),
+    ok = epmesh_world:set_timeouts(Sender, #{flush_stuck => ?SHORT}),
+    ok = call(Sender, {epmesh_traffic, send, [Name, 1]}),
+    unlink(maps:get(control, Sender)),
+    ok = peer:cast(maps:get(control, Sender), init, stop, []),
+    %% Outlast flush_stuck, after which the node looks at the state of the peer.
+    timer:sleep(2000),
+    _ = peer(Port, Flags, [], Config),
+    until(fun() -> call(Receiver, {epmesh_traffic, count, []}) =:= 1 end).
+
 %% A node stops with a message that it cannot deliver. It would wait for a restart of the peer for
 %% longer than the test waits for the node.
 stop_after_leave(Roles, Config) ->
@@ -63,7 +82,8 @@ stop_after_leave(Roles, Config) ->
     Leave = ["leave", "--epmd-port", integer_to_list(maps:get(port, Peer))],
     {0, _} = epmesh_project:run(filename:join(epmesh_tree:root(), "bin/epmesh"), Leave, ".", []),
     ok = epmesh_world:gone(Peer),
-    ok = epmesh_world:set_timeouts(Sender, #{flush_stuck => ?SHORT, flush => 2 * ?HANG}),
+    Timeouts = #{flush_stuck => ?SHORT, flush_left => ?SHORT, flush => 2 * ?HANG},
+    ok = epmesh_world:set_timeouts(Sender, Timeouts),
     last = call(Sender, {erlang, send, [{sink, Receiver}, last]}),
     unlink(maps:get(control, Sender)),
     ok = peer:cast(maps:get(control, Sender), init, stop, []),
@@ -89,7 +109,9 @@ shut_down(StayMs, Delay, Config, Meanwhile) ->
     until(fun() -> call(Observer, {erlang, nodes, []}) =:= [Running] end).
 
 peer(Flags, By, Config) ->
-    Port = epmesh_world:free_port(),
+    peer(epmesh_world:free_port(), Flags, By, Config).
+
+peer(Port, Flags, By, Config) ->
     Relay = ["--relay", "module", "--relay-port", "0", "--gossip-address", "127.0.0.1"],
     All = ["--host-name", host(Port) | Relay ++ Flags],
     epmesh_world:peer(?config(priv_dir, Config), Port, All, By).
