@@ -143,6 +143,7 @@ public final class AddressBook {
     private final Map<InetSocketAddress, InetSocketAddress> alternatives = new HashMap<>();
     private final Map<InetSocketAddress, Long> sentAt = new HashMap<>();
     private Set<InetSocketAddress> occupiedLastRound = Set.of();
+    private Set<InetSocketAddress> withOtherKey = Set.of();
     private Set<PeerId> living = Set.of();
     private @Nullable InetSocketAddress own;
 
@@ -224,8 +225,10 @@ public final class AddressBook {
 
     /// Stops looking for forgotten peers whose addresses have refused this peer's key, and so
     /// belong to another mesh by now. Other addresses stay, because either side may have a wrong
-    /// key.
+    /// key. While this peer is not alone, those without a known member are retried rarely and only
+    /// for a week.
     synchronized void refusedKey(Set<InetSocketAddress> addresses) {
+        withOtherKey = Set.copyOf(addresses.stream().filter(it -> !hasMemberAt(it)).toList());
         forgetUnlessMember(
                 departed.keySet().stream()
                         .flatMap(peer -> find(peer).stream())
@@ -415,8 +418,12 @@ public final class AddressBook {
                         .sorted(Comparator.comparingLong(it -> it.since - now))
                         .toList()
                         .reversed();
-        List<Vacancy> lasting = vacant.subList(0, Math.min(RETRIED_FOREVER, vacant.size()));
-        List<Vacancy> older = vacant.subList(lasting.size(), vacant.size());
+        List<Vacancy> lasting =
+                vacant.stream()
+                        .filter(it -> living.isEmpty() || !withOtherKey.contains(it.address))
+                        .limit(RETRIED_FOREVER)
+                        .toList();
+        List<Vacancy> older = vacant.stream().filter(it -> !lasting.contains(it)).toList();
         older.stream()
                 .filter(it -> now - it.since > FORGET_AFTER)
                 .forEach(it -> met.remove(it.address));

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.assertj.core.api.Condition;
 import org.junit.jupiter.api.Test;
 
 class AddressBookTest {
@@ -124,6 +125,22 @@ class AddressBookTest {
         book.refusedKey(Set.of(B));
 
         assertThat(tried(60)).contains(B);
+    }
+
+    /// The alert EpmeshStrangers of the other mesh allows a connection every 10 s.
+    @Test
+    void rememberedAddress_keepsRefusingTheKey_isTriedRarely_unlikeADeadMember() {
+        book.remember(List.of(A, B));
+        book.learn(ONE, 1, A);
+        book.learn(new PeerId(0, 2), 1, place(3));
+        book.view(Set.of(new PeerId(0, 2)));
+        book.refusedKey(Set.of(A, B));
+        tried(600);
+
+        assertThat(tried(600))
+                .areAtLeast(100, new Condition<>(A::equals, "the member's"))
+                .filteredOn(B::equals)
+                .hasSizeBetween(10, 20);
     }
 
     @Test

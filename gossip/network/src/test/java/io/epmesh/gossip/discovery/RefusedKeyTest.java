@@ -9,6 +9,7 @@ import io.epmesh.gossip.transport.MeshKey;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -101,8 +102,9 @@ class RefusedKeyTest {
         assertThat(startsAlone(search)).isTrue();
     }
 
+    /// The other half of the mesh may have the right key, so its addresses stay for a week.
     @Test
-    void otherKey_afterJoining_dropsTheAddress_unlessAMemberIsThere() throws Exception {
+    void otherKey_afterJoining_dropsTheAddressAfterAWeek_unlessAMemberIsThere() throws Exception {
         InetSocketAddress living = new InetSocketAddress("192.0.2.3", 4470);
         InetSocketAddress deadMember = new InetSocketAddress("192.0.2.4", 4470);
         PeerSearch search = start(right, OWN);
@@ -112,7 +114,11 @@ class RefusedKeyTest {
         search.problems().failed(OTHER, REFUSED);
         search.problems().failed(deadMember, REFUSED);
         search.review();
+        search.book().dueAddresses();
+        assertThat(search.book().met()).containsExactly(deadMember, OTHER, living);
 
+        now += Duration.ofDays(7).plusSeconds(1).toNanos();
+        search.book().dueAddresses();
         assertThat(search.book().met()).containsExactly(deadMember, living);
     }
 
