@@ -22,7 +22,8 @@ public final class Peer implements AutoCloseable {
 
     /// The directory with the jars under test. `NEXT` has the version for rolling upgrades.
     public static final Path APP =
-            Path.of(System.getProperty("epmesh.app", ROOT + "/cli/target/app")).normalize();
+            Path.of(System.getProperty("epmesh.app", ROOT + "/registry-node/cli/target/app"))
+                    .normalize();
 
     static final Path NEXT = Path.of(System.getProperty("epmesh.next", "" + APP));
 
