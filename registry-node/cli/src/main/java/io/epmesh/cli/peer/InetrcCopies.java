@@ -50,7 +50,7 @@ record InetrcCopies(Map<String, String> environment, Optional<Path> ofSystem) {
                     return writeIn(state, name, text);
                 }
             } catch (IOException notWritable) {
-                continue; // the error of the last attempt is reported
+                // The next directory may work. If none does, the caller gets the cache's error.
             }
         }
         return writeIn(cache, name, text);
