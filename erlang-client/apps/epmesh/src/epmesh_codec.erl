@@ -7,7 +7,7 @@
 %% that OTP 29 does not load, and the packages ship one build for both.
 -module(epmesh_codec).
 
--export([hello/2, request/2, split/1, decode/1]).
+-export([hello/2, hello/3, request/2, split/1, decode/1]).
 
 -export_type([request/0, message/0, node_record/0, node_info/0, mapping/0, peer/0]).
 -export_type([answer/0, version/0, registration/0, raw/0]).
@@ -24,6 +24,7 @@
 %% Feature bits in the client's first frame, the hello.
 -define(WARNINGS, 1).
 -define(STOP_QUERY, 2).
+-define(OVER_NETWORK, 8).
 
 %% Feature bits in the peer's first frame, the welcome.
 -define(ASK_FOR_ROUTES, 1).
@@ -197,13 +198,23 @@
 %% The first frame of a session, framed like an EPMD request.
 -spec hello(FullName :: binary(), Token :: binary()) -> binary().
 hello(Node, Token) ->
+    hello(Node, Token, loopback).
+
+%% The same, with the kind of address that the client has dialled.
+-spec hello(FullName :: binary(), Token :: binary(), Dialled :: loopback | network) -> binary().
+hello(Node, Token, Dialled) ->
+    Features =
+        case Dialled of
+            loopback -> ?WARNINGS bor ?STOP_QUERY;
+            network -> ?WARNINGS bor ?STOP_QUERY bor ?OVER_NETWORK
+        end,
     Body = <<
         ?OPCODE,
         ?VERSION:16,
         ?VERSION:16,
         (string(Node))/binary,
         (string(Token))/binary,
-        (?WARNINGS bor ?STOP_QUERY):32
+        Features:32
     >>,
     <<(byte_size(Body)):16, Body/binary>>.
 

@@ -2,7 +2,7 @@
 %% accept queue blocks the caller. The result is the process's exit reason.
 -module(epmesh_connector).
 
--export([start/1, start/2, peers/0, is_on_this_host/1, describe/0, describe/1]).
+-export([start/1, start/2, dialled/1, peers/0, is_on_this_host/1, describe/0, describe/1]).
 -export([check_setting/0, parse_list/2, parse/2, epmd_port/0]).
 
 -export_type([peer/0, result/0]).
@@ -26,6 +26,15 @@ start(Family, Which) ->
     {_, _} = spawn_opt(fun() -> exit(connect(Owner, Family, Which)) end, [
         monitor, process_info(Owner, priority)
     ]).
+
+%% Whether a connection to the peer was made to a loopback address, which may be a published port.
+-spec dialled(gen_tcp:socket()) -> loopback | network.
+dialled(Socket) ->
+    case inet:peername(Socket) of
+        {ok, {{127, _, _, _}, _}} -> loopback;
+        {ok, {{0, 0, 0, 0, 0, 0, 0, 1}, _}} -> loopback;
+        _OtherOrClosed -> network
+    end.
 
 connect(Owner, Family, Which) ->
     case peers() of

@@ -162,7 +162,7 @@ greet(Socket, Own, Token, Request, Check, Deadline) ->
             true -> Token;
             false -> <<>>
         end,
-    case send(Socket, epmesh_codec:hello(Own, Shown)) of
+    case send(Socket, epmesh_codec:hello(Own, Shown, epmesh_connector:dialled(Socket))) of
         ok ->
             case frame(Socket, <<>>, Deadline) of
                 {{welcome, It}, Rest} -> ask_now(Check(It), Socket, Request, Rest);

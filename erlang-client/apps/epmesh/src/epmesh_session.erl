@@ -271,7 +271,7 @@ greet(Socket, State) ->
     Greeting = start_timer(ms(welcome), no_welcome, State#state{
         link = {greeting, Socket}, received = <<>>
     }),
-    send(epmesh_codec:hello(epmesh_self:name(), <<>>), Greeting).
+    send(epmesh_codec:hello(epmesh_self:name(), <<>>, epmesh_connector:dialled(Socket)), Greeting).
 
 timer(connect, State) ->
     connect(State);

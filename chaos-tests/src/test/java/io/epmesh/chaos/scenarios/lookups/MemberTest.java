@@ -64,6 +64,28 @@ final class MemberTest {
         assertThat(h1.epmesh("lookup", "b@h1").out()).contains("127.0.0.1:9001");
     }
 
+    /// Here h1 is a container, whose ports are published on the loopback of h3. Its own address is
+    /// often of no use outside, for example with Docker Desktop.
+    @Test
+    void lonePeerWithoutAKey_behindPortsPublishedOnLoopback_givesLoopback() throws Exception {
+        Peer.start(h1, "").awaitHttp();
+        ErlangNode _ = ErlangNode.start(h1, "b", 9001);
+        h3.run("sysctl", "-qw", "net.ipv4.conf.all.route_localnet=1").orFail();
+        shell(
+                h3,
+                """
+                iptables -w -t nat -A OUTPUT -d 127.0.0.1 -p tcp -m multiport --dports 4369,9001 \
+                    -j DNAT --to-destination %1$s &&
+                iptables -w -t nat -A POSTROUTING -d %1$s -j MASQUERADE &&
+                iptables -w -t raw -A OUTPUT -d %1$s -j DROP
+                """
+                        .formatted(h1.address()));
+        ErlangNode a = node(h3, "127.0.0.1", "a", "-dist_listen false");
+
+        assertThat(shell(h3, "EPMESH_PEER=127.0.0.1 epmesh names")).contains("127.0.0.1:9001");
+        assertThat(a.reaches("b@h1")).isTrue();
+    }
+
     @Test
     void mapping_leadsToAnotherNodeOfThatName_nodeDoesNotClaimIt() throws Exception {
         Peer.first(h1).awaitHttp();

@@ -281,7 +281,11 @@ public final class MeshClient implements AutoCloseable {
     }
 
     private Welcome handshake(String token) throws IOException, MeshClientException {
-        socket.getOutputStream().write(MeshCodec.encodeHello(SessionHello.of(token)));
+        SessionHello hello =
+                socket.getInetAddress().isLoopbackAddress()
+                        ? SessionHello.of(token)
+                        : SessionHello.of(token).overNetwork();
+        socket.getOutputStream().write(MeshCodec.encodeHello(hello));
         Frame frame = read();
         if (frame.type() == Frame.ERROR) {
             throw MeshClientException.of(Failure.decode(frame));

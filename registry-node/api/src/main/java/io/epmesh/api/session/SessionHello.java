@@ -6,7 +6,7 @@ package io.epmesh.api.session;
 /// @param maxVersion highest protocol version that it speaks, 0..65535
 /// @param node its full node name; empty: not a node
 /// @param token proof that it may write; empty: none
-/// @param features bits: [#WARNINGS] and [#STOP_QUERY]
+/// @param features bits: [#WARNINGS], [#STOP_QUERY] and [#OVER_NETWORK]
 public record SessionHello(
         int minVersion, int maxVersion, String node, String token, long features) {
     /// The client reads the frames of [MeshCodec#encodeWarning].
@@ -15,8 +15,20 @@ public record SessionHello(
     /// The client answers a stopping peer with [NodeCalls#STOPPING].
     private static final long STOP_QUERY = 2;
 
+    /// The client has dialled an address other than loopback. The peer cannot see that, because a
+    /// port may be forwarded to it.
+    private static final long OVER_NETWORK = 8;
+
     public static SessionHello of(String token) {
         return new SessionHello(MeshCodec.VERSION, MeshCodec.VERSION, "", token, WARNINGS);
+    }
+
+    SessionHello overNetwork() {
+        return new SessionHello(minVersion, maxVersion, node, token, features | OVER_NETWORK);
+    }
+
+    public boolean isOverNetwork() {
+        return (features & OVER_NETWORK) != 0;
     }
 
     public boolean takesWarnings() {

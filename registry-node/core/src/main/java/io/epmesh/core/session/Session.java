@@ -108,9 +108,11 @@ public final class Session {
     }
 
     /// Gives an entry an address that the client can use; see
-    /// [io.epmesh.names.table.NameTable#forRemoteClient].
+    /// [io.epmesh.names.table.NameTable#forRemoteClient]. A client that has reached this peer
+    /// through a port published on its loopback reaches the nodes there too.
     NodeEntry reachable(NodeEntry entry) {
         return origin != Origin.THIS_HOST
+                        && hello.isOverNetwork()
                         && channel.localAddress() instanceof InetSocketAddress asked
                 ? mesh.history().table().forRemoteClient(entry, asked.getAddress())
                 : entry;
