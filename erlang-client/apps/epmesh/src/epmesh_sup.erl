@@ -42,7 +42,7 @@ resolver() ->
 -spec load_whole() -> ok | {error, [{module(), term()}]}.
 load_whole() ->
     Files = [File || Module <- [?MODULE, epmdless_sharing], [_ | _] = File <- [code:which(Module)]],
-    code:ensure_modules_loaded([
+    Modules = [
         list_to_atom(Name)
      || File <- Files,
         Name <- modules_in(filename:dirname(File)),
@@ -51,7 +51,27 @@ load_whole() ->
         %% Skip epmesh_preload in an embedded boot, which runs on_load functions only after
         %% distribution has started.
         {Name, code:get_mode()} =/= {"epmesh_preload", embedded}
-    ]).
+    ],
+    case replace_older(Modules) of
+        ok -> code:ensure_modules_loaded(Modules);
+        {error, _} = Error -> Error
+    end.
+
+%% Before the client first starts, a call such as net_adm:names/0 may have loaded some modules, and
+%% an upgrade may have replaced their files since. The three modules that are left out work with any
+%% version.
+replace_older(Modules) ->
+    Older = [
+        Module
+     || not erlang:module_loaded(epmesh_owner),
+        Module <- Modules -- [?MODULE, epmesh_epmd, epmesh_preload],
+        erlang:module_loaded(Module),
+        code:module_status(Module) =:= modified
+    ],
+    case Older of
+        [] -> ok;
+        _ -> code:atomic_load(Older)
+    end.
 
 %% Uses erl_prim_loader, because the file server may not be running yet.
 modules_in(Directory) ->

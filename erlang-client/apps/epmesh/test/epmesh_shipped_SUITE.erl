@@ -15,7 +15,8 @@ all() ->
         newestRelease_runsIt,
         newestRelease_compilesTheTests,
         unsupportedOtp_printsError,
-        start_leavesNothingToLoadLater
+        start_leavesNothingToLoadLater,
+        firstStart_afterAnUpgrade_replacesTheOlderModules
     ].
 
 suite() ->
@@ -78,6 +79,16 @@ start_leavesNothingToLoadLater(Config) ->
         ?assertEqual([], Modules -- call(Node, {erlang, loaded, []}))
      || Node <- [Application, With("epmesh_epmd"), With("epmdless_client")]
     ].
+
+%% A VM without distribution has loaded a module, as net_adm:names/0 does, before its file changed.
+firstStart_afterAnUpgrade_replacesTheOlderModules(Config) ->
+    Options = #{port => epmesh_world:free_port(), flags => flags(Config)},
+    Node = epmesh_world:node(?config(priv_dir, Config), undefined, Options),
+    {ok, Module, Older} = compile:forms([{attribute, erl_anno:new(1), module, epmesh_connector}]),
+    File = call(Node, {code, which, [Module]}),
+    {module, Module} = call(Node, {code, load_binary, [Module, File, Older]}),
+    ?assertMatch({ok, _}, call(Node, {net_kernel, start, [[a@localhost, shortnames]]})),
+    ?assertEqual([], call(Node, {code, modified_modules, []})).
 
 flags(Config) ->
     Ebin = filename:join(?config(lib, Config), "epmesh/ebin"),
