@@ -6,6 +6,7 @@ module io.epmesh.base {
     requires io.netty.common;
     requires transitive io.netty.transport;
     requires io.netty.transport.classes.epoll;
+    requires io.netty.transport.unix.common;
     requires java.management;
     requires jdk.net;
 

@@ -7,13 +7,15 @@ import io.netty.channel.IoHandlerContext;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.IoOps;
 import io.netty.channel.IoRegistration;
+import io.netty.channel.epoll.EpollIoHandle;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollIoOps;
 import io.netty.channel.socket.DuplexChannelConfig;
 import io.netty.util.AttributeKey;
 
 /// Wraps Netty's epoll handler, so that a socket can ignore the remote side's half-close until it
-/// has read all data (see [IoThread#deferEndOfInput]). Confined to the event loop.
+/// has read all data (see [IoThread#deferEndOfInput]), and gets no [StaleEvents]. Confined to the
+/// event loop.
 ///
 /// While such a socket is not reading, its set of requested events is empty. Netty would then
 /// remove the socket from epoll and never add it again, so the next write that has to wait would
@@ -25,6 +27,7 @@ final class HalfCloseSafeEpoll implements IoHandler {
             AttributeKey.valueOf(HalfCloseSafeEpoll.class, "registration");
 
     private final IoHandler epoll;
+    private final StaleEvents staleEvents = new StaleEvents();
 
     private HalfCloseSafeEpoll(IoHandler epoll) {
         this.epoll = epoll;
@@ -36,7 +39,8 @@ final class HalfCloseSafeEpoll implements IoHandler {
 
     @Override
     public IoRegistration register(IoHandle handle) throws Exception {
-        Registration registration = new Registration(epoll.register(handle));
+        Registration registration =
+                new Registration(epoll.register(staleEvents.filter((EpollIoHandle) handle)));
         if (handle instanceof Channel.Unsafe socket) {
             // The void promise is the only route from a handle to its channel.
             Channel channel = socket.voidPromise().channel();
@@ -64,6 +68,7 @@ final class HalfCloseSafeEpoll implements IoHandler {
 
     @Override
     public int run(IoHandlerContext context) {
+        staleEvents.nextBatch();
         return epoll.run(context);
     }
 
