@@ -20,7 +20,7 @@ public final class Clients {
     private final ReadWriteLock writing = new ReentrantReadWriteLock(true);
     private final ConcurrentLinkedDeque<String> keys = new ConcurrentLinkedDeque<>();
     private final AtomicInteger values = new AtomicInteger();
-    private final List<Thread> threads = new ArrayList<>();
+    private final ClientTasks tasks = new ClientTasks();
     private final List<Runnable> ends = new ArrayList<>();
     private volatile int cycle;
     private volatile boolean ended;
@@ -35,7 +35,8 @@ public final class Clients {
     /// @param name the suffix of the thread's name
     /// @param client must return some time after [#hasEnded] becomes true
     void start(Host host, String name, Runnable client) {
-        threads.add(host.thread(host.name() + "-" + name, client));
+        String fullName = host.name() + "-" + name;
+        Thread _ = host.thread(fullName, tasks.add(fullName, client));
     }
 
     /// Starts a client that blocks in I/O. `end` is called at shutdown to unblock it.
@@ -51,10 +52,10 @@ public final class Clients {
     }
 
     /// Waits until all clients have ended, after [#end].
+    ///
+    /// @throws AssertionError if one ended with an exception
     public void join() throws InterruptedException {
-        for (Thread thread : threads) {
-            thread.join();
-        }
+        tasks.join();
     }
 
     public Cluster cluster() {

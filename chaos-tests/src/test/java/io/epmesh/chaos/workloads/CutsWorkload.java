@@ -9,7 +9,6 @@ import io.epmesh.chaos.history.Outcome;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.nemesis.Plan;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -58,26 +57,19 @@ final class CutsWorkload implements Workload {
     /// Records each peer's list of cuts, while each host tries to reach every other host's node.
     @Override
     public void settled(Clients clients, long since, int cycle) throws Exception {
-        List<Thread> probes = new ArrayList<>();
+        ClientTasks probes = new ClientTasks();
         for (Host host : clients.hosts()) {
             cuts(clients, host, cycle);
             for (Host other : clients.hosts()) {
                 if (!other.equals(host)) {
-                    probes.add(
-                            host.thread(
-                                    host.name() + "-probe",
-                                    () ->
-                                            Reach.probe(
-                                                    clients,
-                                                    host,
-                                                    clients.node(other),
-                                                    "" + cycle)));
+                    String name = host.name() + "-probe";
+                    Runnable probe =
+                            () -> Reach.probe(clients, host, clients.node(other), "" + cycle);
+                    Thread _ = host.thread(name, probes.add(name, probe));
                 }
             }
         }
-        for (Thread probe : probes) {
-            probe.join();
-        }
+        probes.join();
     }
 
     /// Records what a peer has cut: `cuts` (`cycle`, lines `low high lowToHigh highToLow ms`).
