@@ -17,6 +17,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -125,24 +126,34 @@ public record Host(Entry entry, String name, String address, Path directory) {
         return resultOf(task);
     }
 
+    /// Like [#call], but returns nothing if the host is off. `inside` has then not run.
+    public <T> Optional<T> callIfRunning(Callable<T> inside) {
+        FutureTask<T> task = new FutureTask<>(inside);
+        return threadIfRunning(name + "-call", task).map(_ -> resultOf(task));
+    }
+
     /// Starts a thread of this program whose sockets belong to this host. Returns once the thread
     /// is in the host's network, so that the caller may kill the host next.
     ///
     /// @throws AssertionError if the host is off
     public Thread thread(String threadName, Runnable inside) {
-        FutureTask<?> entering = new FutureTask<>(() -> Namespace.enter(entry::network), null);
+        return threadIfRunning(threadName, inside)
+                .orElseThrow(() -> new AssertionError("on " + name + ": no namespace, it is off"));
+    }
+
+    private Optional<Thread> threadIfRunning(String threadName, Runnable inside) {
+        FutureTask<Boolean> entering = new FutureTask<>(() -> Namespace.enter(entry::network));
         Thread thread =
                 Thread.ofPlatform()
                         .name(threadName)
                         .daemon()
                         .start(() -> {
                             entering.run();
-                            if (entering.state() == Future.State.SUCCESS) {
+                            if (entering.state() == Future.State.SUCCESS && entering.resultNow()) {
                                 inside.run();
                             }
                         });
-        resultOf(entering);
-        return thread;
+        return resultOf(entering) ? Optional.of(thread) : Optional.empty();
     }
 
     private <T> T resultOf(Future<T> task) {

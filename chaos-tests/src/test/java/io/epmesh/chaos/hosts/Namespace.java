@@ -23,18 +23,30 @@ public final class Namespace {
     /// Moves the calling platform thread into a namespace.
     ///
     /// @param where finds its current file
-    static void enter(Supplier<Path> where) {
-        String path = where.get().toString();
-        Object inode =
-                inode(Path.of(path))
-                        .orElseThrow(() -> new IllegalStateException("no namespace " + path));
-        int file = Libc.open(path, O_RDONLY);
+    /// @return false if the host is off, in which case the thread stays where it is
+    static boolean enter(Supplier<Path> where) {
+        Path path = where.get();
+        Optional<Object> inode = inode(path);
+        if (inode.isEmpty()) {
+            return false;
+        }
+        int file;
+        try {
+            file = Libc.open(path.toString(), O_RDONLY);
+        } catch (IllegalStateException failure) {
+            // A restarted host has another path, so a file that has gone does not come back.
+            if (inode(path).isEmpty()) {
+                return false;
+            }
+            throw failure;
+        }
         try {
             Libc.call("setns", file, CLONE_NEWNET);
         } finally {
             Libc.call("close", file);
         }
-        ENTERED.set(new Entered(where, inode));
+        ENTERED.set(new Entered(where, inode.get()));
+        return true;
     }
 
     /// Enters the namespace again if the host was restarted. For threads that keep opening sockets.
@@ -42,7 +54,7 @@ public final class Namespace {
         Entered here = ENTERED.get();
         if (here != null
                 && inode(here.where.get()).filter(now -> !now.equals(here.inode)).isPresent()) {
-            enter(here.where);
+            boolean _ = enter(here.where);
         }
     }
 

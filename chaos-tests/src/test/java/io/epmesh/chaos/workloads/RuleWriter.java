@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 
 /// Cuts, slows and fixes the cables between pairs of nodes, one request at a time, each at a random
@@ -74,7 +73,9 @@ final class RuleWriter {
                 };
         int lasts = what.equals("fix") ? 0 : random.nextInt(3_000, 40_000);
         long start = clients.history().now();
-        Answer answer = callIfRunning(at, () -> give(what, a, b, lasts));
+        Answer answer =
+                at.callIfRunning(() -> give(what, a, b, lasts))
+                        .orElse(new Answer(Outcome.FAIL, "the host is off"));
         clients.history()
                 .add(
                         name,
@@ -100,18 +101,6 @@ final class RuleWriter {
 
     /// The result of a rule change.
     private record Answer(Outcome outcome, String error) {}
-
-    /// Makes a request on a host. If the host is off, the request fails without being sent.
-    private Answer callIfRunning(Host at, Callable<Answer> request) {
-        try {
-            return at.call(request);
-        } catch (AssertionError failure) {
-            if (clients.cluster().hosts().running().contains(at)) {
-                throw failure;
-            }
-            return new Answer(Outcome.FAIL, "the host is off");
-        }
-    }
 
     private static Answer give(String what, String a, String b, int lasts) {
         Outcome before = Outcome.FAIL;
