@@ -2,6 +2,7 @@
 -module(epmesh_resolver_tests).
 
 -include_lib("eunit/include/eunit.hrl").
+-include("epmesh_test.hrl").
 
 address_resolverHangs_timesOut_test() ->
     ?assertEqual({ok, {127, 0, 0, 1}}, epmesh_resolver:address(<<"localhost">>, inet, infinity)),
@@ -10,3 +11,48 @@ address_resolverHangs_timesOut_test() ->
     Result = epmesh_resolver:address("localhost", inet, 1),
     true = erlang:resume_process(Resolver),
     ?assertEqual({error, timeout}, Result).
+
+%% The client would wait for longer than the test does if the second query had the first's timeout.
+connect_serverIgnoresTheOtherFamily_usesTheShortTimeout_test() ->
+    {ok, Socket} = gen_udp:open(0, [binary, {active, false}, {ip, {127, 0, 0, 1}}]),
+    {ok, Port} = inet:port(Socket),
+    {Server, Monitor} = spawn_monitor(fun() -> deny_ipv4_only(Socket) end),
+    Options = [
+        {resolv_conf, ""},
+        {nameservers, [{{127, 0, 0, 1}, Port}]},
+        {timeout, 2 * ?HANG},
+        {lookup, [dns]}
+    ],
+    Before = [{Key, inet_db:res_option(Key)} || {Key, _} <- Options],
+    try
+        set_resolver(Options),
+        ok = epmesh_world:set_timeouts(#{resolve => ?SHORT, resolve_required => 2 * ?HANG}),
+        Connect = fun() -> epmesh_resolver:connect("peer.test", 4369, [], ?HANG) end,
+        ?assertEqual({error, nxdomain}, epmesh_resolver:within(?HANG, Connect))
+    after
+        ok = epmesh_world:set_timeouts(#{all => ?HANG}),
+        set_resolver(lists:reverse(Before)),
+        ok = gen_udp:close(Socket)
+    end,
+    receive
+        {'DOWN', Monitor, process, Server, Reason} -> ?assertEqual(normal, Reason)
+    end.
+
+set_resolver(Options) ->
+    lists:foreach(fun({Key, Value}) -> ok = inet_db:res_option(Key, Value) end, Options).
+
+%% A name server that says that no name has an A record, and ignores other queries.
+deny_ipv4_only(Socket) ->
+    case gen_udp:recv(Socket, 0) of
+        {ok, {Address, Port, <<Id:16, _Flags:16, Rest/binary>> = Query}} ->
+            {ok, Message} = inet_dns:decode(Query),
+            [Question] = inet_dns:msg(Message, qdlist),
+            NoSuchName = <<Id:16, 16#8183:16, Rest/binary>>,
+            case inet_dns:dns_query(Question, type) of
+                a -> ok = gen_udp:send(Socket, Address, Port, NoSuchName);
+                _ -> ok
+            end,
+            deny_ipv4_only(Socket);
+        {error, _Closed} ->
+            ok
+    end.

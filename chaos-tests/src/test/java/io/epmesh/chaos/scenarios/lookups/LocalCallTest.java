@@ -72,6 +72,21 @@ final class LocalCallTest {
         assertThat(a.reaches("c@alias")).isTrue();
     }
 
+    /// The usual timeout of a probe would last longer than the test waits for the call.
+    @Test
+    void secondLoopbackAddress_isBlocked_isGivenUpAfterTheShortTimeout() throws Exception {
+        hosts.write(host, "hosts", "127.0.0.1 localhost\n");
+        host.run("iptables -w -I INPUT -d 127.0.1.1 -j DROP".split(" ")).orFail();
+        host.run("sh", "-c", "echo 10 >/proc/sys/net/ipv4/tcp_syn_retries").orFail();
+        ErlangNode a = caller("");
+        a.eval("inet_db:set_lookup([file]).");
+        a.eval(
+                "application:set_env(epmesh, times, [{probe_guess, 1}, {all, %d}])."
+                        .formatted(2 * HANG_MILLIS));
+
+        assertThat(a.reaches("b@h1")).isTrue();
+    }
+
     private static String timeouts(int resolveMillis) {
         return "application:set_env(epmesh, times, [{resolve_local, %d}, {all, %d}])."
                 .formatted(resolveMillis, HANG_MILLIS);

@@ -137,9 +137,21 @@ final class MemberTest {
         String before = db.eval(isWaiting);
         eventually().until(() -> !db.eval(isWaiting).equals(before));
         assertThat(h3.run("ss", "-Hltn").out()).doesNotContain(":4369");
+        assertThat(nextRetryMillis(db)).as("a tool may start the next epmd").isEqualTo(100);
 
         Process _ = startEpmd();
         eventually().until(() -> h1.epmdOf(h3.address()).lookup("db").isPresent());
+    }
+
+    /// The pause that the node chooses after its next attempt to register with the host's epmd.
+    private static int nextRetryMillis(ErlangNode node) throws Exception {
+        String trace =
+                """
+                erlang:trace_pattern({erlang, start_timer, 3}, true), \
+                erlang:trace(whereis(epmesh_local_registration), true, [call]), \
+                receive {trace, _, call, {_, start_timer, [Ms, _, retry]}} -> Ms end.\
+                """;
+        return Integer.parseInt(node.eval(trace));
     }
 
     /// Without a signature, Linux drops even the first packet, so no other host sees the port.
