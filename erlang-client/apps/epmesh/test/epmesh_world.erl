@@ -20,12 +20,9 @@
 -define(ENDED, "epmesh_world_program_ended").
 -define(TIMES_FLAG, "-epmesh times (\\S+) ").
 
-%% A port that was free a moment ago.
+%% A port that stays free until this test uses it.
 free_port() ->
-    {ok, Socket} = gen_tcp:listen(0, []),
-    {ok, Port} = inet:port(Socket),
-    ok = gen_tcp:close(Socket),
-    Port.
+    epmesh_test_ports:reserve().
 
 %% Starts a real peer and waits until it serves.
 peer(Dir, Port) ->

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -74,12 +75,13 @@ class LoaderTest {
 
     @Test
     void run_noServer_namesTheFailedCall() throws Exception {
-        int free;
-        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
-            free = taken.getLocalPort();
+        // The socket keeps its port from other tests, and refuses connections.
+        try (Socket bound = new Socket()) {
+            bound.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0));
+            int port = bound.getLocalPort();
+            assertThatThrownBy(() -> new Loader(new Libc(), port, new Lookups(1), 1).run(SHORT))
+                    .isInstanceOf(IOException.class)
+                    .hasMessage("connect: errno 111");
         }
-        assertThatThrownBy(() -> new Loader(new Libc(), free, new Lookups(1), 1).run(SHORT))
-                .isInstanceOf(IOException.class)
-                .hasMessage("connect: errno 111");
     }
 }

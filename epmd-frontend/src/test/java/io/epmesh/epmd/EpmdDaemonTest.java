@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.base.Checkout;
+import io.epmesh.base.TestPorts;
 import io.epmesh.epmd.CommandLine.Result;
 import io.epmesh.epmd.admission.EpmdLimits;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,9 +47,7 @@ class EpmdDaemonTest {
         assumeTrue(
                 Files.isDirectory(app),
                 "skipped: no peer is built (bin/verify builds one, or run bin/epmesh version)");
-        try (ServerSocket probe = new ServerSocket(0)) {
-            port = Integer.toString(probe.getLocalPort());
-        }
+        port = Integer.toString(TestPorts.reserve());
         epmd =
                 new CommandLine(
                         CommandLine.ours(scripts, HANG).program(),

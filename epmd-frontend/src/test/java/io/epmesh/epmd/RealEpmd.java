@@ -4,11 +4,11 @@ import static io.epmesh.base.Waits.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.epmesh.base.TestPorts;
 import java.io.File;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,8 +20,6 @@ import java.util.regex.Pattern;
 
 /// OTP's epmd, running in the foreground on a free port until this object is closed.
 final class RealEpmd implements AutoCloseable {
-    private static final int ATTEMPTS = 10;
-
     private final Process process;
     private final int port;
 
@@ -46,29 +44,19 @@ final class RealEpmd implements AutoCloseable {
 
     /// Starts epmd, and returns when it answers.
     static RealEpmd start(String... flags) throws IOException, InterruptedException {
-        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            int port = freePort();
-            List<String> command = new ArrayList<>(List.of("epmd", "-port", "" + port));
-            command.addAll(List.of("-packet_timeout", "" + HANG.toSeconds()));
-            command.addAll(List.of(flags));
-            ProcessBuilder builder = new ProcessBuilder(command);
-            builder.environment().keySet().removeIf(name -> name.startsWith("ERL_EPMD"));
-            builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD);
-            Process process = builder.start();
-            if (answers(process, port)) {
-                return new RealEpmd(process, port);
-            }
-        }
-        throw new AssertionError("epmd ended at once, %d times".formatted(ATTEMPTS));
+        int port = TestPorts.reserve();
+        List<String> command = new ArrayList<>(List.of("epmd", "-port", "" + port));
+        command.addAll(List.of("-packet_timeout", "" + HANG.toSeconds()));
+        command.addAll(List.of(flags));
+        ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment().keySet().removeIf(name -> name.startsWith("ERL_EPMD"));
+        builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD);
+        Process process = builder.start();
+        assertThat(answers(process, port)).as("epmd runs on port %d", port).isTrue();
+        return new RealEpmd(process, port);
     }
 
-    private static int freePort() throws IOException {
-        try (ServerSocket probe = new ServerSocket(0)) {
-            return probe.getLocalPort();
-        }
-    }
-
-    /// Waits for an answer; false if the program ended, because another one had taken the port.
+    /// Waits for an answer; false if the program ended.
     private static boolean answers(Process process, int port)
             throws IOException, InterruptedException {
         while (!process.waitFor(5, TimeUnit.MILLISECONDS)) {

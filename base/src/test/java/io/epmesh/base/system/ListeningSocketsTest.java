@@ -2,6 +2,7 @@ package io.epmesh.base.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.TestPorts;
 import io.epmesh.base.system.ListeningSockets.Listener;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -94,9 +95,8 @@ class ListeningSocketsTest {
     @EnabledOnOs(OS.LINUX)
     void read_thisMachine_distinguishesASocketFromItsSuccessorOnThePort() throws IOException {
         long first;
-        int port;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = socket.getLocalPort();
+        int port = TestPorts.reserve();
+        try (ServerSocket _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
             first = inode(port);
         }
         assertThat(ListeningSockets.read(Set.of(port)).orElseThrow().at(port)).isEmpty();

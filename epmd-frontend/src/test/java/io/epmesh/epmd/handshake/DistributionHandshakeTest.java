@@ -5,6 +5,7 @@ import static io.epmesh.base.Waits.HANG_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.epmesh.base.TestPorts;
 import io.epmesh.epmd.handshake.HandshakeResult.Accepts;
 import io.epmesh.epmd.handshake.HandshakeResult.Encrypted;
 import io.epmesh.epmd.handshake.HandshakeResult.Identified;
@@ -206,10 +207,7 @@ final class DistributionHandshakeTest {
 
     @Test
     void ask_closedPort_isRefusedWithTheReason() throws Exception {
-        InetSocketAddress closed;
-        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            closed = (InetSocketAddress) server.getLocalSocketAddress();
-        }
+        var closed = new InetSocketAddress(InetAddress.getLoopbackAddress(), TestPorts.reserve());
 
         assertThat(ask(handshake, closed, 6))
                 .isInstanceOfSatisfying(

@@ -5,6 +5,7 @@ import static io.epmesh.base.Waits.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.epmesh.base.TestPorts;
 import io.epmesh.epmd.handshake.HandshakeResult.Accepts;
 import io.epmesh.epmd.handshake.HandshakeResult.Identified;
 import java.io.BufferedReader;
@@ -13,7 +14,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,7 +60,7 @@ final class RealNodeTest {
     @BeforeEach
     void startNode() throws Exception {
         assumeTrue(isOnPath("erl") && isOnPath("epmd"), "erl and epmd are not installed");
-        int epmdPort = freePort();
+        int epmdPort = TestPorts.reserve();
         epmd = new ProcessBuilder("epmd", "-port", "" + epmdPort).start();
         awaitListening(epmdPort);
         ProcessBuilder erl =
@@ -172,12 +172,6 @@ final class RealNodeTest {
     private static boolean isOnPath(String program) {
         return Arrays.stream(System.getenv("PATH").split(File.pathSeparator, -1))
                 .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket server = new ServerSocket(0)) {
-            return server.getLocalPort();
-        }
     }
 
     private static void awaitListening(int port) {

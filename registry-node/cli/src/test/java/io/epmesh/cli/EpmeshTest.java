@@ -11,6 +11,7 @@ import io.epmesh.api.Samples;
 import io.epmesh.api.config.Configuration;
 import io.epmesh.api.config.Operator;
 import io.epmesh.api.config.Setting;
+import io.epmesh.base.TestPorts;
 import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.cli.terminal.Timings;
 import io.epmesh.core.session.SessionServer;
@@ -340,14 +341,14 @@ class EpmeshTest {
                 .contains("\"peerVersion\":\"0.1.0\"")
                 .contains("\"java\":\"" + Runtime.version())
                 .doesNotContain("${");
-        environment.put("EPMESH_PEER", "127.0.0.1:" + freePort());
+        environment.put("EPMESH_PEER", "127.0.0.1:" + TestPorts.reserve());
         assertThat(run("version")).isZero();
         assertThat(out()).contains("epmesh", "" + Runtime.version()).doesNotContain(Samples.ID_1);
     }
 
     @Test
     void noPeer_exitsWith3AndNamesTheAddress() {
-        int port = freePort();
+        int port = TestPorts.reserve();
         environment.remove("EPMESH_PEER");
         environment.put("ERL_EPMD_PORT", "" + port);
         assertThat(run("names")).isEqualTo(3);
@@ -406,7 +407,7 @@ class EpmeshTest {
                 "start --epmd-port 1 --epmd-port 2 | --epmd-port: given twice (expected: once); ",
             })
     void badUsage_printsOneLineAndExitsWith2(String line, String sentence) {
-        environment.put("EPMESH_PEER", "127.0.0.1:" + freePort());
+        environment.put("EPMESH_PEER", "127.0.0.1:" + TestPorts.reserve());
 
         assertThat(run(line.split(" "))).isEqualTo(2);
         assertThat(err()).startsWith("epmesh: ").contains(sentence).endsWith(" --help'\n");
@@ -428,7 +429,7 @@ class EpmeshTest {
 
     @Test
     void peerVariable_firstOfAListIsDown_warnsAndAsksTheNext() {
-        String down = "127.0.0.1:" + freePort();
+        String down = "127.0.0.1:" + TestPorts.reserve();
         environment.put("EPMESH_PEER", down + ", 127.0.0.1:" + server.port());
 
         assertThat(run("names")).isZero();
@@ -521,13 +522,5 @@ class EpmeshTest {
 
     private String err() {
         return err.toString(StandardCharsets.UTF_8);
-    }
-
-    private static int freePort() {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
-            return socket.getLocalPort();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

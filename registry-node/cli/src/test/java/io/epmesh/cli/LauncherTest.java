@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.api.config.Configuration;
 import io.epmesh.base.Checkout;
+import io.epmesh.base.TestPorts;
 import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.cli.terminal.Timing;
 import java.io.BufferedReader;
@@ -73,9 +74,7 @@ class LauncherTest {
         Files.createFile(directory.resolve("epmesh-cli-0.jar"));
         own.put("JAVA_HOME", directory.resolve("jdk").toString());
         own.put("EPMESH_APP", directory.toString());
-        try (ServerSocket probe = new ServerSocket(0)) {
-            port = Integer.toString(probe.getLocalPort());
-        }
+        port = Integer.toString(TestPorts.reserve());
     }
 
     @ParameterizedTest

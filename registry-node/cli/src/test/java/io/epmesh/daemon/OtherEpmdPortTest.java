@@ -4,6 +4,7 @@ import static io.epmesh.base.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.api.config.ConfigurationKey;
+import io.epmesh.base.TestPorts;
 import io.epmesh.base.system.KernelBoot;
 import io.epmesh.core.adoption.ListeningNode;
 import io.epmesh.core.adoption.RecordedNode;
@@ -14,7 +15,6 @@ import io.epmesh.epmd.client.EpmdResult;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.PortInfo;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -34,7 +34,7 @@ class OtherEpmdPortTest {
     private static final SelfDescription SELF = new SelfDescription("a", "here", 1_000);
 
     private final ListeningNode node = ListeningNode.withDescription(SELF);
-    private final int port = freePort();
+    private final int port = TestPorts.reserve();
 
     @TempDir private Path directory;
 
@@ -94,11 +94,5 @@ class OtherEpmdPortTest {
 
     private RunningPeer start(int epmdPort) throws Exception {
         return RunningPeer.start(directory, Map.of(ConfigurationKey.EPMD_PORT, "" + epmdPort));
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, ListeningNode.LOOPBACK)) {
-            return socket.getLocalPort();
-        }
     }
 }

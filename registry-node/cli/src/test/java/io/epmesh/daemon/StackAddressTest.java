@@ -3,14 +3,13 @@ package io.epmesh.daemon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.api.config.ConfigurationKey;
+import io.epmesh.base.TestPorts;
 import io.epmesh.base.Waits;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -23,14 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
 class StackAddressTest {
     @TempDir Path directory;
-    private int port;
-
-    @BeforeEach
-    void choosePort() throws IOException {
-        try (ServerSocket any = new ServerSocket(0)) {
-            port = any.getLocalPort();
-        }
-    }
+    private final int port = TestPorts.reserve();
 
     @Test
     void file_choosesAddressAndPort_peersListAdvertiseAndJoinThem() throws Exception {

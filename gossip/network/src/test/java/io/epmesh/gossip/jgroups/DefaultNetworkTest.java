@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.epmesh.base.ManualIoThread;
+import io.epmesh.base.TestPorts;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.discovery.JoinWarnings;
 import io.epmesh.gossip.discovery.NetworkSettings;
@@ -114,8 +115,8 @@ class DefaultNetworkTest {
     @Test
     void start_portInUse_joinsOnceItIsFree() throws Exception {
         InetAddress loopback = InetAddress.getLoopbackAddress();
-        ServerSocket taken = new ServerSocket(0, 1, loopback);
-        int port = taken.getLocalPort();
+        int port = TestPorts.reserve();
+        ServerSocket taken = new ServerSocket(port, 1, loopback);
         try (TestPeer peer = TestPeer.start(settings("test", 1, loopback, port))) {
             peer.awaitFailedJoins(1);
             assertThat(peer.network.localAddress()).isEmpty();

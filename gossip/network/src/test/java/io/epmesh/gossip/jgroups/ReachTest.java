@@ -3,6 +3,7 @@ package io.epmesh.gossip.jgroups;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.ManualIoThread;
+import io.epmesh.base.TestPorts;
 import io.epmesh.base.Waits;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.discovery.JoinProblems;
@@ -86,7 +87,8 @@ class ReachTest {
 
     @Test
     void seed_installedAgain_isMet() throws Exception {
-        TestPeer first = TestPeer.start(1);
+        TestPeer first =
+                TestPeer.start(TestPeer.settings("test", 1, LOOPBACK, TestPorts.reserve()));
         InetSocketAddress seed = first.address();
         try (first;
                 TestPeer two = TestPeer.start(2, seed).awaitMembers(2)) {

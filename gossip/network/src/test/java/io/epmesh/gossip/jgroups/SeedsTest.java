@@ -4,6 +4,7 @@ import static io.epmesh.gossip.jgroups.TestPeer.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.ManualIoThread;
+import io.epmesh.base.TestPorts;
 import io.epmesh.base.Waits;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.discovery.Beacon;
@@ -16,7 +17,6 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,12 +37,6 @@ class SeedsTest {
     private final List<Socket> held = new ArrayList<>();
 
     private static final int MAX_PLACES = Beacons.MAX_HEARD;
-
-    private static int freePort() throws Exception {
-        try (ServerSocket free = new ServerSocket(0, 1, LOOPBACK)) {
-            return free.getLocalPort();
-        }
-    }
 
     @AfterEach
     void freePorts() throws IOException {
@@ -78,8 +72,8 @@ class SeedsTest {
     @Test
     void start_atOnceWithEachOtherAsSeeds_findEachOther() throws Exception {
         for (int run = 0; run < 5; run++) {
-            int first = freePort();
-            int second = freePort();
+            int first = TestPorts.reserve();
+            int second = TestPorts.reserve();
             try (TestPeer one =
                             TestPeer.start(settings("test", 1, LOOPBACK, first, loopback(second)));
                     TestPeer two =
@@ -95,7 +89,7 @@ class SeedsTest {
     @Test
     void beacons_noSeeds_findEachOther() throws Exception {
         InetAddress bind = LOOPBACK;
-        OptionalInt port = OptionalInt.of(freePort());
+        OptionalInt port = OptionalInt.of(TestPorts.reserve());
         try (TestPeer one = TestPeer.start(found(1, bind, 0, port, Optional.empty()));
                 TestPeer _ = one.awaitMembers(1);
                 TestPeer two = TestPeer.start(found(2, bind, 0, port, Optional.empty()))) {
@@ -106,7 +100,7 @@ class SeedsTest {
 
     @Test
     void beacons_forged_areBoundedAndDoNotPreventJoining() throws Exception {
-        OptionalInt port = OptionalInt.of(freePort());
+        OptionalInt port = OptionalInt.of(TestPorts.reserve());
         SplittableRandom random = new SplittableRandom(1);
         try (TestPeer one = TestPeer.start(found(1, LOOPBACK, 0, port, Optional.empty()));
                 DatagramSocket client = new DatagramSocket(new InetSocketAddress(LOOPBACK, 0))) {
@@ -138,7 +132,7 @@ class SeedsTest {
     @Test
     void remembered_seedsGone_findEachOtherAgain() throws Exception {
         Path file = directory.resolve("peers");
-        int port = freePort();
+        int port = TestPorts.reserve();
         try (TestPeer one = TestPeer.start(settings("test", 1, LOOPBACK, port))) {
             NetworkSettings joining =
                     new NetworkSettings(
@@ -196,7 +190,7 @@ class SeedsTest {
 
     @Test
     void advertised_otherThanBound_isWhatOthersDial() throws Exception {
-        int bound = freePort();
+        int bound = TestPorts.reserve();
         try (PortForward forward = PortForward.to(loopback(bound));
                 TestPeer hidden =
                         TestPeer.start(
@@ -229,7 +223,7 @@ class SeedsTest {
 
     @Test
     void seed_behindAnUnadvertisedPortMapping_isJoined() throws Exception {
-        int bound = freePort();
+        int bound = TestPorts.reserve();
         try (PortForward mapped = PortForward.to(loopback(bound));
                 TestPeer one =
                         TestPeer.start(settings("test", 1, LOOPBACK, bound, mapped.address()));

@@ -2,6 +2,7 @@ package io.epmesh.gossip.stack;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.TestPorts;
 import io.epmesh.base.Waits;
 import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.PeerId;
@@ -43,7 +44,7 @@ class JGroupsStackNetworkTest {
     @BeforeEach
     void prepare() throws IOException {
         key = newKey("mesh");
-        seed = freePort();
+        seed = TestPorts.reserve();
     }
 
     @AfterEach
@@ -60,7 +61,7 @@ class JGroupsStackNetworkTest {
         String stack = file("<TCP bundler_type=\"no-bundler\"/><TCPPING port_range=\"0\"/>");
         StackPeer first = start(stack, key, seed);
         first.awaitView(1);
-        StackPeer second = start(stack, key, freePort());
+        StackPeer second = start(stack, key, TestPorts.reserve());
         first.awaitView(2);
         second.awaitView(2);
         int parts = Limits.MESSAGE_BYTES / Limits.PART_BYTES;
@@ -84,15 +85,15 @@ class JGroupsStackNetworkTest {
         for (int i = 0; i < 150; i++) {
             started.add(new Socket(InetAddress.ofLiteral("127.0.0.1"), seed));
         }
-        StackPeer foreign = start("tcp", newKey("other"), freePort());
+        StackPeer foreign = start("tcp", newKey("other"), TestPorts.reserve());
         StackPeer keyless =
                 new StackPeer(
                         new StackSettings("tcp", Optional.empty(), true, Set.of()),
                         Optional.empty(),
-                        freePort(),
+                        TestPorts.reserve(),
                         seed);
         started.add(keyless);
-        StackPeer second = start("tcp", key, freePort());
+        StackPeer second = start("tcp", key, TestPorts.reserve());
 
         foreign.awaitProblem("mesh's key");
         keyless.awaitView(1);
@@ -108,7 +109,7 @@ class JGroupsStackNetworkTest {
         StackPeer first = start("tcp", key, seed);
         Path both = newKey("other");
         Files.writeString(both, Files.readString(both) + Files.readString(key));
-        start("tcp", both, freePort());
+        start("tcp", both, TestPorts.reserve());
 
         Waits.await().until(() -> first.network.report().otherKeys(), List.of("127.0.0.1")::equals);
         assertThat(first.view()).hasSizeLessThan(2);
@@ -118,7 +119,7 @@ class JGroupsStackNetworkTest {
     void key_isReplacedOnOnePeer_openConnectionsEndUntilTheOtherHasIt() throws Exception {
         Path copy = Files.copy(key, directory.resolve("copy"));
         StackPeer first = start("tcp", key, seed);
-        StackPeer second = start("tcp", copy, freePort());
+        StackPeer second = start("tcp", copy, TestPorts.reserve());
         second.awaitView(2);
         String next = Files.readString(newKey("next"));
 
@@ -262,11 +263,5 @@ class JGroupsStackNetworkTest {
     private Path newKey(String name) throws IOException {
         MeshKey.create(directory.resolve(name));
         return directory.resolve(name);
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket any = new ServerSocket(0)) {
-            return any.getLocalPort();
-        }
     }
 }

@@ -2,10 +2,10 @@ package io.epmesh.gossip.stack;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.TestPorts;
 import io.epmesh.base.Waits;
 import io.epmesh.gossip.transport.MeshKey;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -76,7 +76,7 @@ class StackRecoveryTest {
         StackPeer waiting =
                 start(
                         "<TCPPING initial_hosts=\"127.0.0.1[PORT],127.0.0.1[%d]\" port_range=\"0\"/>"
-                                .formatted(freePort()));
+                                .formatted(TestPorts.reserve()));
         waiting.awaitView(1);
         StackPeer listed = start(list("share"));
         StackPeer named = start("<TCPPING initial_hosts=\"127.0.0.1[PORT]\"/>");
@@ -172,7 +172,7 @@ class StackRecoveryTest {
     }
 
     private StackPeer start(String discovery) throws IOException {
-        int port = freePort();
+        int port = TestPorts.reserve();
         Path file =
                 Files.writeString(
                         directory.resolve(port + ".xml"),
@@ -188,11 +188,5 @@ class StackRecoveryTest {
                         Optional.of(directory.resolve("peers")),
                         port));
         return started.getLast();
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket any = new ServerSocket(0)) {
-            return any.getLocalPort();
-        }
     }
 }

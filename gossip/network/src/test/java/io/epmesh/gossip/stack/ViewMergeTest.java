@@ -2,13 +2,13 @@ package io.epmesh.gossip.stack;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.TestPorts;
 import io.epmesh.base.Waits;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.transport.MeshKey;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -48,7 +48,7 @@ class ViewMergeTest {
     void peersThatFindEachOtherBeforeTheirFirstMergeCheck_mergeTheirViews() throws IOException {
         MeshKey.create(directory.resolve("key"));
         Files.writeString(directory.resolve("stack.xml"), STACK);
-        int[] ports = freePorts();
+        int[] ports = {TestPorts.reserve(), TestPorts.reserve()};
         try (StackPeer a = alone(ports[0]);
                 StackPeer b = alone(ports[1])) {
             a.awaitView(1);
@@ -114,12 +114,5 @@ class ViewMergeTest {
 
     private Path saved(int port) {
         return directory.resolve("peers-" + port);
-    }
-
-    private static int[] freePorts() throws IOException {
-        try (ServerSocket one = new ServerSocket(0);
-                ServerSocket other = new ServerSocket(0)) {
-            return new int[] {one.getLocalPort(), other.getLocalPort()};
-        }
     }
 }

@@ -3,6 +3,7 @@ package io.epmesh.gossip.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.ManualIoThread;
+import io.epmesh.base.TestPorts;
 import io.epmesh.base.Waits;
 import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.PeerId;
@@ -369,7 +370,8 @@ class GossipPortTest {
     }
 
     private static ServerSocket server() throws IOException {
-        ServerSocket server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+        ServerSocket server =
+                new ServerSocket(TestPorts.reserve(), 5, InetAddress.getLoopbackAddress());
         server.setSoTimeout(Waits.HANG_MILLIS);
         return server;
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.api.config.ConfigurationKey;
+import io.epmesh.base.TestPorts;
 import io.epmesh.cli.terminal.Invocation;
 import io.epmesh.daemon.RunningPeer;
 import io.epmesh.gossip.transport.MeshKey;
@@ -84,7 +85,7 @@ class ConfigCheckCommandTest {
 
     @Test
     void dataDirectoryBelowAFile_andOnePortTwice_areErrors() throws IOException {
-        int port = freePort();
+        int port = TestPorts.reserve();
         String file =
                 "data-dir = %s\nhttp = 127.0.0.1:%d\nmetrics = 0.0.0.0:%d"
                         .formatted(directory.resolve("conf/data"), port, port);
@@ -101,11 +102,11 @@ class ConfigCheckCommandTest {
 
     @Test
     void runningPeersPorts_areFree_alsoIfTheEpmdPortChanges() throws Exception {
-        String http = "127.0.0.1:" + freePort();
+        String http = "127.0.0.1:" + TestPorts.reserve();
         try (RunningPeer peer =
                 RunningPeer.start(directory.resolve("data"), Map.of(ConfigurationKey.HTTP, http))) {
             check("epmd-port = %d\nhttp = %s".formatted(peer.epmdPort(), http)).exits(0);
-            check("epmd-port = %d\nmetrics = %s".formatted(freePort(), http)).exits(0);
+            check("epmd-port = %d\nmetrics = %s".formatted(TestPorts.reserve(), http)).exits(0);
 
             String secondPeer =
                     "data-dir = %s\nhttp = %s".formatted(directory.resolve("other"), http);
@@ -119,7 +120,7 @@ class ConfigCheckCommandTest {
                 ServerSocket taken = new ServerSocket(0, 1, LOOPBACK)) {
             String edit = "epmd-port = " + peer.epmdPort() + "\nmetrics = 127.0.0.1:";
 
-            assertThat(run(edit + freePort(), "doctor").out())
+            assertThat(run(edit + TestPorts.reserve(), "doctor").out())
                     .contains("-> restart the peer")
                     .doesNotContain("WRONG metrics");
             assertThat(run(edit + taken.getLocalPort(), "doctor").out())
@@ -180,11 +181,5 @@ class ConfigCheckCommandTest {
                 Map.of(),
                 Stream.concat(Stream.of(command), Stream.of("--config", "" + file))
                         .toArray(String[]::new));
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, LOOPBACK)) {
-            return socket.getLocalPort();
-        }
     }
 }

@@ -10,6 +10,7 @@ import io.epmesh.addon.relay.rules.Sides;
 import io.epmesh.api.config.ConfigurationKey;
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.PeerCalls;
+import io.epmesh.base.TestPorts;
 import io.epmesh.daemon.RunningPeer;
 import io.epmesh.epmd.client.AliveConnection;
 import io.epmesh.epmd.client.EpmdResult;
@@ -448,13 +449,14 @@ class DashboardTest extends DashboardFixture {
 
     @Test
     void peerThatIsStartedAgain_isFoundAgain() throws Exception {
-        RunningPeer fourth = mesh.another("h4", Map.of());
-        int port = fourth.httpPort();
+        int port = TestPorts.reserve();
+        var http = Map.of(ConfigurationKey.HTTP, "127.0.0.1:" + port);
+        RunningPeer fourth = mesh.another("h4", http);
         browser.open("http://127.0.0.1:%d/".formatted(port));
         browser.awaitText("#strip dl", "Hosts4 up");
         fourth.close();
         browser.awaitText("#link", "no answer from the peer for");
-        RunningPeer again = mesh.another("h4", Map.of(ConfigurationKey.HTTP, "127.0.0.1:" + port));
+        RunningPeer again = mesh.another("h4", http);
         browser.until("document.getElementById('link').textContent === ''");
         browser.awaitText("#strip dl", "Hosts4 up");
         browser.leave(); // the browser logs that the peer is away

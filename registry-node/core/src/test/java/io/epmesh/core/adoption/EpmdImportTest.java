@@ -9,6 +9,7 @@ import io.epmesh.api.config.Configuration;
 import io.epmesh.api.config.ConfigurationKey;
 import io.epmesh.api.config.HostFacts;
 import io.epmesh.api.config.Sources;
+import io.epmesh.base.TestPorts;
 import io.epmesh.core.mesh.DataDirectory;
 import io.epmesh.epmd.client.AliveConnection;
 import io.epmesh.epmd.client.EpmdClient;
@@ -43,7 +44,7 @@ class EpmdImportTest {
     @Test
     void run_epmdWithNodes_savesThemAndLeavesItRunning() throws Exception {
         try (ServerSocket node = new ServerSocket(0, 1, LOOPBACK)) {
-            int port = freePort();
+            int port = TestPorts.reserve();
             Process epmd = startEpmd(port);
             try {
                 EpmdClient client = client(port);
@@ -78,7 +79,7 @@ class EpmdImportTest {
     @Tag("integration")
     @Test
     void run_takeover_endsTheEpmd() throws Exception {
-        int port = freePort();
+        int port = TestPorts.reserve();
         Process epmd = startEpmd(port);
         try {
             await("epmd answers").until(() -> client(port).names() instanceof EpmdResult.Listed);
@@ -91,13 +92,13 @@ class EpmdImportTest {
 
     @Test
     void run_noEpmd_succeeds() throws Exception {
-        assertThat(run(freePort())).isZero();
+        assertThat(run(TestPorts.reserve())).isZero();
     }
 
     @Tag("integration")
     @Test
     void run_directoryOfARunningPeer_isRefused() throws Exception {
-        int port = freePort();
+        int port = TestPorts.reserve();
         Process epmd = startEpmd(port);
         try (FileChannel _ = DataDirectory.lock(directory)) {
             await("epmd answers").until(() -> client(port).names() instanceof EpmdResult.Listed);
@@ -146,11 +147,5 @@ class EpmdImportTest {
                         .anyMatch(directory -> new File(directory, "epmd").canExecute()),
                 "epmd is not installed");
         return new ProcessBuilder("epmd", "-port", Integer.toString(port)).start();
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, LOOPBACK)) {
-            return socket.getLocalPort();
-        }
     }
 }

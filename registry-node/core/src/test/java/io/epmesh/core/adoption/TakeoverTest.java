@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.api.Samples;
+import io.epmesh.base.TestPorts;
 import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.base.system.SocketHolders;
 import io.epmesh.base.system.SocketHolders.Holder;
@@ -102,12 +103,6 @@ class TakeoverTest {
         return new EpmdClient(new InetSocketAddress(ListeningNode.LOOPBACK, port), HANG);
     }
 
-    private static int freePort() throws IOException {
-        try (ListeningNode node = ListeningNode.silent()) {
-            return node.port();
-        }
-    }
-
     private static Process startEpmd(int port, String... flags) throws Exception {
         assumeTrue(
                 List.of(System.getenv("PATH").split(":", -1)).stream()
@@ -118,19 +113,27 @@ class TakeoverTest {
         command.command().addAll(List.of(flags));
         command.environment().remove("ERL_EPMD_RELAXED_COMMAND_CHECK");
         Process epmd = command.start();
-        await("epmd answers").until(() -> client(port).names() instanceof EpmdResult.Listed);
+        await("epmd answers")
+                .failFast(() -> assertRunning(epmd))
+                .until(() -> client(port).names() instanceof EpmdResult.Listed);
         return epmd;
+    }
+
+    private static void assertRunning(Process epmd) {
+        if (!epmd.isAlive()) {
+            throw new AssertionError("epmd has ended: " + epmd.errorReader().lines().toList());
+        }
     }
 
     @Test
     void inspect_nothingListens_isNothing() throws Exception {
-        assertThat(takeover(freePort()).inspect()).isEqualTo(new Takeover.Found.Nothing());
+        assertThat(takeover(TestPorts.reserve()).inspect()).isEqualTo(new Takeover.Found.Nothing());
     }
 
     @Tag("integration")
     @Test
     void end_systemListsNoSockets_endsOnlyAnEpmdWithoutNodes() throws Exception {
-        int port = freePort();
+        int port = TestPorts.reserve();
         Process epmd = startEpmd(port);
         Takeover takeover =
                 new Takeover(port, _ -> Optional.empty(), handshake, PortInfo::isBeam, _ -> HANG);
@@ -155,7 +158,7 @@ class TakeoverTest {
     @Tag("integration")
     @Test
     void end_epmdWithNodes_isSignalledAfterImport() throws Exception {
-        int port = freePort();
+        int port = TestPorts.reserve();
         Process epmd = startEpmd(port);
         try (ListeningNode node = ListeningNode.silent()) {
             register(port, "old", 0);
@@ -187,7 +190,7 @@ class TakeoverTest {
     @Tag("integration")
     @Test
     void shareSockets_servedBesideTheEpmd_noClientIsRefusedWhenItEnds() throws Exception {
-        int port = freePort();
+        int port = TestPorts.reserve();
         Process epmd = startEpmd(port);
         try {
             assumeShareable(epmd);
@@ -221,7 +224,7 @@ class TakeoverTest {
     @Tag("integration")
     @Test
     void shareSockets_leavesTheEpmdSuspended() throws Exception {
-        int port = freePort();
+        int port = TestPorts.reserve();
         Process epmd = startEpmd(port);
         try {
             assumeShareable(epmd);
@@ -238,7 +241,7 @@ class TakeoverTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 2})
     void end_clientHasNotSentItsWholeRequest_waitsUntilItIsAnswered(int early) throws Exception {
-        int port = freePort();
+        int port = TestPorts.reserve();
         Process epmd = startEpmd(port);
         try {
             assumeShareable(epmd);
@@ -263,7 +266,7 @@ class TakeoverTest {
     @Tag("integration")
     @Test
     void end_clientStaysSilent_endsTheEpmd() throws Exception {
-        int port = freePort();
+        int port = TestPorts.reserve();
         Process epmd = startEpmd(port);
         try {
             assumeShareable(epmd);
@@ -340,7 +343,7 @@ class TakeoverTest {
     @Tag("integration")
     @Test
     void shareSockets_interrupted_leavesTheEpmdRunning() throws Exception {
-        int port = freePort();
+        int port = TestPorts.reserve();
         Process epmd = startEpmd(port);
         try {
             assumeShareable(epmd);
@@ -369,7 +372,7 @@ class TakeoverTest {
     @Tag("integration")
     @Test
     void end_epmdThatGrantsKill_endsByItself() throws Exception {
-        int port = freePort();
+        int port = TestPorts.reserve();
         Process epmd = startEpmd(port, "-relaxed_command_check");
         try {
             register(port, "a", 0);
@@ -418,7 +421,7 @@ class TakeoverTest {
     @Tag("integration")
     @Test
     void hasWaitingClient_countsANewConnectionButNoRegisteredNode() throws Exception {
-        int port = freePort();
+        int port = TestPorts.reserve();
         Process epmd = startEpmd(port);
         try {
             assumeShareable(epmd);

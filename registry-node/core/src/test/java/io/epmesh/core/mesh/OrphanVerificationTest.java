@@ -5,6 +5,7 @@ import static io.epmesh.base.Waits.HANG_MILLIS;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.TestPorts;
 import io.epmesh.base.threads.TaskThread;
 import io.epmesh.core.local.Nodes;
 import io.epmesh.core.mesh.OrphanCheckResults.Probe;
@@ -88,10 +89,7 @@ class OrphanVerificationTest {
         MeshState mesh = new MeshState();
         mesh.describe(1, "10.0.0.1", "h1");
         mesh.describe(2, "127.0.0.1", "h2");
-        int free;
-        try (ServerSocket closed = new ServerSocket(0, 1, Nodes.LOOPBACK)) {
-            free = closed.getLocalPort();
-        }
+        int free = TestPorts.reserve();
         mesh.register(2, MeshState.assumed("refused@h2", free));
         mesh.register(2, MeshState.assumed("portless@h2", 0));
         mesh.register(2, at("nowhere@h2", "no..address"));

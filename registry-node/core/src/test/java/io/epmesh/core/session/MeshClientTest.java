@@ -12,6 +12,7 @@ import io.epmesh.api.session.MeshClientException;
 import io.epmesh.api.session.Nothing;
 import io.epmesh.api.session.PeerCalls;
 import io.epmesh.api.session.Request;
+import io.epmesh.base.TestPorts;
 import io.epmesh.core.mesh.FakeMesh;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.Scope;
@@ -98,10 +99,7 @@ class MeshClientTest {
 
     @Test
     void connect_closedPort_namesTheAddress() throws Exception {
-        int port;
-        try (ServerSocket socket = listen()) {
-            port = socket.getLocalPort();
-        }
+        int port = TestPorts.reserve();
         assertThatExceptionOfType(MeshClientException.Unreachable.class)
                 .isThrownBy(() -> connect(port))
                 .withMessageStartingWith("no peer answers at 127.0.0.1:" + port + ": ");

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.addon.relay.api.CableView;
 import io.epmesh.addon.relay.api.NotResumableReason;
+import io.epmesh.base.TestPorts;
 import io.epmesh.base.network.PortRange;
 import io.epmesh.core.lookup.Target;
 import java.io.IOException;
@@ -129,10 +130,7 @@ class SourceAndTargetTest {
 
     @Test
     void target_firstAddressRefuses_nextAddressIsTried() throws Exception {
-        InetSocketAddress closed;
-        try (ServerSocket one = Nodes.listening()) {
-            closed = address(one);
-        }
+        var closed = new InetSocketAddress(Nodes.LOOPBACK, TestPorts.reserve());
         try (Socket source = connect(open(closed, address(target)))) {
             send(source, greeting("a@h1"));
             accept(target).close();

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.epmesh.api.config.ConfigurationKey;
+import io.epmesh.base.TestPorts;
 import io.epmesh.cli.doctor.inspection.Inspector.KeyResult;
 import io.epmesh.daemon.RunningPeer;
 import io.epmesh.epmd.client.AliveConnection;
@@ -96,7 +97,7 @@ class SystemInspectorTest {
 
     @Test
     void closedPort_hasNoOccupant() throws Exception {
-        int port = freePort();
+        int port = TestPorts.reserve();
         InetSocketAddress address = new InetSocketAddress(LOOPBACK, port);
         assertThat(inspector.atPort(port)).isInstanceOf(PortOccupant.Nothing.class);
         assertThat(inspector.connect(address))
@@ -143,7 +144,8 @@ class SystemInspectorTest {
         }
         assertThat(
                         inspector.checkKey(
-                                new InetSocketAddress(LOOPBACK, freePort()), Optional.of(key)))
+                                new InetSocketAddress(LOOPBACK, TestPorts.reserve()),
+                                Optional.of(key)))
                 .isEqualTo(KeyResult.UNREACHABLE);
         try (ServerSocket server = new ServerSocket(0, 50, LOOPBACK)) {
             Thread.ofVirtual().name("stranger").start(() -> closeAll(server));
@@ -179,12 +181,6 @@ class SystemInspectorTest {
                     return false;
                 });
         return found[0];
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket server = new ServerSocket(0, 1, LOOPBACK)) {
-            return server.getLocalPort();
-        }
     }
 
     private static void closeAll(ServerSocket server) {
