@@ -56,14 +56,19 @@ is_own_name_without_address(Host) ->
     epmesh_this_host:is_own_name(Host) andalso
         [Address || {_, _, _, _} = Address <- epmesh_this_host:in_hosts_file(Host)] =:= [].
 
-%% After a timeout, the name is resolved in the background until an answer comes in time again.
 by_resolver(Host, Family) ->
+    Resolve = fun() -> epmesh_resolver:address(Host, Family, ms(resolve_local)) end,
+    unless_slow(Host, infinity, Resolve).
+
+%% After a timeout, queries about this name or address run in the background and count as timed out.
+%% That ends when one is answered in time, or ForMs after the last timeout.
+unless_slow(Host, ForMs, Query) ->
     Ask = fun() ->
-        Answer = epmesh_resolver:address(Host, Family, ms(resolve_local)),
-        ok = epmesh_shared_state:set_slow_name(Host, Answer =:= {error, timeout}),
+        Answer = Query(),
+        ok = epmesh_shared_state:set_timed_out(Host, Answer =:= {error, timeout}),
         Answer
     end,
-    case epmesh_shared_state:is_slow_name(Host) of
+    case epmesh_shared_state:has_timed_out(Host, ForMs) of
         true ->
             _ = spawn(Ask),
             {error, timeout};
@@ -170,7 +175,9 @@ beside_mappings(Node) ->
     Mapped = [At || #{source := mapping, address := At} <- epmesh_names:of_host(Host)],
     case lists:usort(Mapped) of
         [Address] when is_tuple(Address) ->
-            case not is_loopback(Address) andalso ask_epmd(Node, Address) of
+            %% A firewall may drop the EPMD port, since the mapped nodes do not need it.
+            Ask = fun() -> ask_epmd(Node, Address) end,
+            case not is_loopback(Address) andalso unless_slow(Address, ms(silent_epmd), Ask) of
                 {port, Port} -> {ok, Address, Port};
                 _NoAnswer -> error
             end;

@@ -9,7 +9,7 @@
 -export([set_current_generation/1, current_generation/0]).
 -export([set_left/0, has_peer_left/0, skip_peer/0, skipped_peers/0]).
 -export([set_has_remote_peer/1, set_on_host/1, has_remote_peer/0, peers_on_host/0]).
--export([set_may_register/1, may_register/0, set_slow_name/2, is_slow_name/1]).
+-export([set_may_register/1, may_register/0, set_timed_out/2, has_timed_out/2]).
 -export([set_host/2, host/1, set_registration/1, registration/0]).
 -export([set_name_status/1, name_status/0, set_problems/1, problems/0]).
 -export([count_resumption/0, resumptions/0, add_subscriber/2, remove_subscriber/1, subscribers/0]).
@@ -80,19 +80,21 @@ outage() -> get(outage, undefined).
 is_first_warning(Subject) ->
     ets:whereis(?MODULE) =:= undefined orelse ets:insert_new(?MODULE, {{warning, Subject}, true}).
 
-%% Whether the last attempt to resolve a name of this host timed out. Written by epmesh_direct,
-%% which also runs in VMs that have not started the client.
+%% Whether the last attempt to resolve a name of this host, or to ask the epmd at a mapped address,
+%% timed out. Written by epmesh_direct, which also runs in VMs that have not started the client.
 
--spec set_slow_name(Host :: binary(), boolean()) -> ok.
-set_slow_name(Host, IsSlow) ->
+-spec set_timed_out(Host :: binary() | inet:ip_address(), boolean()) -> ok.
+set_timed_out(Host, HasTimedOut) ->
     try
-        set({slow_name, Host}, IsSlow)
+        set({timed_out, Host}, HasTimedOut andalso erlang:monotonic_time(millisecond))
     catch
         error:badarg -> ok
     end.
 
--spec is_slow_name(Host :: binary()) -> boolean().
-is_slow_name(Host) -> get({slow_name, Host}, false).
+-spec has_timed_out(Host :: binary() | inet:ip_address(), WithinMs :: timeout()) -> boolean().
+has_timed_out(Host, WithinMs) ->
+    At = get({timed_out, Host}, false),
+    is_integer(At) andalso erlang:monotonic_time(millisecond) - At < WithinMs.
 
 %% How often the session has moved on to the next peer in EPMESH_PEER. Written by epmesh_session.
 

@@ -125,6 +125,9 @@ default(resolve_local) -> {limit, 500};
 %% remote EPMD port may be behind a firewall, and the local peer, which confirms mappings, may be
 %% starting.
 default(current_port) -> {limit, 500};
+%% After the epmd of a mapped host has not answered in that time, lookups do not wait for it for
+%% this long.
+default(silent_epmd) -> {limit, 10000};
 %% Timeout for a test connection to a node's port, which a firewall may drop. Allows for one lost
 %% SYN.
 default(probe) -> {limit, 1500};

@@ -203,6 +203,27 @@ final class MemberTest {
         assertThat(a.reaches("absent@h3")).isFalse();
     }
 
+    /// The second call would wait for the epmd for longer than the test waits for its answer.
+    @Test
+    void unmappedNode_behindADroppedEpmdPort_isAwaitedOnce_andFoundOnceItOpens() throws Exception {
+        Peer.first(h1).awaitHttp();
+        map("db@h3", h3.address());
+        Process _ = startEpmd();
+        ErlangNode _ = ErlangNode.start(h3, "first", 9001, "-hidden");
+        h3.dropPort(4369);
+        ErlangNode a = member(h1, "a", "");
+        String timeouts = "application:set_env(epmesh, times, [{current_port, %d}, {all, %d}]).";
+        a.eval("inet_db:set_lookup([file]), " + timeouts.formatted(1, 2 * HANG_MILLIS));
+        eventually().until(() -> a.eval("epmesh_names:size().").equals("2"));
+        assertThat(a.reaches("first@h3")).isFalse();
+
+        a.eval(timeouts.formatted(2 * HANG_MILLIS, 2 * HANG_MILLIS));
+        assertThat(a.reaches("first@h3")).isFalse();
+
+        h3.dropNothing();
+        eventually().until(() -> a.reaches("first@h3"));
+    }
+
     @Test
     void registeredMember_movesBetweenPeers_doesNotConflictWithItself() throws Exception {
         Host h2 = hosts.host(2);
