@@ -30,12 +30,15 @@
 
 %% is_broken: the stream has lost its cable, and waits for a peer to come back.
 %% peer: the id of the other node's peer, if known.
+%% ask_caller: set if the cable is silent, and the other node, which must dial again, may not have
+%% noticed. It has the arguments for epmesh_redial:ask_caller/2.
 -type progress() :: #{
     read := integer(),
     delivered := integer(),
     is_paused := boolean(),
     is_broken := boolean(),
-    peer := binary() | undefined
+    peer := binary() | undefined,
+    ask_caller := {epmesh_liveness:ends(), epmesh_stream_auth:key()} | none
 }.
 %% forwarded: the other node reaches its peer through a forwarded port (EPMESH_VIA).
 %% quiet: the other node has said that it needs no heartbeats.
@@ -158,14 +161,23 @@ handle_call(progress, _From, #state{copied = Copied, far = Far} = State) ->
 handle_call(abandon, _From, State) ->
     {stop, normal, ended, State}.
 
-progress(Read, Held, #state{near = Near, resume = Resume, stream = Stream, ends = Ends}) ->
+progress(Read, Held, #state{near = Near, resume = Resume, stream = Stream, ends = Ends} = State) ->
     #{
         read => Read,
         delivered => Read - Held,
         is_paused => epmesh_socket:is_paused(Near),
         is_broken => epmesh_resume:status(Resume) =:= broken orelse is_resuming(Stream),
-        peer => other_peer(Ends)
+        peer => other_peer(Ends),
+        ask_caller => ask_caller(State)
     }.
+
+ask_caller(#state{ends = #{role := target} = Ends, key = Key, resume = Resume, stream = Stream}) ->
+    case epmesh_stream:is_quiet(Stream) andalso epmesh_resume:status(Resume) =:= silent of
+        true -> {Ends, Key};
+        false -> none
+    end;
+ask_caller(_State) ->
+    none.
 
 other_peer(#{peer := Peer}) -> Peer;
 other_peer(_Unknown) -> undefined.

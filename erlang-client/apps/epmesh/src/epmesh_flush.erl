@@ -136,13 +136,18 @@ await({_Pid, Monitor}) ->
 flush(Carrier) ->
     case epmesh_carrier:progress(Carrier) of
         #{read := Read} = First ->
+            ok = ask_caller(#{ask_caller => none}, First),
             flush(Carrier, First, Read + ?BACKLOG_BYTES, now_ms(), now_ms() + ms(flush));
         ended ->
             ended
     end.
 
 flush(Carrier, Last, Goal, MovedAt, Deadline) ->
-    timer:sleep(ms(flush_poll)),
+    HasCallerAnswered =
+        receive
+            {caller_answered, HasAnswered} -> HasAnswered
+        after ms(flush_poll) -> false
+        end,
     Now = now_ms(),
     IsStuck = Now - MovedAt > ms(flush_stuck),
     case epmesh_carrier:progress(Carrier) of
@@ -153,13 +158,25 @@ flush(Carrier, Last, Goal, MovedAt, Deadline) ->
         _ when Now > Deadline ->
             epmesh_carrier:abandon(Carrier);
         Next ->
+            ok = ask_caller(Last, Next),
             Waited = Now - (Deadline - ms(flush)),
-            case has_moved(Last, Next) orelse (IsStuck andalso awaits_restart(Next, Waited)) of
+            HasMoved = HasCallerAnswered orelse has_moved(Last, Next),
+            case HasMoved orelse (IsStuck andalso awaits_restart(Next, Waited)) of
                 true -> flush(Carrier, Next, goal(Last, Next, Goal), Now, Deadline);
                 false when IsStuck -> epmesh_carrier:abandon(Carrier);
                 false -> flush(Carrier, Next, goal(Last, Next, Goal), MovedAt, Deadline)
             end
     end.
+
+%% The caller of an idle stream may not probe it until long after this node has given up. So this
+%% node asks it to do so now. A caller that is cut off or frozen does not answer, and the request
+%% then does not delay the stop.
+ask_caller(#{ask_caller := none}, #{ask_caller := {Ends, Key}}) ->
+    Flush = self(),
+    _ = spawn(fun() -> Flush ! {caller_answered, epmesh_redial:ask_caller(Ends, Key)} end),
+    ok;
+ask_caller(_Last, _Next) ->
+    ok.
 
 has_moved(#{is_broken := true}, #{is_broken := false}) -> true;
 has_moved(#{delivered := Before}, #{delivered := Delivered}) -> Delivered =/= Before.

@@ -1,9 +1,9 @@
 %% One attempt to get a new relay connection (a cable) for an interrupted stream, made by the node
 %% that opened the stream. It may take seconds, so it runs in a process whose exit reason is the
-%% result.
+%% result. The other node cannot dial, but can ask for such an attempt with ask_caller/2.
 -module(epmesh_redial).
 
--export([run/3]).
+-export([run/3, ask_caller/2]).
 
 -export_type([result/0]).
 
@@ -48,6 +48,21 @@ challenged({error, reset}, _Socket, _Other, _Carrier) ->
     ended;
 challenged({error, _}, _Socket, _Other, _Carrier) ->
     failed.
+
+%% Asks the node that opened a stream to check its cable, and returns whether that node answered.
+%% The request begins like a new cable for the stream, but in the opposite direction.
+-spec ask_caller(epmesh_liveness:ends(), epmesh_stream_auth:key()) -> boolean().
+ask_caller(#{own := Own, other := Other}, Key) ->
+    case epmesh_exchange:stream(Own, Other, resume, ms(join)) of
+        {Outcome, Socket, Early} ->
+            HasAnswered =
+                Outcome =:= stream andalso
+                    epmesh_stream_auth:challenge(Socket, Early, Key) =:= unknown,
+            ok = gen_tcp:close(Socket),
+            HasAnswered;
+        {error, _} ->
+            false
+    end.
 
 is_contested(Node) ->
     case epmesh_exchange:ask(<<>>, {lookup, Node}, ms(ask)) of

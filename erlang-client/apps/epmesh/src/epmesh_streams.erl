@@ -21,8 +21,8 @@
     acceptor :: pid() | undefined,
     handshakes = [] :: [pid()],
     %% The process of each stream. Only incoming streams have a key, by which a new cable finds
-    %% them.
-    streams = #{} :: #{pid() => epmesh_stream_auth:key() | none},
+    %% them. Outgoing streams have just their id, for epmesh_redial:ask_caller/2.
+    streams = #{} :: #{pid() => epmesh_stream_auth:key() | {outgoing, Id :: binary()} | none},
     loans = #{} :: epmesh_budget:loans(),
     probes = epmesh_probes:new() :: epmesh_probes:probes(),
     %% Whether the timer for the next round of probes runs.
@@ -71,8 +71,9 @@ handle_call({publish, {Id, _} = Key}, {Pid, _}, State) ->
         error -> {reply, true, add(Pid, Key, State)};
         {ok, _, _} -> {reply, false, State}
     end;
-handle_call({find, Id}, _From, State) ->
-    {reply, find(Id, State), State};
+handle_call({find, Id}, _From, #state{streams = All, probes = Probes} = State) ->
+    Outgoing = [Pid || {Pid, {outgoing, Its}} <- maps:to_list(All), Its =:= Id],
+    {reply, find(Id, State), probe(suspicion, {Outgoing, Probes}, State)};
 handle_call(are_waiting, _From, #state{reconnect = Reconnect} = State) ->
     {reply, epmesh_reconnect:awaited(Reconnect) =/= [], State};
 handle_call({awaits, Peer}, _From, State) ->

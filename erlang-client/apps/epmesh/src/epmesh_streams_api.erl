@@ -88,14 +88,15 @@ join() -> is_on() andalso call(join, false).
 -spec publish(epmesh_stream_auth:key()) -> boolean().
 publish(Key) -> call({publish, Key}, false).
 
-%% Registers the calling stream again after the server has restarted.
+%% Registers the calling stream with its id, also after the server has restarted.
 -spec rejoin(epmesh_liveness:ends(), epmesh_stream_auth:key()) -> ok.
 rejoin(#{role := target}, Key) -> gen_server:cast(?SERVER, {rejoin, self(), Key});
-rejoin(#{role := caller}, _Key) -> gen_server:cast(?SERVER, {rejoin, self(), none}).
+rejoin(#{role := caller}, {Id, _}) -> gen_server:cast(?SERVER, {rejoin, self(), {outgoing, Id}}).
 
 -spec leave() -> ok.
 leave() -> gen_server:cast(?SERVER, {leave, self()}).
 
+%% Finds an incoming stream. If an outgoing one has this id, it checks its cable instead.
 -spec find(Id :: binary()) -> {ok, pid(), epmesh_stream_auth:key()} | error.
 find(Id) -> gen_server:call(?SERVER, {find, Id}, infinity).
 

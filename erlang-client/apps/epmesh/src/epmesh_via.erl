@@ -79,6 +79,7 @@ join(Near, Node) ->
             %% If sending fails, the carrier sees the socket close.
             _ = gen_tcp:send(Far, epmesh_stream_auth:first(Key, Caller)),
             Ends = #{role => caller, own => Own, other => Node},
+            ok = epmesh_streams_api:rejoin(Ends, Key),
             Input = epmesh_chunks:read(Early, epmesh_chunks:new()),
             ok = epmesh_flush:watch(self()),
             Identity = #{ends => Ends, key => Key, forwarded => false, quiet => false},

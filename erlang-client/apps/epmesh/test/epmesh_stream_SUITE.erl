@@ -41,6 +41,7 @@ quick() ->
         carrier_survivesBusyNodeAndNewCode,
         stop_onASlowLink_deliversAll,
         stop_whileAPeerIsDown_deliversAll,
+        stop_afterASilentBreakThatTheCallerMisses_deliversAll,
         connect_toANodeThatHasJustEnded_awaitsNoPeer,
         streams_beyondTheLimit_arePlain,
         toolsAndNodesThatOptOut_haveNoCarrier,
@@ -49,6 +50,9 @@ quick() ->
         connect_duringAnOutage_waitsOrGoesDirectly,
         peers_stoppedKilledAndReplaced_areUnnoticed
     ].
+
+groups() ->
+    [{timing, [], [stop_afterASilentBreakThatTheCallerMisses_deliversAll]}].
 
 suite() ->
     [{timetrap, {seconds, ?CASE_SECONDS}}].
@@ -362,6 +366,41 @@ stop_whileAPeerIsDown_deliversAll(Config) ->
     timer:sleep(2000),
     start_peer(h1, "127.0.0.1", Config),
     until(fun() -> call(B, {epmesh_traffic, count, []}) =:= 1 end).
+
+%% Only the caller can dial again. With many idle streams, its next probe of this one may come long
+%% after the target has stopped waiting. Here it never comes.
+stop_afterASilentBreakThatTheCallerMisses_deliversAll(Config) ->
+    Proxy = epmesh_proxy:start(port(h1, Config)),
+    Caller = node(h1, maps:with([port], Proxy), Config),
+    [First, Target] = [node(h2, Config) || _ <- "ab"],
+    %% The first connection makes the relay test the caller's port, so the second one is quiet.
+    connect(Caller, First),
+    until(fun() -> call(Caller, {epmesh_streams_api, is_reached, []}) end),
+    kill(First),
+    alone(Caller),
+    connect(Caller, Target),
+    true = call(Caller, {epmesh_traffic, sink, []}),
+    until(fun() ->
+        [ok = call(Node, {?MODULE, stop_probes, []}) || Node <- [Caller, Target]],
+        Before = written(Caller),
+        timer:sleep(2100),
+        Before =:= written(Caller)
+    end),
+    ok = epmesh_proxy:tell(Proxy, silence),
+    ok = call(Target, {epmesh_traffic, send, [name(Caller), 1]}),
+    stop(Target),
+    until(fun() -> call(Caller, {epmesh_traffic, count, []}) =:= 1 end),
+    ok = epmesh_proxy:tell(Proxy, close).
+
+%% Runs on a node, and takes its streams out of the rounds of epmesh_probes.
+stop_probes() ->
+    Clear = fun
+        (Field) when element(1, Field) =:= probes -> epmesh_probes:new();
+        (Field) -> Field
+    end,
+    ClearAll = fun(State) -> list_to_tuple(lists:map(Clear, tuple_to_list(State))) end,
+    _ = sys:replace_state(epmesh_streams, ClearAll, ?HANG),
+    ok.
 
 %% The node ends between the lookup and the connection. This test plays distribution's part.
 connect_toANodeThatHasJustEnded_awaitsNoPeer(Config) ->
