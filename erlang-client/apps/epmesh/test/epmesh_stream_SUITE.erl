@@ -116,20 +116,35 @@ network_resetOrSilent_isUnnoticed(Config) ->
 
 idleStreams_areQuiet_andNoticeASilentBreak(Config) ->
     Proxy = epmesh_proxy:start(port(h1, Config)),
-    A = node(h1, maps:with([port], Proxy), Config),
+    A = quiet_caller(Proxy, Config),
     Targets = [node(h2, Config) || _ <- lists:seq(1, 4)],
     [connect(A, Target) || Target <- Targets],
-    %% With heartbeats, each carrier would write twice during this sleep.
+    %% A target probes its only stream each second, which A answers. Without those probes, A's
+    %% streams take turns. With heartbeats, each carrier would write twice during this sleep.
+    [ok = call(Target, {sys, suspend, [epmesh_streams, ?HANG]}) || Target <- Targets],
     until(fun() ->
         Before = written(A),
         timer:sleep(2100),
-        Before -- written(A) =/= Before
+        lists:any(fun({Earlier, Later}) -> Earlier =:= Later end, lists:zip(Before, written(A)))
     end),
+    [ok = call(Target, {sys, resume, [epmesh_streams, ?HANG]}) || Target <- Targets],
     true = call(A, {epmesh_traffic, sink, []}),
     ok = epmesh_proxy:tell(Proxy, silence),
     [ok = call(Target, {epmesh_traffic, send, [name(A), 1]}) || Target <- Targets],
     until(fun() -> call(A, {epmesh_traffic, count, []}) =:= length(Targets) end),
     ok = epmesh_proxy:tell(Proxy, close).
+
+%% A node behind Proxy that offers quiet streams. It does so once the relay has tested its port,
+%% which the node's first connection causes.
+quiet_caller(Proxy, Config) ->
+    Caller = node(h1, maps:with([port], Proxy), Config),
+    First = node(h2, Config),
+    connect(Caller, First),
+    until(fun() -> call(Caller, {epmesh_streams_api, is_reached, []}) end),
+    kill(First),
+    alone(Caller),
+    until(fun() -> call(Caller, {epmesh_traffic, carriers, []}) =:= [] end),
+    Caller.
 
 olderClients_getHeartbeats_andResume(Config) ->
     case epmesh_releases:since("0.6.0", ?config(priv_dir, Config)) of
@@ -371,13 +386,8 @@ stop_whileAPeerIsDown_deliversAll(Config) ->
 %% after the target has stopped waiting. Here it never comes.
 stop_afterASilentBreakThatTheCallerMisses_deliversAll(Config) ->
     Proxy = epmesh_proxy:start(port(h1, Config)),
-    Caller = node(h1, maps:with([port], Proxy), Config),
-    [First, Target] = [node(h2, Config) || _ <- "ab"],
-    %% The first connection makes the relay test the caller's port, so the second one is quiet.
-    connect(Caller, First),
-    until(fun() -> call(Caller, {epmesh_streams_api, is_reached, []}) end),
-    kill(First),
-    alone(Caller),
+    Caller = quiet_caller(Proxy, Config),
+    Target = node(h2, Config),
     connect(Caller, Target),
     true = call(Caller, {epmesh_traffic, sink, []}),
     until(fun() ->
