@@ -280,8 +280,9 @@ public final class EnvCommand implements Command {
         try {
             String own = Inetrc.ownPart(new ResolverFile(file).read());
             // Reject secrets and other kinds of file: --extend would damage them, and a copy could
-            // be read by all users.
-            if (Secrets.mayBeSecret(own) || !Inetrc.isInetrc(own)) {
+            // be read by all users. A token that starts with % has the form of a comment.
+            if (!Inetrc.isInetrc(own)
+                    || (Inetrc.hasOnlyComments(own) && Secrets.mayBeSecret(own))) {
                 throw new ConfigurationException(
                         ("%s: %s is not an inetrc, and was left as it is (expected: settings of"
                                         + " Erlang's resolver that each end in a dot,"

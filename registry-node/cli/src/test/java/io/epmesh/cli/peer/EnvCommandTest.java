@@ -188,6 +188,11 @@ class EnvCommandTest {
                         "",
                         "%%%%%%%%%%%%%%%%%%%%\n",
                         "clear_ns.",
+                        "{lookup,[file,native]}.",
+                        "{lookup,[file,native]}.\r\n",
+                        "{lookup,[native]}.%ours\n",
+                        "{host,{10,0,0,1},[\"db\"]}.\n",
+                        "clear_search.%ours\n",
                         "%{lookup,[file,native]}.",
                         "{'inet6', true} .% it's on\r\n",
                         """

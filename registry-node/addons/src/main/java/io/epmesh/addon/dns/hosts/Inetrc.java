@@ -103,12 +103,21 @@ public final class Inetrc {
     /// {@return whether a text has the outline of an inetrc} It has only comments, or complete
     /// terms of which at least one is a known setting. Erlang checks the values.
     public static boolean isInetrc(String text) {
-        String code = STRING_OR_COMMENT.matcher(text).replaceAll(" ").strip();
+        String code = code(text);
         List<String> terms = Stream.of(code.split("\\.(\\s|$)")).map(String::strip).toList();
         return code.isEmpty()
                 || (code.endsWith(".")
                         && terms.stream().allMatch(TERM.asMatchPredicate())
                         && terms.stream().anyMatch(it -> SETTING.matcher(it).lookingAt()));
+    }
+
+    /// {@return whether a text has nothing but comments and white space}
+    public static boolean hasOnlyComments(String text) {
+        return code(text).isEmpty();
+    }
+
+    private static String code(String text) {
+        return STRING_OR_COMMENT.matcher(text).replaceAll(" ").strip();
     }
 
     /// {@return whether an application's settings choose other name servers than the system's}
