@@ -205,6 +205,15 @@ public final class AddressBook {
         }
     }
 
+    /// The peers that have left the mesh, and at whose addresses this peer no longer looks.
+    public synchronized List<Destination> gone() {
+        return departed.keySet().stream()
+                .filter(peer -> !isMember(peer))
+                .flatMap(peer -> find(peer).stream())
+                .filter(it -> !met.contains(it.listens()))
+                .toList();
+    }
+
     /// Notes that the mesh no longer lists a peer, not even as one that has left.
     public synchronized void purged(PeerId peer) {
         if (departed.containsKey(peer)) {

@@ -291,6 +291,7 @@ final class JGroupsStackNetwork implements MeshNetwork {
                     use(key.key(), opened);
                     LOG.log(Level.INFO, "gossip: the key file has changed; using the new key");
                 }
+                opened.stopDialling(search.book().gone());
                 if (discover(opened)) {
                     opened.discoverNow();
                 }

@@ -5,6 +5,7 @@ import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.discovery.JoinProblems;
 import io.epmesh.gossip.discovery.NetworkSettings;
 import io.epmesh.gossip.jgroups.DefaultNetwork;
+import io.epmesh.gossip.transport.Destination;
 import io.epmesh.gossip.transport.PortCounters;
 import java.lang.System.Logger.Level;
 import java.net.BindException;
@@ -13,8 +14,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jgroups.Address;
@@ -65,6 +68,9 @@ final class StackChannel implements AutoCloseable {
     private final Senders requests;
     private final JChannel channel;
     private final TP transport;
+
+    /// For each peer that has left the mesh, its last incarnation. Replaced by `gossip-join`.
+    private volatile Map<PeerId, Long> leftAs = Map.of();
 
     StackChannel(
             StackPlan plan,
@@ -173,7 +179,35 @@ final class StackChannel implements AutoCloseable {
 
     /// Sets the hosts to which `TCPPING` sends discovery requests.
     void discoverAt(List<InetSocketAddress> hosts) {
-        channel.getProtocolStack().<TCPPING>findProtocol(TCPPING.class).setInitialHosts(hosts);
+        TCPPING ping = channel.getProtocolStack().findProtocol(TCPPING.class);
+        if (hosts.isEmpty()) {
+            ping.setValue("initial_hosts", new ArrayList<>()); // the setter ignores an empty list
+        } else {
+            ping.setInitialHosts(hosts);
+        }
+    }
+
+    /// Stops dialling peers that have left the mesh. JGroups would keep them in the transport's
+    /// address cache, and among the dynamic hosts of `TCPPING`.
+    void stopDialling(List<Destination> gone) {
+        Set<Address> addresses = new HashSet<>();
+        Map<PeerId, Long> incarnations = new HashMap<>();
+        for (Destination each : gone) {
+            addresses.add(new IpAddress(each.listens()));
+            incarnations.put(each.peer(), each.incarnation());
+        }
+        for (Discovery source : discovery()) {
+            if (source instanceof TCPPING ping) {
+                ((Collection<?>) ping.getValue("dynamic_hosts")).removeIf(addresses::contains);
+            }
+        }
+        leftAs = incarnations;
+    }
+
+    private boolean hasLeft(Address member) {
+        return MemberAddress.at(member)
+                .filter(it -> it.incarnation() <= leftAs.getOrDefault(it.peer(), Long.MIN_VALUE))
+                .isPresent();
     }
 
     /// Starts a discovery, whose answers go into the transport's cache.
@@ -209,6 +243,7 @@ final class StackChannel implements AutoCloseable {
         Set<Address> vacant = new HashSet<>(group.view());
         vacant.addAll(transport.getLogicalAddressCache().contents(true).keySet());
         vacant.remove(own);
+        vacant.removeIf(this::hasLeft);
         living.forEach(peer -> group.find(peer).ifPresent(vacant::remove));
         List<Address> shuffled = new ArrayList<>(vacant);
         Collections.shuffle(shuffled);

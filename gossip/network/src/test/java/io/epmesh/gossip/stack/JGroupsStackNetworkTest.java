@@ -6,15 +6,18 @@ import io.epmesh.base.TestPorts;
 import io.epmesh.base.Waits;
 import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.discovery.AddressBook;
 import io.epmesh.gossip.discovery.NetworkReport;
 import io.epmesh.gossip.transport.MeshKey;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -22,6 +25,8 @@ import java.util.spi.ToolProvider;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jgroups.JChannel;
+import org.jgroups.protocols.TCPPING;
+import org.jgroups.stack.IpAddress;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -76,6 +81,34 @@ class JGroupsStackNetworkTest {
                     first.network.send(second.id, new byte[1]);
                     return first.suspects.contains(second.id);
                 });
+    }
+
+    /// The first peer has no other host in `join`, so its list of hosts becomes empty.
+    @Test
+    void peerThatHasLeft_isNoHostOfTcpPing() throws Exception {
+        StackPeer first = start("tcp", key, seed);
+        first.awaitView(1);
+        int port = TestPorts.reserve();
+        StackPeer second = start("tcp", key, port);
+        first.awaitView(2);
+        AddressBook book = first.network.search().book();
+        InetSocketAddress address = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port);
+        TCPPING ping =
+                ((JGroupsStackNetwork) first.network)
+                        .channel()
+                        .orElseThrow()
+                        .transport()
+                        .getProtocolStack()
+                        .findProtocol(TCPPING.class);
+        book.learn(second.id, 1, address);
+        Waits.await().until(ping::getInitialHosts, it -> it.contains(new IpAddress(address)));
+        assertThat(ping.getDynamicHostList()).contains(":" + port);
+
+        second.close();
+        book.left(second.id, 1, address);
+
+        Waits.await().until(ping::getInitialHosts, Collection::isEmpty);
+        Waits.await().until(ping::getDynamicHostList, it -> !it.contains(":" + port));
     }
 
     @Test

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ViewMergeTest {
     private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
 
-    /// The port of a third host in `join`. `TCPPING` would ignore an empty list of hosts.
+    /// The port of a third host in `join`.
     private static final int DEAD_SEED = 2;
 
     /// `MERGE3` runs only when the test says so.
