@@ -1,6 +1,7 @@
 package io.epmesh.gossip.membership;
 
 import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.membership.MemberState.Dead;
 import io.epmesh.gossip.membership.MemberState.Left;
 import java.util.concurrent.TimeUnit;
 
@@ -8,7 +9,9 @@ import java.util.concurrent.TimeUnit;
 ///
 /// @param since when it last came up or went down
 /// @param heardAt when it was last heard, by this peer or by one that reported it
-public record Member(PeerId id, MemberState state, long since, long heardAt) {
+/// @param downAt for a member that is down: when this peer saw it go down. If this peer has only a
+///   report, the latest time at which the reporter can have seen that
+public record Member(PeerId id, MemberState state, long since, long heardAt, long downAt) {
     /// A dead member is reaped after a day: its host may be down for a night.
     private static final long DEAD_NANOS = TimeUnit.DAYS.toNanos(1);
 
@@ -28,6 +31,19 @@ public record Member(PeerId id, MemberState state, long since, long heardAt) {
     /// peers remove a dead member at about the same time.
     public long age(long now) {
         return isUp() ? now - heardAt : Math.min(now - heardAt, now - since + UNHEARD_NANOS);
+    }
+
+    /// When the member last gave a sign of life. A dead member counts as heard until it went down,
+    /// because nobody reports on a healthy member that is not a neighbour. So its silence is never
+    /// longer than its outage.
+    public long silentSince() {
+        return state instanceof Dead && downAt - heardAt > 0 ? downAt : heardAt;
+    }
+
+    /// The latest time at which a member can have gone down, if a report has this `heardAt`. See
+    /// [#age].
+    static long reportedDownAt(long heardAt, long now) {
+        return now - Math.max(0, now - heardAt - UNHEARD_NANOS);
     }
 
     boolean isExpired(long now) {

@@ -97,9 +97,11 @@ public final class Members {
     ///   member starts as [#UNKNOWN]
     /// @return whether the member is in the table
     public boolean admit(PeerId id, MemberState reported, long heardAt, long now) {
-        Member candidate = new Member(id, reported, reported.isUp() ? now : heardAt, heardAt);
+        long since = reported.isUp() ? now : heardAt;
+        long downAt = Member.reportedDownAt(heardAt, now);
+        Member candidate = new Member(id, reported, since, heardAt, downAt);
         if (!table.containsKey(id) && !candidate.isExpired(now) && makeRoom(candidate, now)) {
-            change(id, table.plus(id, new Member(id, UNKNOWN, candidate.since(), heardAt)), now);
+            change(id, table.plus(id, new Member(id, UNKNOWN, since, heardAt, downAt)), now);
         }
         return table.containsKey(id);
     }
@@ -108,7 +110,9 @@ public final class Members {
     void heard(PeerId id, long at) {
         Member known = table.get(id);
         if (known != null && at - known.heardAt() > 0) {
-            table = table.plus(id, new Member(id, known.state(), known.since(), at));
+            table =
+                    table.plus(
+                            id, new Member(id, known.state(), known.since(), at, known.downAt()));
         }
     }
 
@@ -118,8 +122,16 @@ public final class Members {
         MemberState next = known.state().merge(report);
         if (!next.equals(known.state())) {
             long since = next.isUp() == known.isUp() ? known.since() : now;
-            change(id, table.plus(id, new Member(id, next, since, known.heardAt())), now);
+            Member changed = new Member(id, next, since, known.heardAt(), downAt(known, now));
+            change(id, table.plus(id, changed), now);
         }
+    }
+
+    /// When a member went down, if it is down after a change of its state. A member that was down
+    /// already may have run again in between, which only other peers have seen.
+    private static long downAt(Member before, long now) {
+        long latest = before.isUp() ? now : Member.reportedDownAt(before.heardAt(), now);
+        return latest - before.downAt() > 0 ? latest : before.downAt();
     }
 
     private void change(PeerId id, PMap<PeerId, Member> next, long now) {

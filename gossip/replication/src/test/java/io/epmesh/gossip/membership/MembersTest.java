@@ -31,6 +31,30 @@ class MembersTest {
     }
 
     @Test
+    void silentSince_memberThatWasNotHeardForDays_isWhenItWentDown() {
+        add(A, new Alive(HEARTBEAT), 0);
+        assertThat(members.find(A).map(Member::silentSince)).contains(0L);
+
+        members.merge(A, new Dead(HEARTBEAT), 9 * DAY);
+        assertThat(members.find(A).map(Member::silentSince)).contains(9 * DAY);
+    }
+
+    /// A report may overstate an outage by a minute.
+    @Test
+    void silentSince_deathThatIsOnlyReported_isNoEarlierThanTheDeath() {
+        long minute = TimeUnit.MINUTES.toNanos(1);
+        members.admit(A, new Dead(HEARTBEAT), 0, 10 * minute);
+        members.merge(A, new Dead(HEARTBEAT), 10 * minute);
+        assertThat(members.find(A).map(Member::silentSince)).contains(minute);
+
+        members.heard(A, 20 * minute - 1);
+        members.merge(A, new Dead(new Heartbeat(6, 1)), 20 * minute);
+        assertThat(members.find(A).map(Member::silentSince))
+                .as("after a restart and a second death")
+                .contains(20 * minute);
+    }
+
+    @Test
     void reap_memberThatLeft_keepsItForAWeek() {
         add(A, new Left(HEARTBEAT), 0);
 
