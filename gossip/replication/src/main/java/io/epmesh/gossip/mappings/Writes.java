@@ -6,14 +6,17 @@ import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.Mapping;
 import io.epmesh.gossip.MappingChange;
+import io.epmesh.gossip.MappingSpace;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.gossip.WriterId;
 import io.epmesh.gossip.wire.MappingWrite;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
@@ -216,33 +219,57 @@ public final class Writes {
                 : new MappingWrite.Remove(dot, change.key(), superseded);
     }
 
-    /// Why a request's puts must be refused. Sizes are added as if no put replaced a value.
+    /// The room that the limits leave for more mappings.
+    public static MappingSpace room(Mappings mappings) {
+        return new MappingSpace(
+                Limits.MAPPINGS - mappings.size(), Limits.MAPPINGS_BYTES - mappings.bytes());
+    }
+
+    /// By how much one request would make the mappings grow. If it changes a key several times,
+    /// each put counts.
+    public static MappingSpace growth(List<MappingChange> changes, Mappings mappings) {
+        Set<Key> put = new HashSet<>();
+        Map<Key, Set<Dot>> ended = new HashMap<>();
+        long bytes = 0;
+        for (MappingChange change : changes) {
+            ended.computeIfAbsent(change.key(), _ -> new HashSet<>())
+                    .addAll(superseded(change, mappings));
+            if (puts(change, mappings)) {
+                put.add(change.key());
+                bytes += change.bytes();
+            }
+        }
+        long keys = 0;
+        for (Map.Entry<Key, Set<Dot>> each : ended.entrySet()) {
+            Key key = each.getKey();
+            Mapping old = mappings.byKey().get(key);
+            List<Mapping.Candidate> values = old == null ? List.of() : old.candidates();
+            for (Mapping.Candidate value : values) {
+                if (each.getValue().contains(value.dot())) {
+                    bytes -= key.name().length() + value.value().length();
+                }
+            }
+            boolean remains = put.contains(key) || values.size() > each.getValue().size();
+            keys += (remains ? 1 : 0) - (old == null ? 0 : 1);
+        }
+        return new MappingSpace(keys, bytes);
+    }
+
+    /// Why a request's puts must be refused.
     private Optional<String> refusal(Request request, Mappings staged) {
         List<MappingChange> puts =
                 request.changes().stream().filter(change -> change.value().isPresent()).toList();
         if (puts.isEmpty()) {
             return Optional.empty();
         }
-        long added =
-                puts.stream()
-                        .map(MappingChange::key)
-                        .filter(key -> !staged.byKey().containsKey(key))
-                        .distinct()
-                        .count();
-        if (added > 0 && staged.size() + added > Limits.MAPPINGS) {
-            return Optional.of(
-                    "mappings: %d new, %d already in the mesh (expected: at most %d in total)"
-                            .formatted(added, staged.size(), Limits.MAPPINGS));
+        MappingSpace growth = growth(request.changes(), staged);
+        Optional<String> full = growth.refusal(room(staged));
+        if (full.isPresent()) {
+            return full;
         }
         if (writer == null && staged.writerCount() >= Limits.WRITERS) {
             return Optional.of(
                     "too many writers in the mesh (limit: %d)".formatted(Limits.WRITERS));
-        }
-        long bytes = puts.stream().mapToLong(MappingChange::bytes).sum();
-        if (staged.bytes() + bytes > Limits.MAPPINGS_BYTES) {
-            return Optional.of(
-                    "mappings: %d new bytes, %d already in the mesh (expected: at most %d in total)"
-                            .formatted(bytes, staged.bytes(), Limits.MAPPINGS_BYTES));
         }
         return puts.stream()
                 .map(change -> change.value().get().length())

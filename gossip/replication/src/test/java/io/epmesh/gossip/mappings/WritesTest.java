@@ -211,6 +211,22 @@ class WritesTest {
     }
 
     @Test
+    void put_bytesFull_isRefusedOnlyIfTheRequestNeedsMoreRoom() {
+        Bytes value = Bytes.wrap(new byte[4_096 - "n0000".length()]);
+        List<LiveWrite> live = new ArrayList<>();
+        for (int i = 1; i <= Limits.MAPPINGS_BYTES / 4_096; i++) {
+            live.add(new LiveWrite(i, 1, key("n%04d".formatted(i)), value));
+        }
+        merge(List.of(new WriterState(new WriterId(9, 9), live.size(), live, List.of())));
+        submit(1, MappingChange.put(key("n0001"), Bytes.wrap(new byte[value.length() + 1])));
+        submit(2, MappingChange.put(key("n0001"), value));
+        submit(3, MappingChange.put(key("other"), value), MappingChange.remove(key("n0002")));
+
+        assertThat(stage().tickets()).containsExactly(2L, 3L, 3L);
+        assertThat(refused(1)).contains("1 new bytes, 16777216 already");
+    }
+
+    @Test
     void put_writersFull_isRefusedForANewWriterOnly() {
         put(1, A, "v");
         land(stage());
