@@ -4,7 +4,7 @@ package io.epmesh.gossip;
 public sealed interface WriteOutcome {
     /// The write happened, and survives kill -9 of all peers.
     ///
-    /// @param changed false if it was a removal that found nothing to remove
+    /// @param changed false if it found nothing to remove, or repeated what was there
     record Done(boolean changed) implements WriteOutcome {
         /// A write that has changed something.
         public Done() {

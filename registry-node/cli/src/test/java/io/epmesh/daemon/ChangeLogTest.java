@@ -3,11 +3,16 @@ package io.epmesh.daemon;
 import static io.epmesh.base.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.api.session.MappingBatch;
 import io.epmesh.api.session.MappingCalls;
+import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.Request;
 import io.epmesh.cli.terminal.Invocation;
 import io.epmesh.core.mesh.ChangeLog;
 import io.epmesh.core.session.RegisteringClient;
+import io.epmesh.gossip.WriteOutcome;
+import io.epmesh.names.FullName;
+import io.epmesh.names.MappingRequest;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -16,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -86,6 +92,43 @@ class ChangeLogTest {
                 .containsExactly(
                         "an HTTP client at 127.0.0.1 added a mapping of a@here to here:7",
                         "the node admin@here at 127.0.0.1 removed the mapping of a@here");
+    }
+
+    @Test
+    void import_logsOnlyRealChanges_andItsRemovalsFirst() throws Exception {
+        try (MeshClient client = peer.session()) {
+            client.addMapping("same@here", Optional.of("192.0.2.1"), 1);
+            client.addMapping("moved@here", Optional.of("192.0.2.1"), 1);
+            client.addMapping("old@here", Optional.of("192.0.2.1"), 1);
+            lines.clear();
+            client.addMapping("same@here", Optional.of("192.0.2.1"), 1);
+            write(client, List.of(put("same@here", 1), put("moved@here", 2)));
+            write(client, IntStream.range(0, 150).mapToObj(i -> put("n" + i + "@x", 1)).toList());
+            write(client, List.of(removal("old@here"), removal("never@here")));
+        }
+
+        await("the session has ended").until(() -> lines.toString().contains("in total"));
+        assertThat(lines)
+                .startsWith(
+                        "a command at 127.0.0.1 removed the mapping of old@here",
+                        "a command at 127.0.0.1 added a mapping of moved@here to 192.0.2.1:2")
+                .noneMatch(it -> it.contains("same@") || it.contains("never@"));
+        assertThat(lines.getLast()).contains("added 154 and removed 1 mappings");
+    }
+
+    private static void write(MeshClient client, List<MappingBatch.Change> changes) {
+        assertThat(client.write(MappingCalls.BATCH, new MappingBatch(changes)))
+                .isInstanceOf(WriteOutcome.Done.class);
+    }
+
+    private static MappingBatch.Change put(String node, int port) {
+        Optional<String> host = Optional.of("192.0.2.1");
+        return MappingBatch.Change.of(
+                new MappingRequest(FullName.parse(node), host, host, port, false));
+    }
+
+    private static MappingBatch.Change removal(String node) {
+        return MappingBatch.Change.removal(FullName.parse(node));
     }
 
     @Test

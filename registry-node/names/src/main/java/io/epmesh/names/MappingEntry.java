@@ -52,6 +52,26 @@ public record MappingEntry(
                                 Optional.of(winner.target().among(hosts))));
     }
 
+    /// Whether this mapping leads where a request does.
+    ///
+    /// @param decided the target that was found for the request
+    public boolean hasTarget(MappingRequest request, MappingTarget decided) {
+        return target.isPresent()
+                && (target.get().equals(decided) || target.equals(request.target()));
+    }
+
+    /// Whether this mapping has the given port, and no conflicts that a write would resolve.
+    public boolean hasOnlyPort(int wanted) {
+        return port == wanted && conflicts.isEmpty();
+    }
+
+    /// Whether this mapping agrees with a request in everything but its target.
+    public boolean hasSettingsOf(MappingRequest request) {
+        return hasOnlyPort(request.port())
+                && host.equals(request.host())
+                && override == request.override();
+    }
+
     private static List<LosingWrite> losingWrites(
             Mapping mapping, NodeMapping winner, PeerHosts hosts) {
         List<LosingWrite> losingWrites = new ArrayList<>();

@@ -17,8 +17,8 @@ import java.util.Optional;
 /// @param incarnation increases each time the peer starts
 /// @param names number of its registrations
 /// @param lastHeard time since the last direct or indirect sign of life, which may be long if the
-///   peer is not a gossip neighbour. Zero for the listing peer; empty if there was none since the
-///   listing peer started
+///   peer is not a gossip neighbour. For an orphaned peer, at most the time since it went down.
+///   Zero for the listing peer; empty if there was none since the listing peer started
 /// @param self whether this row describes the listing peer
 /// @param relayPort its relay's port, on the host of `gossipAddress`; 0 if it has no relay, or the
 ///   listing peer is too old to report the port

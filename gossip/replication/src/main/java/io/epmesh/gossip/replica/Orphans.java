@@ -36,16 +36,24 @@ record Orphans(
             return new WriteOutcome.Refused("peer %s is not known here".formatted(peer));
         }
         Owner owner = known.get();
-        if (owners.members().state(peer).isUp()) {
-            return new WriteOutcome.Refused(
-                    "peer %s is running. To remove it, run 'epmesh leave' on its host"
-                            .formatted(peer));
+        WriteOutcome allowed = checkForget(peer);
+        if (allowed instanceof WriteOutcome.Refused) {
+            return allowed;
         }
         if (owner.isOrphaned()) {
             owners.forget(owner, now);
             announce.accept(summaries.state(owner, now));
         }
         return new WriteOutcome.Done();
+    }
+
+    /// Whether a peer that is known here, or remembered from before a restart, may be forgotten.
+    WriteOutcome checkForget(PeerId peer) {
+        return owners.members().state(peer).isUp()
+                ? new WriteOutcome.Refused(
+                        "peer %s is running. To remove it, run 'epmesh leave' on its host"
+                                .formatted(peer))
+                : new WriteOutcome.Done();
     }
 
     /// Marks an incarnation as left although its entries are unknown here, so that other peers

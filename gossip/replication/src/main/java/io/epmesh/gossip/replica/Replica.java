@@ -209,6 +209,11 @@ public final class Replica {
         return orphans.forget(peer, now);
     }
 
+    /// The outcome that forgetting a known or remembered peer would have.
+    public WriteOutcome checkForget(PeerId peer) {
+        return orphans.checkForget(peer);
+    }
+
     /// Removes a peer from the mesh, even if this peer has not heard of it since its own restart.
     public WriteOutcome forget(PeerId peer, long incarnation, Bytes description, long now) {
         return orphans.forget(peer, incarnation, description, now);
@@ -267,10 +272,11 @@ public final class Replica {
         return statusQueries;
     }
 
-    /// When each member was last heard. The result does not change, and any thread may read it.
+    /// When each member was last heard; see [Member#silentSince]. The result does not change, and
+    /// any thread may read it.
     public Function<PeerId, Optional<Long>> heardAt() {
         Map<PeerId, Member> table = owners.members().table();
-        return id -> Optional.ofNullable(table.get(id)).map(Member::heardAt);
+        return id -> Optional.ofNullable(table.get(id)).map(Member::silentSince);
     }
 
     /// The digest of all replicated state.

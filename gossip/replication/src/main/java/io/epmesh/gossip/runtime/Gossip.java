@@ -6,6 +6,7 @@ import io.epmesh.gossip.EntryCheckResult;
 import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.MappingChange;
+import io.epmesh.gossip.MappingGrowth;
 import io.epmesh.gossip.MembershipStatistics;
 import io.epmesh.gossip.Network;
 import io.epmesh.gossip.PeerId;
@@ -16,6 +17,7 @@ import io.epmesh.gossip.entries.Owners;
 import io.epmesh.gossip.entries.Publication;
 import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.journal.Journal;
+import io.epmesh.gossip.mappings.Mappings;
 import io.epmesh.gossip.mappings.Writes;
 import io.epmesh.gossip.replica.Ready;
 import io.epmesh.gossip.replica.Replica;
@@ -90,6 +92,7 @@ public final class Gossip implements AutoCloseable {
     private volatile Function<PeerId, Optional<Long>> heardAt = _ -> Optional.empty();
 
     private volatile MembershipStatistics membership;
+    private volatile Mappings mappings;
     private volatile Snapshot snapshot;
     private volatile boolean hasCaughtUp;
     private volatile boolean stopped;
@@ -145,6 +148,7 @@ public final class Gossip implements AutoCloseable {
         watchdog.watch(thread, progress);
         this.journal.ifPresent(disk -> watchdog.watch(disk.thread(), disk.progress()));
         this.membership = replica.membershipStatistics();
+        this.mappings = replica.mappings();
         this.snapshot = begin();
     }
 
@@ -202,7 +206,8 @@ public final class Gossip implements AutoCloseable {
         return answer;
     }
 
-    /// How long ago another peer was last heard, by this peer or by one that reported it.
+    /// How long ago another peer was last heard, by this peer or by one that reported it. For a
+    /// dead peer, this is at most the time since it went down.
     ///
     /// @return empty until it is heard of
     public Optional<Duration> silence(PeerId peer) {
@@ -241,6 +246,16 @@ public final class Gossip implements AutoCloseable {
         return answer;
     }
 
+    /// Measures edits of mappings as [#write] would, and changes nothing. The work is done on the
+    /// calling thread.
+    ///
+    /// @param edits the changes of each edit
+    public MappingGrowth measure(List<List<MappingChange>> edits) {
+        Mappings now = mappings;
+        return new MappingGrowth(
+                Writes.room(now), edits.stream().map(it -> Writes.growth(it, now)).toList());
+    }
+
     /// Removes the entries of a peer that is not living from the mesh, for good.
     ///
     /// @param peer the owner
@@ -261,6 +276,14 @@ public final class Gossip implements AutoCloseable {
         offer(
                 answer,
                 (core, now) -> answer.complete(core.forget(peer, incarnation, description, now)));
+        return answer;
+    }
+
+    /// Finds the outcome that forgetting a known or remembered peer would have, and changes
+    /// nothing.
+    public CompletionStage<WriteOutcome> checkForget(PeerId peer) {
+        CompletableFuture<WriteOutcome> answer = new CompletableFuture<>();
+        offer(answer, (core, _) -> answer.complete(core.checkForget(peer)));
         return answer;
     }
 
@@ -352,6 +375,7 @@ public final class Gossip implements AutoCloseable {
                 tickAt = replica.nextTick(now);
                 heardAt = replica.heardAt();
                 membership = replica.membershipStatistics();
+                mappings = replica.mappings();
                 carryOut(replica.ready());
                 hasCaughtUp = replica.hasCaughtUp(); // only now is that state published
                 replica.statusQueries().completeFinished(now);

@@ -176,6 +176,8 @@ class GossipTest {
         assertThat(await(one.gossip.forget(two.id)))
                 .isInstanceOfSatisfying(
                         Refused.class, r -> assertThat(r.reason()).contains("is running"));
+        assertThat(await(one.gossip.checkForget(two.id)))
+                .isEqualTo(await(one.gossip.forget(two.id)));
         assertThat(await(one.gossip.forget(new PeerId(0, 9))))
                 .isInstanceOfSatisfying(
                         Refused.class, r -> assertThat(r.reason()).contains("not known"));
@@ -205,6 +207,7 @@ class GossipTest {
         two.await(shown -> entries(shown, gone).containsKey(X));
         networks.cut(gone.id);
         one.await(shown -> phase(shown, gone) == Phase.ORPHANED);
+        assertThat(await(one.gossip.checkForget(gone.id))).isEqualTo(new Done());
         assertThat(entries(one.gossip.snapshot(), gone)).as("still answered").containsKey(X);
         assertThat(await(one.gossip.forget(gone.id))).isEqualTo(new Done());
         for (MeshPeer peer : List.of(one, two)) {

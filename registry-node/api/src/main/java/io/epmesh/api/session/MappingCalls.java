@@ -2,6 +2,8 @@ package io.epmesh.api.session;
 
 import io.epmesh.base.bytes.FieldReader;
 import io.epmesh.base.bytes.FieldWriter;
+import io.epmesh.gossip.MappingGrowth;
+import io.epmesh.gossip.MappingSpace;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.MappingRequest;
@@ -17,6 +19,21 @@ public final class MappingCalls {
     /// Older peers do not say whether a removed mapping existed, which reads as true.
     private static final Codec<Boolean> EXISTED =
             new Codec<>(FieldWriter::bool, in -> !in.hasMore() || in.bool("existed"));
+
+    private static final Codec<MappingSpace> SPACE =
+            new Codec<>(
+                    (out, it) -> out.i64(it.mappings()).i64(it.bytes()),
+                    in -> new MappingSpace(in.i64("mappings"), in.i64("bytes")));
+
+    private static final Codec<MappingGrowth> GROWTH =
+            new Codec<>(
+                    (out, it) -> {
+                        SPACE.writer().accept(out, it.room());
+                        out.list(it.edits(), SPACE.writer());
+                    },
+                    in ->
+                            new MappingGrowth(
+                                    SPACE.reader().apply(in), in.list("growth", SPACE.reader())));
 
     public static final Call<Nothing, Part<MappingEntry>> LIST =
             Call.of(4, Rights.READER, Codec.EMPTY, MAPPING.parts("mappings")).afterBarrier();
@@ -46,6 +63,11 @@ public final class MappingCalls {
     /// Adds and removes many mappings, all or none. Peers with [Welcome#BATCHES] know it.
     public static final Call<MappingBatch, Nothing> BATCH =
             Call.of(18, Rights.OPERATOR, MappingBatch.CODEC, Codec.EMPTY).afterBarrier();
+
+    /// Measures the changes of a batch against the limits, and writes nothing. The answer has the
+    /// additions first, then the removals. Peers with [Welcome#DRY_RUNS] know it.
+    public static final Call<MappingBatch, MappingGrowth> MEASURE =
+            Call.of(20, Rights.READER, MappingBatch.CODEC, GROWTH);
 
     /// A mapping to add. The last two fields have no marker on the wire, and are absent if the body
     /// ends before them. A further field can therefore be written only if both are present.

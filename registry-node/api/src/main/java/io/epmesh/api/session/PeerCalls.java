@@ -26,6 +26,10 @@ public final class PeerCalls {
     public static final Call<String, Nothing> FORGET =
             Call.of(8, Rights.OPERATOR, Codec.text("peer"), Codec.EMPTY);
 
+    /// Answers as [#FORGET] would, and changes nothing. Peers with [Welcome#DRY_RUNS] know it.
+    public static final Call<String, Nothing> CHECK_FORGET =
+            Call.of(19, Rights.READER, Codec.text("peer"), Codec.EMPTY);
+
     public static final Call<Nothing, Nothing> LEAVE =
             Call.of(9, Rights.OPERATOR, Codec.EMPTY, Codec.EMPTY);
 

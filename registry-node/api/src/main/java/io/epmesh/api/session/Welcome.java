@@ -7,7 +7,7 @@ package io.epmesh.api.session;
 /// @param mesh name of its mesh
 /// @param software its software version
 /// @param features bits: [#ASK_FOR_ROUTES], [#CONNECT_THROUGH_PEER], [#RULE_IDS], [#STREAMS],
-///   [#REPLACES_PLAIN] and [#BATCHES]
+///   [#REPLACES_PLAIN], [#BATCHES] and [#DRY_RUNS]
 public record Welcome(int version, String peer, String mesh, String software, long features) {
     /// Nodes on the peer's host must ask for a route before they connect to another node, because
     /// the relay may apply.
@@ -31,10 +31,23 @@ public record Welcome(int version, String peer, String mesh, String software, lo
     /// The peer knows [MappingCalls#BATCH].
     public static final long BATCHES = 64;
 
+    /// The peer knows [PeerCalls#CHECK_FORGET] and [MappingCalls#MEASURE], and the `lastHeard` of
+    /// an orphaned peer is at most the time since it went down.
+    public static final long DRY_RUNS = 128;
+
     /// {@return the welcome of this protocol version, with the features of every session}
     public static Welcome of(String peer, String mesh, String software) {
         return new Welcome(
-                MeshCodec.VERSION, peer, mesh, software, RULE_IDS | REPLACES_PLAIN | BATCHES);
+                MeshCodec.VERSION,
+                peer,
+                mesh,
+                software,
+                RULE_IDS | REPLACES_PLAIN | BATCHES | DRY_RUNS);
+    }
+
+    /// {@return whether the peer has a feature}
+    public boolean has(long feature) {
+        return (features & feature) != 0;
     }
 
     /// A copy with more feature bits.

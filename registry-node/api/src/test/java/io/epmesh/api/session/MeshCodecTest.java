@@ -9,6 +9,8 @@ import io.epmesh.api.report.Readiness;
 import io.epmesh.base.bytes.FieldReader;
 import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.base.bytes.MalformedException;
+import io.epmesh.gossip.MappingGrowth;
+import io.epmesh.gossip.MappingSpace;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
@@ -78,6 +80,15 @@ class MeshCodecTest extends CallTableTest {
                                     "readiness",
                                     Request.of(PeerCalls.READINESS, Optional.of("h3"))),
                             Map.entry("forget", Request.of(PeerCalls.FORGET, "h3")),
+                            Map.entry("check-forget", Request.of(PeerCalls.CHECK_FORGET, "h3")),
+                            Map.entry(
+                                    "measure",
+                                    Request.of(
+                                            MappingCalls.MEASURE,
+                                            new MappingBatch(
+                                                    List.of(
+                                                            MappingBatch.Change.removal(
+                                                                    FullName.parse("c@d")))))),
                             Map.entry("leave", Request.of(PeerCalls.LEAVE)),
                             Map.entry("config", Request.of(PeerCalls.CONFIG)),
                             Map.entry("ping", Request.of(PeerCalls.PING)),
@@ -216,6 +227,13 @@ class MeshCodecTest extends CallTableTest {
                                                     List.of(
                                                             FullName.parse("c@h3"),
                                                             FullName.parse("räbbit@h3"))))),
+                            Map.entry(
+                                    "measure",
+                                    Answered.of(
+                                            MappingCalls.MEASURE,
+                                            new MappingGrowth(
+                                                    new MappingSpace(2, 300),
+                                                    List.of(new MappingSpace(-1, -40))))),
                             Map.entry("unwatch", Answered.of(NameCalls.UNWATCH, Nothing.NOTHING)),
                             Map.entry(
                                     "register",

@@ -4,7 +4,10 @@ import io.epmesh.api.session.MappingBatch;
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.FullName;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 
 /// One write of an import.
 ///
@@ -16,6 +19,26 @@ record ImportChange(FullName node, Optional<MappingFile.Row> row) {
 
     static ImportChange removal(FullName node) {
         return new ImportChange(node, Optional.empty());
+    }
+
+    /// Moves as many waiting changes to `batch` as fit into one request, and returns that request.
+    static MappingBatch takeBatch(Queue<ImportChange> waiting, List<ImportChange> batch) {
+        List<MappingBatch.Change> changes = new ArrayList<>();
+        int bytes = 0;
+        while (!waiting.isEmpty() && changes.size() < MappingBatch.MAX_CHANGES) {
+            MappingBatch.Change next = waiting.element().inBatch();
+            bytes += next.bytes();
+            if (bytes > MappingBatch.MAX_BYTES) {
+                break;
+            }
+            changes.add(next);
+            batch.add(waiting.remove());
+        }
+        return new MappingBatch(changes);
+    }
+
+    boolean isRemoval() {
+        return row.isEmpty();
     }
 
     /// Names the change in an error message.

@@ -3,7 +3,6 @@ package io.epmesh.cli.mappings;
 import io.epmesh.cli.mappings.MappingFile.Detail;
 import io.epmesh.cli.mappings.MappingFile.Diagnostic;
 import io.epmesh.cli.mappings.MappingFile.Row;
-import io.epmesh.gossip.Limits;
 import io.epmesh.names.FullName;
 import io.epmesh.names.Glob;
 import io.epmesh.names.MappingEntry;
@@ -71,8 +70,7 @@ final class ImportPlan {
         return existing.size() + rows(Action.ADDED).size() - removals.size();
     }
 
-    /// The writes, in order. Removals come last, so that an import that stops halfway leaves no
-    /// node without a mapping, unless the mesh needs their room.
+    /// The writes, with the removals last.
     ///
     /// @param mayBeBehind whether the peer may lack writes of other peers. The unchanged rows are
     ///   then written too, which supersedes those writes
@@ -83,10 +81,7 @@ final class ImportPlan {
             rows(Action.UNCHANGED).forEach(row -> changes.add(ImportChange.of(row)));
         }
         rows(Action.ADDED).forEach(row -> changes.add(ImportChange.of(row)));
-        boolean hasRoom = mappingsAfter(List.of()) <= Limits.MAPPINGS;
-        changes.addAll(
-                hasRoom ? changes.size() : 0,
-                removals.stream().map(ImportChange::removal).toList());
+        removals.forEach(node -> changes.add(ImportChange.removal(node)));
         return changes;
     }
 
@@ -157,7 +152,7 @@ final class ImportPlan {
     /// compared by address.
     private boolean leadsTo(MappingEntry old, MappingTarget target, MappingRequest request) {
         return (request.target().isPresent() && old.target().isPresent())
-                ? old.target().get().equals(target) || old.target().equals(request.target())
+                ? old.hasTarget(request, target)
                 : old.address().equals(target.addressHere(hosts));
     }
 
@@ -172,12 +167,9 @@ final class ImportPlan {
 
     /// A mapping with conflicts counts as changed, because writing it again resolves them.
     private static boolean isUnchanged(MappingEntry old, Row row) {
-        MappingRequest request = row.request();
-        return old.port() == request.port()
-                && old.conflicts().isEmpty()
-                && (row.detail() == Detail.ENDPOINT
-                        || (old.host().equals(request.host())
-                                && old.override() == request.override()));
+        return row.detail() == Detail.ENDPOINT
+                ? old.hasOnlyPort(row.request().port())
+                : old.hasSettingsOf(row.request());
     }
 
     private static List<String> resolve(String host) {

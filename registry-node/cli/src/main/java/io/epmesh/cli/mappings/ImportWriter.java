@@ -10,15 +10,19 @@ import io.epmesh.api.session.Welcome;
 import io.epmesh.cli.command.ExitCode;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.gossip.WriteOutcome;
+import io.epmesh.names.FullName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Writes the changes of an import in batches. Not reusable.
@@ -30,13 +34,18 @@ final class ImportWriter {
 
     private final PeerOptions peer;
     private final Queue<ImportChange> waiting = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger written = new AtomicInteger();
+    private final Set<FullName> written = ConcurrentHashMap.newKeySet();
     private final Queue<Failure> failures = new ConcurrentLinkedQueue<>();
 
     private volatile Optional<Staleness> warning = Optional.empty();
 
     /// Why the import stopped.
-    record Failure(int exitCode, String text) {}
+    record Failure(int exitCode, String text) {
+        /// Whether the peer has refused a write for lack of room, in the words of 0.8.0 and older.
+        private boolean isLackOfRoom() {
+            return exitCode == ExitCode.NO && text.contains(": refused: mappings: ");
+        }
+    }
 
     ImportWriter(PeerOptions peer) {
         this.peer = peer;
@@ -44,8 +53,24 @@ final class ImportWriter {
 
     /// Writes until all changes are written, or one fails.
     Optional<Failure> run(List<ImportChange> changes, Welcome welcome) {
+        Optional<Failure> failure = write(changes, welcome);
+        if (welcome.has(Welcome.DRY_RUNS) || failure.filter(Failure::isLackOfRoom).isEmpty()) {
+            return failure;
+        }
+        // An older peer cannot measure the changes, so only now is it known that they need the room
+        // of the removals.
+        Map<Boolean, List<ImportChange>> byIsRemoval =
+                changes.stream()
+                        .filter(it -> !written.contains(it.node()))
+                        .collect(Collectors.partitioningBy(ImportChange::isRemoval));
+        return write(byIsRemoval.getOrDefault(true, List.of()), welcome)
+                .or(() -> write(byIsRemoval.getOrDefault(false, List.of()), welcome));
+    }
+
+    private Optional<Failure> write(List<ImportChange> changes, Welcome welcome) {
+        failures.clear();
         waiting.addAll(changes);
-        boolean takesBatches = (welcome.features() & Welcome.BATCHES) != 0;
+        boolean takesBatches = welcome.has(Welcome.BATCHES);
         Runnable session = () -> inSession(takesBatches ? this::writeBatches : this::writeEach);
         Executor threads = Thread.ofPlatform().name("import").daemon()::start;
         Stream.generate(() -> CompletableFuture.runAsync(session, threads))
@@ -57,7 +82,7 @@ final class ImportWriter {
 
     /// The number of changes that the peer has acknowledged. Any thread may call this.
     int written() {
-        return written.get();
+        return written.size();
     }
 
     /// The peer's warning that its data may be stale, if any session received one.
@@ -85,10 +110,10 @@ final class ImportWriter {
     private void writeBatches(MeshClient client) {
         while (!waiting.isEmpty()) {
             List<ImportChange> batch = new ArrayList<>();
-            MappingBatch request = takeBatch(batch);
+            MappingBatch request = ImportChange.takeBatch(waiting, batch);
             client.extendDeadline();
             switch (client.write(MappingCalls.BATCH, request)) {
-                case WriteOutcome.Done _ -> written.addAndGet(batch.size());
+                case WriteOutcome.Done _ -> batch.forEach(it -> written.add(it.node()));
                 case WriteOutcome.Unknown(String reason) -> unknown(batch.getFirst(), reason);
                 case WriteOutcome.Refused _ -> {
                     // Nothing was written. Single requests show which change is refused.
@@ -100,26 +125,10 @@ final class ImportWriter {
         }
     }
 
-    /// Moves as many waiting changes to `batch` as fit into one request, and returns that request.
-    private MappingBatch takeBatch(List<ImportChange> batch) {
-        List<MappingBatch.Change> changes = new ArrayList<>();
-        int bytes = 0;
-        while (!waiting.isEmpty() && changes.size() < MappingBatch.MAX_CHANGES) {
-            MappingBatch.Change next = waiting.element().inBatch();
-            bytes += next.bytes();
-            if (bytes > MappingBatch.MAX_BYTES) {
-                break;
-            }
-            changes.add(next);
-            batch.add(waiting.remove());
-        }
-        return new MappingBatch(changes);
-    }
-
     private void writeAlone(ImportChange change, MeshClient client) {
         client.extendDeadline();
         switch (change.writeAlone(client)) {
-            case WriteOutcome.Done _ -> written.incrementAndGet();
+            case WriteOutcome.Done _ -> written.add(change.node());
             case WriteOutcome.Refused(String reason) ->
                     stop(ExitCode.NO, "%s: refused: %s".formatted(change.label(), reason));
             case WriteOutcome.Unknown(String reason) -> unknown(change, reason);

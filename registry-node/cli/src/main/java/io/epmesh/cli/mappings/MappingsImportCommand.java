@@ -5,6 +5,7 @@ import io.epmesh.api.config.Secrets;
 import io.epmesh.api.json.MeshJson;
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshClientException;
+import io.epmesh.api.session.Welcome;
 import io.epmesh.base.files.TextFile;
 import io.epmesh.cli.command.Arguments;
 import io.epmesh.cli.command.Command;
@@ -96,16 +97,15 @@ public final class MappingsImportCommand implements Command {
                 return ExitCode.USAGE;
             }
             List<FullName> removals = prune.map(plan::missingFromFile).orElse(List.of());
-            int total = plan.mappingsAfter(removals);
-            if (total > Limits.MAPPINGS && !plan.rows(Action.ADDED).isEmpty()) {
-                peer.terminal()
-                        .error(
-                                "nothing was imported: the mesh would have %d mappings (expected: at most %d)"
-                                        .formatted(total, Limits.MAPPINGS));
-                return ExitCode.NO;
-            }
             int exitCode =
-                    dryRun ? preview(plan, removals) : write(plan, removals, client, progress);
+                    switch (order(plan, removals, client, progress)) {
+                        case ImportOrder.TooLarge(String reason) -> {
+                            peer.terminal().error("nothing was imported: " + reason);
+                            yield ExitCode.NO;
+                        }
+                        case ImportOrder.Fits(List<ImportChange> changes) ->
+                                dryRun ? preview(plan, removals) : write(changes, client, progress);
+                    };
             if (exitCode == ExitCode.OK) {
                 summarize(plan, parsed.skipped().size(), removals.size());
                 noteLoopback(plan);
@@ -129,6 +129,22 @@ public final class MappingsImportCommand implements Command {
             List<MappingEntry> mappings = client.mappings();
             return new ImportPlan(parsed.rows(), client.peers(), mappings);
         }
+    }
+
+    private static ImportOrder.Result order(
+            ImportPlan plan, List<FullName> removals, MeshClient client, Progress progress)
+            throws MeshClientException {
+        List<ImportChange> changes = plan.changes(removals, client.warning().isPresent());
+        if (client.welcome().has(Welcome.DRY_RUNS)) {
+            try (var _ = progress.show(() -> "checking the mesh's limits")) {
+                return ImportOrder.ask(client, changes);
+            }
+        }
+        // An older peer cannot measure the changes, so only their number is checked.
+        int total = plan.mappingsAfter(removals);
+        return total > Limits.MAPPINGS && !plan.rows(Action.ADDED).isEmpty()
+                ? new ImportOrder.TooLarge(ImportOrder.tooMany(total))
+                : new ImportOrder.Fits(changes);
     }
 
     private String read() {
@@ -182,9 +198,7 @@ public final class MappingsImportCommand implements Command {
     }
 
     /// @param client the session in which the plan was made
-    private int write(
-            ImportPlan plan, List<FullName> removals, MeshClient client, Progress progress) {
-        List<ImportChange> changes = plan.changes(removals, client.warning().isPresent());
+    private int write(List<ImportChange> changes, MeshClient client, Progress progress) {
         ImportWriter writer = new ImportWriter(peer);
         Supplier<String> done =
                 () -> "%d of %d changes".formatted(writer.written(), changes.size());
@@ -197,8 +211,11 @@ public final class MappingsImportCommand implements Command {
             return ExitCode.OK;
         }
         peer.terminal().error(failure.get().text());
+        String when = failure.get().exitCode() == ExitCode.NO ? ", once that is fixed" : "";
         peer.terminal()
-                .error("stopped after %s; another import makes the rest".formatted(done.get()));
+                .error(
+                        "stopped after %s; another import makes the rest%s"
+                                .formatted(done.get(), when));
         return failure.get().exitCode();
     }
 

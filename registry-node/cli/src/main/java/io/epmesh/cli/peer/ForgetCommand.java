@@ -3,23 +3,26 @@ package io.epmesh.cli.peer;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.epmesh.api.config.Syntax;
 import io.epmesh.api.json.MeshJson;
+import io.epmesh.api.report.Readiness;
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshClientException;
 import io.epmesh.api.session.PeerCalls;
+import io.epmesh.api.session.Welcome;
 import io.epmesh.cli.command.Command;
 import io.epmesh.cli.command.ExitCode;
 import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.command.UsageException;
 import io.epmesh.cli.session.PeerOptions;
+import io.epmesh.cli.terminal.Polling;
 import io.epmesh.cli.terminal.Table;
 import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.cli.terminal.Words;
 import io.epmesh.gossip.WriteOutcome;
-import io.epmesh.names.ForgetTarget;
 import io.epmesh.names.PeerEntry;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -30,6 +33,8 @@ import java.util.Set;
 
 /// The command `forget`.
 public final class ForgetCommand implements Command {
+    private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(30);
+
     private final PeerOptions peer;
     private final Set<String> names = new LinkedHashSet<>();
     private boolean orphaned;
@@ -55,12 +60,13 @@ public final class ForgetCommand implements Command {
                 .option(
                         "--older-than",
                         "TIME",
-                        "with --orphaned: only those that were last heard longer ago, such as 30m or 2h",
+                        "with --orphaned: only those that went down longer ago, such as 30m or 2h",
                         text -> olderThan = Optional.of(time(text)))
                 .flag(List.of("--dry-run"), "only list the peers", () -> dryRun = true)
                 .note(
                         "A peer behind a partition is orphaned too. If it is forgotten, its names"
                                 + " are missing until it returns under a new id.")
+                .note("After a start of the peer, --orphaned waits up to 30 s for it to join.")
                 .example("epmesh forget h3")
                 .example("epmesh forget --orphaned --older-than 2h --dry-run");
     }
@@ -92,9 +98,12 @@ public final class ForgetCommand implements Command {
     }
 
     private int forgetAll(MeshClient client) throws MeshClientException, IOException {
+        if (orphaned && !awaitJoin(client)) {
+            return ExitCode.NO;
+        }
         List<PeerEntry> peers = client.peers();
         List<Result> results = new ArrayList<>();
-        for (Map.Entry<String, String> each : selected(peers).entrySet()) {
+        for (Map.Entry<String, String> each : selected(peers, client).entrySet()) {
             WriteOutcome outcome = forget(each.getKey(), peers, client);
             results.add(new Result(each.getKey(), each.getValue(), outcome));
             if (outcome instanceof WriteOutcome.Unknown) {
@@ -108,21 +117,66 @@ public final class ForgetCommand implements Command {
         return results.stream().mapToInt(it -> exitCode(it.outcome())).max().orElse(ExitCode.OK);
     }
 
+    /// Waits until the peer has joined, because until then it lists all peers that it remembers as
+    /// orphaned. Reports a timeout, and then returns false.
+    private boolean awaitJoin(MeshClient client) throws MeshClientException {
+        Polling polling = new Polling(JOIN_TIMEOUT, peer.timing());
+        while (true) {
+            client.extendDeadline();
+            Optional<Readiness> joining =
+                    client.readiness(Optional.empty()).filter(it -> !it.joined());
+            if (joining.isEmpty() || client.peers().stream().noneMatch(ForgetCommand::isOrphaned)) {
+                return true;
+            }
+            if (!polling.pause()) {
+                String text =
+                        ("nothing was forgotten: this peer has not joined after %d s, so it cannot"
+                                        + " tell which peers are gone. Name them, or use another"
+                                        + " host. Reason: %s")
+                                .formatted(JOIN_TIMEOUT.toSeconds(), joining.get().reason());
+                peer.terminal().error(Table.printable(text));
+                return false;
+            }
+        }
+    }
+
+    private static boolean isOrphaned(PeerEntry entry) {
+        return entry.state() == PeerEntry.State.ORPHANED;
+    }
+
+    private void warnIfInMinority(List<PeerEntry> peers) {
+        long known = peers.stream().filter(it -> it.state() != PeerEntry.State.LEFT).count();
+        long reached = known - peers.stream().filter(ForgetCommand::isOrphaned).count();
+        if (2 * reached < known) {
+            peer.terminal()
+                    .error(
+                            ("warning: this peer reaches only %d of the %d hosts that it knows,"
+                                            + " including its own. It may be the one that is cut"
+                                            + " off: compare with 'epmesh peers' on another host")
+                                    .formatted(reached, known));
+        }
+    }
+
     /// The labels of the peers to forget, by the names to send.
-    private Map<String, String> selected(List<PeerEntry> peers) {
+    private Map<String, String> selected(List<PeerEntry> peers, MeshClient client)
+            throws MeshClientException {
         Map<String, String> labels = new LinkedHashMap<>();
         names.forEach(name -> labels.put(name, name));
         if (!orphaned) {
             return labels;
         }
+        warnIfInMinority(peers);
+        Map<String, Duration> outages =
+                olderThan.isEmpty() || client.welcome().has(Welcome.DRY_RUNS)
+                        ? Map.of()
+                        : OlderPeerForget.outages(client, Instant.now());
         int unheard = 0;
-        for (PeerEntry each : peers) {
-            if (each.state() != PeerEntry.State.ORPHANED) {
-                continue;
-            }
-            if (olderThan.isPresent() && each.lastHeard().isEmpty()) {
+        for (PeerEntry each : peers.stream().filter(ForgetCommand::isOrphaned).toList()) {
+            Optional<Duration> age =
+                    Optional.ofNullable(outages.get(each.id())).or(each::lastHeard);
+            if (olderThan.isPresent() && age.isEmpty()) {
                 unheard++;
-            } else if (olderThan.filter(it -> each.lastHeard().get().compareTo(it) < 0).isEmpty()) {
+            } else if (olderThan.filter(it -> age.get().compareTo(it) < 0).isEmpty()) {
                 String host = each.hosts().isEmpty() ? "a peer" : each.hosts().getFirst();
                 labels.put(each.id(), "%s (%.8s)".formatted(host, each.id()));
             }
@@ -138,18 +192,11 @@ public final class ForgetCommand implements Command {
     }
 
     private WriteOutcome forget(String name, List<PeerEntry> peers, MeshClient client) {
-        if (!dryRun) {
-            client.extendDeadline();
-            return client.write(PeerCalls.FORGET, name);
+        if (dryRun && !client.welcome().has(Welcome.DRY_RUNS)) {
+            return OlderPeerForget.predict(name, peers);
         }
-        return switch (ForgetTarget.of(name, peers)) {
-            case ForgetTarget.Refused(String reason) -> new WriteOutcome.Refused(reason);
-            case ForgetTarget.Found(PeerEntry found) when found.state() == PeerEntry.State.UP ->
-                    new WriteOutcome.Refused(
-                            "peer %s is running. To remove it, run 'epmesh leave' on its host"
-                                    .formatted(found.id()));
-            case ForgetTarget.Found _, ForgetTarget.Left _ -> new WriteOutcome.Done();
-        };
+        client.extendDeadline();
+        return client.write(dryRun ? PeerCalls.CHECK_FORGET : PeerCalls.FORGET, name);
     }
 
     private void print(List<Result> results) {

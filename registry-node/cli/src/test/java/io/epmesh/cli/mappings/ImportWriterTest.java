@@ -12,6 +12,7 @@ import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
+import io.epmesh.names.MappingRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -55,6 +57,27 @@ class ImportWriterTest {
         imported(lines(3_000), "--prune", "*").exits(0);
 
         assertThat(mesh.batches.getLast().removals()).containsExactly(FullName.parse("b@h2"));
+    }
+
+    @Test
+    void olderPeerWithoutRoom_getsTheRemovalsAndThenTheRest() throws IOException {
+        FakeMesh full =
+                new FakeMesh() {
+                    @Override
+                    public CompletionStage<WriteOutcome> addMapping(MappingRequest request) {
+                        return writes.contains("remove b@h2")
+                                ? super.addMapping(request)
+                                : CompletableFuture.completedStage(
+                                        new WriteOutcome.Refused("mappings: 30 new bytes"));
+                    }
+                };
+        try (SessionServer older = new SessionServer(full, List.of())) {
+            older.welcome = new Welcome(1, Samples.ID_1, "epmesh", "0.7.0", Welcome.RULE_IDS);
+            Path file = Files.writeString(directory.resolve("list"), lines(50));
+            Invocation.at(older.port(), "mappings", "import", "--prune=*", "" + file).exits(0);
+        }
+
+        assertThat(full.writes).hasSize(51).startsWith("remove b@h2");
     }
 
     @Test

@@ -1,22 +1,38 @@
 package io.epmesh.cli.peer;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.api.Samples;
+import io.epmesh.api.report.Readiness;
+import io.epmesh.api.session.Welcome;
+import io.epmesh.cli.Epmesh;
 import io.epmesh.cli.command.ExitCode;
 import io.epmesh.cli.terminal.Invocation;
+import io.epmesh.cli.terminal.Terminal;
+import io.epmesh.cli.terminal.Timings;
 import io.epmesh.core.mesh.FakeMesh;
 import io.epmesh.core.session.SessionServer;
 import io.epmesh.gossip.WriteOutcome;
+import io.epmesh.names.events.Event;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ForgetCommandTest {
+    private static final Welcome OLDER =
+            new Welcome(1, Samples.ID_1, "epmesh", "0.8.0", Welcome.BATCHES);
+
     private final FakeMesh mesh = new FakeMesh();
     @AutoClose private final SessionServer server = new SessionServer(mesh, List.of());
 
@@ -73,6 +89,71 @@ class ForgetCommandTest {
         assertThat(named.out()).isEqualTo("would forget dead1\n");
         assertThat(named.err()).contains("'nobody' is not known", "'h1' is this one");
         assertThat(mesh.writes).isEmpty();
+    }
+
+    @Test
+    void dryRun_printsThePeersOwnAnswer_butPredictsThatOfAnOlderPeer() {
+        mesh.result = CompletableFuture.completedFuture(new WriteOutcome.Refused("is running"));
+        assertThat(forget("--dry-run", "dead1").exits(1).err()).contains("refused: is running");
+
+        server.welcome = OLDER;
+        assertThat(forget("--dry-run", "dead1", "nobody").exits(1).out())
+                .isEqualTo("would forget dead1\n");
+        assertThat(mesh.writes).isEmpty();
+    }
+
+    @Test
+    void olderThan_olderPeer_takesTheAgeFromItsEvents() {
+        server.welcome = OLDER;
+        Event.Draft down =
+                Event.Draft.of(Event.Kind.PEER_ORPHANED).with("peer", mesh.peers.get(3).id());
+        mesh.events = mesh.events.next(Instant.parse("3000-01-01T00:00:00Z"), List.of(down));
+
+        assertThat(forget("--orphaned", "--older-than=90s").exits(0).out())
+                .isEqualTo("forgot dead2 (d0000002)\n");
+    }
+
+    @Test
+    void orphaned_beforeTheJoin_waitsForIt() {
+        AtomicInteger polls = new AtomicInteger();
+        mesh.readiness =
+                _ -> {
+                    boolean joined = polls.incrementAndGet() > 2;
+                    if (joined) {
+                        mesh.peers = Samples.withDeadPeers(1);
+                    }
+                    return new Readiness(joined, List.of(), false, 0);
+                };
+
+        assertThat(forget("--orphaned").exits(0).out()).isEqualTo("forgot dead1 (d0000001)\n");
+    }
+
+    @Test
+    void orphaned_peerThatNeverJoins_forgetsNothing() {
+        mesh.readiness = _ -> new Readiness(false, List.of(), false, 0);
+        ByteArrayOutputStream said = new ByteArrayOutputStream();
+        PrintStream out = new PrintStream(said, true, UTF_8);
+        Terminal terminal =
+                new Terminal(
+                        out,
+                        out,
+                        Map.of("EPMESH_EPMD_PORT", "" + server.port()),
+                        Timings.virtual(new AtomicLong()));
+
+        assertThat(Epmesh.run(terminal, _ -> 1, "forget", "--orphaned")).isEqualTo(1);
+        assertThat(said.toString(UTF_8)).contains("has not joined after 30 s");
+        assertThat(mesh.writes).isEmpty();
+    }
+
+    @Test
+    void orphaned_fewerThanHalfReached_warnsAndGoesAhead() {
+        mesh.peers = Samples.withDeadPeers(100);
+        assertThat(forget("--orphaned", "--dry-run").exits(0).err()).contains("only 1 of the 101");
+        assertThat(forget("--orphaned", "--older-than=1s").exits(0).err()).contains("cut off");
+        assertThat(mesh.writes).hasSize(100);
+
+        mesh.peers = Samples.withDeadPeers(1);
+        assertThat(forget("--orphaned", "--dry-run").exits(0).err()).isEmpty();
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.epmesh.core.mesh;
 import io.epmesh.api.report.Readiness;
 import io.epmesh.api.report.Staleness;
 import io.epmesh.api.report.Status;
+import io.epmesh.gossip.MappingGrowth;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEdits;
@@ -95,7 +96,8 @@ public interface Mesh {
 
     /// Adds a mapping, or replaces the one of that name. A request with neither host nor address
     /// gets the advertised address of the peer on the name's host, or else what that host resolves
-    /// to now.
+    /// to now. A mapping that exists already is written again, but is [WriteOutcome.Done] without a
+    /// change.
     CompletionStage<WriteOutcome> addMapping(MappingRequest request);
 
     /// Removes a mapping. If there is none, that is [WriteOutcome.Done] without a change, or
@@ -105,7 +107,15 @@ public interface Mesh {
     CompletionStage<WriteOutcome> removeMapping(String node);
 
     /// Adds and removes several mappings, all or none.
-    CompletionStage<WriteOutcome> editMappings(MappingEdits edits);
+    CompletionStage<Edited> editMappings(MappingEdits edits);
+
+    /// The result of [#editMappings].
+    ///
+    /// @param changed the edits that made a difference, if the write is done
+    record Edited(WriteOutcome outcome, MappingEdits changed) {}
+
+    /// Measures each edit against the limits, additions first, and changes nothing.
+    CompletionStage<MappingGrowth> measure(MappingEdits edits);
 
     /// Adds a mapping backdated to `made`, so that it does not replace a mapping written after that
     /// time.
@@ -119,6 +129,9 @@ public interface Mesh {
     ///
     /// @param peer its id, a unique prefix of it, or one of its host names
     CompletionStage<WriteOutcome> forget(String peer);
+
+    /// Finds the outcome that [#forget] would have now, and changes nothing.
+    CompletionStage<WriteOutcome> checkForget(String peer);
 
     /// Notifies the mesh that this peer leaves, withdraws its names and then stops the daemon.
     ///

@@ -12,6 +12,7 @@ import io.epmesh.core.lookup.Resolution;
 import io.epmesh.core.lookup.Resolver;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.MappingChange;
+import io.epmesh.gossip.MappingGrowth;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.WriteOutcome;
@@ -293,23 +294,23 @@ public final class ReplicatedMesh implements Mesh {
     }
 
     @Override
-    public CompletionStage<WriteOutcome> editMappings(MappingEdits edits) {
-        // A large batch takes milliseconds, which would delay lookups on the caller's event loop.
-        return CompletableFuture.supplyAsync(() -> changes(edits, table()), self.hostLookups())
-                .thenCompose(this::write);
+    public CompletionStage<Edited> editMappings(MappingEdits edits) {
+        return prepare(edits)
+                .thenCompose(batch ->
+                        write(batch.changes().stream().flatMap(List::stream).toList())
+                                .thenApply(outcome -> new Edited(outcome, batch.changed())));
     }
 
-    private static List<MappingChange> changes(MappingEdits edits, NameTable table) {
-        List<MappingChange> changes = new ArrayList<>();
-        String writer = table.hostsHere().getFirst();
-        Function<String, Optional<String>> unused = _ -> Optional.empty(); // all have an address
-        for (MappingRequest request : edits.additions()) {
-            MappingTarget target =
-                    MappingTarget.of(request, table.peerHosts(), unused, unused).orElseThrow();
-            changes.addAll(MappingChanges.put(NodeMapping.of(request, target, writer), table));
-        }
-        edits.removals().forEach(node -> changes.addAll(MappingChanges.remove(node, table)));
-        return changes;
+    @Override
+    public CompletionStage<MappingGrowth> measure(MappingEdits edits) {
+        return prepare(edits)
+                .thenApplyAsync(it -> gossip.get().measure(it.changes()), self.hostLookups());
+    }
+
+    /// A large batch takes milliseconds, which would delay lookups on the caller's event loop.
+    private CompletionStage<PreparedEdits> prepare(MappingEdits edits) {
+        return CompletableFuture.supplyAsync(
+                () -> PreparedEdits.of(edits, table()), self.hostLookups());
     }
 
     @Override
@@ -358,10 +359,27 @@ public final class ReplicatedMesh implements Mesh {
 
     @Override
     public CompletionStage<WriteOutcome> forget(String peer) {
+        return withTarget(peer, this::forget);
+    }
+
+    @Override
+    public CompletionStage<WriteOutcome> checkForget(String peer) {
+        return withTarget(peer, id -> gossip.get().checkForget(id));
+    }
+
+    /// Runs an action on the peer that `name` stands for. A peer that is only remembered may be
+    /// running, so the action first waits for the barrier, which expects such peers after a start.
+    private CompletionStage<WriteOutcome> withTarget(
+            String name, Function<PeerId, CompletionStage<WriteOutcome>> action) {
         List<PeerEntry> peers = new ArrayList<>();
         peers().forEachRemaining(peers::add);
-        return switch (ForgetTarget.of(peer, peers)) {
-            case ForgetTarget.Found(PeerEntry found) -> forget(PeerId.parse(found.id()));
+        return switch (ForgetTarget.of(name, peers)) {
+            case ForgetTarget.Found(PeerEntry found) -> {
+                PeerId id = PeerId.parse(found.id());
+                yield remembered(id).isPresent()
+                        ? catchUp().thenCompose(_ -> action.apply(id))
+                        : action.apply(id);
+            }
             case ForgetTarget.Left() ->
                     CompletableFuture.completedFuture(new WriteOutcome.Done(false));
             case ForgetTarget.Refused(String reason) ->
@@ -369,10 +387,12 @@ public final class ReplicatedMesh implements Mesh {
         };
     }
 
+    private Optional<RememberedMember> remembered(PeerId peer) {
+        return published.absent().get().stream().filter(it -> it.id().equals(peer)).findFirst();
+    }
+
     private CompletionStage<WriteOutcome> forget(PeerId peer) {
-        return published.absent().get().stream()
-                .filter(it -> it.id().equals(peer))
-                .findFirst()
+        return remembered(peer)
                 .map(it -> gossip.get().forget(peer, it.incarnation(), it.description().encode()))
                 .orElseGet(() -> gossip.get().forget(peer));
     }
@@ -433,8 +453,14 @@ public final class ReplicatedMesh implements Mesh {
                             "nxdomain: host '%s' does not resolve here (expected: a known host, or an address)"
                                     .formatted(request.hostName())));
         }
-        NodeMapping mapping = NodeMapping.of(request, target.get(), table().hostsHere().getFirst());
-        return write(MappingChanges.put(mapping, table()).stream().map(dated).toList());
+        NameTable now = table();
+        NodeMapping mapping = NodeMapping.of(request, target.get(), now.hostsHere().getFirst());
+        boolean isRepeated = PreparedEdits.isRepeated(request, target.get(), now);
+        return write(MappingChanges.put(mapping, now).stream().map(dated).toList())
+                .thenApply(outcome ->
+                        isRepeated && outcome instanceof WriteOutcome.Done
+                                ? new WriteOutcome.Done(false)
+                                : outcome);
     }
 
     private CompletionStage<WriteOutcome> write(List<MappingChange> changes) {

@@ -20,6 +20,9 @@ record MappingHandlers(Mesh mesh) {
         handlers.write(MappingCalls.ADD_LATE, this::addLate);
         handlers.write(MappingCalls.REMOVE_LATE, this::removeLate);
         handlers.write(MappingCalls.BATCH, (it, log) -> edit(it.checked(), log));
+        handlers.add(
+                MappingCalls.MEASURE,
+                (it, reply) -> reply.when(mesh.measure(it.checked()), reply::now));
         handlers.add(MappingCalls.CHECK, this::check);
     }
 
@@ -38,7 +41,7 @@ record MappingHandlers(Mesh mesh) {
     }
 
     private CompletionStage<WriteOutcome> edit(MappingEdits edits, ChangeLog log) {
-        return log.edited(edits, mesh.editMappings(edits));
+        return log.edited(mesh.editMappings(edits));
     }
 
     private void remove(String name, SessionReply<Boolean> reply) {

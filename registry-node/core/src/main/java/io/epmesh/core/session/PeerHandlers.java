@@ -4,13 +4,10 @@ import io.epmesh.api.config.Setting;
 import io.epmesh.api.report.Status;
 import io.epmesh.api.session.Nothing;
 import io.epmesh.api.session.PeerCalls;
-import io.epmesh.core.mesh.ChangeLog;
 import io.epmesh.core.mesh.Mesh;
-import io.epmesh.gossip.WriteOutcome;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /// Answers the [PeerCalls].
@@ -20,7 +17,8 @@ record PeerHandlers(Mesh mesh, Supplier<List<Setting>> settings, RefusedNodes re
     void addTo(Handlers handlers) {
         handlers.list(PeerCalls.LIST, _ -> mesh.peers());
         handlers.add(PeerCalls.STATUS, (_, reply) -> status(reply));
-        handlers.write(PeerCalls.FORGET, this::forget);
+        handlers.write(PeerCalls.FORGET, (it, log) -> log.forgot(it, mesh.forget(checked(it))));
+        handlers.write(PeerCalls.CHECK_FORGET, (it, _) -> mesh.checkForget(checked(it)));
         handlers.add(PeerCalls.LEAVE, (_, reply) -> leave(reply));
         handlers.list(PeerCalls.CONFIG, _ -> settings.get().iterator());
         handlers.now(PeerCalls.PING, (_, _) -> Nothing.NOTHING);
@@ -37,12 +35,12 @@ record PeerHandlers(Mesh mesh, Supplier<List<Setting>> settings, RefusedNodes re
                 });
     }
 
-    private CompletionStage<WriteOutcome> forget(String peer, ChangeLog log) {
+    private static String checked(String peer) {
         if (peer.isBlank()) {
             throw new IllegalArgumentException(
                     "peer: '' (expected: an id, a prefix of an id, or a host name)");
         }
-        return log.forgot(peer, mesh.forget(peer));
+        return peer;
     }
 
     private void leave(SessionReply<Nothing> reply) {

@@ -8,7 +8,11 @@ import io.epmesh.core.lookup.StreamPort;
 import io.epmesh.core.session.Handlers;
 import io.epmesh.core.session.Session;
 import io.epmesh.core.session.SessionHooks;
+import io.epmesh.gossip.Limits;
+import io.epmesh.gossip.MappingGrowth;
+import io.epmesh.gossip.MappingSpace;
 import io.epmesh.gossip.WriteOutcome;
+import io.epmesh.names.ForgetTarget;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEdits;
 import io.epmesh.names.MappingEntry;
@@ -208,11 +212,21 @@ public class FakeMesh implements Mesh {
 
     /// Records each change as a single write would.
     @Override
-    public CompletionStage<WriteOutcome> editMappings(MappingEdits edits) {
+    public CompletionStage<Edited> editMappings(MappingEdits edits) {
         batches.add(edits);
         edits.additions().forEach(this::addMapping);
         edits.removals().forEach(it -> removeMapping(it.toString()));
-        return result;
+        return result.thenApply(outcome -> new Edited(outcome, edits));
+    }
+
+    /// Counts each addition as a new mapping, and ignores sizes.
+    @Override
+    public CompletionStage<MappingGrowth> measure(MappingEdits edits) {
+        List<MappingSpace> growth = new ArrayList<>();
+        edits.additions().forEach(_ -> growth.add(new MappingSpace(1, 0)));
+        edits.removals().forEach(_ -> growth.add(new MappingSpace(-1, 0)));
+        MappingSpace room = new MappingSpace(Limits.MAPPINGS - mappings.size(), 0);
+        return CompletableFuture.completedStage(new MappingGrowth(room, growth));
     }
 
     @Override
@@ -228,6 +242,13 @@ public class FakeMesh implements Mesh {
     @Override
     public CompletionStage<WriteOutcome> forget(String peer) {
         return write("forget " + peer);
+    }
+
+    @Override
+    public CompletionStage<WriteOutcome> checkForget(String peer) {
+        return ForgetTarget.of(peer, peers) instanceof ForgetTarget.Refused(String reason)
+                ? CompletableFuture.completedStage(new WriteOutcome.Refused(reason))
+                : result;
     }
 
     @Override
