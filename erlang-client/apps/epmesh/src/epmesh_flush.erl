@@ -1,6 +1,6 @@
 %% Delays init:stop/0 until the carriers (the node's proxy processes for relayed connections) have
 %% delivered what the node has sent. On a direct connection, the operating system does that after
-%% the node has exited.
+%% the node has exited. epmesh_flush_wait decides how long to wait.
 %%
 %% This server is a child of kernel_safe_sup, which stops after all applications. Under
 %% distribution's supervisor it would get only two seconds.
@@ -18,11 +18,6 @@
 %% How often to poll for Elixir's start (two minutes in all). A node may connect during its boot,
 %% before the exit hook can be installed.
 -define(ELIXIR_POLLS, 12000).
-%% A carrier that reads less than this between two polls has caught up with distribution.
--define(TRICKLE_BYTES, 16384).
-%% The most that a flush waits for beyond what a carrier has already read. This exceeds the buffers
-%% between distribution and the carrier, and ends the wait if a process keeps sending.
--define(BACKLOG_BYTES, 33554432).
 
 %% Registers a carrier for flushing. Call this before the carrier forwards any data, so that a
 %% shutdown cannot miss it. While the kernel application starts, the registration is asynchronous,
@@ -135,55 +130,33 @@ await({_Pid, Monitor}) ->
 
 flush(Carrier) ->
     case epmesh_carrier:progress(Carrier) of
-        #{read := Read} = First ->
-            ok = ask_caller(#{ask_caller => none}, First),
-            flush(Carrier, First, Read + ?BACKLOG_BYTES, now_ms(), now_ms() + ms(flush));
-        ended ->
-            ended
+        ended -> ended;
+        First -> flush(Carrier, epmesh_flush_wait:new(First, now_ms(), fun awaits_restart/2))
     end.
 
-flush(Carrier, Last, Goal, MovedAt, Deadline) ->
-    HasCallerAnswered =
+flush(_Carrier, delivered) ->
+    delivered;
+flush(Carrier, give_up) ->
+    epmesh_carrier:abandon(Carrier);
+flush(Carrier, {Actions, Before}) ->
+    lists:foreach(fun start_action/1, Actions),
+    Wait =
         receive
-            {caller_answered, HasAnswered} -> HasAnswered
-        after ms(flush_poll) -> false
+            {answer, Answer} -> epmesh_flush_wait:answered(Answer, now_ms(), Before)
+        after ms(flush_poll) -> Before
         end,
-    Now = now_ms(),
-    IsStuck = Now - MovedAt > ms(flush_stuck),
     case epmesh_carrier:progress(Carrier) of
-        ended ->
-            ended;
-        #{delivered := Delivered} when Delivered >= Goal ->
-            delivered;
-        _ when Now > Deadline ->
-            epmesh_carrier:abandon(Carrier);
-        Next ->
-            ok = ask_caller(Last, Next),
-            Waited = Now - (Deadline - ms(flush)),
-            HasMoved = HasCallerAnswered orelse has_moved(Last, Next),
-            case HasMoved orelse (IsStuck andalso awaits_restart(Next, Waited)) of
-                true -> flush(Carrier, Next, goal(Last, Next, Goal), Now, Deadline);
-                false when IsStuck -> epmesh_carrier:abandon(Carrier);
-                false -> flush(Carrier, Next, goal(Last, Next, Goal), MovedAt, Deadline)
-            end
+        ended -> ended;
+        Next -> flush(Carrier, epmesh_flush_wait:step(Next, now_ms(), Wait))
     end.
 
-%% The caller of an idle stream may not probe it until long after this node has given up. So this
-%% node asks it to do so now. A caller that is cut off or frozen does not answer, and the request
-%% then does not delay the stop.
-ask_caller(#{ask_caller := none}, #{ask_caller := {Ends, Key}}) ->
+start_action({ask_caller, Ends, Key}) ->
     Flush = self(),
-    _ = spawn(fun() -> Flush ! {caller_answered, epmesh_redial:ask_caller(Ends, Key)} end),
-    ok;
-ask_caller(_Last, _Next) ->
-    ok.
-
-has_moved(#{is_broken := true}, #{is_broken := false}) -> true;
-has_moved(#{delivered := Before}, #{delivered := Delivered}) -> Delivered =/= Before.
+    spawn(fun() -> Flush ! {answer, epmesh_redial:ask_caller(Ends, Key)} end).
 
 %% A peer that has left the mesh rarely comes back. But with leave-on-stop, each restart leaves it.
-awaits_restart(#{is_broken := IsBroken, peer := Peer}, WaitedMs) ->
-    IsBroken andalso not is_host_shutting_down() andalso
+awaits_restart(Peer, WaitedMs) ->
+    not is_host_shutting_down() andalso
         (WaitedMs < ms(flush_left) orelse
             not (epmesh_shared_state:has_peer_left() orelse has_left(Peer))).
 
@@ -202,12 +175,5 @@ is_host_shutting_down() ->
         true -> epmesh_signal:is_told_to_stop() andalso epmesh_shared_state:outage() =/= undefined;
         false -> element(1, file:read_file_info("/run/nologin", [raw])) =:= ok
     end.
-
-goal(#{read := Before, is_paused := false}, #{read := Read, is_paused := false}, Goal) when
-    Read - Before < ?TRICKLE_BYTES
-->
-    min(Read, Goal);
-goal(_Last, _Next, Goal) ->
-    Goal.
 
 now_ms() -> erlang:monotonic_time(millisecond).
