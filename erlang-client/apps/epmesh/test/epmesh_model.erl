@@ -1,64 +1,128 @@
 %% Simulates nodes on two hosts in virtual time. Their streams (resumable connections) run the real
-%% epmesh_stream, epmesh_resume and epmesh_reconnect. This module simulates the rest: the proxy
-%% processes (carriers), the TCP connections (cables), the sessions and the daemons (peers).
+%% epmesh_stream, epmesh_heartbeat, epmesh_resume, epmesh_probes, epmesh_reconnect and
+%% epmesh_flush_wait. This module and epmesh_model_carrier simulate the rest: the proxy processes
+%% (carriers), the TCP connections (cables), the sessions and the daemons (peers).
 %%
-%% A node is {Host, N}, a stream is {Caller, Target}, and an end is {Stream, caller | target}. At
-%% random ticks each end sends the next number, and it checks that the other end's arrive in order.
+%% A node is {Host, N}, a stream is {Caller, Target}, and an end is {Stream, caller | target}. A
+%% stream begins with two round trips, like distribution's handshake. After that, each end sends the
+%% next number at random times, and checks that the other end's arrive in order.
 -module(epmesh_model).
 
--export([new/1, run/2, fault/2, statuses/1, attempts/1, undelivered/1]).
+-export([new/2, run/2, fault/2, statuses/1, attempts/1, undelivered/1, log/1, now/1]).
 
-%% How long a connection attempt takes to fail if a peer hangs.
+%% How long a connection attempt takes to fail if a peer hangs, or the network drops it.
 -define(HUNG_MS, 6500).
+%% Each end sends this many messages in the handshake.
+-define(HANDSHAKE, 2).
+-define(DISTRIBUTION_TICK_MS, 15000).
+%% Larger writes arrive in pieces, which matters on a link with little bandwidth.
+-define(PIECE_BYTES, 1400).
 
--record(side, {resume, stream, cable, is_heard = false}).
-%% mute: one of the cable's peers hangs, and the listed events are held back. lost: the hanging peer
-%% was replaced, so the cable drops everything.
--record(cable, {stream, state = open :: open | {mute, list()} | lost | reset, arrives = 0}).
+%% input: the start of a message that has not fully arrived.
+-record(side, {carrier, is_ticking = false, sent = 0, got = 0, input = <<>>, flush}).
+%% mute: the listed events are held back, because a peer hangs or the link is cut. lost: the cable
+%% drops everything. free and arrives hold, for each sending role, when the link has taken the last
+%% bytes, and when they arrive.
+-record(cable, {
+    stream,
+    state = open :: open | {mute, list()} | lost | reset,
+    free = #{caller => 0, target => 0},
+    arrives = #{caller => 0, target => 0}
+}).
 
 -record(world, {
     now = 0,
     events = gb_sets:new(),
     count = 0,
+    settings :: settings(),
     peers = #{1 => up, 2 => up},
+    cut = none :: none | rule | network,
     %% The state of each node: linked (it has a session with its peer), unlinked or ended.
     nodes,
     reconnect,
+    probes,
     sides = #{},
     cables = #{},
-    sent = #{},
-    got = #{},
     is_sending = true,
-    attempts = 0
+    attempts = 0,
+    %% Newest first.
+    log = []
 }).
 
 -opaque world() :: #world{}.
 -type name() :: {Host :: 1..2, pos_integer()}.
+-type stream() :: {Caller :: name(), Target :: name()}.
+%% - delay, jitter: each write takes `delay` ms, and up to `jitter` ms more.
+%% - rate: the bytes per second of each cable and direction.
+%% - pause, bytes: the most time between two messages of an end, and their greatest size.
+%% - heartbeats: the streams that are not quiet, as with an older client or a forwarded caller.
+%% - calls_back: whether a target can open a cable to its caller.
+%% - has_hiccups: one step in ten of a resumption takes seconds, or fails.
+-type settings() :: #{
+    delay => non_neg_integer(),
+    jitter => pos_integer(),
+    rate => pos_integer(),
+    pause => pos_integer(),
+    bytes => pos_integer(),
+    heartbeats => [stream()],
+    calls_back => boolean(),
+    has_hiccups => boolean()
+}.
 -type fault() ::
     {stop | hang | continue, Host :: 1..2}
     %% Starts a peer. The flag says whether other nodes get updates for the names on its host.
     | {start, Host :: 1..2, HasUpdates :: boolean()}
     | {break, Percent :: 1..100}
+    %% Silently drops the cables of these streams, as a NAT does.
+    | {drop, [stream()]}
+    | {cut, rule | network}
+    | heal
+    | {set, settings()}
     | {kill, name()}
+    %% The node sends a last message on each stream, and stops as with init:stop().
+    | {stop_node, name()}
     | stop_sending.
+%% changed: the caller has begun to use another cable.
+-type entry() ::
+    {connected | changed, stream()}
+    | {flows | silent | broken, {stream(), caller | target}}
+    | {stopped, name()}.
 
 -export_type([world/0]).
 
--spec new(Streams :: [{name(), name()}]) -> world().
-new(Streams) ->
+-spec new([stream()], settings()) -> world().
+new(Streams, Settings) ->
+    Defaults = #{
+        delay => 0,
+        jitter => 20,
+        rate => 100000000,
+        pause => 2000,
+        bytes => 100,
+        heartbeats => [],
+        calls_back => true,
+        has_hiccups => false
+    },
     Nodes = lists:usort([Node || {Caller, Target} <- Streams, Node <- [Caller, Target]]),
     Each = fun(Value) -> maps:from_list([{Node, Value} || Node <- Nodes]) end,
-    World = #world{nodes = Each(linked), reconnect = Each(epmesh_reconnect:new())},
-    lists:foldl(fun open/2, World, Streams).
+    World = #world{
+        settings = maps:merge(Defaults, Settings),
+        nodes = Each(linked),
+        reconnect = Each(epmesh_reconnect:new()),
+        probes = Each(epmesh_probes:new())
+    },
+    Round = fun(Node, W) ->
+        later(until_next(heartbeat, Node, W) + epmesh_times:ms(probe_delay), {round, Node}, W)
+    end,
+    lists:foldl(fun open/2, lists:foldl(Round, World, Nodes), Streams).
 
 open(Stream, Before) ->
     {Cable, World} = new_cable(Stream, Before),
-    Add = fun(End, W) ->
-        Resume = epmesh_resume:new(Cable, false),
-        Side = #side{resume = Resume, stream = epmesh_stream:new(), cable = Cable},
-        later(rand:uniform(500), {tick, End}, put_side(End, Side, W))
-    end,
-    lists:foldl(Add, World, [{Stream, caller}, {Stream, target}]).
+    Caller = {Stream, caller},
+    Opened = pass(Cable, Caller, first, add_side(Caller, Cable, World)),
+    send(Caller, Opened).
+
+add_side({_, Role} = End, Cable, #world{now = Now} = W) ->
+    put_side(End, #side{carrier = epmesh_model_carrier:new(Role, Cable, Now)}, W).
 
 -spec run(Ms :: non_neg_integer(), world()) -> world().
 run(Ms, #world{now = Now} = W) ->
@@ -77,20 +141,32 @@ later(Ms, Event, #world{now = Now, events = Events, count = Count} = W) ->
 
 %% Accessors for the tests.
 
--spec statuses(world()) -> #{{name(), name()} => [epmesh_resume:status()]}.
+-spec statuses(world()) -> #{stream() => [epmesh_resume:status()]}.
 statuses(#world{sides = Sides} = W) ->
-    Add = fun({Stream, _} = End, #side{resume = Resume}, All) ->
-        Own = [epmesh_resume:status(Resume) || is_running(End, W)],
-        All#{Stream => Own ++ maps:get(Stream, All, [])}
+    Add = fun({Stream, _} = End, _Side, All) ->
+        All#{Stream => [status(End, W) || is_running(End, W)] ++ maps:get(Stream, All, [])}
     end,
     maps:fold(Add, #{}, Sides).
 
 -spec attempts(world()) -> non_neg_integer().
 attempts(#world{attempts = Attempts}) -> Attempts.
 
--spec undelivered(world()) -> [{name(), name()}].
-undelivered(#world{sent = Sent, got = Got}) ->
-    [S || {{S, _} = End, Count} <- maps:to_list(Sent), maps:get(other(End), Got, 0) =/= Count].
+-spec undelivered(world()) -> [stream()].
+undelivered(#world{sides = Sides} = W) ->
+    [
+        Stream
+     || {{Stream, _} = End, #side{sent = Sent}} <- maps:to_list(Sides),
+        (side(other(End), W))#side.got =/= Sent
+    ].
+
+%% What has happened, oldest first.
+-spec log(world()) -> [{Ms :: integer(), entry()}].
+log(#world{log = Log}) -> lists:reverse(Log).
+
+-spec now(world()) -> integer().
+now(#world{now = Now}) -> Now.
+
+note(Entry, #world{now = Now, log = Log} = W) -> W#world{log = [{Now, Entry} | Log]}.
 
 %% Faults.
 
@@ -98,8 +174,7 @@ undelivered(#world{sent = Sent, got = Got}) ->
 fault({stop, Host}, W) ->
     set_links(Host, unlinked, 0, each_cable(Host, fun reset/2, set_peer(Host, down, W)));
 fault({hang, Host}, W) ->
-    Mute = fun(Cable, Acc) -> change_cable(Cable, fun(open) -> {mute, []}; (S) -> S end, Acc) end,
-    later(4000, {notice_hang, Host}, each_cable(Host, Mute, set_peer(Host, hung, W)));
+    later(4000, {notice_hang, Host}, each_cable(Host, fun mute/2, set_peer(Host, hung, W)));
 fault({continue, Host}, W) ->
     set_links(Host, {linked, true}, 300, each_cable(Host, fun unmute/2, set_peer(Host, up, W)));
 fault({start, Host, HasUpdates}, W) ->
@@ -109,17 +184,20 @@ fault({start, Host, HasUpdates}, W) ->
     set_links(Host, {linked, HasUpdates}, 300, Started);
 fault({break, Percent}, #world{cables = Cables} = W) ->
     lists:foldl(fun reset/2, W, [C || C <- maps:keys(Cables), rand:uniform(100) =< Percent]);
-fault({kill, Node}, #world{nodes = Nodes, sides = Sides} = W) ->
-    Close = fun
-        (End, #side{cable = Cable}, Acc) when Cable =/= none ->
-            case node_of(End) of
-                Node -> pass(Cable, End, {notice, closed}, Acc);
-                _ -> Acc
-            end;
-        (_End, _Side, Acc) ->
-            Acc
-    end,
-    maps:fold(Close, W#world{nodes = Nodes#{Node := ended}}, Sides);
+fault({drop, Streams}, #world{cables = Cables} = W) ->
+    Drop = fun(Cable, Acc) -> change_cable(Cable, fun(_) -> lost end, Acc) end,
+    Ids = [Id || {Id, #cable{stream = S}} <- maps:to_list(Cables), lists:member(S, Streams)],
+    lists:foldl(Drop, W, Ids);
+fault({cut, How}, #world{cables = Cables} = W) ->
+    lists:foldl(fun mute/2, W#world{cut = How}, maps:keys(Cables));
+fault(heal, #world{cables = Cables} = W) ->
+    lists:foldl(fun unmute/2, W#world{cut = none}, maps:keys(Cables));
+fault({set, Changes}, #world{settings = Settings} = W) ->
+    W#world{settings = maps:merge(Settings, Changes)};
+fault({kill, Node}, #world{nodes = Nodes} = W) ->
+    lists:foldl(fun close/2, W#world{nodes = Nodes#{Node := ended}}, ends_of(Node, W));
+fault({stop_node, Node}, W) ->
+    lists:foldl(fun(End, Acc) -> start_flush(End, send(End, Acc)) end, W, ends_of(Node, W));
 fault(stop_sending, W) ->
     W#world{is_sending = false}.
 
@@ -152,6 +230,9 @@ reset(Id, #world{cables = Cables} = W) ->
             W
     end.
 
+mute(Id, W) ->
+    change_cable(Id, fun(open) -> {mute, []}; (State) -> State end, W).
+
 unmute(Id, #world{cables = Cables} = W) ->
     case Cables of
         #{Id := #cable{state = {mute, Held}}} ->
@@ -161,21 +242,36 @@ unmute(Id, #world{cables = Cables} = W) ->
             W
     end.
 
-pass(Id, From, What, #world{now = Now, cables = Cables} = W) ->
-    #{Id := #cable{arrives = Last} = Cable} = Cables,
-    At = max(Last, Now + rand:uniform(20)),
-    Passing = W#world{cables = Cables#{Id := Cable#cable{arrives = At}}},
-    later(At - Now, {arrive, Id, other(From), What}, Passing).
+close(End, W) ->
+    case epmesh_model_carrier:cable(carrier(End, W)) of
+        none -> W;
+        Cable -> pass(Cable, End, {notice, closed}, W)
+    end.
+
+pass(Id, From, {bytes, <<Piece:?PIECE_BYTES/binary, Rest/bits>>}, W) when Rest =/= <<>> ->
+    pass(Id, From, {bytes, Rest}, pass(Id, From, {bytes, Piece}, W));
+pass(Id, {_, Role} = From, What, #world{now = Now, cables = Cables, settings = Settings} = W) ->
+    #{Id := #cable{free = Free, arrives = Arrives} = Cable} = Cables,
+    Size = lists:sum([byte_size(Bytes) || {bytes, Bytes} <- [What]]),
+    Taken = max(Now, map_get(Role, Free)) + Size * 1000 div map_get(rate, Settings),
+    At = max(map_get(Role, Arrives), Taken + delay(W)),
+    Passing = Cable#cable{free = Free#{Role := Taken}, arrives = Arrives#{Role := At}},
+    later(At - Now, {arrive, Id, other(From), What}, W#world{cables = Cables#{Id := Passing}}).
+
+delay(#world{settings = #{delay := Delay, jitter := Jitter}}) -> Delay + rand:uniform(Jitter).
 
 %% Events.
 
 handle({proof, Id, End, Number}, #world{cables = Cables} = W) ->
     case {(map_get(Id, Cables))#cable.state, is_running(End, W) andalso rand:uniform(30)} of
         %% Simulate a target that read the caller's proof just before the cable was reset.
-        {reset, Dice} when Dice =/= false -> later(1, {reset, Id, End}, offer(Id, End, Number, W));
+        {reset, Dice} when Dice =/= false ->
+            later(1, {reset, Id, End}, offer(Id, End, Number, W));
         %% One time in 30, simulate a target that has timed out waiting for the proof.
-        {open, 1} -> pass(Id, End, {notice, closed}, W);
-        _ -> handle({arrive, Id, End, {offer, Number}}, W)
+        {open, 1} when map_get(has_hiccups, W#world.settings) ->
+            pass(Id, End, {notice, closed}, W);
+        _ ->
+            handle({arrive, Id, End, {offer, Number}}, W)
     end;
 handle({arrive, Id, End, What} = Event, #world{cables = Cables} = W) ->
     case (map_get(Id, Cables))#cable.state of
@@ -186,9 +282,24 @@ handle({arrive, Id, End, What} = Event, #world{cables = Cables} = W) ->
 handle({reset, Id, End}, W) ->
     if_running(End, fun() -> arrive({notice, no_notice}, Id, End, W) end, W);
 handle({tick, End}, W) ->
-    if_running(End, fun() -> tick(End, later(500, {tick, End}, W)) end, W);
-handle({resume, End, Event}, W) ->
-    if_running(End, fun() -> resume(End, Event, W) end, W);
+    if_running(End, fun() -> tick(End, W) end, W);
+handle({send, End}, W) ->
+    if_running(End, fun() -> keep_sending(End, W) end, W);
+handle({distribution_tick, End} = Event, W) ->
+    Again = later(?DISTRIBUTION_TICK_MS, Event, W),
+    if_running(End, fun() -> tell(End, {send, <<0:32>>}, Again) end, W);
+handle({round, Node} = Event, #world{probes = Probes} = W) ->
+    Again = later(epmesh_times:ms(heartbeat), Event, W),
+    probe(turn, Node, epmesh_probes:next_round(map_get(Node, Probes)), Again);
+handle({carrier, End, Event}, W) ->
+    if_running(End, fun() -> tell(End, Event, W) end, W);
+handle({flush, End}, W) ->
+    poll_flush(End, W);
+handle({flush_answer, End, Answer}, #world{now = Now} = W) ->
+    case side(End, W) of
+        #side{flush = done} -> W;
+        #side{flush = Wait} -> set_flush(End, epmesh_flush_wait:answered(Answer, Now, Wait), W)
+    end;
 handle({dialled, End, Result}, W) ->
     if_running(End, fun() -> dialled(Result, End, W) end, W);
 handle({reconnect, Node, Event}, W) ->
@@ -216,100 +327,193 @@ link({linked, HasUpdates}, {Host, _} = Node, #world{nodes = Nodes, peers = Peers
 link(_Down, Node, #world{nodes = Nodes} = W) ->
     reconnect(Node, {link, false}, W#world{nodes = Nodes#{Node := unlinked}}).
 
-%% The simulation of epmesh_carrier.
+%% The simulation of distribution.
 
-tick(End, #world{sent = Sent} = W) ->
-    #side{stream = Stream, is_heard = IsHeard} = Side = side(End, W),
-    Ticked = resume(End, {tick, IsHeard}, put_side(End, Side#side{is_heard = false}, W)),
-    Count = maps:get(End, Sent, 0),
-    case epmesh_resume:status(Side#side.resume) =/= ended andalso rand:uniform(2) of
-        1 when W#world.is_sending ->
-            Counted = Ticked#world{sent = Sent#{End => Count + 1}},
-            write(End, epmesh_stream:send(<<Count:32>>, Stream), Counted);
-        false ->
-            Ticked;
-        _ ->
-            write(End, epmesh_stream:heartbeat(0, Stream), Ticked)
+keep_sending(End, #world{settings = #{pause := Pause}} = W) ->
+    case W#world.is_sending andalso (side(End, W))#side.flush =:= undefined of
+        true -> later(rand:uniform(Pause), {send, End}, send(End, W));
+        false -> W
     end.
 
-write(End, {Bytes, Stream}, W) ->
-    #side{cable = Cable} = Side = side(End, W),
-    Written = put_side(End, Side#side{stream = Stream}, W),
-    case iolist_to_binary(Bytes) of
-        Binary when Binary =:= <<>>; Cable =:= none -> Written;
-        Binary -> pass(Cable, End, {bytes, Binary}, Written)
+send(End, #world{settings = #{bytes := Bytes}} = W) ->
+    #side{sent = Number} = Side = side(End, W),
+    Padding =
+        case Number < ?HANDSHAKE of
+            true -> 0;
+            false -> rand:uniform(Bytes)
+        end,
+    Message = <<(4 + Padding):32, Number:32, 0:Padding/unit:8>>,
+    case status(End, W) of
+        ended -> W;
+        _ -> tell(End, {send, Message}, put_side(End, Side#side{sent = Number + 1}, W))
     end.
+
+deliver(End, <<0:32, Rest/bits>>, W) ->
+    deliver(End, Rest, W);
+deliver(End, <<Size:32, Message:Size/binary, Rest/bits>>, W) ->
+    #side{got = Expected} = Side = side(End, W),
+    <<Expected:32, _/bits>> = Message,
+    deliver(End, Rest, received(End, Expected + 1, put_side(End, Side#side{got = Expected + 1}, W)));
+deliver(End, Start, W) ->
+    put_side(End, (side(End, W))#side{input = Start}, W).
+
+received({Stream, caller} = End, ?HANDSHAKE, W) ->
+    connected(End, note({connected, Stream}, W));
+received({_, target} = End, ?HANDSHAKE, W) ->
+    connected(End, send(End, W));
+received(End, Count, W) when Count < ?HANDSHAKE ->
+    send(End, W);
+received(_End, _Count, W) ->
+    W.
+
+connected(End, #world{settings = #{pause := Pause}} = W) ->
+    Ticking = later(rand:uniform(?DISTRIBUTION_TICK_MS), {distribution_tick, End}, W),
+    later(rand:uniform(Pause), {send, End}, Ticking).
+
+%% The carriers' surroundings.
+
+tell(End, Event, W) ->
+    keep_ticking(End, handle_in_carrier(End, Event, W)).
+
+handle_in_carrier(End, Event, #world{now = Now} = W) ->
+    #side{carrier = Before} = Side = side(End, W),
+    {Outputs, Carrier} = epmesh_model_carrier:handle(Event, Now, Before),
+    Execute = fun(Output, Acc) -> execute(Output, End, Acc) end,
+    lists:foldl(Execute, put_side(End, Side#side{carrier = Carrier}, W), Outputs).
+
+keep_ticking(End, W) ->
+    case side(End, W) of
+        #side{is_ticking = true} ->
+            W;
+        Side ->
+            Ticking = put_side(End, Side#side{is_ticking = true}, W),
+            later(until_next(tick, node_of(End), W), {tick, End}, Ticking)
+    end.
+
+tick(End, W) ->
+    Ticked = handle_in_carrier(End, tick, put_side(End, (side(End, W))#side{is_ticking = false}, W)),
+    case epmesh_model_carrier:is_idle(carrier(End, Ticked)) of
+        true -> Ticked;
+        false -> keep_ticking(End, Ticked)
+    end.
+
+%% Like epmesh_times:next/1, on a clock that differs from node to node.
+until_next(Interval, Node, #world{now = Now}) ->
+    Ms = epmesh_times:ms(Interval),
+    Ms - (Now + erlang:phash2(Node)) rem Ms.
 
 offer(Id, End, Number, W) ->
-    resume(End, {offered, Id, Number, none}, W).
+    tell(End, {resume, {offered, Id, Number, none}}, W).
 
+arrive(first, Id, {Stream, target} = End, #world{settings = #{heartbeats := NotQuiet}} = W) ->
+    case lists:member(Stream, NotQuiet) of
+        true -> add_side(End, Id, W);
+        false -> tell(End, accept_quiet, add_side(End, Id, W))
+    end;
 arrive({offer, Number}, Id, End, W) ->
     offer(Id, End, Number, W);
 arrive(What, Id, End, W) ->
-    case {side(End, W), What} of
-        {#side{cable = Id}, {notice, Notice}} -> resume(End, {cable_ended, Notice, true}, W);
-        {#side{cable = Id} = Side, {bytes, Bytes}} -> read(Bytes, End, Side, W);
+    case {epmesh_model_carrier:cable(carrier(End, W)), What} of
+        {Id, {notice, Notice}} -> tell(End, {resume, {cable_ended, Notice, true}}, W);
+        {Id, {bytes, Bytes}} -> tell(End, {read, Bytes}, W);
         _OfAnotherCable -> W
-    end.
-
-read(Bytes, End, #side{stream = Before} = Side, #world{got = Got} = W) ->
-    {more, Data, Reply, Stream} = epmesh_stream:read([Bytes], Before),
-    Next = fun(Number, Expected) when Number =:= Expected -> Number + 1 end,
-    Count = lists:foldl(Next, maps:get(End, Got, 0), [N || <<N:32>> <= iolist_to_binary(Data)]),
-    Counted = W#world{got = Got#{End => Count}},
-    Read = write(End, {Reply, Stream}, put_side(End, Side#side{is_heard = true}, Counted)),
-    case {epmesh_stream:phase(Before), epmesh_stream:phase(Stream)} of
-        {resuming, open} -> resume(End, continued, Read);
-        _ -> Read
     end.
 
 dialled({cable, Id}, End, #world{cables = Cables} = W) ->
     case (map_get(Id, Cables))#cable.state of
-        reset -> dialled(failed, End, W);
-        _ -> resume(End, {dialled, Id, none}, reconnect(node_of(End), {dialled, End, cable}, W))
+        open ->
+            Reported = reconnect(node_of(End), {dialled, End, cable}, W),
+            tell(End, {resume, {dialled, Id, none}}, Reported);
+        _ ->
+            dialled(failed, End, W)
     end;
 dialled(ended, End, W) ->
-    resume(End, give_up, W);
-dialled(failed, End, W) ->
-    reconnect(node_of(End), {dialled, End, failed}, W).
+    tell(End, {resume, give_up}, W);
+dialled(Refusal, End, W) ->
+    reconnect(node_of(End), {dialled, End, Refusal}, W).
 
-resume(End, Event, W) ->
-    #side{resume = Before} = Side = side(End, W),
-    {Effects, Resume} = epmesh_resume:step(Event, W#world.now, Before),
-    Execute = fun(Effect, Acc) -> execute(Effect, End, side(End, Acc), Acc) end,
-    lists:foldl(Execute, put_side(End, Side#side{resume = Resume}, W), Effects).
-
-execute({use, Id, Number, _}, {_, caller} = End, Side, #world{now = Now, cables = All} = W) ->
+execute({write, Id, Bytes}, End, W) ->
+    pass(Id, End, {bytes, Bytes}, W);
+execute({deliver, Bytes}, End, W) ->
+    deliver(End, <<((side(End, W))#side.input)/binary, Bytes/binary>>, W);
+execute({use, Id, Number}, {Stream, caller} = End, #world{now = Now, cables = All} = W) ->
     %% Sometimes delay the proof, so that the cable is replaced before the target has seen it.
-    Ms = rarely(3000),
-    Slowed = W#world{cables = All#{Id := (map_get(Id, All))#cable{arrives = Now + Ms}}},
-    use(Id, End, Side, later(Ms, {proof, Id, other(End), Number}, Slowed));
-execute({use, Id, _Number, _}, End, Side, W) ->
-    use(Id, End, Side, W);
-execute(detach, End, #side{stream = Stream} = Side, W) ->
-    put_side(End, Side#side{cable = none, stream = epmesh_stream:break(Stream)}, W);
-execute({reset, Id}, _End, _Side, #world{cables = Cables} = W) ->
+    Ms = delay(W) + hiccup(3000, W),
+    Slowed = (map_get(Id, All))#cable{arrives = #{caller => Now + Ms, target => Now}},
+    Changed = note({changed, Stream}, W#world{cables = All#{Id := Slowed}}),
+    later(Ms, {proof, Id, other(End), Number}, Changed);
+execute({use, _Id, _Number}, _End, W) ->
+    W;
+execute({reset, Id}, _End, #world{cables = Cables} = W) ->
     case Cables of
         #{Id := #cable{state = open}} -> reset(Id, W);
         _ -> W
     end;
-execute({close, Id}, End, _Side, W) ->
+execute({close, Id}, End, W) ->
     pass(Id, End, {notice, closed}, W);
-execute({report, flows}, End, _Side, W) ->
-    reconnect(node_of(End), {done, End}, W);
-execute({report, Status}, {_, Role} = End, _Side, W) ->
-    {Host, _} = Other = node_of(other(End)),
-    Ends = #{role => Role, own => node_of(End), other => Other, peer => Host},
-    reconnect(node_of(End), {Status, End, Ends}, W);
-execute({wake_after, Ms}, End, _Side, W) ->
-    later(Ms, {resume, End, wake}, W);
-execute(finish, End, Side, W) ->
-    reconnect(node_of(End), {done, End}, put_side(End, Side#side{cable = none}, W)).
+execute({report, flows}, End, W) ->
+    reconnect(node_of(End), {done, End}, note({flows, End}, W));
+execute({report, Status}, End, W) ->
+    Suspected = suspect(Status, End, leave_probes(End, note({Status, End}, W))),
+    reconnect(node_of(End), {Status, End, ends(End)}, Suspected);
+execute(late, End, W) ->
+    suspect(late, End, W);
+execute(probe_later, End, W) ->
+    change_probes(End, fun(Probes) -> epmesh_probes:add(End, ends(End), Probes) end, W);
+execute({wake_after, Ms}, End, W) ->
+    later(Ms, {carrier, End, {resume, wake}}, W);
+execute(finish, End, W) ->
+    reconnect(node_of(End), {done, End}, leave_probes(End, W)).
 
-use(Id, End, #side{stream = Stream} = Side, W) ->
-    write(End, epmesh_stream:resume(Stream), put_side(End, Side#side{cable = Id}, W)).
+%% The simulation of epmesh_flush. A node ends when all its streams are done.
+
+start_flush(End, #world{now = Now} = W) ->
+    AwaitsRestart = fun(_Peer, _WaitedMs) -> true end,
+    flush(End, epmesh_flush_wait:new(progress(End, W), Now, AwaitsRestart), W).
+
+poll_flush(End, #world{now = Now} = W) ->
+    case status(End, W) of
+        ended -> flush(End, delivered, W);
+        _ -> flush(End, epmesh_flush_wait:step(progress(End, W), Now, (side(End, W))#side.flush), W)
+    end.
+
+progress(End, W) -> epmesh_model_carrier:progress(ends(End), carrier(End, W)).
+
+flush(End, {Actions, Wait}, W) ->
+    Polling = later(epmesh_times:ms(flush_poll), {flush, End}, set_flush(End, Wait, W)),
+    lists:foldl(fun(Action, Acc) -> ask(Action, End, Acc) end, tell(End, ping, Polling), Actions);
+flush(End, _DeliveredOrGivenUp, Before) ->
+    Node = node_of(End),
+    W = set_flush(End, done, Before),
+    case lists:all(fun(It) -> (side(It, W))#side.flush =:= done end, ends_of(Node, W)) of
+        true -> note({stopped, Node}, fault({kill, Node}, W));
+        false -> W
+    end.
+
+set_flush(End, Wait, W) -> put_side(End, (side(End, W))#side{flush = Wait}, W).
+
+ask({ask_caller, _Ends, _Key}, End, #world{cut = none, settings = #{calls_back := true}} = W) ->
+    There = delay(W),
+    Asked = later(There, {carrier, other(End), {probe, suspicion}}, W),
+    later(There + delay(W), {flush_answer, End, true}, Asked);
+ask({ask_caller, _Ends, _Key}, End, W) ->
+    later(?HUNG_MS, {flush_answer, End, false}, W).
 
 %% The simulation of epmesh_streams, including the results of its reconnects and liveness checks.
+
+suspect(Cause, End, #world{probes = Probes} = W) ->
+    Node = node_of(End),
+    probe(suspicion, Node, epmesh_probes:suspect(Cause, ends(End), map_get(Node, Probes)), W).
+
+probe(Kind, Node, {Ends, Probes}, #world{probes = All} = W) ->
+    Tell = fun(End, Acc) -> later(0, {carrier, End, {probe, Kind}}, Acc) end,
+    lists:foldl(Tell, W#world{probes = All#{Node := Probes}}, Ends).
+
+leave_probes(End, W) ->
+    change_probes(End, fun(Probes) -> epmesh_probes:remove(End, Probes) end, W).
+
+change_probes(End, Change, #world{probes = All} = W) ->
+    W#world{probes = maps:update_with(node_of(End), Change, All)}.
 
 reconnect(Node, _Event, #world{nodes = Nodes} = W) when map_get(Node, Nodes) =:= ended ->
     W;
@@ -325,7 +529,7 @@ reconnect(Node, Event, #world{now = Now, reconnect = All} = W) ->
 decided({dial, End}, _Node, #world{attempts = Attempts} = W) ->
     dial(End, W#world{attempts = Attempts + 1});
 decided({give_up, End}, _Node, W) ->
-    later(0, {resume, End, give_up}, W);
+    later(0, {carrier, End, {resume, give_up}}, W);
 decided(
     {check_liveness, #{nodes := Asked}}, {Own, _} = Node, #world{peers = Peers, nodes = Nodes} = W
 ) ->
@@ -340,27 +544,44 @@ decided(
 decided(hurry, _Node, W) ->
     W.
 
+dial(End, #world{cut = rule} = W) ->
+    later(rand:uniform(5), {dialled, End, cut}, W);
+dial(End, #world{cut = network} = W) ->
+    later(?HUNG_MS, {dialled, End, failed}, W);
 dial({{_, Target} = Stream, caller} = End, #world{peers = Peers, nodes = Nodes} = W) ->
-    Status = epmesh_resume:status((side({Stream, target}, W))#side.resume),
+    %% The relays connect at once, because a rule delays only the challenge and its answer.
+    RoundTrip = delay(W) + delay(W),
+    Status = status(other(End), W),
     case {[map_get(Host, Peers) || Host <- hosts(Stream)] -- [up, up], map_get(Target, Nodes)} of
         {[hung | _], _} ->
             later(?HUNG_MS, {dialled, End, failed}, W);
         {[], linked} when Status =:= ended ->
-            later(rand:uniform(20), {dialled, End, ended}, W);
+            later(RoundTrip, {dialled, End, ended}, W);
         {[], linked} ->
             %% A slow attempt makes the next one overlap with it.
-            Ms = rarely(1500),
             {Id, Dialled} = new_cable(Stream, W),
-            later(Ms, {dialled, End, {cable, Id}}, Dialled);
+            later(RoundTrip + hiccup(1500, W), {dialled, End, {cable, Id}}, Dialled);
         _ ->
             later(rand:uniform(5), {dialled, End, failed}, W)
     end.
 
-rarely(LongestMs) ->
-    case rand:uniform(10) of
+hiccup(LongestMs, #world{settings = #{has_hiccups := HasHiccups}}) ->
+    case HasHiccups andalso rand:uniform(10) of
         1 -> rand:uniform(LongestMs);
-        _ -> rand:uniform(20)
+        _ -> 0
     end.
+
+ends({_, Role} = End) ->
+    {Host, _} = Other = node_of(other(End)),
+    #{role => Role, own => node_of(End), other => Other, peer => Host}.
+
+ends_of(Node, #world{sides = Sides}) -> [End || End <- maps:keys(Sides), node_of(End) =:= Node].
+
+%% A target that has not yet got the stream's first bytes counts as flowing.
+status(End, #world{sides = Sides}) when not is_map_key(End, Sides) -> flows;
+status(End, W) -> epmesh_model_carrier:status(carrier(End, W)).
+
+carrier(End, W) -> (side(End, W))#side.carrier.
 
 side(End, #world{sides = Sides}) -> map_get(End, Sides).
 

@@ -5,6 +5,7 @@
 -include_lib("eunit/include/eunit.hrl").
 
 -import(epmesh_model, [run/2, fault/2, attempts/1, statuses/1]).
+-import(epmesh_seeds, [pick/1]).
 
 -define(SEEDS, 100).
 %% The outage plus ?RESUME_MS stays below the 45 s of silence that the default net_ticktime allows.
@@ -33,9 +34,9 @@ restart_ofAFullMesh_takesFewAttempts_test() ->
     Nodes = [{Host, N} || Host <- [1, 2], N <- lists:seq(1, 20)],
     Streams = [{A, B} || A <- Nodes, B <- Nodes, A < B],
     Broken = length([Stream || {_, {2, _}} = Stream <- Streams]),
-    with_default_times(fun() ->
+    epmesh_seeds:with_default_times(fun() ->
         _ = rand:seed(exsss, 1),
-        Waiting = run(1000, fault({stop, 2}, run(1000, epmesh_model:new(Streams)))),
+        Waiting = run(1000, fault({stop, 2}, connected(Streams))),
         ?assert(attempts(Waiting) =< 10 * 20 + 3 * 20),
         Back = run(?RESUME_MS, fault({start, 2, true}, Waiting)),
         ?assertEqual([[flows, flows]], lists:usort(maps:values(statuses(Back)))),
@@ -63,27 +64,8 @@ cable_endsBeforeTheHandshake_endsTheStream_test() ->
     New = epmesh_resume:new(first, false),
     ?assertMatch({[finish], _}, epmesh_resume:step({cable_ended, no_notice, false}, 0, New)).
 
-with_default_times(Test) ->
-    {ok, Before} = application:get_env(epmesh, times),
-    ok = application:set_env(epmesh, times, []),
-    try
-        Test()
-    after
-        application:set_env(epmesh, times, Before)
-    end.
-
 first_failure() ->
-    with_default_times(fun() -> first_failure(1) end).
-
-first_failure(Seed) when Seed > ?SEEDS ->
-    none;
-first_failure(Seed) ->
-    _ = rand:seed(exsss, Seed),
-    try scene() of
-        ok -> first_failure(Seed + 1)
-    catch
-        error:Reason:Stack -> {seed, Seed, {Reason, hd(Stack)}}
-    end.
+    epmesh_seeds:first_failure(?SEEDS, fun scene/0).
 
 %% A pair may have a stream in each direction, as when both nodes dial at once.
 scene() ->
@@ -92,7 +74,7 @@ scene() ->
     Streams = lists:usort([{{1, 1}, {2, 1}} | Some]),
     Victim = pick(lists:usort([Node || {A, B} <- Streams, Node <- [A, B]])),
     Survive = fun(_, World) -> outage(fun(It) -> It end, Streams, World) end,
-    Survived = lists:foldl(Survive, run(1000, epmesh_model:new(Streams)), [1, 2, 3]),
+    Survived = lists:foldl(Survive, connected(Streams), [1, 2, 3]),
     Killed = outage(fun(World) -> fault({kill, Victim}, World) end, Streams, Survived),
     %% A stream whose connection is silent ends only by its timeout of 90 s, so run for longer.
     Last = run(92000, fault(stop_sending, Killed)),
@@ -101,6 +83,10 @@ scene() ->
     ?assertEqual([[ended] || _ <- Orphans], [map_get(Stream, Statuses) || Stream <- Orphans]),
     ?assertEqual([[flows, flows] || _ <- Others], [map_get(Stream, Statuses) || Stream <- Others]),
     ?assertEqual([], lists:usort(epmesh_model:undelivered(Last)) -- Orphans).
+
+connected(Streams) ->
+    NotQuiet = [Stream || Stream <- Streams, rand:uniform(3) =:= 1],
+    run(1000, epmesh_model:new(Streams, #{heartbeats => NotQuiet, has_hiccups => true})).
 
 outage(Meanwhile, Streams, Before) ->
     Ms = rand:uniform(pick([300, 2000, 7000, ?LONGEST_OUTAGE_MS])),
@@ -126,5 +112,3 @@ outage(Meanwhile, Streams, Before) ->
     Probes = 2 * length(lists:usort([Caller || {Caller, _} <- Streams])) * (35 + Ms div 1000),
     ?assert(attempts(After) - attempts(Before) =< Probes + 4 * length(Streams)),
     After.
-
-pick(Choices) -> lists:nth(rand:uniform(length(Choices)), Choices).

@@ -1,0 +1,140 @@
+%% One end of a stream in epmesh_model. It connects the real epmesh_stream, epmesh_heartbeat and
+%% epmesh_resume as epmesh_carrier does, but has no sockets, timers or flow control. Each function
+%% returns what the carrier would do outside of its process.
+-module(epmesh_model_carrier).
+
+-export([new/3, handle/3, progress/2, status/1, cable/1, is_idle/1]).
+
+-export_type([carrier/0, event/0, output/0]).
+
+-record(carrier, {
+    role :: caller | target,
+    cable :: term() | none,
+    stream = epmesh_stream:new() :: epmesh_stream:stream(),
+    heartbeat :: epmesh_heartbeat:heartbeat(),
+    resume :: epmesh_resume:resume(),
+    is_probed = false :: boolean(),
+    now :: integer(),
+    %% Newest first.
+    outputs = [] :: [output()]
+}).
+
+-opaque carrier() :: #carrier{}.
+-type event() ::
+    tick
+    | ping
+    | accept_quiet
+    | {send | read, binary()}
+    | {probe, epmesh_probes:kind()}
+    | {resume, epmesh_resume:event()}.
+-type output() ::
+    {write, Cable :: term(), binary()}
+    | {deliver, binary()}
+    | {use, Cable :: term(), Number :: pos_integer()}
+    | late
+    | probe_later
+    | epmesh_resume:effect().
+
+-spec new(caller | target, Cable :: term(), Now :: integer()) -> carrier().
+new(Role, Cable, Now) ->
+    #carrier{
+        role = Role,
+        cable = Cable,
+        heartbeat = epmesh_heartbeat:new(Role, Now),
+        resume = epmesh_resume:new(Cable, false),
+        now = Now
+    }.
+
+-spec status(carrier()) -> epmesh_resume:status().
+status(#carrier{resume = Resume}) -> epmesh_resume:status(Resume).
+
+-spec cable(carrier()) -> term() | none.
+cable(#carrier{cable = Cable}) -> Cable.
+
+-spec is_idle(carrier()) -> boolean().
+is_idle(#carrier{stream = Stream, heartbeat = Heartbeat} = C) ->
+    status(C) =:= ended orelse
+        (status(C) =:= flows andalso epmesh_heartbeat:is_idle(Stream, Heartbeat)).
+
+-spec progress(epmesh_liveness:ends(), carrier()) -> epmesh_carrier:progress().
+progress(Ends, #carrier{role = Role, stream = Stream} = C) ->
+    MayBeUnnoticed = {Role, status(C), epmesh_stream:is_quiet(Stream)} =:= {target, silent, true},
+    #{
+        read => epmesh_stream:sent(Stream),
+        delivered => epmesh_stream:sent(Stream) - epmesh_stream:unacknowledged(Stream),
+        is_paused => false,
+        is_broken => status(C) =:= broken orelse epmesh_stream:phase(Stream) =:= resuming,
+        peer => map_get(peer, Ends),
+        ask_caller => hd([{Ends, key} || MayBeUnnoticed] ++ [none])
+    }.
+
+-spec handle(event(), Now :: integer(), carrier()) -> {[output()], carrier()}.
+handle(Event, Now, Before) ->
+    After = event(Event, Before#carrier{now = Now}),
+    {lists:reverse(After#carrier.outputs), After#carrier{outputs = []}}.
+
+event(accept_quiet, #carrier{stream = Stream} = C) ->
+    write(epmesh_stream:quiet(Stream), C);
+event({send, Bytes}, #carrier{stream = Stream, heartbeat = Heartbeat} = C) ->
+    Acknowledged =
+        case epmesh_stream:owes_ack(Stream) of
+            true -> action(ack, C);
+            false -> C
+        end,
+    Sent = epmesh_stream:send(Bytes, epmesh_budget:min_window(), Acknowledged#carrier.stream),
+    write(Sent, Acknowledged#carrier{heartbeat = epmesh_heartbeat:sent(Bytes, Heartbeat)});
+event({read, Bytes}, #carrier{stream = Before, heartbeat = Heartbeat, now = Now} = C) ->
+    {more, Data, Reply, Stream} = epmesh_stream:read([Bytes], Before),
+    Heard = C#carrier{heartbeat = epmesh_heartbeat:heard(Data, Now, Heartbeat)},
+    Read = write({Reply, Stream}, output({deliver, iolist_to_binary(Data)}, Heard)),
+    Next =
+        case {epmesh_stream:phase(Before), epmesh_stream:phase(Stream)} of
+            {resuming, open} -> action(ping, step(continued, Read));
+            _ -> Read
+        end,
+    write(epmesh_stream:acknowledge(0, Next#carrier.stream), Next);
+event(tick, #carrier{stream = Stream, heartbeat = Heartbeat} = C) ->
+    join_probes(act(epmesh_heartbeat:tick(Stream, Heartbeat), C));
+event({probe, Kind}, #carrier{stream = Stream, heartbeat = Heartbeat, now = Now} = C) ->
+    act(epmesh_heartbeat:probe(Kind, Now, Stream, Heartbeat), C);
+event(ping, C) ->
+    action(ping, C);
+event({resume, Event}, C) ->
+    step(Event, C).
+
+join_probes(#carrier{is_probed = IsProbed, stream = Stream} = C) ->
+    case not IsProbed andalso epmesh_stream:is_quiet(Stream) andalso status(C) =:= flows of
+        true -> output(probe_later, C#carrier{is_probed = true});
+        false -> C
+    end.
+
+act({Actions, Heartbeat}, C) ->
+    lists:foldl(fun action/2, C#carrier{heartbeat = Heartbeat}, Actions).
+
+action(ack, #carrier{stream = Stream} = C) -> write(epmesh_stream:heartbeat(0, Stream), C);
+action(ping, #carrier{stream = Stream} = C) -> write(epmesh_stream:ping(Stream), C);
+action(late, C) -> output(late, C);
+action(Event, C) -> step(Event, C).
+
+step(Event, #carrier{resume = Before, now = Now} = C) ->
+    {Effects, Resume} = epmesh_resume:step(Event, Now, Before),
+    lists:foldl(fun execute/2, C#carrier{resume = Resume}, Effects).
+
+execute({use, Cable, Number, _Opening}, #carrier{stream = Stream} = C) ->
+    write(epmesh_stream:resume(Stream), output({use, Cable, Number}, C#carrier{cable = Cable}));
+execute(detach, #carrier{stream = Stream} = C) ->
+    C#carrier{cable = none, stream = epmesh_stream:break(Stream)};
+execute(finish, C) ->
+    output(finish, C#carrier{cable = none});
+execute({report, _Status} = Report, C) ->
+    output(Report, C#carrier{is_probed = false});
+execute(Effect, C) ->
+    output(Effect, C).
+
+write({Bytes, Stream}, #carrier{cable = Cable} = C) ->
+    case iolist_to_binary(Bytes) of
+        Binary when Binary =:= <<>>; Cable =:= none -> C#carrier{stream = Stream};
+        Binary -> output({write, Cable, Binary}, C#carrier{stream = Stream})
+    end.
+
+output(Output, #carrier{outputs = Outputs} = C) -> C#carrier{outputs = [Output | Outputs]}.
