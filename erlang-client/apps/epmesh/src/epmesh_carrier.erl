@@ -32,13 +32,15 @@
 %% peer: the id of the other node's peer, if known.
 %% ask_caller: set if the cable is silent, and the other node, which must dial again, may not have
 %% noticed. It has the arguments for epmesh_redial:ask_caller/2.
+%% round_trip: what is known about the link. Without a stream, nothing is.
 -type progress() :: #{
     read := integer(),
     delivered := integer(),
     is_paused := boolean(),
     is_broken := boolean(),
     peer := binary() | undefined,
-    ask_caller := {epmesh_liveness:ends(), epmesh_stream_auth:key()} | none
+    ask_caller := {epmesh_liveness:ends(), epmesh_stream_auth:key()} | none,
+    round_trip := epmesh_round_trip:round_trip()
 }.
 %% forwarded: the other node reaches its peer through a forwarded port (EPMESH_VIA).
 %% quiet: the other node has said that it needs no heartbeats.
@@ -168,7 +170,8 @@ progress(Read, Held, #state{near = Near, resume = Resume, stream = Stream, ends 
         is_paused => epmesh_socket:is_paused(Near),
         is_broken => epmesh_resume:status(Resume) =:= broken orelse is_resuming(Stream),
         peer => other_peer(Ends),
-        ask_caller => ask_caller(State)
+        ask_caller => ask_caller(State),
+        round_trip => round_trip(State)
     }.
 
 ask_caller(#state{ends = #{role := target} = Ends, key = Key, resume = Resume, stream = Stream}) ->
@@ -185,7 +188,8 @@ other_peer(_Unknown) -> undefined.
 handle_cast({offered, Far, Number, Input}, State) ->
     next(step({offered, Far, Number, {none, Input}}, State));
 handle_cast(dial, #state{ends = Ends, key = Key} = State) ->
-    _ = spawn_opt(epmesh_redial, run, [Ends, Key, self()], [monitor, {priority, max}]),
+    Args = [Ends, Key, self(), epmesh_round_trip:estimate_ms(round_trip(State))],
+    _ = spawn_opt(epmesh_redial, run, Args, [monitor, {priority, max}]),
     {noreply, State};
 handle_cast({probe, Kind}, #state{mode = streaming, stream = Stream} = State) ->
     case epmesh_heartbeat:probe(Kind, now_ms(), Stream, State#state.heartbeat) of
@@ -229,10 +233,10 @@ handle_info(drained, State) ->
     {stop, normal, State};
 handle_info({'DOWN', _, process, Registry, _}, #state{registry = Registry} = State) ->
     next(State#state{registry = undefined});
-handle_info({'DOWN', _, process, _, {redialled, Result}}, State) ->
-    next(redialled(Result, State));
+handle_info({'DOWN', _, process, _, {redialled, StartedAt, Result}}, State) ->
+    next(redialled(Result, StartedAt, State));
 handle_info({'DOWN', _, process, _, _Crash}, State) ->
-    next(redialled(failed, State));
+    next(redialled(failed, now_ms(), State));
 handle_info(_, State) ->
     %% Ignore tcp_passive, and messages from a cable that was replaced.
     {noreply, State}.
@@ -259,7 +263,7 @@ from_near(Bytes, #state{mode = streaming, stream = Stream} = State) ->
         end,
     {Data, Sent} = epmesh_stream:send(Bytes, State#state.window, Acknowledged),
     Heartbeat = epmesh_heartbeat:sent(Bytes, State#state.heartbeat),
-    output({Ack ++ Data, Sent}, State#state{heartbeat = Heartbeat});
+    ping_if_due(data, output({Ack ++ Data, Sent}, State#state{heartbeat = Heartbeat}));
 from_near(Bytes, #state{far = Far, copied = Copied} = State) ->
     ok = epmesh_socket:write(Far, Bytes),
     State#state{copied = Copied + byte_size(Bytes)}.
@@ -275,17 +279,20 @@ input({Pieces, Chunks}, #state{stream = Before, near = Near} = State) ->
     ok = epmesh_socket:write(Near, Data),
     Heard = epmesh_heartbeat:heard(Data, now_ms(), State#state.heartbeat),
     Read = output({Reply, Stream}, State#state{chunks = Chunks, heartbeat = Heard}),
-    Next =
-        case is_resuming(Before) andalso not is_resuming(Stream) of
-            true -> resumed(Read);
-            false -> Read
-        end,
+    Next = lists:foldl(fun heard/2, Read, epmesh_heartbeat:events(Before, Stream)),
     case Status of
         more when is_atom(Chunks) -> cable_ended(Chunks, Next);
         more -> Next;
         ended -> finish(Next);
         malformed -> malformed(Next)
     end.
+
+heard(continued, State) ->
+    ok = epmesh_streams_api:resumed(),
+    %% Ask for an ack, because the retransmitted bytes may fill the window.
+    ping(step(continued, State));
+heard(Event, State) ->
+    step(Event, State).
 
 output({[], Stream}, State) ->
     State#state{stream = Stream};
@@ -296,10 +303,20 @@ output({Bytes, Stream}, #state{far = Far} = State) ->
     _ = epmesh_stream:phase(Stream) =:= finished andalso epmesh_socket:shutdown(Far),
     State#state{stream = Stream}.
 
-ping(#state{mode = streaming, stream = Stream} = State) ->
-    output(epmesh_stream:ping(Stream), State);
+ping(#state{mode = streaming, stream = Before} = State) ->
+    Pinged = output(epmesh_stream:ping(Before), State),
+    case epmesh_stream:awaits(Before) of
+        answer -> Pinged;
+        _ -> step(ping_sent, Pinged)
+    end;
 ping(State) ->
     State.
+
+ping_if_due(Reason, #state{stream = Stream} = State) ->
+    case epmesh_heartbeat:is_ping_due(Reason, Stream, round_trip(State)) of
+        true -> ping(State);
+        false -> State
+    end.
 
 ack(#state{mode = streaming, near = Near, stream = Stream} = State) ->
     output(epmesh_stream:heartbeat(epmesh_socket:queued(Near), Stream), State);
@@ -431,9 +448,9 @@ act({Actions, Heartbeat}, State) ->
 take_action(ack, State) ->
     ack(State);
 take_action(ping, State) ->
-    ping(State);
+    ping_if_due(probe, State);
 take_action(late, #state{ends = Ends} = State) ->
-    ok = epmesh_streams_api:late(Ends),
+    _ = epmesh_round_trip:is_fast(round_trip(State)) andalso epmesh_streams_api:late(Ends),
     State;
 take_action({Event, IsHeard}, #state{far = Far} = State) ->
     %% While flow control has paused reading, bytes may be waiting in the cable.
@@ -481,19 +498,14 @@ monitor_registry(Registry) ->
 cable_ended(Notice, #state{stream = Stream} = State) ->
     step({cable_ended, Notice, epmesh_stream:received(Stream) > 0}, State).
 
-redialled({cable, Far, Nonces, Input}, State) ->
+redialled({cable, Far, Nonces, Input}, StartedAt, State) ->
     ok = epmesh_streams_api:dialled(cable),
-    step({dialled, Far, {Nonces, Input}}, State);
-redialled(ended, State) ->
+    step({dialled, Far, StartedAt, {Nonces, Input}}, State);
+redialled(ended, _StartedAt, State) ->
     step(give_up, State);
-redialled(Refusal, State) ->
+redialled(Refusal, _StartedAt, State) ->
     ok = epmesh_streams_api:dialled(Refusal),
     State.
-
-resumed(State) ->
-    ok = epmesh_streams_api:resumed(),
-    %% Ask for an ack, because the retransmitted bytes may fill the window.
-    ping(step(continued, State)).
 
 step(Event, #state{resume = Before} = State) ->
     {Effects, Resume} = epmesh_resume:step(Event, now_ms(), Before),
@@ -518,11 +530,15 @@ execute({close, Port}, State) ->
 execute({report, Status}, #state{ends = Ends} = State) ->
     ok = epmesh_streams_api:report(Status, Ends),
     State#state{probed_as = undefined};
+execute(measure, State) ->
+    ping_if_due(measure, State);
 execute({wake_after, Ms}, State) ->
     _ = erlang:send_after(Ms, self(), wake),
     State.
 
 now_ms() -> erlang:monotonic_time(millisecond).
+
+round_trip(#state{resume = Resume}) -> epmesh_resume:round_trip(Resume).
 
 is_resuming(Stream) ->
     epmesh_stream:phase(Stream) =:= resuming.

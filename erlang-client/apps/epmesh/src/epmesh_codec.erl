@@ -39,6 +39,7 @@
 -type request() ::
     ping
     | names
+    | {names, Glob :: binary()}
     | peers
     | mappings
     | readiness
@@ -225,6 +226,8 @@ request(Number, Request) ->
 
 body(names) ->
     {1, <<0, 0>>};
+body({names, Glob}) ->
+    {1, <<0, (optional_string(Glob))/binary>>};
 body({lookup, Node}) ->
     {2, string(Node)};
 body({reservation, Node}) ->

@@ -152,7 +152,16 @@ flush(Carrier, {Actions, Before}) ->
 
 start_action({ask_caller, Ends, Key}) ->
     Flush = self(),
-    spawn(fun() -> Flush ! {answer, epmesh_redial:ask_caller(Ends, Key)} end).
+    spawn(fun() -> Flush ! {answer, epmesh_redial:ask_caller(Ends, Key)} end);
+start_action({check_peer, Ends}) ->
+    Flush = self(),
+    spawn(fun() -> Flush ! {answer, check_peer(Ends)} end).
+
+check_peer(Ends) ->
+    case not is_host_shutting_down() andalso epmesh_liveness:is_peer_reachable(Ends) of
+        true -> reachable;
+        false -> failed
+    end.
 
 %% A peer that has left the mesh rarely comes back. But with leave-on-stop, each restart leaves it.
 awaits_restart(Peer, WaitedMs) ->

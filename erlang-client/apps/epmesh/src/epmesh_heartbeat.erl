@@ -6,7 +6,7 @@
 %% send an ack each second, and always expect one.
 -module(epmesh_heartbeat).
 
--export([new/2, heard/3, sent/2, tick/2, probe/4, is_idle/2]).
+-export([new/2, heard/3, events/2, sent/2, tick/2, probe/4, is_ping_due/3, is_idle/2]).
 
 -export_type([heartbeat/0, action/0]).
 
@@ -61,6 +61,13 @@ heard(Data, Now, #heartbeat{role = Role} = H) ->
         true -> Heard#heartbeat{until_ping = ?TICKS_UNTIL_PING};
         false -> Heard
     end.
+
+%% The events for epmesh_resume after the cable has brought bytes, which have changed the stream.
+-spec events(Before :: epmesh_stream:stream(), epmesh_stream:stream()) -> [epmesh_resume:event()].
+events(Before, After) ->
+    HasEnded = fun(Is) -> Is(Before) andalso not Is(After) end,
+    [ping_answered || HasEnded(fun epmesh_stream:is_pinging/1)] ++
+        [continued || HasEnded(fun(It) -> epmesh_stream:phase(It) =:= resuming end)] ++ [heard].
 
 %% Records that this end has sent Data, together with the ack that it owed.
 -spec sent(Data :: binary(), heartbeat()) -> heartbeat().
@@ -127,6 +134,19 @@ is_needed(turn, Now, _Stream, #heartbeat{heard_at = At}) ->
 %% A stream that is about to ping, or already waits for an answer, will find a break by itself.
 is_needed(suspicion, _Now, Stream, #heartbeat{until_ping = Until}) ->
     Until =:= 0 andalso epmesh_stream:awaits(Stream) =/= answer.
+
+%% Whether to ping after sending data, for the action `ping`, or because epmesh_resume wants to
+%% measure the link. A ping is timed until an ack reaches its position. Right after data, no other
+%% ack can. Otherwise a heartbeat or the ack of earlier data could, and the link would seem faster
+%% than it is. That matters unless it is fast.
+-spec is_ping_due(data | probe | measure, epmesh_stream:stream(), epmesh_round_trip:round_trip()) ->
+    boolean().
+is_ping_due(data, Stream, RoundTrip) ->
+    not epmesh_round_trip:is_fast(RoundTrip) andalso epmesh_stream:awaits(Stream) =/= answer;
+is_ping_due(probe, Stream, RoundTrip) ->
+    epmesh_round_trip:is_fast(RoundTrip) orelse epmesh_stream:awaits(Stream) =:= nothing;
+is_ping_due(measure, Stream, _RoundTrip) ->
+    epmesh_stream:is_quiet(Stream) andalso epmesh_stream:awaits(Stream) =:= nothing.
 
 %% Whether further ticks would do nothing, until the next bytes or probe.
 -spec is_idle(epmesh_stream:stream(), heartbeat()) -> boolean().

@@ -3,7 +3,7 @@
 %% stopped. epmesh_reconnect uses the results to decide which streams give up.
 -module(epmesh_liveness).
 
--export([locate/1, run/1, results/1]).
+-export([locate/1, run/1, results/1, is_peer_reachable/1]).
 
 -export_type([ends/0, request/0, results/0]).
 
@@ -57,6 +57,25 @@ run(#{nodes := Nodes, rules := Rules}) ->
 -spec results(ExitReason :: term()) -> results().
 results({results, Results}) -> Results;
 results(_Interrupted) -> #{timeout => infinity, nodes => #{}, reset => []}.
+
+%% Whether the remote node's peer answers the local one now. The state of a peer would show a cut
+%% only after several seconds. But before a peer lists names, it polls the others for up to a
+%% second, and it reports those that have not answered.
+-spec is_peer_reachable(ends()) -> boolean().
+is_peer_reachable(#{other := Other} = Ends) ->
+    case epmesh_exchange:ask_with_lag({names, Other}, fun(_) -> ok end, ms(request)) of
+        {ok, _Names, #{unreached := []}} -> true;
+        {ok, _Names, #{unreached := Hosts}} -> is_elsewhere(Ends, Hosts);
+        {error, _} -> false
+    end.
+
+is_elsewhere(#{peer := Peer}, Unreached) ->
+    case epmesh_directory:peer(Peer) of
+        {ok, #{state := up, hosts := Hosts}} -> Hosts -- Unreached =:= Hosts;
+        _ -> false
+    end;
+is_elsewhere(_PeerIsUnknown, _Unreached) ->
+    false.
 
 %% How long a stream may wait: 1.5 times net_ticktime, so distribution normally closes it first.
 %% This timeout ends a stream whose buffers are too full to read that close, or that cannot deliver

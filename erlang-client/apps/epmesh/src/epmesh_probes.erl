@@ -6,7 +6,7 @@
 %% it is the turn of one stream in each group. If its answer is late, the whole group pings.
 -module(epmesh_probes).
 
--export([new/0, add/3, remove/2, is_empty/1, next_round/1, suspect/3]).
+-export([new/0, add/3, remove/2, is_empty/1, next_round/1, suspect/2, longest_wait_ms/0]).
 
 -export_type([probes/0, kind/0]).
 
@@ -14,12 +14,7 @@
 %% cable. It is also the default interval of distribution's ticks, in seconds.
 -define(MAX_ROUNDS, 15).
 
-%% On a slow link or an overloaded host every answer is late, and more pings would add to the load.
-%% So after a late answer, a group ignores others for this many rounds, or until a cable fails.
--define(TOLERANT_ROUNDS, 5).
-
 -type kind() :: turn | suspicion.
--type cause() :: late | silent | broken.
 %% Identifies a stream. In production this is the pid of its epmesh_carrier.
 -type id() :: term().
 -type group() :: {caller | target, PeerOrNode :: binary()}.
@@ -28,8 +23,8 @@
     %% The streams that are not known to be interrupted.
     streams = #{} :: #{id() => {group(), LastTurn :: integer()}},
     round = 0 :: non_neg_integer(),
-    %% When and why all streams of a group have last pinged, if that was recently.
-    suspected = #{} :: #{group() => {Round :: non_neg_integer(), cause()}}
+    %% The groups in which all streams have pinged during this round.
+    suspected = [] :: [group()]
 }).
 
 -opaque probes() :: #probes{}.
@@ -49,30 +44,33 @@ is_empty(#probes{streams = Streams}) -> Streams =:= #{}.
 
 %% Returns the streams whose turn it is: those of each group that have waited longest.
 -spec next_round(probes()) -> {[id()], probes()}.
-next_round(#probes{streams = Streams, round = Before, suspected = Suspected}) ->
+next_round(#probes{streams = Streams, round = Before}) ->
     Round = Before + 1,
     Collect = fun(Id, {Group, LastTurn}, Groups) ->
         Groups#{Group => [{LastTurn, Id} | maps:get(Group, Groups, [])]}
     end,
     Due = lists:flatmap(fun due/1, maps:values(maps:fold(Collect, #{}, Streams))),
     Turn = fun(Id, All) -> maps:update_with(Id, fun({Group, _}) -> {Group, Round} end, All) end,
-    Recent = maps:filter(fun(_, {At, _}) -> Round - At < ?TOLERANT_ROUNDS end, Suspected),
-    {Due, #probes{streams = lists:foldl(Turn, Streams, Due), round = Round, suspected = Recent}}.
+    {Due, #probes{streams = lists:foldl(Turn, Streams, Due), round = Round}}.
 
 due(Members) ->
     [Id || {_, Id} <- lists:sublist(lists:sort(Members), ceil(length(Members) / ?MAX_ROUNDS))].
 
 %% Returns the streams that may be broken like the one with these ends, at most once in a round.
--spec suspect(cause(), epmesh_liveness:ends(), probes()) -> {[id()], probes()}.
-suspect(Cause, Ends, #probes{streams = Streams, round = Round, suspected = Suspected} = P) ->
+-spec suspect(epmesh_liveness:ends(), probes()) -> {[id()], probes()}.
+suspect(Ends, #probes{streams = Streams, suspected = Suspected} = P) ->
     Group = group(Ends),
-    case Suspected of
-        #{Group := {At, Last}} when At =:= Round; Last =:= late, Cause =:= late ->
+    case lists:member(Group, Suspected) of
+        true ->
             {[], P};
-        _ ->
+        false ->
             Members = [Id || {Id, {Its, _}} <- maps:to_list(Streams), Its =:= Group],
-            {Members, P#probes{suspected = Suspected#{Group => {Round, Cause}}}}
+            {Members, P#probes{suspected = [Group | Suspected]}}
     end.
+
+%% The longest time between two turns of a stream.
+-spec longest_wait_ms() -> pos_integer().
+longest_wait_ms() -> ?MAX_ROUNDS * epmesh_times:ms(heartbeat).
 
 %% A stream whose remote node is not registered forms a group by itself.
 group(#{role := Role, peer := Peer}) -> {Role, Peer};

@@ -32,6 +32,8 @@
     {silent | broken, id(), epmesh_liveness:ends()}
     %% The stream works again, or has ended.
     | {done, id()}
+    %% The relays have connected an attempt, which now needs a round trip to the other node.
+    | {connected, id(), RoundTripMs :: non_neg_integer()}
     %% The result of an attempt. cut: a rule blocks traffic between the two nodes.
     | {dialled, id(), cable | cut | failed}
     | {link, IsUp :: boolean()}
@@ -106,6 +108,15 @@ handle({Cause, Id, Ends}, Now, #state{streams = Streams} = S) when
     {[hurry || Cause =:= silent], reset_backoff(Id, Now, Now + ms(first_redial), Waits)};
 handle({done, Id}, _Now, S) ->
     {[], remove([Id], S)};
+%% The attempt no longer loads the peers, so on a slow link the next stream need not wait for it.
+handle({connected, Id, RoundTripMs}, Now, #state{streams = Streams} = S) ->
+    case Streams of
+        #{Id := #stream{is_dialling = true, busy_until = Until} = Stream} ->
+            Busy = max(Until, Now + RoundTripMs),
+            {[], put_stream(Id, Stream#stream{is_dialling = false, busy_until = Busy}, S)};
+        _ ->
+            {[], S}
+    end;
 handle({dialled, Id, Result}, Now, #state{streams = Streams} = S) ->
     case Streams of
         #{Id := Stream} -> {[], dialled(Result, Id, Stream, Now, S)};

@@ -3,7 +3,7 @@
 %% result. The other node cannot dial, but can ask for such an attempt with ask_caller/2.
 -module(epmesh_redial).
 
--export([run/3, ask_caller/2]).
+-export([run/4, ask_caller/2]).
 
 -export_type([result/0]).
 
@@ -17,14 +17,19 @@
 -type result() ::
     {cable, gen_tcp:socket(), Nonces :: binary(), epmesh_chunks:input()} | cut | failed | ended.
 
--spec run(epmesh_liveness:ends(), epmesh_stream_auth:key(), Carrier :: pid()) -> no_return().
-run(Ends, Key, Carrier) ->
-    exit({redialled, dial(Ends, Key, Carrier)}).
+-spec run(epmesh_liveness:ends(), epmesh_stream_auth:key(), Carrier :: pid(), RoundTripMs) ->
+    no_return()
+when
+    RoundTripMs :: non_neg_integer().
+run(Ends, Key, Carrier, RoundTripMs) ->
+    StartedAt = erlang:monotonic_time(millisecond),
+    exit({redialled, StartedAt, dial(Ends, Key, Carrier, RoundTripMs)}).
 
--spec dial(epmesh_liveness:ends(), epmesh_stream_auth:key(), pid()) -> result().
-dial(#{own := Own, other := Other}, Key, Carrier) ->
+-spec dial(epmesh_liveness:ends(), epmesh_stream_auth:key(), pid(), non_neg_integer()) -> result().
+dial(#{own := Own, other := Other}, Key, Carrier, RoundTripMs) ->
     case epmesh_exchange:stream(Own, Other, resume, ms(join)) of
         {stream, Socket, Early} ->
+            ok = epmesh_streams_api:connected(Carrier, RoundTripMs),
             challenged(epmesh_stream_auth:challenge(Socket, Early, Key), Socket, Other, Carrier);
         {later, _Socket, _} -> cut;
         {ended, _Socket, _} -> ended;
@@ -49,20 +54,28 @@ challenged({error, reset}, _Socket, _Other, _Carrier) ->
 challenged({error, _}, _Socket, _Other, _Carrier) ->
     failed.
 
-%% Asks the node that opened a stream to check its cable, and returns whether that node answered.
-%% The request begins like a new cable for the stream, but in the opposite direction.
--spec ask_caller(epmesh_liveness:ends(), epmesh_stream_auth:key()) -> boolean().
+%% Asks the node that opened a stream to check its cable. The request begins like a new cable for
+%% the stream, but in the opposite direction, which a firewall or a loopback name may not allow.
+-spec ask_caller(epmesh_liveness:ends(), epmesh_stream_auth:key()) -> notified | cut | failed.
 ask_caller(#{own := Own, other := Other}, Key) ->
     case epmesh_exchange:stream(Own, Other, resume, ms(join)) of
         {Outcome, Socket, Early} ->
-            HasAnswered =
-                Outcome =:= stream andalso
-                    epmesh_stream_auth:challenge(Socket, Early, Key) =:= unknown,
+            Result = notify(Outcome, Socket, Early, Key),
             ok = gen_tcp:close(Socket),
-            HasAnswered;
+            Result;
         {error, _} ->
-            false
+            failed
     end.
+
+notify(stream, Socket, Early, Key) ->
+    case epmesh_stream_auth:challenge(Socket, Early, Key) of
+        unknown -> notified;
+        _ -> failed
+    end;
+notify(later, _Socket, _Early, _Key) ->
+    cut;
+notify(_Outcome, _Socket, _Early, _Key) ->
+    failed.
 
 is_contested(Node) ->
     case epmesh_exchange:ask(<<>>, {lookup, Node}, ms(ask)) of

@@ -12,9 +12,13 @@
 %% The connecting node (the caller) numbers each new cable, and the accepting node (the target)
 %% takes only a higher number than it has. So both ends agree on the latest cable, however many
 %% attempts overlap.
+%%
+%% A late answer is not proof of a break. So epmesh_round_trip adapts the timeout to the link, and a
+%% new cable replaces a silent one only if that has stayed silent during the whole attempt, which
+%% includes a round trip on the new cable.
 -module(epmesh_resume).
 
--export([new/2, step/3, ended/1, status/1, cables/1]).
+-export([new/2, step/3, ended/1, status/1, cables/1, round_trip/1]).
 
 -export_type([resume/0, status/0, event/0, effect/0]).
 
@@ -32,10 +36,15 @@
     {tick, IsHeard :: boolean()}
     %% This end has sent a ping. IsHeard: bytes had arrived between the last tick and the ping.
     | {pinged, IsHeard :: boolean()}
+    %% The cable has brought bytes.
+    | heard
+    %% The round trip of a ping begins or ends.
+    | ping_sent
+    | ping_answered
     %% HasBegun: the stream has received data. Before that, there is no connection worth resuming.
     | {cable_ended, epmesh_chunks:notice() | no_notice, HasBegun :: boolean()}
     %% A new, authenticated cable: `dialled` on the caller's side, `offered` on the target's side.
-    | {dialled, cable(), opening()}
+    | {dialled, cable(), AttemptStartedAt :: integer(), opening()}
     | {offered, cable(), Number :: non_neg_integer(), opening()}
     %% The other end has said where to continue on the new cable.
     | continued
@@ -51,6 +60,8 @@
     | {reset | close, cable()}
     %% Reports the new status to epmesh_reconnect.
     | {report, flows | silent | broken}
+    %% A ping would help to measure the link.
+    | measure
     | {wake_after, Ms :: pos_integer()}
     | finish.
 
@@ -64,6 +75,9 @@
     %% Earlier cables that the target may still use. Invariant: [] if is_shared.
     replaced = [] :: [cable()],
     quiet_ticks = 0 :: non_neg_integer(),
+    %% When the status last became `silent`.
+    silent_since = 0 :: integer(),
+    round_trip = epmesh_round_trip:new() :: epmesh_round_trip:round_trip(),
     %% Whether the other end is behind a forwarded port, which may close while that node runs.
     is_forwarded :: boolean(),
     %% Set when the other node may have stopped. Without a new cable by this time, the stream ends.
@@ -86,17 +100,25 @@ status(#resume{status = Status}) -> Status.
 -spec cables(resume()) -> [cable()].
 cables(#resume{replaced = Replaced}) -> Replaced.
 
+-spec round_trip(resume()) -> epmesh_round_trip:round_trip().
+round_trip(#resume{round_trip = RoundTrip}) -> RoundTrip.
+
 -spec step(event(), NowMs :: integer(), resume()) -> {[effect()], resume()}.
-step({dialled, Cable, Opening}, _Now, #resume{status = Status, number = Number} = S) when
+step({dialled, Unwanted, StartedAt, _}, _Now, #resume{status = silent} = S) when
+    StartedAt < S#resume.silent_since
+->
+    %% The report is repeated, because epmesh_reconnect counts a successful attempt as the end.
+    {[{close, Unwanted}, {report, silent}], S};
+step({dialled, Cable, _StartedAt, Opening}, _Now, #resume{status = Status} = S) when
     Status =:= silent; Status =:= broken
 ->
     {Effects, Without} = set_aside(S),
-    use(Effects, Cable, Number + 1, Opening, Without);
+    use(Effects, Cable, S#resume.number + 1, Opening, Without);
 step({offered, Cable, Number, Opening}, _Now, #resume{status = Status} = S) when
     Status =/= ended, Number > S#resume.number
 ->
     use([{reset, Old} || Old <- [S#resume.cable], Old =/= none], Cable, Number, Opening, S);
-step({dialled, Unwanted, _Opening}, _Now, S) ->
+step({dialled, Unwanted, _StartedAt, _Opening}, _Now, S) ->
     {[{close, Unwanted}], S};
 step({offered, Unwanted, _Number, _Opening}, _Now, S) ->
     {[{close, Unwanted}], S};
@@ -105,13 +127,26 @@ step(_Event, _Now, #resume{status = ended} = S) ->
 step({tick, _IsHeard}, _Now, #resume{status = broken} = S) ->
     {[], S};
 step({tick, true}, _Now, S) ->
-    become(flows, [], S#resume{quiet_ticks = 0});
-step({tick, false}, _Now, #resume{quiet_ticks = Quiet} = S) ->
+    {Effects, Next} = become(flows, [], S#resume{quiet_ticks = 0}),
+    {Effects ++ [measure || epmesh_round_trip:is_outdated(Next#resume.round_trip)], Next};
+step({tick, false}, _Now, #resume{status = silent} = S) ->
+    {[], S};
+step({tick, false}, Now, #resume{quiet_ticks = Quiet, round_trip = RoundTrip} = S) ->
     %% Count ticks instead of elapsed time: if this node was paused, bytes may be waiting unread.
-    case (Quiet + 1) * ms(tick) >= ms(silence) of
-        true -> become(silent, [], S);
+    case (Quiet + 1) * ms(tick) >= epmesh_round_trip:silence_ms(RoundTrip) of
+        true -> become(silent, [], S#resume{silent_since = Now});
         false -> {[], S#resume{quiet_ticks = Quiet + 1}}
     end;
+step(heard, _Now, #resume{status = silent} = S) ->
+    become(flows, [], S#resume{quiet_ticks = 0});
+step(heard, _Now, S) ->
+    {[], S};
+step(ping_sent, Now, #resume{status = flows, round_trip = RoundTrip} = S) ->
+    {[], S#resume{round_trip = epmesh_round_trip:start(Now, RoundTrip)}};
+step(ping_sent, _Now, S) ->
+    {[], S};
+step(ping_answered, Now, #resume{round_trip = RoundTrip} = S) ->
+    {[], S#resume{round_trip = epmesh_round_trip:stop(Now, RoundTrip)}};
 %% A ping is answered at once, and may have waited a second for its turn. So it gets one tick less.
 step({pinged, IsHeard}, _Now, #resume{status = flows, quiet_ticks = Quiet} = S) ->
     {[], S#resume{quiet_ticks = lists:max([1 | [Quiet || not IsHeard]])}};
@@ -122,7 +157,7 @@ step(continued, _Now, #resume{replaced = Replaced} = S) ->
 step({cable_ended, Notice, HasBegun}, Now, S) ->
     case meaning(Notice, S) of
         broken when HasBegun -> break([], S);
-        doubtful when HasBegun -> break([{wake_after, ms(grace)}], doubt(Now, S));
+        doubtful when HasBegun -> doubt(Now, S);
         _ -> finish(S)
     end;
 step(wake, Now, #resume{grace_ends = End} = S) when is_integer(End), Now >= End ->
@@ -141,8 +176,9 @@ meaning(_Notice, #resume{is_shared = false}) -> broken;
 meaning(closed, #resume{is_forwarded = false}) -> ended;
 meaning(_LostOrForwarded, _S) -> doubtful.
 
-doubt(Now, S) ->
-    S#resume{grace_ends = Now + ms(grace)}.
+doubt(Now, #resume{round_trip = RoundTrip} = S) ->
+    Grace = ms(grace) + epmesh_round_trip:resumption_ms(RoundTrip),
+    break([{wake_after, Grace}], S#resume{grace_ends = Now + Grace}).
 
 break(Effects, #resume{cable = Cable} = S) ->
     become(broken, [{reset, Cable}, detach | Effects], S#resume{cable = none}).
@@ -160,13 +196,26 @@ set_aside(#resume{cable = Cable} = S) ->
 %% trigger the next event.
 use(Before, Cable, Number, Opening, S) ->
     Fresh = S#resume{
-        cable = Cable, number = Number, is_shared = false, quiet_ticks = 0, grace_ends = never
+        cable = Cable,
+        number = Number,
+        is_shared = false,
+        quiet_ticks = 0,
+        round_trip = epmesh_round_trip:cancel(S#resume.round_trip),
+        grace_ends = never
     },
     {Effects, Next} = become(flows, Before, Fresh),
     {Effects ++ [{use, Cable, Number, Opening}], Next}.
 
-become(Status, Effects, #resume{status = Status} = S) -> {Effects, S};
-become(Status, Effects, S) -> {Effects ++ [{report, Status}], S#resume{status = Status}}.
+become(Status, Effects, #resume{status = Status} = S) ->
+    {Effects, S};
+become(Status, Effects, #resume{status = Before, round_trip = RoundTrip} = S) ->
+    %% The end of a silence may show a false alarm, even if a new cable has ended it.
+    Next =
+        case {Before, Status} of
+            {silent, flows} -> epmesh_round_trip:back_off(RoundTrip);
+            _ -> epmesh_round_trip:cancel(RoundTrip)
+        end,
+    {Effects ++ [{report, Status}], S#resume{status = Status, round_trip = Next}}.
 
 finish(S) ->
     {[finish], ended(S)}.

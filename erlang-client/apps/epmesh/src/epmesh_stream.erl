@@ -13,6 +13,7 @@
 -export([new/0, send/2, finish/1, read/2, acknowledge/2, heartbeat/2, ping/1, break/1, resume/1]).
 -export([phase/1, sent/1, unacknowledged/1, received/1, window/0, send/3]).
 -export([keeps_only_ticks/1, are_ticks/1, quiet/1, is_quiet/1, awaits/1, owes_ack/1]).
+-export([is_pinging/1]).
 
 -export_type([stream/0]).
 
@@ -40,8 +41,8 @@
     phase = open :: phase(),
     is_complete = false :: boolean(),
     is_quiet = false :: boolean(),
-    %% Whether no bytes have arrived since the last call of ping/1.
-    has_pinged = false :: boolean(),
+    %% Where the oldest unanswered call of ping/1 was made. An ack that reaches it is the answer.
+    pinged_at = none :: position() | none,
     %% Invariant: kept has the bytes from acked to sent.
     kept = queue:new() :: queue:queue(binary()),
     acked = 0 :: position(),
@@ -99,7 +100,7 @@ is_quiet(#stream{is_quiet = IsQuiet}) -> IsQuiet.
 %% What the other end has a reason to send. An ack for data may be delayed, unlike the answer to a
 %% ping, a new cable or the end frame.
 -spec awaits(stream()) -> answer | ack | nothing.
-awaits(#stream{phase = Phase, has_pinged = HasPinged}) when Phase =/= open; HasPinged -> answer;
+awaits(#stream{phase = Phase, pinged_at = At}) when Phase =/= open; At =/= none -> answer;
 awaits(#stream{sent = Sent, acked = Acked}) when Sent > Acked -> ack;
 awaits(_S) -> nothing.
 
@@ -131,7 +132,12 @@ finish(#stream{phase = open} = S) -> {[?END], S#stream{is_complete = true, phase
 finish(S) -> {[], S#stream{is_complete = true}}.
 
 -spec ping(stream()) -> {iolist(), stream()}.
-ping(S) -> {if_open([?PING], S), S#stream{has_pinged = true}}.
+ping(#stream{phase = open, pinged_at = none} = S) -> {[?PING], S#stream{pinged_at = S#stream.sent}};
+ping(S) -> {if_open([?PING], S), S}.
+
+%% Whether a call of ping/1 is unanswered.
+-spec is_pinging(stream()) -> boolean().
+is_pinging(#stream{pinged_at = At}) -> At =/= none.
 
 %% Returns an ack if one is due. Held counts the received bytes that the consumer has not taken yet.
 %% They are not acknowledged, so they still occupy the sender's window.
@@ -157,14 +163,14 @@ break(S) -> S#stream{phase = broken}.
 -spec resume(stream()) -> {iolist(), stream()}.
 resume(#stream{received = Received} = S) ->
     %% The last ack or the quiet frame may have been lost with the old cable, so both are repeated.
-    Next = S#stream{phase = resuming, partial = <<>>, frames_until_ack = 0},
+    Next = S#stream{phase = resuming, partial = <<>>, frames_until_ack = 0, pinged_at = none},
     {[<<?CONTINUE, Received:64>> | [?QUIET || S#stream.is_quiet]], Next}.
 
 %% Parses the next bytes from the cable. The pieces need not end at frame boundaries.
 -spec read([binary()], stream()) ->
     {more | ended | malformed, Data :: [binary()], Reply :: iolist(), stream()}.
 read(Pieces, S) ->
-    read(Pieces, [], [], S#stream{has_pinged = false}).
+    read(Pieces, [], [], S).
 
 read([], Data, Reply, S) ->
     {more, lists:reverse(Data), Reply, S};
@@ -201,7 +207,7 @@ frame(<<?DATA, Size:32, Rest/bits>>, #stream{frames_until_ack = Frames} = S) whe
 frame(<<?ACK, Taken:64, Rest/bits>>, #stream{acked = Acked, kept = Kept} = S) when
     Taken >= Acked, Taken =< S#stream.sent
 ->
-    {Rest, [], S#stream{acked = Taken, kept = drop(Taken - Acked, Kept)}};
+    {Rest, [], note_answer(S#stream{acked = Taken, kept = drop(Taken - Acked, Kept)})};
 frame(<<?PING, Rest/bits>>, S) ->
     {Rest, [], S#stream{frames_until_ack = 0}};
 frame(<<?QUIET, Rest/bits>>, S) ->
@@ -216,6 +222,11 @@ frame(<<Type, _/bits>> = Start, S) when
     {<<>>, [], S#stream{partial = Start}};
 frame(_, _S) ->
     malformed.
+
+note_answer(#stream{pinged_at = At, acked = Acked} = S) when is_integer(At), Acked >= At ->
+    S#stream{pinged_at = none};
+note_answer(S) ->
+    S.
 
 left(0) -> <<>>;
 left(Bytes) -> Bytes.

@@ -105,10 +105,10 @@ handle_cast({event, {listed, Nodes}}, #state{reconnect = Reconnect} = State) ->
 handle_cast({probe_later, Pid, Ends}, #state{probes = Probes} = State) ->
     {noreply, plan_round(State#state{probes = epmesh_probes:add(Pid, Ends, Probes)})};
 handle_cast({late, Ends}, #state{probes = Probes} = State) ->
-    {noreply, probe(suspicion, epmesh_probes:suspect(late, Ends, Probes), State)};
+    {noreply, probe(suspicion, epmesh_probes:suspect(Ends, Probes), State)};
 handle_cast({event, {Cause, Pid, Ends} = Event}, State) when Cause =:= silent; Cause =:= broken ->
     Others = epmesh_probes:remove(Pid, State#state.probes),
-    {noreply, step(Event, probe(suspicion, epmesh_probes:suspect(Cause, Ends, Others), State))};
+    {noreply, step(Event, probe(suspicion, epmesh_probes:suspect(Ends, Others), State))};
 handle_cast({event, Event}, State) ->
     {noreply, step(Event, State)};
 handle_cast({give_up, Peer}, #state{given_up = GivenUp} = State) when is_map_key(Peer, GivenUp) ->

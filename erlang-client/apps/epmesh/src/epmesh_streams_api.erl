@@ -9,7 +9,8 @@
 -export([is_on/0, check_setting/0, address/2, listen/1, ticket/0, accepted/0, join/0, publish/1]).
 -export([rejoin/2, leave/0, find/1, resumed/0, exist/0, have_room/0, info/0, borrow/2]).
 -export([reached/0, is_reached/0, probe_later/1, late/1]).
--export([report/2, dialled/1, linked/1, listed/1, are_waiting/0, awaits/1, give_up/1, back/1]).
+-export([report/2, connected/2, dialled/1, linked/1, listed/1]).
+-export([are_waiting/0, awaits/1, give_up/1, back/1]).
 
 -define(SERVER, epmesh_streams).
 
@@ -124,12 +125,15 @@ probe_later(Ends) -> gen_server:cast(?SERVER, {probe_later, self(), Ends}).
 -spec late(epmesh_liveness:ends()) -> ok.
 late(Ends) -> gen_server:cast(?SERVER, {late, Ends}).
 
-%% Events for epmesh_reconnect. Carriers call report/2 and dialled/1, and the session calls linked/1
-%% and listed/1.
+%% Events for epmesh_reconnect. Carriers call report/2 and dialled/1, their attempts call
+%% connected/2, and the session calls linked/1 and listed/1.
 
 -spec report(epmesh_resume:status(), epmesh_liveness:ends()) -> ok.
 report(Status, Ends) when Status =:= silent; Status =:= broken -> event({Status, self(), Ends});
 report(_Status, _Ends) -> event({done, self()}).
+
+-spec connected(Carrier :: pid(), RoundTripMs :: non_neg_integer()) -> ok.
+connected(Carrier, RoundTripMs) -> event({connected, Carrier, RoundTripMs}).
 
 -spec dialled(cable | cut | failed) -> ok.
 dialled(Result) -> event({dialled, self(), Result}).

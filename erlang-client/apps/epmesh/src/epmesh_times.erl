@@ -160,10 +160,12 @@ default(tick) -> {pause, 500};
 default(heartbeat) -> {pause, 1000};
 %% Probes are sent this long after a tick, so that their answers have until the next one.
 default(probe_delay) -> {pause, 50};
-%% A cable counts as silent if expected bytes are this late, since its peer may have vanished.
+%% A cable counts as silent if expected bytes are this late, since its peer may have vanished. On a
+%% slow link, epmesh_round_trip raises that time up to max_silence.
 default(silence) -> {pause, 2000};
+default(max_silence) -> {pause, 30000};
 %% How long a stream waits for a new cable when the relay cannot tell whether the other node still
-%% runs. A running node reconnects within this time.
+%% runs. A running node reconnects within this time on a fast link.
 default(grace) -> {limit, 1000};
 %% How long the last bytes of a connection may wait for their receiver.
 default(drain) -> {pause, 60000};

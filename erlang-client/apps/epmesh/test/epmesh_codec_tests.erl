@@ -157,6 +157,11 @@ lookup_isRead_test() ->
 lookupOfNothing_isRead_test() ->
     ?assertEqual({answer, ?ANSWERED, {found, undefined}}, decoded("answer-lookup-nothing")).
 
+namesByPattern_differFromThePeersExampleOnlyInTheScope_test() ->
+    <<Start:9/binary, _Local, Rest/bits>> = golden("request-names-local-match"),
+    Request = epmesh_codec:request(16#01020304, {names, <<"räbbit*"/utf8>>}),
+    ?assertEqual(<<Start/binary, 0, Rest/binary>>, Request).
+
 names_areRead_test() ->
     {answer, ?ANSWERED, {part, true, [A, B]}} = decoded("answer-names"),
     ?assertMatch({<<"a@h1">>, {{10, 0, 0, 1}, 40001, 6}, _}, A),

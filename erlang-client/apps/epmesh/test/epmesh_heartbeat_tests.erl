@@ -79,7 +79,8 @@ suspicion_ofAStreamThatChecksItself_isSkipped_test() ->
 unansweredPing_makesTheStreamSilentAtTheThirdTick_test() ->
     Status = fun(Events) ->
         Step = fun(Event, Resume) -> element(2, epmesh_resume:step(Event, 0, Resume)) end,
-        epmesh_resume:status(lists:foldl(Step, epmesh_resume:new(cable, false), Events))
+        Measured = [ping_sent, ping_answered | Events],
+        epmesh_resume:status(lists:foldl(Step, epmesh_resume:new(cable, false), Measured))
     end,
     Two = [{tick, false}, {tick, false}],
     ?assertEqual(flows, Status([{pinged, false} | Two])),

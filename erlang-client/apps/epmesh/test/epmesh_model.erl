@@ -353,7 +353,8 @@ deliver(End, <<0:32, Rest/bits>>, W) ->
 deliver(End, <<Size:32, Message:Size/binary, Rest/bits>>, W) ->
     #side{got = Expected} = Side = side(End, W),
     <<Expected:32, _/bits>> = Message,
-    deliver(End, Rest, received(End, Expected + 1, put_side(End, Side#side{got = Expected + 1}, W)));
+    Counted = put_side(End, Side#side{got = Expected + 1}, W),
+    deliver(End, Rest, received(End, Expected + 1, Counted));
 deliver(End, Start, W) ->
     put_side(End, (side(End, W))#side{input = Start}, W).
 
@@ -391,7 +392,8 @@ keep_ticking(End, W) ->
     end.
 
 tick(End, W) ->
-    Ticked = handle_in_carrier(End, tick, put_side(End, (side(End, W))#side{is_ticking = false}, W)),
+    Side = side(End, W),
+    Ticked = handle_in_carrier(End, tick, put_side(End, Side#side{is_ticking = false}, W)),
     case epmesh_model_carrier:is_idle(carrier(End, Ticked)) of
         true -> Ticked;
         false -> keep_ticking(End, Ticked)
@@ -419,11 +421,11 @@ arrive(What, Id, End, W) ->
         _OfAnotherCable -> W
     end.
 
-dialled({cable, Id}, End, #world{cables = Cables} = W) ->
+dialled({cable, Id, StartedAt}, End, #world{cables = Cables} = W) ->
     case (map_get(Id, Cables))#cable.state of
         open ->
             Reported = reconnect(node_of(End), {dialled, End, cable}, W),
-            tell(End, {resume, {dialled, Id, none}}, Reported);
+            tell(End, {resume, {dialled, Id, StartedAt, none}}, Reported);
         _ ->
             dialled(failed, End, W)
     end;
@@ -454,10 +456,10 @@ execute({close, Id}, End, W) ->
 execute({report, flows}, End, W) ->
     reconnect(node_of(End), {done, End}, note({flows, End}, W));
 execute({report, Status}, End, W) ->
-    Suspected = suspect(Status, End, leave_probes(End, note({Status, End}, W))),
+    Suspected = suspect(End, leave_probes(End, note({Status, End}, W))),
     reconnect(node_of(End), {Status, End, ends(End)}, Suspected);
 execute(late, End, W) ->
-    suspect(late, End, W);
+    suspect(End, W);
 execute(probe_later, End, W) ->
     change_probes(End, fun(Probes) -> epmesh_probes:add(End, ends(End), Probes) end, W);
 execute({wake_after, Ms}, End, W) ->
@@ -495,15 +497,21 @@ set_flush(End, Wait, W) -> put_side(End, (side(End, W))#side{flush = Wait}, W).
 ask({ask_caller, _Ends, _Key}, End, #world{cut = none, settings = #{calls_back := true}} = W) ->
     There = delay(W),
     Asked = later(There, {carrier, other(End), {probe, suspicion}}, W),
-    later(There + delay(W), {flush_answer, End, true}, Asked);
+    later(There + delay(W), {flush_answer, End, notified}, Asked);
+ask({ask_caller, _Ends, _Key}, End, #world{cut = rule} = W) ->
+    later(rand:uniform(5), {flush_answer, End, cut}, W);
 ask({ask_caller, _Ends, _Key}, End, W) ->
-    later(?HUNG_MS, {flush_answer, End, false}, W).
+    later(?HUNG_MS, {flush_answer, End, failed}, W);
+ask({check_peer, _Ends}, End, #world{cut = network} = W) ->
+    later(1000, {flush_answer, End, failed}, W);
+ask({check_peer, _Ends}, End, W) ->
+    later(rand:uniform(5), {flush_answer, End, reachable}, W).
 
 %% The simulation of epmesh_streams, including the results of its reconnects and liveness checks.
 
-suspect(Cause, End, #world{probes = Probes} = W) ->
+suspect(End, #world{probes = Probes} = W) ->
     Node = node_of(End),
-    probe(suspicion, Node, epmesh_probes:suspect(Cause, ends(End), map_get(Node, Probes)), W).
+    probe(suspicion, Node, epmesh_probes:suspect(ends(End), map_get(Node, Probes)), W).
 
 probe(Kind, Node, {Ends, Probes}, #world{probes = All} = W) ->
     Tell = fun(End, Acc) -> later(0, {carrier, End, {probe, Kind}}, Acc) end,
@@ -560,7 +568,11 @@ dial({{_, Target} = Stream, caller} = End, #world{peers = Peers, nodes = Nodes} 
         {[], linked} ->
             %% A slow attempt makes the next one overlap with it.
             {Id, Dialled} = new_cable(Stream, W),
-            later(RoundTrip + hiccup(1500, W), {dialled, End, {cable, Id}}, Dialled);
+            Ms = hiccup(1500, W),
+            Measured = epmesh_model_carrier:round_trip(carrier(End, W)),
+            Estimate = epmesh_round_trip:estimate_ms(Measured),
+            Connected = later(Ms, {reconnect, node_of(End), {connected, End, Estimate}}, Dialled),
+            later(Ms + RoundTrip, {dialled, End, {cable, Id, W#world.now}}, Connected);
         _ ->
             later(rand:uniform(5), {dialled, End, failed}, W)
     end.

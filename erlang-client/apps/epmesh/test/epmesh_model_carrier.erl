@@ -3,7 +3,7 @@
 %% returns what the carrier would do outside of its process.
 -module(epmesh_model_carrier).
 
--export([new/3, handle/3, progress/2, status/1, cable/1, is_idle/1]).
+-export([new/3, handle/3, progress/2, status/1, cable/1, is_idle/1, round_trip/1]).
 
 -export_type([carrier/0, event/0, output/0]).
 
@@ -51,6 +51,9 @@ status(#carrier{resume = Resume}) -> epmesh_resume:status(Resume).
 -spec cable(carrier()) -> term() | none.
 cable(#carrier{cable = Cable}) -> Cable.
 
+-spec round_trip(carrier()) -> epmesh_round_trip:round_trip().
+round_trip(#carrier{resume = Resume}) -> epmesh_resume:round_trip(Resume).
+
 -spec is_idle(carrier()) -> boolean().
 is_idle(#carrier{stream = Stream, heartbeat = Heartbeat} = C) ->
     status(C) =:= ended orelse
@@ -65,7 +68,8 @@ progress(Ends, #carrier{role = Role, stream = Stream} = C) ->
         is_paused => false,
         is_broken => status(C) =:= broken orelse epmesh_stream:phase(Stream) =:= resuming,
         peer => map_get(peer, Ends),
-        ask_caller => hd([{Ends, key} || MayBeUnnoticed] ++ [none])
+        ask_caller => hd([{Ends, key} || MayBeUnnoticed] ++ [none]),
+        round_trip => round_trip(C)
     }.
 
 -spec handle(event(), Now :: integer(), carrier()) -> {[output()], carrier()}.
@@ -82,25 +86,25 @@ event({send, Bytes}, #carrier{stream = Stream, heartbeat = Heartbeat} = C) ->
             false -> C
         end,
     Sent = epmesh_stream:send(Bytes, epmesh_budget:min_window(), Acknowledged#carrier.stream),
-    write(Sent, Acknowledged#carrier{heartbeat = epmesh_heartbeat:sent(Bytes, Heartbeat)});
+    Next = Acknowledged#carrier{heartbeat = epmesh_heartbeat:sent(Bytes, Heartbeat)},
+    ping_if_due(data, write(Sent, Next));
 event({read, Bytes}, #carrier{stream = Before, heartbeat = Heartbeat, now = Now} = C) ->
     {more, Data, Reply, Stream} = epmesh_stream:read([Bytes], Before),
     Heard = C#carrier{heartbeat = epmesh_heartbeat:heard(Data, Now, Heartbeat)},
     Read = write({Reply, Stream}, output({deliver, iolist_to_binary(Data)}, Heard)),
-    Next =
-        case {epmesh_stream:phase(Before), epmesh_stream:phase(Stream)} of
-            {resuming, open} -> action(ping, step(continued, Read));
-            _ -> Read
-        end,
+    Next = lists:foldl(fun heard/2, Read, epmesh_heartbeat:events(Before, Stream)),
     write(epmesh_stream:acknowledge(0, Next#carrier.stream), Next);
 event(tick, #carrier{stream = Stream, heartbeat = Heartbeat} = C) ->
     join_probes(act(epmesh_heartbeat:tick(Stream, Heartbeat), C));
 event({probe, Kind}, #carrier{stream = Stream, heartbeat = Heartbeat, now = Now} = C) ->
     act(epmesh_heartbeat:probe(Kind, Now, Stream, Heartbeat), C);
 event(ping, C) ->
-    action(ping, C);
+    ping(C);
 event({resume, Event}, C) ->
     step(Event, C).
+
+heard(continued, C) -> ping(step(continued, C));
+heard(Event, C) -> step(Event, C).
 
 join_probes(#carrier{is_probed = IsProbed, stream = Stream} = C) ->
     case not IsProbed andalso epmesh_stream:is_quiet(Stream) andalso status(C) =:= flows of
@@ -111,10 +115,24 @@ join_probes(#carrier{is_probed = IsProbed, stream = Stream} = C) ->
 act({Actions, Heartbeat}, C) ->
     lists:foldl(fun action/2, C#carrier{heartbeat = Heartbeat}, Actions).
 
-action(ack, #carrier{stream = Stream} = C) -> write(epmesh_stream:heartbeat(0, Stream), C);
-action(ping, #carrier{stream = Stream} = C) -> write(epmesh_stream:ping(Stream), C);
-action(late, C) -> output(late, C);
-action(Event, C) -> step(Event, C).
+action(ack, #carrier{stream = Stream} = C) ->
+    write(epmesh_stream:heartbeat(0, Stream), C);
+action(ping, C) ->
+    ping_if_due(probe, C);
+action(late, C) ->
+    only_if(epmesh_round_trip:is_fast(round_trip(C)), fun(It) -> output(late, It) end, C);
+action(Event, C) ->
+    step(Event, C).
+
+ping(#carrier{stream = Stream} = C) ->
+    Pinged = write(epmesh_stream:ping(Stream), C),
+    only_if(epmesh_stream:awaits(Stream) =/= answer, fun(It) -> step(ping_sent, It) end, Pinged).
+
+ping_if_due(Reason, #carrier{stream = Stream} = C) ->
+    only_if(epmesh_heartbeat:is_ping_due(Reason, Stream, round_trip(C)), fun ping/1, C).
+
+only_if(true, Change, C) -> Change(C);
+only_if(false, _Change, C) -> C.
 
 step(Event, #carrier{resume = Before, now = Now} = C) ->
     {Effects, Resume} = epmesh_resume:step(Event, Now, Before),
@@ -124,6 +142,8 @@ execute({use, Cable, Number, _Opening}, #carrier{stream = Stream} = C) ->
     write(epmesh_stream:resume(Stream), output({use, Cable, Number}, C#carrier{cable = Cable}));
 execute(detach, #carrier{stream = Stream} = C) ->
     C#carrier{cable = none, stream = epmesh_stream:break(Stream)};
+execute(measure, C) ->
+    ping_if_due(measure, C);
 execute(finish, C) ->
     output(finish, C#carrier{cable = none});
 execute({report, _Status} = Report, C) ->

@@ -29,20 +29,12 @@ streams_toUnregisteredNodes_areAllProbed_test() ->
 brokenCable_probesTheWholeGroupOnceInARound_test() ->
     [Group, Other] = [{caller, <<"p1">>}, {caller, <<"p2">>}],
     All = with([{Group, 1}, {Group, 2}, {Group, 3}, {Other, 1}]),
-    Break = fun(Its, Probes) -> epmesh_probes:suspect(broken, ends(Its), Probes) end,
+    Break = fun(Its, Probes) -> epmesh_probes:suspect(ends(Its), Probes) end,
     {Due, Suspected} = Break(Group, epmesh_probes:remove({Group, 3}, All)),
     ?assertEqual([{Group, 1}, {Group, 2}], lists:sort(Due)),
     ?assertMatch({[], _}, Break(Group, Suspected)),
     ?assertMatch({[_], _}, Break(Other, Suspected)),
     ?assertMatch({[_, _], _}, Break(Group, element(2, epmesh_probes:next_round(Suspected)))).
-
-lateAnswers_inEachRound_probeTheWholeGroupInEveryFifth_test() ->
-    Group = {caller, <<"p">>},
-    Round = fun(_, Before) ->
-        epmesh_probes:suspect(late, ends(Group), element(2, epmesh_probes:next_round(Before)))
-    end,
-    {Due, _} = lists:mapfoldl(Round, with([{Group, 1}, {Group, 2}]), lists:seq(1, 7)),
-    ?assertEqual([2, 0, 0, 0, 0, 2, 0], lists:map(fun erlang:length/1, Due)).
 
 with(Ids) ->
     Add = fun({Group, _} = Id, Probes) -> epmesh_probes:add(Id, ends(Group), Probes) end,

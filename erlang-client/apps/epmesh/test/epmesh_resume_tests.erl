@@ -18,7 +18,8 @@ outages_belowTheTickTime_loseNoStreamAndNoByte_test() ->
 mutants_areCaught_test_() ->
     Mutants = [
         {epmesh_resume, "false}) -> broken", "false}) -> ended"},
-        {epmesh_resume, "true -> become(silent, [], S)", "true -> {[], S}"},
+        {epmesh_resume, "become(silent, [], S#resume{silent_since = Now})",
+            "{[], S#resume{silent_since = Now}}"},
         {epmesh_reconnect, "true -> reset_backoff(Id, Now, Now,",
             "true -> reset_backoff(Id, Now, infinity,"},
         {epmesh_reconnect, "Now + pause(Key, Now - Since)}", "Now + 1 + 0 * Since}"}

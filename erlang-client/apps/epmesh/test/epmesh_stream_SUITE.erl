@@ -23,7 +23,8 @@ long() ->
     [
         network_resetOrSilent_isUnnoticed,
         disconnects_duringOutage_areDetectedAfterwards,
-        duplicateName_peerRestarts_holderKeepsName
+        duplicateName_peerRestarts_holderKeepsName,
+        slowLink_connectsOnOneCable_andResumes
     ].
 
 quick() ->
@@ -43,6 +44,7 @@ quick() ->
         stop_whileAPeerIsDown_deliversAll,
         stop_afterASilentBreakThatTheCallerMisses_deliversAll,
         connect_toANodeThatHasJustEnded_awaitsNoPeer,
+        otherPeer_isReachable_onlyWhileItAnswers,
         streams_beyondTheLimit_arePlain,
         toolsAndNodesThatOptOut_haveNoCarrier,
         job_stopsRightAfterItsFirstConnection_deliversAll,
@@ -52,7 +54,12 @@ quick() ->
     ].
 
 groups() ->
-    [{timing, [], [stop_afterASilentBreakThatTheCallerMisses_deliversAll]}].
+    [
+        {timing, [], [
+            stop_afterASilentBreakThatTheCallerMisses_deliversAll,
+            stop_whenTheCallerAcceptsNoCable_awaitsItsProbe
+        ]}
+    ].
 
 suite() ->
     [{timetrap, {seconds, ?CASE_SECONDS}}].
@@ -385,6 +392,19 @@ stop_whileAPeerIsDown_deliversAll(Config) ->
 %% Only the caller can dial again. With many idle streams, its next probe of this one may come long
 %% after the target has stopped waiting. Here it never comes.
 stop_afterASilentBreakThatTheCallerMisses_deliversAll(Config) ->
+    stop_after_silent_break(fun(_Caller) -> ok end, fun(_Caller) -> ok end, Config).
+
+%% The target cannot notify the caller, whose probe comes long after flush_stuck.
+stop_whenTheCallerAcceptsNoCable_awaitsItsProbe(Config) ->
+    ClosePort = fun(Caller) -> call(Caller, {epmesh_streams_api, listen, [undefined]}) end,
+    ProbeLate = fun(Caller) ->
+        timer:sleep(8000),
+        [Carrier] = call(Caller, {epmesh_traffic, carriers, []}),
+        ok = call(Caller, {epmesh_carrier, probe, [Carrier, turn]})
+    end,
+    stop_after_silent_break(ClosePort, ProbeLate, Config).
+
+stop_after_silent_break(BeforeStop, AfterStop, Config) ->
     Proxy = epmesh_proxy:start(port(h1, Config)),
     Caller = quiet_caller(Proxy, Config),
     Target = node(h2, Config),
@@ -397,8 +417,10 @@ stop_afterASilentBreakThatTheCallerMisses_deliversAll(Config) ->
         Before =:= written(Caller)
     end),
     ok = epmesh_proxy:tell(Proxy, silence),
+    BeforeStop(Caller),
     ok = call(Target, {epmesh_traffic, send, [name(Caller), 1]}),
     stop(Target),
+    AfterStop(Caller),
     until(fun() -> call(Caller, {epmesh_traffic, count, []}) =:= 1 end),
     ok = epmesh_proxy:tell(Proxy, close).
 
@@ -411,6 +433,29 @@ stop_probes() ->
     ClearAll = fun(State) -> list_to_tuple(lists:map(Clear, tuple_to_list(State))) end,
     _ = sys:replace_state(epmesh_streams, ClearAll, ?HANG),
     ok.
+
+otherPeer_isReachable_onlyWhileItAnswers(Config) ->
+    [A, B] = [node(Host, Config) || Host <- [h1, h2]],
+    await_name(A, B),
+    Ends = call(A, {epmesh_liveness, locate, [#{other => atom_to_binary(name(B))}]}),
+    IsReachable = fun() -> call(A, {epmesh_liveness, is_peer_reachable, [Ends]}) end,
+    until(IsReachable),
+    Signal = fun(Name) -> fun(#{h2 := Peer} = All) -> epmesh_world:signal(Peer, Name), All end end,
+    change_peers(Signal("STOP"), Config),
+    until(fun() -> not IsReachable() end),
+    change_peers(Signal("CONT"), Config),
+    until(IsReachable).
+
+slowLink_connectsOnOneCable_andResumes(Config) ->
+    [A, B] = [node(Host, Config) || Host <- [h1, h2]],
+    {ok, _} = call(A, {epmesh, slow_cables, [name(A), name(B), #{latency => 2500}]}),
+    connect(A, B),
+    ?assertMatch(#{resumptions := 0}, info(A)),
+    stop_peer(h2, "KILL", Config),
+    start_peer(h2, "127.0.0.1", Config),
+    ?assertEqual(pong, call(A, {net_adm, ping, [name(B)]})),
+    ?assertMatch(#{resumptions := 1}, info(A)),
+    ok = call(A, {epmesh, fix_cables, []}).
 
 %% The node ends between the lookup and the connection. This test plays distribution's part.
 connect_toANodeThatHasJustEnded_awaitsNoPeer(Config) ->
