@@ -316,7 +316,8 @@ export const nodeMistakes = () => mesh.status?.mistakes ?? [];
 
 export const mistakenNodes = () => new Set(nodeMistakes().map((it) => it.node)).size;
 
-export const hasLoopbackHost = (name) => /@(localhost$|localhost\.|127\.|::1$)/.test(name);
+export const hasLoopbackHost = (name) =>
+    /@(localhost$|localhost\.|127(\.\d+){1,3}$|::1$)/.test(name);
 
 /** The other peer on whose loopback the node of an event runs, if so. Here its name means another node. */
 export const loopbackPeer = (event) => hasLoopbackHost(event.node)

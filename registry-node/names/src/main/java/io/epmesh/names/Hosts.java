@@ -9,7 +9,9 @@ final class Hosts {
 
     /// Whether a host part is a loopback name or address, such as `localhost` or 127.0.0.1.
     static boolean isLoopback(String host) {
-        return isLocalhost(host) || host.startsWith("127.") || host.equals("::1");
+        return isLocalhost(host)
+                || (host.startsWith("127.") && Addresses.parseLenient(host).isPresent())
+                || host.equals("::1");
     }
 
     /// Whether a host part is a name for loopback, not an address.

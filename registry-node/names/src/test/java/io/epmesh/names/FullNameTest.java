@@ -25,6 +25,18 @@ class FullNameTest {
                 .withMessageEndingWith("(expected: 1..255 characters, got 256)");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"127.0.0.1", "127.200.1.1", "127.1", "::1", "localhost"})
+    void hasLoopbackHost_loopback_isTrue(String host) {
+        assertThat(new FullName("a", host).hasLoopbackHost()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"127.example.com", "127.0.0.1.example.com", "127.0.0.256"})
+    void hasLoopbackHost_nameThatBeginsLikeLoopback_isFalse(String host) {
+        assertThat(new FullName("a", host).hasLoopbackHost()).isFalse();
+    }
+
     @Test
     void parse_missingAtSign_isRejected() {
         assertThatIllegalArgumentException()

@@ -99,13 +99,16 @@ public final class DefaultHostNames {
     }
 
     /// The names of the hosts that wrote mappings with a loopback host part. Mappings are sorted by
-    /// host, so only the loopback ranges are scanned.
+    /// host, so only the loopback ranges are scanned. Names such as `127.0.example.com` sort among
+    /// the addresses.
     private Stream<String> writersOfLoopbackMappings() {
         NameTable now = table.get();
         return Stream.of("127.0.0.0", "::1", "localhost", "localhost.")
                 .flatMap(first ->
                         now.mappings().tailSet(new FullName("!", first), true).stream()
-                                .takeWhile(FullName::hasLoopbackHost))
+                                .takeWhile(
+                                        it -> it.hasLoopbackHost() || it.host().startsWith("127.")))
+                .filter(FullName::hasLoopbackHost)
                 .flatMap(node -> now.mappingsOf(node).values().stream())
                 .flatMap(mapping -> mapping.writer().stream());
     }

@@ -49,6 +49,15 @@ class DefaultHostNamesTest {
         assertThat(renamed("new")).containsExactly("new", "h1");
     }
 
+    @Test
+    void formerName_whoseLoopbackMappingSortsAfterASimilarHostName_stays() {
+        mesh.describe(1, "10.0.0.1", "h1");
+        mesh.map("m@127.0.0.1.example.com", "10.0.0.9", 1);
+        mesh.map("m@127.0.1.1", "127.0.0.1", 1);
+
+        assertThat(renamed("new")).containsExactly("new", "h1");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"", "a b", "a@b", "a,b"})
     void name_thatNoNodeCanHave_isIgnored(String name) {
