@@ -436,6 +436,22 @@ class EpmeshTest {
         assertThat(err()).contains("trying the next peer: no peer answers at " + down);
     }
 
+    @Test
+    void peerVariable_firstOfAListLacksTheName_lookupAsksTheNext() {
+        FakeRelayMesh cutOff = new FakeRelayMesh();
+        cutOff.names = List.of();
+        try (SessionServer first = new SessionServer(cutOff, List.of())) {
+            environment.put(
+                    "EPMESH_PEER", "127.0.0.1:" + first.port() + ",127.0.0.1:" + server.port());
+
+            assertThat(run("lookup", "a@h1")).isZero();
+            assertThat(out()).contains("10.0.0.1:40001");
+            assertThat(run("lookup", "absent@h1")).isEqualTo(1);
+            // A short name means a node of the first peer's host.
+            assertThat(run("lookup", "a")).isEqualTo(1);
+        }
+    }
+
     /// The file is compared with the peer's settings. Other results are still reported.
     @Test
     void doctor_configFileDiffersFromPeer_isReported() throws Exception {

@@ -42,17 +42,20 @@ public final class LookupCommand implements Command {
     public int run() throws IOException {
         // Validate the name. The parser needs a host part, so a short name gets a dummy one.
         var _ = Arguments.node(node.contains("@") ? node : node + "@host");
-        return peer.query(client -> {
-            Optional<NodeEntry> found = client.lookup(node);
-            if (found.isEmpty()) {
-                peer.terminal().error(notFound(client));
-                return ExitCode.NO;
-            }
-            NodeEntry entry = found.get();
-            peer.print(
-                    NodeRows.of(List.of(entry), client.peers()), out -> MeshJson.node(out, entry));
-            return ExitCode.OK;
-        });
+        return peer.queryAbout(
+                node,
+                client -> {
+                    Optional<NodeEntry> found = client.lookup(node);
+                    if (found.isEmpty()) {
+                        peer.terminal().error(notFound(client));
+                        return ExitCode.NO;
+                    }
+                    NodeEntry entry = found.get();
+                    peer.print(
+                            NodeRows.of(List.of(entry), client.peers()),
+                            out -> MeshJson.node(out, entry));
+                    return ExitCode.OK;
+                });
     }
 
     private String notFound(MeshClient client) throws MeshClientException {

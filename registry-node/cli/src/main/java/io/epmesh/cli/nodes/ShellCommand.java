@@ -91,17 +91,19 @@ public final class ShellCommand implements Command {
         if (peer.format == Format.JSON && !print) {
             throw new UsageException("--format json needs --print");
         }
-        return peer.query(client -> {
-            try {
-                return show(command(find(client), cookie()));
-            } catch (NoShellException e) {
-                peer.terminal().error(String.valueOf(e.getMessage()));
-                return ExitCode.NO;
-            } catch (ConfigurationException e) {
-                peer.terminal().error(String.valueOf(e.getMessage()));
-                return ExitCode.USAGE;
-            }
-        });
+        PeerOptions.SessionAction open =
+                client -> {
+                    try {
+                        return show(command(find(client), cookie()));
+                    } catch (NoShellException e) {
+                        peer.terminal().error(String.valueOf(e.getMessage()));
+                        return ExitCode.NO;
+                    } catch (ConfigurationException e) {
+                        peer.terminal().error(String.valueOf(e.getMessage()));
+                        return ExitCode.USAGE;
+                    }
+                };
+        return isPattern() ? peer.query(open) : peer.queryAbout(pattern, open);
     }
 
     /// Reads the cookie for the connection check. Empty if no file was given or if it is a pipe,

@@ -14,6 +14,7 @@ import io.epmesh.api.report.Staleness;
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshClientException;
 import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.base.system.SystemResolver;
 import io.epmesh.cli.command.Arguments;
 import io.epmesh.cli.command.EndpointArgument;
 import io.epmesh.cli.command.ExitCode;
@@ -25,13 +26,12 @@ import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.cli.terminal.Timing;
 import io.epmesh.cli.terminal.Words;
 import io.epmesh.gossip.WriteOutcome;
+import io.epmesh.names.NodeEntry;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -44,6 +44,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The options of all commands that contact a peer: which peer, and the output format.
 public final class PeerOptions {
+    private static final Duration RESOLVE_TIMEOUT = Duration.ofSeconds(2);
+
+    /// How long a listed peer gets to look up a node, after another has answered.
+    private static final Duration OTHER_PEER_TIMEOUT = Duration.ofSeconds(1);
 
     private final Terminal terminal;
     private final Set<Staleness> warnings = new HashSet<>();
@@ -103,6 +107,40 @@ public final class PeerOptions {
     /// Runs an action in a read-only session. A failure is printed as one sentence.
     public int query(SessionAction action) throws IOException {
         return withSession(this::connect, action);
+    }
+
+    /// Like [#query], but if the peer does not know a full name, uses another listed peer that
+    /// does. The first peer may be cut off from the mesh.
+    public int queryAbout(String node, SessionAction action) throws IOException {
+        return withSession(() -> connectAbout(node), action);
+    }
+
+    private MeshClient connectAbout(String node)
+            throws ConfigurationException, MeshClientException {
+        PeerList peers = peers(sources());
+        boolean hasChoice = node.contains("@") && peers.ownOrAll().size() > 1;
+        return hasChoice
+                ? connect(bestInformed(peers.ownOrAll(), node), timing().session(), "")
+                : connect(peers.ownFirst(), timing().session(), "");
+    }
+
+    /// The first of the peers that know most about a node. Fails if none answers.
+    private EndpointArgument bestInformed(List<EndpointArgument> peers, String node)
+            throws MeshClientException {
+        Map<Knowledge, EndpointArgument> answers = new EnumMap<>(Knowledge.class);
+        for (int i = 0; i < peers.size() && !answers.containsKey(Knowledge.UP); i++) {
+            Duration timeout =
+                    answers.isEmpty() ? timing().session() : timing().limit(OTHER_PEER_TIMEOUT);
+            try (MeshClient client = connect(peers.get(i), timeout, "")) {
+                answers.putIfAbsent(Knowledge.of(client.lookup(node)), peers.get(i));
+            } catch (MeshClientException e) {
+                if (answers.isEmpty() && i == peers.size() - 1) {
+                    throw e;
+                }
+                terminal.error("warning: skipping a listed peer: " + e.getMessage());
+            }
+        }
+        return answers.values().iterator().next();
     }
 
     private int withSession(Connector connector, SessionAction action) throws IOException {
@@ -220,12 +258,13 @@ public final class PeerOptions {
 
     /// Opens a session that only reads. It does not need the token, so none is read.
     public MeshClient connect() throws ConfigurationException, MeshClientException {
-        return connect(timing().session());
+        return connect(peers(sources()).ownFirst(), timing().session(), "");
     }
 
-    /// Opens a read-only session, with the given timeout for the whole session.
+    /// Opens a read-only session, with the given timeout for the whole session. If this host's peer
+    /// is listed, no other is tried, because a node would not use it.
     public MeshClient connect(Duration timeout) throws ConfigurationException, MeshClientException {
-        return connect(sources(), timeout, "");
+        return connect(peers(sources()).ownOrAll(), timeout, "");
     }
 
     /// Opens a session with the token, if there is one. A package's launcher names the service's
@@ -237,7 +276,7 @@ public final class PeerOptions {
             environment.putIfAbsent("EPMESH_OPERATOR_FILE", packaged);
         }
         Sources sources = sources(environment);
-        return connect(sources, timing().session(), token(sources));
+        return connect(peers(sources).ownFirst(), timing().session(), token(sources));
     }
 
     public Sources sources() throws ConfigurationException {
@@ -312,13 +351,15 @@ public final class PeerOptions {
         }
     }
 
-    /// Opens a session with the first peer that grants one, or reports why the last has not. This
-    /// host's own peer is tried first, because only it accepts writes.
-    private MeshClient connect(Sources sources, Duration timeout, String token)
-            throws ConfigurationException, MeshClientException {
-        List<EndpointArgument> peers =
-                new ArrayList<>(EndpointArgument.ofPeers(sources, terminal.environment()));
-        peers.sort(Comparator.comparing(it -> !isOnThisHost(it)));
+    private PeerList peers(Sources sources) throws ConfigurationException {
+        return PeerList.of(
+                EndpointArgument.ofPeers(sources, terminal.environment()),
+                SystemResolver.within(timing().limit(RESOLVE_TIMEOUT), SystemResolver::resolve));
+    }
+
+    /// Opens a session with the first peer that grants one, or reports why the last has not.
+    private MeshClient connect(List<EndpointArgument> peers, Duration timeout, String token)
+            throws MeshClientException {
         for (EndpointArgument peer : peers.subList(0, peers.size() - 1)) {
             try {
                 return connect(peer, timeout, token);
@@ -329,18 +370,10 @@ public final class PeerOptions {
         return connect(peers.getLast(), timeout, token);
     }
 
-    private static boolean isOnThisHost(EndpointArgument peer) {
-        String host = peer.host().orElseGet(PeerOptions::loopback);
-        return OwnAddresses.containsLiteral(host) || HostFacts.readNames().contains(host);
-    }
-
     private static MeshClient connect(EndpointArgument address, Duration timeout, String token)
             throws MeshClientException {
         return MeshClient.connect(
-                address.host().orElseGet(PeerOptions::loopback),
-                address.port().orElseThrow(),
-                timeout,
-                token);
+                PeerList.host(address), address.port().orElseThrow(), timeout, token);
     }
 
     public static String loopback() {
@@ -352,6 +385,17 @@ public final class PeerOptions {
         switch (format) {
             case TABLE -> terminal.out().println(text);
             case JSON -> json(out -> MeshJson.texts(out, Map.of("result", "done")));
+        }
+    }
+
+    /// What a peer knows about a node, best first.
+    private enum Knowledge {
+        UP,
+        ORPHANED,
+        NONE;
+
+        static Knowledge of(Optional<NodeEntry> entry) {
+            return entry.map(it -> it.state() == NodeEntry.State.UP ? UP : ORPHANED).orElse(NONE);
         }
     }
 

@@ -1,0 +1,50 @@
+package io.epmesh.cli.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.cli.command.EndpointArgument;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+final class PeerListTest {
+    private static final Map<String, String> DNS =
+            Map.of("here.test", "127.0.1.1", "far.test", "192.0.2.1");
+    private static final EndpointArgument HERE = peer("here.test");
+    private static final EndpointArgument FAR = peer("far.test");
+    private static final EndpointArgument UNKNOWN = peer("unknown.test");
+
+    @Test
+    void name_thatResolvesToThisHost_hasPriority() {
+        PeerList peers = resolved(FAR, UNKNOWN, HERE);
+
+        assertThat(peers.ownOrAll()).containsExactly(HERE);
+        assertThat(peers.ownFirst()).containsExactly(HERE, FAR, UNKNOWN);
+    }
+
+    @Test
+    void list_withoutThisHost_keepsItsOrder() {
+        assertThat(resolved(UNKNOWN, FAR).ownOrAll()).containsExactly(UNKNOWN, FAR);
+    }
+
+    @Test
+    void ownAddress_needsNoResolver() {
+        PeerList peers =
+                PeerList.of(
+                        List.of(FAR, peer("127.0.0.1")),
+                        host -> {
+                            throw new AssertionError("resolved " + host);
+                        });
+
+        assertThat(peers.ownOrAll()).containsExactly(peer("127.0.0.1"));
+    }
+
+    private static PeerList resolved(EndpointArgument... peers) {
+        return PeerList.of(List.of(peers), host -> Optional.ofNullable(DNS.get(host)));
+    }
+
+    private static EndpointArgument peer(String host) {
+        return new EndpointArgument(Optional.of(host), Optional.of(4369));
+    }
+}
