@@ -88,9 +88,11 @@ by_name(_Name, _Host, _Family, _Fallback, NotInMesh) ->
     NotInMesh.
 
 %% Whether the lookup returned a listener of the local relay, which must not be bypassed. Those
-%% listeners are on loopback, and their ports differ from the node's registered port.
-is_relay({ok, Address, Port, _}, #{port := Listed}) ->
-    Port =/= Listed andalso epmdless_compat:is_loopback(Address).
+%% listeners are on loopback. Their ports can equal the registered port only by chance, and only for
+%% a node of another host.
+is_relay({ok, Address, Port, _}, #{port := Listed, address := At}) ->
+    epmdless_compat:is_loopback(Address) andalso
+        (Port =/= Listed orelse is_tuple(At) andalso not epmesh_container:is_own_address(At)).
 
 against_name(#{source := mapping}, _Host, _Family, none, InMesh) ->
     InMesh;

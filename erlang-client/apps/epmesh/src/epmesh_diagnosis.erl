@@ -372,12 +372,11 @@ first_cut(Node) ->
 %% another node name. Cuts apply only to relayed connections, so not if Port is the node's own.
 check_cuts(Node, Port) ->
     case epmesh_directory:lookup(Node) of
-        {ok, #{port := Port}} ->
-            ok;
-        {ok, _} ->
-            case cuts(Node) of
+        {ok, #{port := Registered} = Entry} ->
+            IsRelayed = Port =/= Registered orelse epmesh_via:carries(Entry),
+            case IsRelayed andalso cuts(Node) of
                 [Rule | _] -> pang(cut, #{order => Rule});
-                [] -> ok
+                _DirectOrUncut -> ok
             end;
         {error, not_found} ->
             ok;

@@ -60,7 +60,8 @@ is_in(Host, Hosts) -> lists:member(Host, Hosts).
 -spec is_loopback(Host :: binary()) -> boolean().
 is_loopback(<<"localhost">>) -> true;
 is_loopback(<<"::1">>) -> true;
-is_loopback(<<"127.", _/bits>>) -> true;
+is_loopback(<<"127.", _/bits>> = Host) ->
+    inet:parse_ipv4_address(binary_to_list(Host)) =/= {error, einval};
 is_loopback(_) -> false.
 
 host_part(Node) ->

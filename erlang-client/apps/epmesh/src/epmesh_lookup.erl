@@ -28,7 +28,7 @@
 %% its host's name.
 -spec address_please(name(), host(), inet | inet6) -> found().
 address_please(Name, Host, Family) ->
-    best(find(Name, Host, Family), Family).
+    untagged(best(find(Name, Host, Family), Family)).
 
 best({listed, Listed, Found}, Family) ->
     corrected(best(Found, Family), Listed, Family);
@@ -40,7 +40,7 @@ best({stream, Node, Listener}, Family) ->
     %% it uses the relay's port, where the relay reads its host from the handshake.
     case node() =/= nonode@nohost andalso epmesh_streams_api:have_room() of
         true -> via(Node, Family);
-        false -> Listener
+        false -> {relayed, Listener}
     end;
 best(Found, _Family) ->
     Found.
@@ -49,19 +49,23 @@ best(Found, _Family) ->
 %% stream, and does not wait during an outage. Used by epmesh:diagnose/1.
 -spec plain_address(name(), host(), inet | inet6) -> found().
 plain_address(Name, Host, Family) ->
-    without_stream(find(Name, Host, Family), Family).
+    untagged(without_stream(find(Name, Host, Family), Family)).
 
 without_stream({listed, Listed, Found}, Family) ->
     corrected(without_stream(Found, Family), Listed, Family);
 without_stream({stream, _Node, Listener}, _Family) ->
-    Listener;
+    {relayed, Listener};
 without_stream({outage, Node, {outage, _Whose, Route}, Direct}, Family) ->
     follow(Route, Node, Family, Direct);
 without_stream(Found, _Family) ->
     Found.
 
-%% Lets epmesh_direct correct the address and port of a direct connection. A port other than the
-%% registered one belongs to a relay, and needs no correction.
+untagged({relayed, Found}) -> Found;
+untagged(Found) -> Found.
+
+%% Lets epmesh_direct correct the address and port of a direct connection. A proxy's port may equal
+%% the registered one by chance, so it has the tag `relayed`. A route from the peer has no tag, and
+%% leads to the relay if its port is not the registered one.
 corrected({ok, Address, Port, Version} = Found, {_, {_, Port, _}, Record}, Family) ->
     case self() =:= whereis(net_kernel) of
         true ->
@@ -165,8 +169,11 @@ loopback_host(Node) ->
     case host_part(Node) of
         <<"localhost">> -> {ok, {127, 0, 0, 1}};
         <<"::1">> -> {ok, {0, 0, 0, 0, 0, 0, 0, 1}};
-        <<"127.", _/bits>> = Host -> {ok, binary_to_list(Host)};
-        _ -> error
+        Host ->
+            case epmesh_hosts:is_loopback(Host) of
+                true -> {ok, binary_to_list(Host)};
+                false -> error
+            end
     end.
 
 host_part(<<$@, Host/bits>>) -> Host;
@@ -196,7 +203,7 @@ is_carried(Node) ->
 via(Node, Family) ->
     case self() =/= whereis(net_kernel) andalso epmesh_via:listen(Node, Family) of
         false -> {ok, any(Family)};
-        {ok, Address, Port} -> {ok, Address, Port, version(epmesh_names:endpoint(Node))};
+        {ok, Address, Port} -> {relayed, {ok, Address, Port, version(epmesh_names:endpoint(Node))}};
         {error, _} = Error -> Error
     end.
 
@@ -237,8 +244,31 @@ unknown(Node, Host, Family) ->
         false ->
             case epmesh_directory:ask(Node, ms(ask)) of
                 {ok, {_, Endpoint, _} = Listed} -> {listed, Listed, known(Node, Endpoint, Family)};
-                _ -> unlisted(Node, resolve(Host, Family), Family)
+                _ -> resolve_unlisted(Node, Host, Family)
             end
+    end.
+
+%% A silent name server takes longer than distribution waits. So while the answer is late, the
+%% mappings of the host are tried.
+resolve_unlisted(Node, Host, Family) ->
+    {_, Query} = spawn_monitor(fun() -> exit(resolve(Host, Family)) end),
+    case await(Query, ms(resolve)) of
+        pending ->
+            case unlisted(Node, pending, Family) of
+                pending ->
+                    unlisted(Node, await(Query, infinity), Family);
+                Found ->
+                    true = demonitor(Query, [flush]),
+                    Found
+            end;
+        Resolved ->
+            unlisted(Node, Resolved, Family)
+    end.
+
+await(Query, Timeout) ->
+    receive
+        {'DOWN', Query, process, _, Answer} -> Answer
+    after Timeout -> pending
     end.
 
 %% A host without a peer can have nodes without a mapping, such as a remote shell. If the system
