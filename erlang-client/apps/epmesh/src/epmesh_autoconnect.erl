@@ -201,7 +201,8 @@ refresh(#state{subscribed = Subscribed} = State) ->
     case epmesh:names() of
         {error, _} ->
             Now;
-        Entries ->
+        Listed ->
+            Entries = epmesh_other_peers:add_names(Listed),
             Search = epmesh_problems:listed(Entries, State#state.search),
             Now#state{targets = targets(Entries, now_ms(), Now), search = Search}
     end.

@@ -3,6 +3,7 @@
 -module(epmesh_connector).
 
 -export([start/1, start/2, dialled/1, peers/0, is_on_this_host/1, describe/0, describe/1]).
+-export([unresolved/0, resolving_to_this_host/1]).
 -export([check_setting/0, parse_list/2, parse/2, epmd_port/0]).
 
 -export_type([peer/0, result/0]).
@@ -19,8 +20,8 @@
 start(Family) ->
     start(Family, any).
 
-%% Like start/1, but tries only the first peer, or the given one.
--spec start(inet | inet6, any | first | peer()) -> {pid(), Monitor :: reference()}.
+%% Like start/1, but tries only the given peer.
+-spec start(inet | inet6, any | peer()) -> {pid(), Monitor :: reference()}.
 start(Family, Which) ->
     Owner = self(),
     {_, _} = spawn_opt(fun() -> exit(connect(Owner, Family, Which)) end, [
@@ -52,7 +53,6 @@ connect(Owner, Family, Which) ->
     end.
 
 chosen(any, Peers) -> Peers;
-chosen(first, [First | _]) -> [First];
 chosen(Peer, _Peers) -> [Peer].
 
 hand_over(Socket, Owner) ->
@@ -120,6 +120,41 @@ is_on_this_host({[Address | _], _Port}) when is_tuple(Address) ->
 is_on_this_host({[Name], _Port} = Peer) ->
     epmesh_this_host:is_own_host(unicode:characters_to_binary(Name)) orelse
         lists:member(Peer, epmesh_shared_state:peers_on_host()).
+
+%% The listed peers of which only DNS can tell whether they are on this host. Returns [] if that
+%% makes no difference to the choice of a peer.
+-spec unresolved() -> [peer()].
+unresolved() ->
+    case peers() of
+        {ok, [_, _ | _] = Peers} ->
+            [Peer || {[Name], _} = Peer <- Peers, is_list(Name), not is_on_this_host(Peer)];
+        _OneOrMalformed ->
+            []
+    end.
+
+%% Asks DNS which of these peers are on this host. Resolves all names at once, because the node's
+%% start waits for this.
+-spec resolving_to_this_host([peer()]) -> [peer()].
+resolving_to_this_host(Peers) ->
+    Ask = fun(Peer) -> spawn_monitor(fun() -> exit(resolves_to_this_host(Peer)) end) end,
+    Queries = [{Peer, Ask(Peer)} || Peer <- Peers],
+    [Peer || {Peer, {_, Monitor}} <- Queries, exit_reason(Monitor) =:= true].
+
+exit_reason(Monitor) ->
+    receive
+        {'DOWN', Monitor, process, _, Reason} -> Reason
+    end.
+
+resolves_to_this_host({[Host | _], _Port}) ->
+    Answer =
+        case epmesh_resolver:address(Host, inet, ms(resolve)) of
+            {error, nxdomain} -> epmesh_resolver:address(Host, inet6, ms(resolve_local));
+            Ipv4 -> Ipv4
+        end,
+    case Answer of
+        {ok, Address} -> epmesh_this_host:is_own_address(Address);
+        {error, _} -> false
+    end.
 
 %% The peer's address as text, for log messages. Of a list, it is the peer that the session uses, or
 %% the whole list if none answers.

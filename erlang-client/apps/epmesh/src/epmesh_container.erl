@@ -7,7 +7,7 @@
 -module(epmesh_container).
 
 -export([extra/1, find/1, is_reserved/1, is_private_name/1, names/0, connect/0]).
--export([is_own_address/1]).
+-export([is_own_address/1, has_erlangs_epmd/0]).
 
 -import(epmesh_times, [ms/1]).
 
@@ -93,6 +93,14 @@ names() ->
         {ok, _} -> {error, closed};
         {error, econnrefused} -> {ok, []};
         {error, _} = Error -> Error
+    end.
+
+%% Whether the epmd on loopback is Erlang's own, which unlike epmesh_local_epmd answers DUMP_REQ.
+-spec has_erlangs_epmd() -> boolean().
+has_erlangs_epmd() ->
+    case ask(<<1:16, $d>>) of
+        {ok, <<_EpmdPort:32, _/bits>>} -> true;
+        _ -> false
     end.
 
 %% Connects to the container's epmd.

@@ -12,6 +12,7 @@
 
 -export([address/4, port/3, beside_mappings/1, probe/2, is_loopback/1]).
 
+-import(epmesh_resolver, [unless_slow/3]).
 -import(epmesh_times, [ms/1]).
 
 %% Linux's numbers.
@@ -59,22 +60,6 @@ is_own_name_without_address(Host) ->
 by_resolver(Host, Family) ->
     Resolve = fun() -> epmesh_resolver:address(Host, Family, ms(resolve_local)) end,
     unless_slow(Host, infinity, Resolve).
-
-%% After a timeout, queries about this name or address run in the background and count as timed out.
-%% That ends when one is answered in time, or ForMs after the last timeout.
-unless_slow(Host, ForMs, Query) ->
-    Ask = fun() ->
-        Answer = Query(),
-        ok = epmesh_shared_state:set_timed_out(Host, Answer =:= {error, timeout}),
-        Answer
-    end,
-    case epmesh_shared_state:has_timed_out(Host, ForMs) of
-        true ->
-            _ = spawn(Ask),
-            {error, timeout};
-        false ->
-            Ask()
-    end.
 
 %% Whether distribution connects through one network device only, and so cannot reach loopback.
 is_bound_to_device() ->

@@ -1,7 +1,7 @@
 %% The entries of the mesh: from this node's table if that has the answer, otherwise from the peer.
 -module(epmesh_directory).
 
--export([names/0, lookup/1, cached/1, ask/2, peer/1, has_address/2]).
+-export([names/0, lookup/1, lookup_at_peer/1, cached/1, ask/2, peer/1, has_address/2]).
 
 -import(epmesh_times, [ms/1]).
 
@@ -19,6 +19,15 @@ listed({error, _} = Error) -> Error.
 -spec lookup(Node :: binary()) ->
     {ok, epmesh_codec:node_info()} | {error, not_found | epmesh_session:failure()}.
 lookup(Node) ->
+    case cached(Node) of
+        undefined -> found(ask(Node, ms(request)));
+        Cached -> found({ok, Cached})
+    end.
+
+%% Like lookup/1, but does not ask the other listed peers for a name that the peer lacks.
+-spec lookup_at_peer(Node :: binary()) ->
+    {ok, epmesh_codec:node_info()} | {error, not_found | epmesh_session:failure()}.
+lookup_at_peer(Node) ->
     case cached(Node) of
         undefined -> found(epmesh_session:request({lookup, Node}, ms(request)));
         Cached -> found({ok, Cached})
@@ -38,7 +47,16 @@ cached(Node) ->
             not epmesh_session:is_responsive(),
     case NeedsNoCheck orelse epmesh_names:info(Node) of
         #{source := mapping} -> confirm_mapping(Node);
-        _ -> epmesh_names:find(Node)
+        _ -> confirm_orphan(epmesh_names:find(Node))
+    end.
+
+%% A peer that is cut off from the mesh keeps the other hosts' entries, and misses their restarts.
+confirm_orphan(undefined) ->
+    undefined;
+confirm_orphan({Node, _, _} = Cached) ->
+    case epmesh_shared_state:has_other_peers() andalso self() =/= whereis(net_kernel) of
+        true -> element(2, epmesh_other_peers:lookup(Node, {ok, Cached}));
+        false -> Cached
     end.
 
 %% A peer that has not joined the mesh may have lost its data, so its "not found" proves nothing.
@@ -55,24 +73,12 @@ confirm_mapping(Node) ->
             epmesh_names:find(Node)
     end.
 
-%% Asks for a node that is not cached. The session needs seconds to notice that its peer hangs or is
-%% unplugged, and a failed connection can make `global` disconnect the node. So if that peer is
-%% late, all peers in EPMESH_PEER are asked.
+%% Asks for a node that is not cached. If the peer is late or does not know the node, the other
+%% peers in EPMESH_PEER are asked.
 -spec ask(Node :: binary(), Timeout :: pos_integer()) ->
     {ok, epmesh_codec:node_record() | undefined} | {error, epmesh_session:failure()}.
 ask(Node, Timeout) ->
-    case epmesh_session:request({lookup, Node}, Timeout) of
-        {error, Late} = Error when Late =:= timeout; Late =:= closed ->
-            case epmesh_connector:peers() of
-                {ok, [_, _ | _] = Peers} ->
-                    ok = epmesh_session:hurry(),
-                    epmesh_exchange:ask_all(Peers, {lookup, Node}, ms(other_peers));
-                _ ->
-                    Error
-            end;
-        Answer ->
-            Answer
-    end.
+    epmesh_other_peers:lookup(Node, epmesh_session:request({lookup, Node}, Timeout)).
 
 %% Asks for a peer of the mesh by its id.
 -spec peer(Id :: binary()) -> {ok, epmesh_codec:peer()} | error.

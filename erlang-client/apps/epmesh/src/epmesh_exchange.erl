@@ -3,10 +3,12 @@
 %% nodes, or not yet.
 -module(epmesh_exchange).
 
--export([ask/3, ask_with_lag/3, ask_as_node/2, ask_over/3, ask_all/3]).
+-export([ask/3, ask_with_lag/3, ask_as_node/2, ask_over/3, ask_at/3]).
 -export([hold/4, connect/2, stream/4]).
 
 -export_type([check/0]).
+
+-import(epmesh_times, [ms/1]).
 
 %% Inspects the peer's first frame (the welcome), and decides whether to send the request.
 -type check() :: fun((epmesh_codec:welcome()) -> ok | {error, epmesh_session:failure()}).
@@ -47,9 +49,9 @@ closed(Error) ->
     {ok, term()} | {error, epmesh_session:failure()}.
 ask_over(Socket, Request, Timeout) ->
     Deadline = erlang:monotonic_time(millisecond) + Timeout,
-    case greet(Socket, epmesh_self:name(), <<>>, Request, fun any_peer/1, Deadline) of
-        {ok, Received} ->
-            case answer(Socket, Received, [], Deadline) of
+    case greet(Socket, epmesh_self:name(), <<>>, Deadline) of
+        {ok, _Welcome, Received} ->
+            case ask_now(ok, Socket, Request, Received, Deadline) of
                 {{ok, Answer, _Rest}, _Warnings} -> {ok, Answer};
                 {Error, _Warnings} -> Error
             end;
@@ -57,30 +59,16 @@ ask_over(Socket, Request, Timeout) ->
             Error
     end.
 
-%% Sends a request to all these peers at once, and returns the first answer.
--spec ask_all([epmesh_connector:peer()], epmesh_codec:request(), Timeout :: pos_integer()) ->
-    {ok, term()} | {error, no_peer}.
-ask_all(Peers, Request, Timeout) ->
-    Ask = fun(Peer) -> spawn_monitor(fun() -> exit(ask_at(Peer, Request, Timeout)) end) end,
-    first_answer(maps:from_list([{Monitor, Pid} || {Pid, Monitor} <- lists:map(Ask, Peers)])).
-
+%% Like ask_as_node/2, at this peer only. The timeout includes resolving its name and connecting.
+-spec ask_at(epmesh_connector:peer(), epmesh_codec:request(), Timeout :: pos_integer()) ->
+    {ok, term()} | {error, term()}.
 ask_at(Peer, Request, Timeout) ->
-    {_, Monitor} = epmesh_connector:start(inet, Peer),
-    receive
-        {'DOWN', Monitor, process, _, {connected, Socket}} -> ask_over(Socket, Request, Timeout);
-        {'DOWN', Monitor, process, _, _} -> {error, no_peer}
-    end.
-
-first_answer(Asking) when map_size(Asking) =:= 0 ->
-    {error, no_peer};
-first_answer(Asking) ->
-    receive
-        {'DOWN', Monitor, process, _, {ok, _} = Answer} when is_map_key(Monitor, Asking) ->
-            _ = [{demonitor(It, [flush]), exit(Pid, kill)} || {It, Pid} <- maps:to_list(Asking)],
-            Answer;
-        {'DOWN', Monitor, process, _, _} when is_map_key(Monitor, Asking) ->
-            first_answer(maps:remove(Monitor, Asking))
-    end.
+    epmesh_resolver:within(Timeout, fun() ->
+        case dial(Peer) of
+            {ok, Socket} -> ask_over(Socket, Request, Timeout);
+            Error -> Error
+        end
+    end).
 
 %% Like ask/3, but the connection stays open, and belongs to the caller.
 -spec hold(Token :: binary(), epmesh_codec:request(), check(), Timeout :: pos_integer()) ->
@@ -134,18 +122,63 @@ exchange(Own, Token, Request, Check, Timeout) ->
 
 %% Returns the result and the peer's warnings. The socket stays open only if the request succeeds.
 open(Own, Token, Request, Check, Timeout) ->
-    Deadline = erlang:monotonic_time(millisecond) + Timeout,
-    {Pid, Mon} = epmesh_connector:start(inet),
-    receive
-        {'DOWN', Mon, process, Pid, {connected, Socket}} ->
-            case greet(Socket, Own, Token, Request, Check, Deadline) of
-                {ok, Received} -> with_socket(Socket, answer(Socket, Received, [], Deadline));
-                Error -> with_socket(Socket, {Error, []})
+    case first_welcome(Own, Token, Timeout) of
+        {ok, Socket, Welcome, Received, Deadline} ->
+            with_socket(Socket, ask_now(Check(Welcome), Socket, Request, Received, Deadline));
+        Error ->
+            {Error, []}
+    end.
+
+%% Chooses a peer as the session does: this host's if it is listed, and otherwise the first that
+%% welcomes this VM. Only that peer gets the request, so a write is never sent twice.
+first_welcome(Own, Token, Timeout) ->
+    case epmesh_connector:peers() of
+        {ok, Peers} -> first_welcome(own_or_all(Peers), Own, Token, Timeout);
+        Malformed -> Malformed
+    end.
+
+%% If there is a session, it has already resolved the names.
+own_or_all(Peers) ->
+    Unresolved = [Peer || whereis(epmesh_sup) =:= undefined, Peer <- epmesh_connector:unresolved()],
+    case epmesh_connector:resolving_to_this_host(Unresolved) of
+        [] -> Peers;
+        Own -> Own
+    end.
+
+first_welcome([Last], Own, Token, Timeout) ->
+    welcome(Last, Own, Token, Timeout, Timeout);
+first_welcome([Peer | Others], Own, Token, Timeout) ->
+    case welcome(Peer, Own, Token, min(Timeout, ms(welcome)), Timeout) of
+        {error, _} = Error ->
+            case first_welcome(Others, Own, Token, Timeout) of
+                %% The earlier error may be a refusal, which says more.
+                {error, no_peer} -> Error;
+                Result -> Result
             end;
-        {'DOWN', Mon, process, Pid, {unreachable, {bad_peer, _} = Reason}} ->
-            {{error, Reason}, []};
-        {'DOWN', Mon, process, Pid, _} ->
-            {{error, no_peer}, []}
+        Welcomed ->
+            Welcomed
+    end.
+
+welcome(Peer, Own, Token, WelcomeMs, Timeout) ->
+    Began = erlang:monotonic_time(millisecond),
+    case dial(Peer) of
+        {ok, Socket} ->
+            case greet(Socket, Own, Token, Began + WelcomeMs) of
+                {ok, Welcome, Received} ->
+                    {ok, Socket, Welcome, Received, Began + Timeout};
+                Error ->
+                    ok = gen_tcp:close(Socket),
+                    Error
+            end;
+        Error ->
+            Error
+    end.
+
+dial(Peer) ->
+    {Pid, Mon} = epmesh_connector:start(inet, Peer),
+    receive
+        {'DOWN', Mon, process, Pid, {connected, Socket}} -> {ok, Socket};
+        {'DOWN', Mon, process, Pid, _} -> {error, no_peer}
     end.
 
 with_socket(Socket, {{ok, Answer, Rest}, Warnings}) ->
@@ -154,9 +187,8 @@ with_socket(Socket, Failed) ->
     ok = gen_tcp:close(Socket),
     Failed.
 
-%% Sends the hello, waits for the welcome, and sends the request. Returns any bytes that followed
-%% the welcome.
-greet(Socket, Own, Token, Request, Check, Deadline) ->
+%% Sends the hello. Returns the welcome, and any bytes that followed it.
+greet(Socket, Own, Token, Deadline) ->
     Shown =
         case is_of_this_host(Socket) of
             true -> Token;
@@ -165,7 +197,7 @@ greet(Socket, Own, Token, Request, Check, Deadline) ->
     case send(Socket, epmesh_codec:hello(Own, Shown, epmesh_connector:dialled(Socket))) of
         ok ->
             case frame(Socket, <<>>, Deadline) of
-                {{welcome, It}, Rest} -> ask_now(Check(It), Socket, Request, Rest);
+                {{welcome, It}, Rest} -> {ok, It, Rest};
                 {{error, 0, Code, Text}, _} -> {error, {Code, Text}};
                 {error, closed} -> {error, plain_epmd};
                 _ -> {error, no_peer}
@@ -182,12 +214,12 @@ is_of_this_host(Socket) ->
         _ -> false
     end.
 
-ask_now({error, _} = Refusal, _Socket, _Request, _Rest) ->
-    Refusal;
-ask_now(ok, Socket, Request, Rest) ->
+ask_now({error, _} = Refusal, _Socket, _Request, _Received, _Deadline) ->
+    {Refusal, []};
+ask_now(ok, Socket, Request, Received, Deadline) ->
     case send(Socket, epmesh_codec:request(1, Request)) of
-        ok -> {ok, Rest};
-        Error -> Error
+        ok -> answer(Socket, Received, [], Deadline);
+        Error -> {Error, []}
     end.
 
 answer(Socket, Received, Parts, Deadline) ->

@@ -10,7 +10,12 @@
 
 -import(epmesh_times, [ms/1]).
 
--record(state, {socket :: gen_tcp:socket() | undefined, retry :: reference() | undefined}).
+-record(state, {
+    socket :: gen_tcp:socket() | undefined,
+    retry :: reference() | undefined,
+    %% Whether the last registration was with Erlang's own epmd, and not with one inside a node.
+    had_erlangs_epmd = false :: boolean()
+}).
 
 -spec start_link() -> {ok, pid()} | {error, term()}.
 start_link() ->
@@ -38,10 +43,10 @@ handle_call(register, _From, State) ->
 handle_cast(register, State) ->
     {noreply, begin_registration(State)}.
 
-handle_info({tcp_closed, Socket}, #state{socket = Socket}) ->
-    {noreply, retry_after(ms(local_again))};
-handle_info({timeout, Timer, retry}, #state{retry = Timer}) ->
-    {noreply, attempt(epmesh_self:listener(), may_replace_epmd())};
+handle_info({tcp_closed, Socket}, #state{socket = Socket} = State) ->
+    {noreply, retry_after(ms(local_again), State)};
+handle_info({timeout, Timer, retry}, #state{retry = Timer} = State) ->
+    {noreply, attempt(epmesh_self:listener(), may_replace_epmd(State), State)};
 handle_info(_, State) ->
     {noreply, State}.
 
@@ -53,43 +58,27 @@ begin_registration(#state{socket = undefined, retry = undefined} = State) ->
         undefined ->
             State;
         Listener ->
-            {ok, [Asked | _] = Peers} = epmesh_connector:peers(),
-            Own = on_this_host(Peers),
+            {ok, Peers} = epmesh_connector:peers(),
+            %% With a peer (the epmesh daemon) on its host, the node must never bind the EPMD port,
+            %% not even while that peer is down.
+            Own = epmesh_connector:resolving_to_this_host(Peers),
             case Own =/= [] orelse is_peer_on_loopback() of
                 true ->
-                    ok = epmesh_shared_state:set_on_host(Own),
-                    _ = Own =:= [] orelse hd(Own) =:= Asked orelse epmesh_session:reconnect(),
+                    ok = epmesh_shared_state:set_on_host(),
+                    ok = epmesh_session:use_own(Own),
                     State;
                 false ->
-                    attempt(Listener, true)
+                    attempt(Listener, true, State)
             end
     end;
 begin_registration(State) ->
     State.
 
-%% Resolves all names at once, because the node's start waits for this.
-on_this_host(Peers) ->
-    Ask = fun(Peer) -> spawn_monitor(fun() -> exit(resolves_to_this_host(Peer)) end) end,
-    Queries = [{Peer, Ask(Peer)} || Peer <- Peers],
-    [Peer || {Peer, {_, Monitor}} <- Queries, exit_reason(Monitor) =:= true].
-
-exit_reason(Monitor) ->
-    receive
-        {'DOWN', Monitor, process, _, Reason} -> Reason
-    end.
-
-%% Whether a peer (the epmesh daemon) is configured to be on this host. The node must then never
-%% bind the EPMD port, not even while the peer is down.
-resolves_to_this_host({[Host | _], _Port}) ->
-    case epmesh_resolver:address(Host, inet, ms(resolve)) of
-        {ok, Address} -> epmesh_this_host:is_own_address(Address);
-        {error, _} -> false
-    end.
-
 %% Whether this node takes the port of an epmd that has ended. A host restarts its epmd, which then
-%% needs the port, and which unlike this node answers other hosts.
-may_replace_epmd() ->
-    epmesh_situation:place() =:= container orelse
+%% needs the port, and which unlike this node answers other hosts. A host in the peer's
+%% register-allow counts as a container, so the kind of the epmd matters too.
+may_replace_epmd(#state{had_erlangs_epmd = HadErlangs}) ->
+    (epmesh_situation:place() =:= container andalso not HadErlangs) orelse
         lists:member({start_epmd, ["false"]}, init:get_arguments()).
 
 %% Whether an epmesh peer listens at the local EPMD port. Registering there would give this node a
@@ -105,25 +94,25 @@ is_peer_on_loopback() ->
             false
     end.
 
-attempt(undefined, _MayServe) ->
+attempt(undefined, _MayServe, _State) ->
     #state{};
-attempt(#{node := Node, port := Port}, MayServe) ->
+attempt(#{node := Node, port := Port}, MayServe, State) ->
     case connect(Node, MayServe) of
         {ok, Socket} ->
             Own = #{node => Node, port => Port, highest => 6, lowest => 5},
             _ = gen_tcp:send(Socket, epmesh_alive:request(Own, epmesh_container:extra(Node))),
             case is_granted(Socket, <<>>) andalso inet:setopts(Socket, [{active, true}]) of
                 ok ->
-                    #state{socket = Socket};
+                    #state{socket = Socket, had_erlangs_epmd = epmesh_container:has_erlangs_epmd()};
                 _ ->
                     ok = gen_tcp:close(Socket),
-                    retry_after(ms(register_again))
+                    retry_after(ms(register_again), State)
             end;
         %% The next tool starts an epmd, and must find this node there.
         {error, econnrefused} when not MayServe ->
-            retry_after(ms(poll));
+            retry_after(ms(poll), State);
         {error, _} ->
-            retry_after(ms(register_again))
+            retry_after(ms(register_again), State)
     end.
 
 connect(Node, MayServe) ->
@@ -150,5 +139,5 @@ is_granted(Socket, Received) ->
             false
     end.
 
-retry_after(Ms) ->
-    #state{retry = erlang:start_timer(Ms, self(), retry)}.
+retry_after(Ms, State) ->
+    State#state{socket = undefined, retry = erlang:start_timer(Ms, self(), retry)}.

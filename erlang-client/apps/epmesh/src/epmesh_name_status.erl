@@ -116,15 +116,22 @@ next_status(mesh, #{peer := Peer}, Node, {doubtful, Since} = Before) ->
         _ -> Before
     end;
 next_status(mesh, #{peer := Peer}, Node, Before) ->
-    by_winner(epmesh_directory:lookup(Node), Peer, Before);
+    by_winner(epmesh_directory:lookup_at_peer(Node), Peer, Before);
 next_status(epmd, _, _, _) -> member;
 next_status(_, #{outage := {not_allowed, Text}}, _, _) -> {refused, not_allowed, Text};
 next_status({no, duplicate_name}, _, _, Before) -> taken(Before, now_ms());
 next_status({no, {not_allowed, Text}}, #{link := up}, Node, Before) ->
-    by_mapping(epmesh_directory:lookup(Node), Text, Before);
+    by_mapping(own_entry(Node), Text, Before);
 next_status({no, {Code, Text}}, #{link := up}, _, _) when is_binary(Text) -> {refused, Code, Text};
 next_status(_, #{link := up}, _, Before) -> Before;
 next_status(_, _, _, Before) -> without_peer(epmesh_self:is_relayed(), Before).
+
+%% A tool rarely has a mapping, so it would ask the other listed peers at every check.
+own_entry(Node) ->
+    case epmesh_situation:is_tool() of
+        true -> epmesh_directory:lookup_at_peer(Node);
+        false -> epmesh_directory:lookup(Node)
+    end.
 
 %% A node that may not register still holds its name if a mapping points to it. A mapping that
 %% points elsewhere may belong to another node with the same name.

@@ -2,7 +2,7 @@
 %% inet:getaddr/3 and gen_tcp:connect/4, so the client passes no host name to those functions.
 -module(epmesh_resolver).
 
--export([address/3, connect/4, within/2]).
+-export([address/3, connect/4, within/2, unless_slow/3]).
 
 -import(epmesh_times, [ms/1]).
 
@@ -67,6 +67,24 @@ connect_first([Address | Others], Port, Options, Timeout) ->
     case gen_tcp:connect(Address, Port, Options, Timeout) of
         {error, _} when Others =/= [] -> connect_first(Others, Port, Options, Timeout);
         Result -> Result
+    end.
+
+%% After a timeout, queries about this name, address or peer run in the background and count as
+%% timed out. That ends when one is answered in time, or ForMs after the last timeout.
+-spec unless_slow(Host :: term(), ForMs :: timeout(), fun(() -> Answer)) ->
+    Answer | {error, timeout}.
+unless_slow(Host, ForMs, Query) ->
+    Ask = fun() ->
+        Answer = Query(),
+        ok = epmesh_shared_state:set_timed_out(Host, Answer =:= {error, timeout}),
+        Answer
+    end,
+    case epmesh_shared_state:has_timed_out(Host, ForMs) of
+        true ->
+            _ = spawn(Ask),
+            {error, timeout};
+        false ->
+            Ask()
     end.
 
 %% Runs Ask in a separate process, which is killed after Timeout. That also closes its sockets.

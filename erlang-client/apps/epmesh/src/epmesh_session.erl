@@ -11,6 +11,7 @@
 
 -export([start_link/0, request/2, request_async/2, announce/0, retry/0, reconnect/0, info/0]).
 -export([subscribe/1, unsubscribe/1, has_joined/0, hurry/0, is_responsive/0]).
+-export([use_own/1, move_to/1]).
 -export([init/1, handle_continue/2, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
 -export_type([link/0, failure/0]).
@@ -42,6 +43,8 @@
         | {connecting, reference()}
         | {greeting, gen_tcp:socket()}
         | {up, gen_tcp:socket()},
+    %% The item of EPMESH_PEER that was dialled last; `any` before that, or if it is malformed.
+    peer = any :: epmesh_connector:peer() | any,
     %% How many more peers the current attempt may try.
     untried = 0 :: non_neg_integer(),
     welcome = #{} :: map(),
@@ -116,6 +119,18 @@ hurry() ->
 reconnect() ->
     gen_server:cast(?MODULE, reconnect).
 
+%% Restricts the session to these listed peers, which are on this host. Does nothing for [].
+-spec use_own([epmesh_connector:peer()]) -> ok.
+use_own(Peers) ->
+    _ = call({use_own, Peers}),
+    ok.
+
+%% Moves the session to another listed peer. Later requests and connections go to that peer.
+-spec move_to(epmesh_connector:peer()) -> ok.
+move_to(Peer) ->
+    _ = call({move_to, Peer}),
+    ok.
+
 -spec info() -> map().
 info() ->
     case call(info) of
@@ -160,11 +175,27 @@ init([]) ->
     ok = epmesh_connector:check_setting(),
     {ok, #state{watch = epmesh_watch:new()}, {continue, connect}}.
 
+%% A listed peer of this host has priority, so names are resolved before any peer is dialled.
 handle_continue(connect, State) ->
-    {noreply, connect(State)}.
+    case epmesh_connector:unresolved() of
+        [] ->
+            {noreply, connect(State)};
+        Peers ->
+            Resolve = fun() -> exit({own, epmesh_connector:resolving_to_this_host(Peers)}) end,
+            {_Pid, Mon} = spawn_monitor(Resolve),
+            {noreply, announce(State#state{link = {connecting, Mon}})}
+    end.
 
 handle_call({request, Request, Timeout}, From, State) ->
     {noreply, ask(From, Request, Timeout, State)};
+handle_call({use_own, Peers}, _From, State) ->
+    ok = remember_own(Peers),
+    {reply, ok, follow_list(State)};
+handle_call({move_to, Peer}, _From, State) ->
+    {ok, Peers} = epmesh_connector:peers(),
+    Before = lists:takewhile(fun(Listed) -> Listed =/= Peer end, Peers),
+    lists:foreach(fun(_) -> ok = epmesh_shared_state:skip_peer() end, Before),
+    {reply, ok, follow_list(State)};
 handle_call({subscribe, Pid}, _From, State) ->
     {reply, {ok, epmesh_watch:subscribe(Pid)}, State};
 handle_call({unsubscribe, Ref}, _From, State) ->
@@ -218,12 +249,18 @@ handle_info({tcp_error, Socket, Reason}, #state{link = {_, Socket}} = State) ->
     {noreply, fail(Reason, State)};
 handle_info({'DOWN', Mon, process, _, Result}, #state{link = {connecting, Mon}} = State) ->
     case Result of
+        {own, Peers} ->
+            ok = remember_own(Peers),
+            {noreply, connect(State)};
         {connected, Socket} -> {noreply, greet(Socket, State)};
         {unreachable, Reason} -> {noreply, fail({unreachable, Reason}, State)};
         Crash -> {noreply, fail({unreachable, Crash}, State)}
     end;
 handle_info({'DOWN', Mon, process, _, Result}, #state{probe = Mon} = State) ->
     {noreply, plain(Result, State#state{probe = undefined})};
+handle_info({'DOWN', _, process, _, {connected, Abandoned}}, State) when is_port(Abandoned) ->
+    ok = gen_tcp:close(Abandoned),
+    {noreply, State};
 handle_info({timeout, Timer, Event}, #state{timer = Timer} = State) ->
     {noreply, timer(Event, State#state{timer = undefined})};
 handle_info({timeout, Timer, forget}, #state{forget = Timer, watch = Watch} = State) ->
@@ -257,8 +294,34 @@ connect(State) ->
     announce(dial(State#state{untried = other_peers(), probe = undefined, probes = 0})).
 
 dial(State) ->
-    {_Pid, Mon} = epmesh_connector:start(inet, first),
-    stop_timer(State#state{link = {connecting, Mon}, received = <<>>}).
+    Peer = first_peer(),
+    {_Pid, Mon} = epmesh_connector:start(inet, Peer),
+    stop_timer(State#state{link = {connecting, Mon}, peer = Peer, received = <<>>}).
+
+first_peer() ->
+    case epmesh_connector:peers() of
+        {ok, [First | _]} -> First;
+        {error, _} -> any
+    end.
+
+remember_own([]) -> ok;
+remember_own(Peers) -> epmesh_shared_state:set_peers_on_host(Peers).
+
+%% Leaves the dialled peer if the list now begins with another, whatever the state of the link.
+follow_list(#state{peer = Dialled, link = Link} = State) ->
+    case Dialled =:= any orelse Dialled =:= first_peer() orelse Link of
+        true ->
+            State;
+        {up, _} ->
+            connect(fail(closed, State));
+        {greeting, Socket} ->
+            ok = gen_tcp:close(Socket),
+            connect(State);
+        {connecting, _} ->
+            connect(State);
+        {down, _} ->
+            State
+    end.
 
 other_peers() ->
     case epmesh_connector:peers() of
@@ -305,7 +368,9 @@ welcome(Welcome, #state{link = {greeting, Socket}, forget = Forget} = State) ->
     _ = is_reference(Forget) andalso erlang:cancel_timer(Forget),
     Features = maps:with([peer, ask_for_routes, through_peer, replaces_plain], Welcome),
     StreamAddress = epmesh_streams_api:address(Welcome, Socket),
-    ok = epmesh_shared_state:set_peer(Features#{stream_address => StreamAddress}),
+    ok = epmesh_shared_state:set_peer(Features#{
+        stream_address => StreamAddress, has_other_peers => other_peers() > 0
+    }),
     Up = State#state{
         link = {up, Socket},
         welcome = Welcome,
@@ -359,7 +424,7 @@ fail(Cause, #state{link = {Was, Socket}, requests = Requests, retry_ms = Ms} = S
 
 %% A refusal is a missing permission, which would otherwise show only when the other peers fail.
 report_skipped({not_allowed, Text}) ->
-    {ok, [Peer | _]} = epmesh_connector:peers(),
+    Peer = first_peer(),
     case not epmesh_situation:is_tool() andalso epmesh_shared_state:is_first_warning(Peer) of
         true ->
             Format = "epmesh: the peer at ~ts refuses this node, which asks the next one: ~ts",

@@ -8,7 +8,8 @@
 -export([peer_id/0, set_outage/1, outage/0, is_first_warning/1]).
 -export([set_current_generation/1, current_generation/0]).
 -export([set_left/0, has_peer_left/0, skip_peer/0, skipped_peers/0]).
--export([set_has_remote_peer/1, set_on_host/1, has_remote_peer/0, peers_on_host/0]).
+-export([set_has_remote_peer/1, set_on_host/0, has_remote_peer/0]).
+-export([set_peers_on_host/1, peers_on_host/0, has_other_peers/0]).
 -export([set_may_register/1, may_register/0, set_timed_out/2, has_timed_out/2]).
 -export([set_host/2, host/1, set_registration/1, registration/0]).
 -export([set_name_status/1, name_status/0, set_problems/1, problems/0]).
@@ -20,6 +21,7 @@
     through_peer := boolean(),
     replaces_plain := boolean(),
     stream_address := inet:ip_address() | undefined,
+    has_other_peers := boolean(),
     has_left => true
 }.
 -type registration() :: {epmesh_codec:registration() | undefined, inet | inet6}.
@@ -57,6 +59,10 @@ replaces_plain() -> of_peer(replaces_plain, false).
 -spec stream_address() -> inet:ip_address() | undefined.
 stream_address() -> of_peer(stream_address, undefined).
 
+%% Whether EPMESH_PEER lists other peers that this node may use.
+-spec has_other_peers() -> boolean().
+has_other_peers() -> of_peer(has_other_peers, false).
+
 %% The peer has said that it leaves the mesh. The next set_peer/1 clears this.
 -spec set_left() -> ok.
 set_left() -> set(peer, (get(peer, #{}))#{has_left => true}).
@@ -80,10 +86,10 @@ outage() -> get(outage, undefined).
 is_first_warning(Subject) ->
     ets:whereis(?MODULE) =:= undefined orelse ets:insert_new(?MODULE, {{warning, Subject}, true}).
 
-%% Whether the last attempt to resolve a name of this host, or to ask the epmd at a mapped address,
-%% timed out. Written by epmesh_direct, which also runs in VMs that have not started the client.
+%% Whether the last query about a host name, a mapped address or a listed peer timed out. Written by
+%% epmesh_resolver, which also runs in VMs that have not started the client.
 
--spec set_timed_out(Host :: binary() | inet:ip_address(), boolean()) -> ok.
+-spec set_timed_out(Host :: term(), boolean()) -> ok.
 set_timed_out(Host, HasTimedOut) ->
     try
         set({timed_out, Host}, HasTimedOut andalso erlang:monotonic_time(millisecond))
@@ -91,7 +97,7 @@ set_timed_out(Host, HasTimedOut) ->
         error:badarg -> ok
     end.
 
--spec has_timed_out(Host :: binary() | inet:ip_address(), WithinMs :: timeout()) -> boolean().
+-spec has_timed_out(Host :: term(), WithinMs :: timeout()) -> boolean().
 has_timed_out(Host, WithinMs) ->
     At = get({timed_out, Host}, false),
     is_integer(At) andalso erlang:monotonic_time(millisecond) - At < WithinMs.
@@ -104,19 +110,23 @@ skip_peer() -> set(skipped_peers, skipped_peers() + 1).
 -spec skipped_peers() -> non_neg_integer().
 skipped_peers() -> get(skipped_peers, 0).
 
+%% The items of EPMESH_PEER whose names resolve to this host. Written by epmesh_session.
+
+-spec set_peers_on_host([epmesh_connector:peer()]) -> ok.
+set_peers_on_host(Peers) -> set(peers_on_host, Peers).
+
+-spec peers_on_host() -> [epmesh_connector:peer()].
+peers_on_host() -> get(peers_on_host, []).
+
 %% Whether EPMESH_PEER seems to name only other hosts. Written by epmesh_sup.
 
 -spec set_has_remote_peer(boolean()) -> ok.
 set_has_remote_peer(Has) -> set(has_remote_peer, Has).
 
 %% Overrides set_has_remote_peer/1: epmesh_local_registration has found a peer on this node's host.
-%% Peers are the items of EPMESH_PEER that resolve to this host, which may be none.
 
--spec set_on_host(Peers :: [epmesh_connector:peer()]) -> ok.
-set_on_host(Peers) -> set(on_host, Peers).
-
--spec peers_on_host() -> [epmesh_connector:peer()].
-peers_on_host() -> get(on_host, []).
+-spec set_on_host() -> ok.
+set_on_host() -> set(on_host, true).
 
 -spec has_remote_peer() -> boolean() | unknown.
 has_remote_peer() -> get(on_host, false) =:= false andalso get(has_remote_peer, unknown).

@@ -58,8 +58,10 @@ default(last_retry) -> {pause, 2000};
 default(hurried_retry) -> {pause, 100};
 %% Timeout for a request to the peer during connection setup, which can continue without the answer.
 default(ask) -> {limit, 1000};
-%% Timeout for asking all peers of a list, after the session's own has been late.
+%% Timeout for asking the other peers of a list, if the session's own is late or lacks a name.
 default(other_peers) -> {limit, 1000};
+%% After one of them has not answered in that time, lookups do not wait for it for this long.
+default(silent_peer) -> {limit, 60000};
 %% Timeout for a request to the peer that a program or person waits for.
 default(request) -> {limit, 5000};
 %% How long cached names are kept after the peer has restarted, since it may not know them until it

@@ -17,6 +17,12 @@ all() ->
         firstPeer_hangs_nodeUsesTheSecond,
         firstPeer_hangs_lookupAsksTheSecondMeanwhile,
         firstPeer_isKilled_nodeMovesToTheSecond,
+        firstPeer_cannotServe_vmThatIsNoNodeUsesTheSecond,
+        firstPeer_isCutOff_nodeFindsTheSecondsNodesAndMovesOnce,
+        firstPeer_isCutOff_autoConnectFindsTheCluster,
+        firstPeer_isCutOff_vmThatIsNoNodeFindsTheSecondsNodes,
+        secondPeer_hangs_isAwaitedOnceForAnUnknownName,
+        session_isStillGreeting_movesWhenAsked,
         allPeers_areDown_nodeUsesTheFirstThatStarts,
         malformedList_isLoggedOnce
     ].
@@ -42,12 +48,7 @@ firstPeer_isErlangsEpmd_nodeUsesTheSecondAtOnce(Config) ->
 
 firstPeer_refusesTheNode_nodeSaysSoAndUsesTheSecond(Config) ->
     Text = <<"may not read the mesh">>,
-    NotAllowed = <<255, 0:32, 4:16, 1, (byte_size(Text)):16, Text/binary>>,
-    Refuse = fun(Socket) ->
-        {ok, _Hello} = gen_tcp:recv(Socket, 0),
-        ok = gen_tcp:send(Socket, <<(byte_size(NotAllowed)):32, NotAllowed/binary>>)
-    end,
-    Node = uses_second_at_once(epmesh_world:listener(Refuse), Config),
+    Node = uses_second_at_once(refusing(Text), Config),
     until(fun() -> logged(Node, Text) =:= 1 end).
 
 firstPeer_hangs_nodeUsesTheSecond(Config) ->
@@ -71,6 +72,56 @@ firstPeer_isKilled_nodeMovesToTheSecond(Config) ->
     epmesh_world:kill(Peer),
     until(fun() -> registered_at(Node) =:= ?config(port, Config) end),
     ?assertEqual([], epmesh_world:crashes(Node)).
+
+firstPeer_cannotServe_vmThatIsNoNodeUsesTheSecond(Config) ->
+    Second = ?config(port, Config),
+    #{node := Other} = node_at(Second, Config),
+    #{port := Epmd} = epmesh_world:c_epmd(epmesh_world:free_port()),
+    Vm = start_vm([silent(), Epmd, refusing(<<"no">>), Second], #{welcome => 1000}, Config),
+    ?assertMatch({ok, _}, call(Vm, {epmesh, lookup, [Other]})),
+    ?assertEqual(ok, call(Vm, {epmesh, add_node, [by_vm@localhost, 8003]})),
+    Refused = start_vm([refusing(<<"no">>), epmesh_world:free_port()], #{}, Config),
+    ?assertEqual({error, {not_allowed, <<"no">>}}, call(Refused, {epmesh, names, []})).
+
+firstPeer_isCutOff_nodeFindsTheSecondsNodesAndMovesOnce(Config) ->
+    [First, Second] = Ports = [cut_off_peer(Config), ?config(port, Config)],
+    [#{node := Near}, #{node := Far}] = [node_at(Port, Config) || Port <- Ports],
+    Node = start_with(variable(Ports), #{args => ["-connect_all", "false"]}, Config),
+    ?assertEqual({error, not_found}, call(Node, {epmesh, lookup, [absent@localhost]})),
+    ?assertEqual(First, registered_at(Node)),
+    ?assertEqual(pong, call(Node, {net_adm, ping, [Far]})),
+    until(fun() -> registered_at(Node) =:= Second end),
+    %% The node is connected now, so it stays, and still finds the nodes of the first peer.
+    ?assertEqual(pong, call(Node, {net_adm, ping, [Near]})),
+    ?assertEqual(Second, registered_at(Node)),
+    ?assertEqual([], epmesh_world:crashes(Node)).
+
+firstPeer_isCutOff_autoConnectFindsTheCluster(Config) ->
+    Second = ?config(port, Config),
+    #{node := Other} = node_at(Second, Config),
+    Options = #{env => [{"EPMESH_AUTO_CONNECT", atom_to_list(Other)}]},
+    Node = start_with(variable([cut_off_peer(Config), Second]), Options, Config),
+    ?assertEqual([Other], call(Node, {erlang, nodes, []})).
+
+firstPeer_isCutOff_vmThatIsNoNodeFindsTheSecondsNodes(Config) ->
+    Second = ?config(port, Config),
+    #{node := Other} = node_at(Second, Config),
+    Vm = start_vm([cut_off_peer(Config), Second], #{}, Config),
+    ?assertMatch({ok, _}, call(Vm, {epmesh, lookup, [Other]})).
+
+%% The second lookup would wait for longer than the test does.
+secondPeer_hangs_isAwaitedOnceForAnUnknownName(Config) ->
+    Node = start([?config(port, Config), silent()], #{other_peers => ?SHORT}, Config),
+    Lookup = {epmesh, lookup, [absent@localhost]},
+    ?assertEqual({error, not_found}, call(Node, Lookup)),
+    ok = epmesh_world:set_timeouts(Node, #{other_peers => 2 * ?HANG}),
+    ?assertEqual({error, not_found}, call(Node, Lookup)).
+
+session_isStillGreeting_movesWhenAsked(Config) ->
+    Second = ?config(port, Config),
+    Node = start([silent(), Second], #{boot => ?SHORT, welcome => 2 * ?HANG}, Config),
+    ok = call(Node, {epmesh_session, move_to, [{[{127, 0, 0, 1}], Second}]}),
+    until(fun() -> registered_at(Node) =:= Second end).
 
 allPeers_areDown_nodeUsesTheFirstThatStarts(Config) ->
     [_, Second, _] = Ports = [epmesh_world:free_port() || _ <- [1, 2, 3]],
@@ -96,13 +147,38 @@ uses_second_at_once(First, Config) ->
     Node.
 
 start(Ports, Deadlines, Config) ->
-    Peers = ["127.0.0.1:" ++ integer_to_list(Port) || Port <- Ports],
-    start_with(lists:append(lists:join(",", Peers)), Deadlines, Config).
+    start_with(variable(Ports), #{deadlines => Deadlines}, Config).
 
-start_with(Variable, Deadlines, Config) ->
-    epmesh_world:node(?config(priv_dir, Config), unique(), #{
-        port => epmesh_world:free_port(), env => [{"EPMESH_PEER", Variable}], deadlines => Deadlines
-    }).
+start_with(Variable, Options, Config) ->
+    start_as(unique(), Variable, Options, Config).
+
+start_vm(Ports, Deadlines, Config) ->
+    start_as(undefined, variable(Ports), #{deadlines => Deadlines}, Config).
+
+start_as(Name, Variable, Options, Config) ->
+    Env = [{"EPMESH_PEER", Variable} | maps:get(env, Options, [])],
+    All = Options#{port => epmesh_world:free_port(), env => Env},
+    epmesh_world:node(?config(priv_dir, Config), Name, All).
+
+variable(Ports) ->
+    lists:append(lists:join(",", ["127.0.0.1:" ++ integer_to_list(Port) || Port <- Ports])).
+
+node_at(Port, Config) ->
+    epmesh_world:node(?config(priv_dir, Config), unique(), #{port => Port}).
+
+%% Starts a peer that reaches no other, and returns its port.
+cut_off_peer(Config) ->
+    maps:get(port, epmesh_world:peer(?config(priv_dir, Config), epmesh_world:free_port())).
+
+silent() ->
+    epmesh_world:listener(fun(_Socket) -> timer:sleep(3 * ?HANG) end).
+
+refusing(Text) ->
+    NotAllowed = <<255, 0:32, 4:16, 1, (byte_size(Text)):16, Text/binary>>,
+    epmesh_world:listener(fun(Socket) ->
+        {ok, _Hello} = gen_tcp:recv(Socket, 0),
+        ok = gen_tcp:send(Socket, <<(byte_size(NotAllowed)):32, NotAllowed/binary>>)
+    end).
 
 unique() ->
     list_to_atom("n" ++ integer_to_list(erlang:unique_integer([positive]))).

@@ -11,10 +11,14 @@ import io.epmesh.chaos.hosts.Hosts;
 import io.epmesh.chaos.hosts.Peer;
 import io.epmesh.chaos.hosts.Workplace;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A node on h3, which has no peer, in the cases that have no counterpart in plain Erlang. No host
 /// is in DNS.
@@ -124,9 +128,11 @@ final class MemberTest {
     }
 
     /// The node has tried to register again when it replaces its retry timer.
-    @Test
-    void hostsEpmd_restarts_getsItsPortBack() throws Exception {
-        Peer.first(h1).awaitHttp();
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void hostsEpmd_restarts_getsItsPortBack(boolean mayRegister) throws Exception {
+        String allowed = mayRegister ? "\nregister-allow = " + h3.address() : "";
+        Peer.start(h1, "gossip-address = " + h1.address() + allowed).awaitHttp();
         Process epmd = startEpmd();
         ErlangNode db = member(h3, "db", FIXED_PORT);
 
@@ -183,6 +189,99 @@ final class MemberTest {
         ErlangNode node = node(h2, h1.address() + "," + h2.address(), "a", "");
 
         assertThat(node.eval("maps:get(asks, epmesh:info()).")).isEqualTo("{{10,213,77,2},4369}");
+    }
+
+    /// Only the resolver can tell that the second name is this host's.
+    @Test
+    void list_namesThisHostByAnAlias_nodesAndOtherVmsUseOnlyItsOwnPeer() throws Exception {
+        Host h2 = hosts.host(2);
+        Peer.first(h1).awaitHttp();
+        Peer.start(h2, "join = " + h1.address()).awaitHttp();
+        Path inetrc = h2.directory().resolve("alias.inetrc");
+        Files.writeString(inetrc, "{lookup, [file]}.\n{host, {10,213,77,2}, [\"alias.test\"]}.\n");
+        String peers = "%s,alias.test ERL_INETRC=%s".formatted(h1.address(), inetrc);
+        ErlangNode node = node(h2, peers, "a", "");
+        ErlangNode tool = node(h2, peers, "tool", "-dist_listen false");
+        String write = "io:write(epmesh:add_node(m@h2, 9002)), halt().";
+
+        eventually().until(() -> node.eval("epmesh:info().").contains("registered => mesh"));
+        assertThat(tool.eval("epmesh:add_node(n@h2, 9003).")).isEqualTo("ok");
+        assertThat(shell(h2, "EPMESH_PEER=%s erl -noinput -eval '%s'".formatted(peers, write)))
+                .isEqualTo("ok");
+    }
+
+    /// The relay of the first peer cannot carry a connection to a node that it does not know.
+    @Test
+    void relayedMember_whoseFirstPeerIsCutOff_movesToTheSecond() throws Exception {
+        Host h2 = hosts.host(2);
+        String allowed = "\nrelay = module\nregister-allow = " + h3.address();
+        Peer.start(h1, "gossip-address = " + h1.address() + allowed).awaitHttp();
+        Peer.start(h2, "gossip-address = " + h2.address() + allowed).awaitHttp();
+        ErlangNode _ = member(h1, "a", "");
+        ErlangNode db = node(h3, h2.address() + "," + h1.address(), "db", FIXED_PORT);
+        eventually().until(() -> db.eval("epmesh:info().").contains("registered => mesh"));
+
+        assertThat(db.reaches("a@h1")).isTrue();
+        assertThat(db.eval("maps:get(asks, epmesh:info()).")).isEqualTo("{{10,213,77,1},4369}");
+    }
+
+    @Test
+    void node_restartsWhileTheFirstPeerIsCutOff_isReachedAtItsNewPort() throws Exception {
+        Host h2 = hosts.host(2);
+        Peer.first(h1).awaitHttp();
+        Peer.start(h2, "join = " + h1.address()).awaitHttp();
+        ErlangNode before = ErlangNode.start(h1, "a", 9001);
+        ErlangNode db = node(h3, h2.address() + "," + h1.address(), "db", FIXED_PORT);
+        String cached = "epmesh_names:info(<<\"a@h1\">>).";
+        eventually().until(() -> db.eval(cached).contains("state => up"));
+
+        h2.refuseFrom(List.of(h1), "REJECT", "--reject-with", "tcp-reset");
+        eventually().until(() -> db.eval(cached).contains("state => orphaned"));
+        before.kill();
+        eventually().until(() -> h1.epmdOf("127.0.0.1").lookup("a").isEmpty());
+        ErlangNode _ = ErlangNode.start(h1, "a", 9002);
+        db.eval("application:set_env(epmesh, times, [{all, %d}]).".formatted(HANG_MILLIS));
+
+        assertThat(db.reaches("a@h1")).isTrue();
+    }
+
+    /// A suspended resolver behaves like a name server that does not answer.
+    @Test
+    void unmappedNode_withASilentNameServer_isReached() throws Exception {
+        Peer.first(h1).awaitHttp();
+        map("db@h3", h3.address());
+        Process _ = startEpmd();
+        ErlangNode _ = ErlangNode.start(h3, "first", 9001, "-hidden");
+        ErlangNode a = member(h1, "a", "");
+        a.eval(
+                "application:set_env(epmesh, times, [{resolve, 1}, {all, %d}])."
+                        .formatted(2 * HANG_MILLIS));
+        eventually().until(() -> a.eval("epmesh_names:size().").equals("2"));
+        a.eval(
+                "inet_db:set_lookup([native]), inet:getaddr(localhost, inet),"
+                        + " erlang:suspend_process(whereis(inet_gethost_native)).");
+
+        assertThat(a.reaches("first@h3")).isTrue();
+    }
+
+    /// The host's only free port for the proxy is the one at which the target is registered. In an
+    /// outage, the port of a direct connection would be replaced by the answer of the host's epmd.
+    @Test
+    void proxy_atTheTargetsPortNumber_isNotTakenForADirectConnection() throws Exception {
+        String allowed = "\nrelay = module\nregister-allow = " + h3.address();
+        Peer.start(h1, "gossip-address = " + h1.address() + allowed).awaitHttp();
+        ErlangNode _ = ErlangNode.start(h1, "b", 9001);
+        ErlangNode db = member(h3, "db", FIXED_PORT);
+        eventually().until(() -> db.eval("element(1, epmesh:lookup(b@h1)).").equals("ok"));
+        h3.run("sysctl", "-qw", "net.ipv4.ip_local_port_range=9001 9001").orFail();
+        String lookUp =
+                """
+                erlang:trace_pattern({epmesh_direct, port, 3}, true, [call_count]), \
+                {epmesh_epmd:address_please("b", "h1", inet), \
+                 erlang:trace_info({epmesh_direct, port, 3}, call_count)}.\
+                """;
+
+        assertThat(db.eval(lookUp)).isEqualTo("{{ok,{127,0,0,1},9001,6},{call_count,0}}");
     }
 
     /// The peer's hosts file gives h3 an alias until the peer has noticed the epmd there.

@@ -1,0 +1,138 @@
+%% Asks the other peers in EPMESH_PEER for what the session's peer does not know. That peer may run
+%% but be cut off from the mesh, and cannot tell: a peer that reaches nobody counts as joined too.
+%% Runs in the caller's process.
+-module(epmesh_other_peers).
+
+-export([lookup/2, add_names/1]).
+
+-import(epmesh_times, [ms/1]).
+
+-type answer() :: {ok, epmesh_codec:node_record() | undefined} | {error, epmesh_session:failure()}.
+
+%% Takes the answer of the session's peer, and returns a better one if another peer has it.
+-spec lookup(Node :: binary(), answer()) -> answer().
+lookup(Node, {error, Late} = Answer) when Late =:= timeout; Late =:= closed ->
+    %% The session needs seconds to notice that its peer hangs or is unplugged, and a failed
+    %% connection can make `global` disconnect the node. So all peers are asked now.
+    case epmesh_connector:peers() of
+        {ok, [_, _ | _] = Peers} ->
+            ok = epmesh_session:hurry(),
+            element(2, best_answer(Peers, Node, Answer));
+        _OneOrMalformed ->
+            Answer
+    end;
+lookup(Node, {ok, _} = Answer) ->
+    case rank(Answer) =:= up orelse best_answer(others(), Node, Answer) of
+        true -> Answer;
+        {session, _} -> Answer;
+        {Peer, Better} -> follow(Peer, Node, Better)
+    end;
+lookup(_Node, Error) ->
+    Error.
+
+%% Adds the running nodes of those listed peers that the session's peer does not reach.
+-spec add_names([epmesh_codec:node_info()]) -> [epmesh_codec:node_info()].
+add_names(Entries) ->
+    case others() of
+        [] ->
+            Entries;
+        Others ->
+            Reached = reached(epmesh_session:request(peers, ms(ask))),
+            Queries = start(Others, fun(Peer) -> names_if_apart(Peer, Reached) end),
+            Found = [Entry || Monitor <- maps:keys(Queries), Entry <- await_names(Monitor)],
+            %% Of several entries for a node, the last one stays.
+            Ordered = [It || #{state := orphaned} = It <- Entries] ++ running(Found ++ Entries),
+            maps:values(maps:from_list([{Node, It} || #{node := Node} = It <- Ordered]))
+    end.
+
+names_if_apart(Peer, Reached) ->
+    case is_apart(ask(Peer, peers), Reached) andalso ask(Peer, names) of
+        {ok, Records} -> {names, [epmesh_entry_codec:node_info(It) || {_, _, It} <- Records]};
+        _SameOrSilent -> {names, []}
+    end.
+
+await_names(Monitor) ->
+    receive
+        {'DOWN', Monitor, process, _, Result} ->
+            {names, Entries} = Result,
+            Entries
+    end.
+
+running(Entries) -> [Entry || #{state := up} = Entry <- Entries].
+
+others() ->
+    case epmesh_connector:peers() of
+        {ok, [_Sessions | Others]} -> Others;
+        {error, _} -> []
+    end.
+
+%% Asks the peers at once. Returns the best answer and its source, as soon as none can be better.
+best_answer(Peers, Node, Answer) ->
+    await_best(start(Peers, fun(Peer) -> ask(Peer, {lookup, Node}) end), {session, Answer}).
+
+await_best(Queries, {_, Answer} = Best) ->
+    case map_size(Queries) =:= 0 orelse rank(Answer) =:= up of
+        true ->
+            _ = [demonitor(Monitor, [flush]) || Monitor <- maps:keys(Queries)],
+            Best;
+        false ->
+            receive
+                {'DOWN', Monitor, process, _, Its} when is_map_key(Monitor, Queries) ->
+                    {Peer, Pending} = maps:take(Monitor, Queries),
+                    await_best(Pending, better({Peer, Its}, Best))
+            end
+    end.
+
+better({_, Answer} = New, {_, Before} = Old) ->
+    Order = #{failed => 0, unknown => 1, orphaned => 2, up => 3},
+    case map_get(rank(Answer), Order) > map_get(rank(Before), Order) of
+        true -> New;
+        false -> Old
+    end.
+
+rank({ok, {_, _, Record}}) -> map_get(state, epmesh_entry_codec:node_info(Record));
+rank({ok, undefined}) -> unknown;
+rank(_Error) -> failed.
+
+start(Peers, Ask) ->
+    maps:from_list([
+        {element(2, spawn_monitor(fun() -> exit(Ask(Peer)) end)), Peer} || Peer <- Peers
+    ]).
+
+%% A peer that hangs delays only the first request.
+ask(Peer, Request) ->
+    Ask = fun() -> epmesh_exchange:ask_at(Peer, Request, ms(other_peers)) end,
+    epmesh_resolver:unless_slow(Peer, ms(silent_peer), Ask).
+
+%% Peer knows a node better than the session's peer does. The session moves there if it should,
+%% because the node's registration, its subscriptions and its relayed connections depend on it.
+follow(Peer, Node, Answer) ->
+    case is_pid(whereis(epmesh_sup)) andalso should_move(Peer) of
+        true ->
+            ok = epmesh_session:move_to(Peer),
+            %% Waits for the new session, which says whether connections must use the relay.
+            case epmesh_session:request({lookup, Node}, ms(ask)) of
+                {ok, {_, _, _}} = Confirmed -> Confirmed;
+                _ -> Answer
+            end;
+        false ->
+            Answer
+    end.
+
+%% Peers that reach each other differ only while an update spreads. Otherwise the larger part of the
+%% mesh wins. Between equal parts, a node stays once it is connected, so it does not keep moving.
+should_move(Peer) ->
+    Here = reached(epmesh_session:request(peers, ms(ask))),
+    Its = ask(Peer, peers),
+    There = reached(Its),
+    Here =/= [] andalso is_apart(Its, Here) andalso
+        (length(There) > length(Here) orelse length(There) =:= length(Here) andalso nodes() =:= []).
+
+%% Whether the peer that sent this list of peers is not among those with the ids Reached.
+is_apart({ok, Peers}, Reached) ->
+    [Id || #{id := Id, self := true} <- Peers] -- Reached =/= [];
+is_apart({error, _}, _Reached) ->
+    false.
+
+reached({ok, Peers}) -> [Id || #{id := Id, state := up} <- Peers];
+reached({error, _}) -> [].
