@@ -199,6 +199,7 @@ launch_program() {
     esac
     [ -z "${launch_operator:-}" ] || set -- "-Depmesh.operator=$launch_operator" "$@"
     [ -z "${launch_config:-}" ] || set -- "-Depmesh.config=$launch_config" "$@"
+    [ -z "${launch_launcher:-}" ] || set -- "-Depmesh.launcher=$launch_launcher" "$@"
     [ ! -r "$launch_archive" ] || set -- "-XX:SharedArchiveFile=$launch_archive" "$@"
     set -- "$launch_java" "@$launch_lib/java.options" "$@"
 

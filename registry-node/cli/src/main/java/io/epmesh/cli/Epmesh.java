@@ -6,6 +6,7 @@ import io.epmesh.addon.tls.NodeTls;
 import io.epmesh.api.config.ConfigurationException;
 import io.epmesh.api.config.Secrets;
 import io.epmesh.api.config.SoftwareVersion;
+import io.epmesh.cli.check.Rehearser;
 import io.epmesh.cli.command.Command;
 import io.epmesh.cli.command.ExitCode;
 import io.epmesh.cli.command.HelpText;
@@ -43,6 +44,7 @@ import io.epmesh.cli.terminal.Timing;
 import io.epmesh.core.adoption.EpmdImport;
 import io.epmesh.core.log.PeerLogManager;
 import io.epmesh.daemon.Daemon;
+import io.epmesh.daemon.Rehearsal;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -62,6 +64,7 @@ public final class Epmesh {
     private static final List<String> VERSION = List.of("-V", "--version");
 
     private final Terminal terminal;
+    private final Starter starter;
 
     /// Command factories by command name. A subcommand's name has two words.
     private final Map<String, Function<Terminal, Command>> commands = new LinkedHashMap<>();
@@ -79,6 +82,7 @@ public final class Epmesh {
 
     Epmesh(Terminal terminal, Starter starter) {
         this.terminal = terminal;
+        this.starter = starter;
         addCommands(starter);
         topics.forEach(topic -> commands.putAll(topic.commands()));
     }
@@ -185,6 +189,11 @@ public final class Epmesh {
 
     /// Finds the command of a command line; empty if it names none.
     Optional<Call> call(List<String> words) {
+        if (words.indexOf(Rehearser.COMMAND) == 0) { // internal, so the help does not list it
+            Command command = StartCommand.rehearsing(terminal, starter);
+            return Optional.of(
+                    new Call(Rehearser.COMMAND, command, words.subList(1, words.size())));
+        }
         for (int length = Math.min(2, words.size()); length > 0; length--) {
             String name = String.join(" ", words.subList(0, length));
             Function<Terminal, Command> command = commands.get(name);
@@ -310,9 +319,9 @@ public final class Epmesh {
         commands.put("status", StatusCommand::new);
         commands.put("peers", PeersCommand::new);
         commands.put("events", EventsCommand::new);
-        commands.put("doctor", DoctorCommand::new);
+        commands.put("doctor", terminal -> new DoctorCommand(terminal, Rehearsal::run));
         commands.put("config show", ConfigShowCommand::new);
-        commands.put("config check", ConfigCheckCommand::new);
+        commands.put("config check", terminal -> new ConfigCheckCommand(terminal, Rehearsal::run));
 
         commands = topic("Test partitions", HelpText.CABLE);
         commands.put("run", RunCommand::new);

@@ -123,7 +123,9 @@ public final class JdbcTransactions {
 
     /// The file is read for each connection, so that the password can be changed while the peer
     /// runs.
-    private static String password(Path file) throws SQLException {
+    ///
+    /// @throws SQLException says why the file is unusable
+    public static String password(Path file) throws SQLException {
         String problem;
         try {
             if (FileErrors.isInaccessible(file)) {

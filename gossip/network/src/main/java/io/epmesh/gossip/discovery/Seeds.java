@@ -45,6 +45,11 @@ public final class Seeds implements AutoCloseable {
 
     /// Starts to resolve host names, and waits a moment for the answers.
     public void resolve() throws InterruptedException {
+        resolve(Duration.ofNanos(RESOLVE_WAIT_NANOS));
+    }
+
+    /// Starts to resolve host names, and waits at most `wait` for the answers.
+    public void resolve(Duration wait) throws InterruptedException {
         for (JoinTarget target : all().keySet()) {
             if (target instanceof JoinTarget.Peer(String host, int port, _)) {
                 resolve(target, host, port);
@@ -52,7 +57,7 @@ public final class Seeds implements AutoCloseable {
                 resolve(target, host, port);
             }
         }
-        long deadline = System.nanoTime() + RESOLVE_WAIT_NANOS;
+        long deadline = System.nanoTime() + wait.toNanos();
         for (Poller resolver : resolvers) {
             resolver.awaitFirst(deadline);
         }

@@ -140,6 +140,21 @@ public final class DefaultNetwork implements MeshNetwork {
         loop.start(Thread.ofVirtual(), search, timing.retry(), () -> attempt(listener));
     }
 
+    /// Tries the directory of `join = file:DIRECTORY`, without listing this peer in it.
+    ///
+    /// @return why a peer could not use the directory
+    public static Optional<JoinProblem> check(JoinTarget.Directory target, String meshName) {
+        JGroupsProcess.prepare();
+        FilePing list = new FilePing(target.path(), meshName, new PeerId(0, 0));
+        try {
+            list.check();
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of(
+                    new JoinProblem(target.label(), String.valueOf(e.getMessage()), list.advice()));
+        }
+    }
+
     /// Where this peer listens; empty until it is bound.
     ///
     /// @return the address that other peers may use as a seed

@@ -18,7 +18,7 @@ import org.jgroups.util.Util;
 
 /// Creates one JGroups channel from a [StackPlan]. An instance can be used only once. Not
 /// thread-safe.
-final class ChannelMaker implements ProtocolStackConfigurator {
+class ChannelMaker implements ProtocolStackConfigurator {
     private final StackPlan plan;
     private final SocketFactory sockets;
     private final String mesh;
@@ -68,9 +68,20 @@ final class ChannelMaker implements ProtocolStackConfigurator {
         begun.add(protocol);
         if (protocol instanceof TP && plan.takesSockets()) {
             protocol.setSocketFactory(sockets);
-        } else if (protocol.getClass() == FILE_PING.class) {
-            createDirectory(Path.of(((FILE_PING) protocol).getLocation(), mesh));
+        } else if (protocol instanceof FILE_PING source) {
+            beforeOpening(source);
         }
+    }
+
+    /// Runs before a discovery protocol opens its directory, database or bucket.
+    void beforeOpening(FILE_PING source) throws StackException {
+        if (source.getClass() == FILE_PING.class) {
+            createDirectory(directoryOf(source));
+        }
+    }
+
+    final Path directoryOf(FILE_PING source) {
+        return Path.of(source.getLocation(), mesh);
     }
 
     /// Creates the directory of `FILE_PING` in advance. If that is impossible, `FILE_PING` itself
@@ -79,9 +90,13 @@ final class ChannelMaker implements ProtocolStackConfigurator {
         try {
             Files.createDirectories(directory);
         } catch (IOException e) {
-            throw new StackException(
-                    "FILE_PING cannot create %s (%s)".formatted(directory, FileErrors.reason(e)),
-                    "mount the share and let the peer's user write there, or correct location");
+            throw cannotCreate(directory, e);
         }
+    }
+
+    static StackException cannotCreate(Path directory, IOException cause) {
+        return new StackException(
+                "FILE_PING cannot create %s (%s)".formatted(directory, FileErrors.reason(cause)),
+                "mount the share and let the peer's user write there, or correct location");
     }
 }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.jgroups.conf.ProtocolConfiguration;
+import org.jgroups.protocols.Discovery;
 import org.jgroups.protocols.FD_SOCK;
 import org.jgroups.protocols.FD_SOCK2;
 import org.jgroups.protocols.TCP;
@@ -266,9 +267,13 @@ final class StackPlan {
     /// source. The replacement gets the same protocol id, so it still exchanges discovery messages
     /// with the other peers.
     void standInFor(SourceException absent) {
+        standInFor(absent, TCPPING.class);
+    }
+
+    void standInFor(SourceException absent, Class<? extends Discovery> type) {
         var standIn =
-                new ProtocolConfiguration("TCPPING", new HashMap<>(Map.of("id", "" + absent.id())));
-        layers.replaceAll(
-                it -> it.type() == absent.type() ? new Layer(TCPPING.class, standIn) : it);
+                new ProtocolConfiguration(
+                        type.getSimpleName(), new HashMap<>(Map.of("id", "" + absent.id())));
+        layers.replaceAll(it -> it.type() == absent.type() ? new Layer(type, standIn) : it);
     }
 }

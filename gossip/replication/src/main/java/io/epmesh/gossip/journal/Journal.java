@@ -86,6 +86,14 @@ public final class Journal implements AutoCloseable {
         return open(file, UnaryOperator.identity());
     }
 
+    /// Fails if [#open] would fail on an existing file. Changes nothing, so the journal may be in
+    /// use.
+    public static void check(Path file) throws IOException {
+        if (Files.exists(file) && !Scan.of(file).damaged) {
+            FileChannel.open(file, StandardOpenOption.WRITE).close();
+        }
+    }
+
     static Opened open(Path file, UnaryOperator<FileChannel> disk) throws IOException {
         if (!Files.exists(file)) {
             return new Opened(create(file, disk, List.of()), List.of(), 0, Optional.empty());

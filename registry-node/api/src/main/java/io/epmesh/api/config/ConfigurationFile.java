@@ -19,8 +19,14 @@ final class ConfigurationFile {
 
     static Map<ConfigurationKey, Setting> read(Path path, ConfigurationException.Handler errors)
             throws ConfigurationException {
+        return parse(path, text(path), errors);
+    }
+
+    static Map<ConfigurationKey, Setting> parse(
+            Path path, String text, ConfigurationException.Handler errors)
+            throws ConfigurationException {
         Map<ConfigurationKey, Setting> settings = new EnumMap<>(ConfigurationKey.class);
-        List<String> lines = lines(path);
+        List<String> lines = text.lines().toList();
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i).replaceFirst("(^|\\s)#.*", "").strip();
             if (!line.isEmpty()) {
@@ -88,14 +94,14 @@ final class ConfigurationFile {
         return Stream.of(ConfigurationKey.values()).map(ConfigurationKey::key).toList();
     }
 
-    private static List<String> lines(Path path) throws ConfigurationException {
+    static String text(Path path) throws ConfigurationException {
         try {
             if (Files.size(path) > MAX_BYTES) {
                 throw new ConfigurationException(
                         "configuration file %s: %d bytes (expected: at most %d)"
                                 .formatted(path, Files.size(path), MAX_BYTES));
             }
-            return TextFile.read(path).lines().toList();
+            return TextFile.read(path);
         } catch (NoSuchFileException e) {
             throw new ConfigurationException(
                     "configuration file %s: no such file (from flag --config)".formatted(path));

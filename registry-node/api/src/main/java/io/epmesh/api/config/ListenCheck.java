@@ -2,6 +2,7 @@ package io.epmesh.api.config;
 
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.ListeningSockets;
+import io.epmesh.base.system.ListeningSockets.Listener;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.base.system.SocketHolders;
 import io.epmesh.base.system.SocketHolders.Holder;
@@ -20,12 +21,21 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// Checks whether a peer could open its ports. It binds each for a moment without listening, so no
 /// client can connect and no starting program is hindered.
 public final class ListenCheck {
     private static final Duration EPMD_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final String UNKNOWN_HOLDER = "another program";
+    private static final Pattern IN_USE =
+            Pattern.compile("port (\\d{1,5}) is in use by " + UNKNOWN_HOLDER);
+
+    /// Lower ports may need a capability.
+    private static final int FIRST_UNPRIVILEGED_PORT = 1024;
 
     private final Configuration next;
 
@@ -35,8 +45,18 @@ public final class ListenCheck {
     /// A port that a peer opens.
     ///
     /// @param addressKey the setting that gives the address
-    private record Port(ConfigurationKey key, ConfigurationKey addressKey, InetSocketAddress at) {
-        Port(ConfigurationKey key, InetSocketAddress at) {
+    public record Port(
+            ConfigurationKey key,
+            ConfigurationKey addressKey,
+            InetSocketAddress at,
+            boolean isUdp) {
+        /// A TCP port.
+        public Port(ConfigurationKey key, ConfigurationKey addressKey, InetSocketAddress at) {
+            this(key, addressKey, at, false);
+        }
+
+        /// A TCP port whose setting includes the address.
+        public Port(ConfigurationKey key, InetSocketAddress at) {
             this(key, key, at);
         }
 
@@ -48,34 +68,59 @@ public final class ListenCheck {
         }
     }
 
-    private ListenCheck(Configuration next, Optional<Configuration> running) {
+    private ListenCheck(Configuration next, List<Port> own) {
         this.next = next;
-        this.own = running.map(ListenCheck::ports).orElse(List.of());
+        this.own = own;
     }
 
     /// Finds the addresses and ports of `next` that cannot be opened.
     ///
-    /// @param running the configuration of the peer that `next` would replace
-    public static List<Obstacle> obstacles(Configuration next, Optional<Configuration> running)
+    /// @param ofStack the port that a JGroups stack has chosen
+    public static List<Obstacle> obstacles(
+            Configuration next, Optional<Port> ofStack, CheckRequest request)
             throws InterruptedException {
-        ListenCheck check = new ListenCheck(next, running);
+        ListenCheck check = new ListenCheck(next, request.ownPorts());
         Set<Obstacle> found = new LinkedHashSet<>();
         List<Port> ports = ports(next);
+        ofStack.ifPresent(ports::add);
         // The peer runs without DNS if the default port is in use.
         ports.removeIf(it -> it.key() == ConfigurationKey.DNS && next.isDefault(it.key()));
         for (int i = 0; i < ports.size(); i++) {
             duplicate(ports.get(i), ports.subList(0, i)).ifPresent(found::add);
-            check.obstacle(ports.get(i)).ifPresent(found::add);
+            if (!request.hasSocket() || ports.get(i).key() != ConfigurationKey.EPMD_PORT) {
+                check.obstacle(ports.get(i)).ifPresent(found::add);
+            }
         }
         return List.copyOf(found);
     }
 
+    /// Names the program that holds a port, for an obstacle from a user who could not see it.
+    public static Obstacle withHolder(Obstacle obstacle) {
+        Matcher inUse = IN_USE.matcher(obstacle.text());
+        List<Holder> holders =
+                inUse.lookingAt()
+                        ? SocketHolders.listeningAt(Integer.parseInt(inUse.group(1)))
+                        : List.of();
+        return holders.size() == 1
+                ? new Obstacle(
+                        obstacle.kind(),
+                        obstacle.subject(),
+                        obstacle.text().replace(UNKNOWN_HOLDER, holders.getFirst().toString()))
+                : obstacle;
+    }
+
     /// {@return the system's reason why an address cannot be bound for a key}
     public static Optional<String> failure(ConfigurationKey key, InetSocketAddress address) {
+        return failure(new Port(key, address), address);
+    }
+
+    private static Optional<String> failure(Port port, InetSocketAddress address) {
         try (SocketChannel tcp = SocketChannel.open();
                 DatagramChannel udp = DatagramChannel.open()) {
-            tcp.setOption(StandardSocketOptions.SO_REUSEADDR, true).bind(address);
-            if (key == ConfigurationKey.DNS) {
+            if (!port.isUdp()) {
+                tcp.setOption(StandardSocketOptions.SO_REUSEADDR, true).bind(address);
+            }
+            if (port.isUdp() || port.key() == ConfigurationKey.DNS) {
                 udp.bind(address);
             }
             return Optional.empty();
@@ -86,7 +131,8 @@ public final class ListenCheck {
         }
     }
 
-    private static List<Port> ports(Configuration peer) {
+    /// {@return the ports of a peer, except the one that a JGroups stack chooses}
+    public static List<Port> ports(Configuration peer) {
         List<Port> ports = new ArrayList<>();
         List<InetAddress> epmd = new ArrayList<>(peer.epmd().addresses());
         epmd.add(epmd.isEmpty() ? Addresses.ANY_V4 : OwnAddresses.loopback());
@@ -95,7 +141,7 @@ public final class ListenCheck {
             ports.add(new Port(ConfigurationKey.EPMD_PORT, ConfigurationKey.EPMD_ADDRESS, at));
         }
         InetAddress gossip = peer.gossip().address();
-        if (peer.gossip().dialsPeers()) { // other stacks choose their own ports
+        if (peer.gossip().stack().isEmpty()) {
             var at = new InetSocketAddress(gossip, peer.gossip().port());
             ports.add(new Port(ConfigurationKey.GOSSIP_PORT, ConfigurationKey.GOSSIP_ADDRESS, at));
         }
@@ -113,6 +159,7 @@ public final class ListenCheck {
         int number = port.at().getPort();
         return earlier.stream()
                 .filter(it -> number != 0 && it.key() != port.key())
+                .filter(it -> !port.isUdp() || it.key() == ConfigurationKey.DNS)
                 .filter(it -> it.overlaps(port.at().getAddress(), number))
                 .findFirst()
                 .map(it ->
@@ -124,24 +171,39 @@ public final class ListenCheck {
 
     private Optional<Obstacle> obstacle(Port port) throws InterruptedException {
         InetAddress address = port.at().getAddress();
-        if (failure(port.key(), new InetSocketAddress(address, 0)).isPresent()) {
+        if (failure(port, new InetSocketAddress(address, 0)).isPresent()) {
             String text = "%s is not an address of this host".formatted(Addresses.text(address));
             return Optional.of(new Obstacle(port.addressKey(), text));
         }
-        Optional<String> failure = failure(port.key(), port.at());
-        if (failure.isEmpty()) {
-            return Optional.empty();
-        }
-        List<Holder> holders = holders(port);
-        if (isOwn(port, holders)) {
-            return Optional.empty();
-        }
         int number = port.at().getPort();
+        List<Listener> listeners = listeners(port);
+        boolean isOwn = isOwn(port, listeners);
+        if (isOwn && number >= FIRST_UNPRIVILEGED_PORT) {
+            return Optional.empty();
+        }
+        Optional<String> failure = failure(port, port.at());
+        // The system tests the permission before it looks whether the port is in use.
+        if (failure.filter(it -> it.contains("Permission denied")).isPresent()) {
+            String text =
+                    ("this user may not listen on %s (expected: a port from %d, or the capability"
+                                    + " CAP_NET_BIND_SERVICE)")
+                            .formatted(Addresses.text(port.at()), FIRST_UNPRIVILEGED_PORT);
+            return Optional.of(Obstacle.of(Obstacle.Kind.DENIED, port.key(), text));
+        }
+        if (failure.isEmpty() || isOwn) {
+            return Optional.empty();
+        }
+        List<Holder> holders =
+                SocketHolders.of(
+                        listeners.stream().map(Listener::inode).collect(Collectors.toSet()));
         String text =
-                holders.isEmpty()
+                listeners.isEmpty()
                         ? "cannot listen on %s: %s"
                                 .formatted(Addresses.text(port.at()), failure.get())
-                        : "port %d is in use by %s".formatted(number, holders.getFirst());
+                        : "port %d is in use by %s"
+                                .formatted(
+                                        number,
+                                        holders.isEmpty() ? UNKNOWN_HOLDER : holders.getFirst());
         return (port.key() == ConfigurationKey.EPMD_PORT
                         ? atEpmdPort(text, holders)
                         : Optional.of(text + " (expected: a free port)"))
@@ -150,13 +212,14 @@ public final class ListenCheck {
 
     /// Whether only the running peer is in the way. If it has the port at another address, a second
     /// program may have it at the new one.
-    private boolean isOwn(Port port, List<Holder> holders) {
-        return own.stream().anyMatch(it -> it.at().equals(port.at()))
-                || (own.stream()
-                                .anyMatch(it ->
-                                        port.overlaps(it.at().getAddress(), it.at().getPort()))
-                        && holders.stream()
-                                .allMatch(it -> Set.of("java", "systemd").contains(it.program())));
+    private boolean isOwn(Port port, List<Listener> listeners) {
+        int number = port.at().getPort();
+        return isOwn(port.at().getAddress(), number)
+                && listeners.stream().allMatch(it -> isOwn(it.address(), number));
+    }
+
+    private boolean isOwn(InetAddress address, int port) {
+        return own.stream().anyMatch(it -> it.overlaps(address, port));
     }
 
     /// The peer can get its EPMD port from systemd, or take it from an epmd.
@@ -180,14 +243,12 @@ public final class ListenCheck {
         return new EpmdClient(address, EPMD_TIMEOUT).names() instanceof EpmdResult.Listed;
     }
 
-    /// The programs whose listeners keep a port from being bound, as far as this user may see them.
-    private static List<Holder> holders(Port port) {
+    /// The listeners that keep a port from being bound.
+    private static List<Listener> listeners(Port port) {
         int number = port.at().getPort();
-        return SocketHolders.of(
-                ListeningSockets.read(Set.of(number)).stream()
-                        .flatMap(it -> it.at(number).stream())
-                        .filter(it -> port.overlaps(it.address(), number))
-                        .map(ListeningSockets.Listener::inode)
-                        .collect(Collectors.toSet()));
+        return ListeningSockets.read(Set.of(number)).stream()
+                .flatMap(it -> it.at(number).stream())
+                .filter(it -> !port.isUdp() && port.overlaps(it.address(), number))
+                .toList();
     }
 }

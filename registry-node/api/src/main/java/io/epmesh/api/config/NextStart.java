@@ -16,20 +16,47 @@ import java.util.Set;
 public record NextStart(
         List<String> errors, Optional<Configuration> configuration, Set<ConfigurationKey> invalid) {
 
-    public static NextStart read(Optional<Path> file, Map<String, String> environment) {
+    public static NextStart read(
+            Map<ConfigurationKey, String> flags,
+            Optional<Path> file,
+            Map<String, String> environment,
+            CheckRequest request) {
         List<String> errors = new ArrayList<>();
-        Set<ConfigurationKey> invalid = EnumSet.noneOf(ConfigurationKey.class);
         Sources sources;
         try {
-            sources = Sources.read(Map.of(), file, environment, it -> errors.add(message(it)));
+            sources =
+                    Sources.read(
+                            flags,
+                            file,
+                            request.draft(),
+                            environment,
+                            it -> errors.add(message(it)));
         } catch (ConfigurationException unreadable) {
             errors.add(message(unreadable));
-            return new NextStart(errors, Optional.empty(), invalid);
+            return new NextStart(errors, Optional.empty(), Set.of());
+        }
+        for (Setting override : request.overrides()) {
+            sources = sources.with(override);
         }
         HostFacts facts = HostFacts.read(environment);
+        return read(sources, errors, it -> complete(it, facts));
+    }
+
+    /// Reads only the given settings, without the choices that a start saves or makes.
+    public static NextStart read(Sources sources, HostFacts facts) {
+        return read(sources, new ArrayList<>(), it -> Configuration.of(it, facts));
+    }
+
+    private interface Reader {
+        Configuration read(Sources sources) throws ConfigurationException;
+    }
+
+    private static NextStart read(Sources given, List<String> errors, Reader reader) {
+        Set<ConfigurationKey> invalid = EnumSet.noneOf(ConfigurationKey.class);
+        Sources sources = given;
         while (true) {
             try {
-                return new NextStart(errors, Optional.of(complete(sources, facts)), invalid);
+                return new NextStart(errors, Optional.of(reader.read(sources)), invalid);
             } catch (ConfigurationException e) {
                 errors.add(message(e));
                 if (e.key().isEmpty() || !invalid.add(e.key().get())) {
@@ -43,9 +70,7 @@ public record NextStart(
     /// Adds the choices that earlier starts have saved, and the one that this start would make.
     private static Configuration complete(Sources given, HostFacts facts)
             throws ConfigurationException {
-        Optional<Setting> addresses =
-                new SavedPort(Configuration.of(given, facts)).savedAddresses();
-        Sources sources = PortBase.withSaved(addresses.map(given::with).orElse(given), facts);
+        Sources sources = PortBase.withSaved(SavedPort.withAddresses(given, facts, false), facts);
         Configuration usual = Configuration.of(sources, facts);
         return PortBase.move(usual, sources, facts).map(PortBase.Move::moved).orElse(usual);
     }

@@ -1,23 +1,39 @@
 package io.epmesh.api.config;
 
-/// A reason why a peer would not start, or would start without one of its functions.
+/// A finding of the configuration check: usually a reason why a peer would not start, or would
+/// start without one of its functions.
 ///
-/// @param key the setting that must change, unless the host does
-/// @param text what is wrong and what to do, without the key
-/// @param isOfThisUser whether only a permission is missing that the peer's user may have
-public record Obstacle(ConfigurationKey key, String text, boolean isOfThisUser) {
+/// @param subject the setting that must change, unless the host does; empty if the text names it
+/// @param text what is wrong and what to do, without the subject
+public record Obstacle(Kind kind, String subject, String text) {
+    /// How certain it is that the start would fail.
+    public enum Kind {
+        ERROR,
+        /// The checking user lacks a permission, which the peer's user may have.
+        DENIED,
+        /// Something was not checked, or is wrong without stopping the peer.
+        WARNING
+    }
+
+    /// An error in a setting.
     public Obstacle(ConfigurationKey key, String text) {
-        this(key, text, false);
+        this(Kind.ERROR, key.key(), text);
     }
 
     /// Takes a message that may begin with the key.
-    static Obstacle of(ConfigurationKey key, Exception error) {
-        String text = String.valueOf(error.getMessage());
+    public static Obstacle of(Kind kind, ConfigurationKey key, String message) {
         String prefix = key.key() + ": ";
-        return new Obstacle(key, text.startsWith(prefix) ? text.substring(prefix.length()) : text);
+        return new Obstacle(
+                kind,
+                key.key(),
+                message.startsWith(prefix) ? message.substring(prefix.length()) : message);
+    }
+
+    public boolean isWarning() {
+        return kind == Kind.WARNING;
     }
 
     public String sentence() {
-        return key.key() + ": " + text;
+        return subject.isEmpty() ? text : subject + ": " + text;
     }
 }

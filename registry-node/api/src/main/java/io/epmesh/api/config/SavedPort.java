@@ -39,6 +39,20 @@ public final class SavedPort {
         this.addressFile = configuration.dataDir().resolve("epmd-address");
     }
 
+    /// Adds the listen addresses of the epmd that this peer replaces or has replaced. Addresses
+    /// that the operator has set take precedence.
+    ///
+    /// @param imports whether the command imports from the running epmd even without `takeover`
+    public static Sources withAddresses(Sources sources, HostFacts facts, boolean imports)
+            throws ConfigurationException {
+        Configuration given = Configuration.of(sources, facts);
+        SavedPort savedPort = new SavedPort(given);
+        Optional<Setting> running =
+                imports || given.takeover() ? savedPort.addressesOfRunningEpmd() : Optional.empty();
+        Optional<Setting> addresses = running.isPresent() ? running : savedPort.savedAddresses();
+        return addresses.map(sources::with).orElse(sources);
+    }
+
     /// The saved value of `epmd-address`, if the operator has not set that key.
     ///
     /// @throws ConfigurationException if the file cannot be read. Ignoring it would expose a

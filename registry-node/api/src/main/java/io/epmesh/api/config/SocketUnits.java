@@ -27,13 +27,26 @@ public record SocketUnits(List<String> sockets, List<String> services) {
         try {
             return parse(listSockets(), port);
         } catch (IOException noBus) {
-            // Without D-Bus, systemctl works only for root. Fall back to this link, which exists
-            // while epmd.service runs.
-            Path link = SYSTEMD.resolve("units/invocation:epmd.service");
-            return port == Configuration.EPMD_PORT && Files.exists(link, LinkOption.NOFOLLOW_LINKS)
-                    ? Optional.of(new SocketUnits(List.of("epmd.socket"), List.of("epmd.service")))
+            // Without D-Bus, systemctl works only for root.
+            if (port != Configuration.EPMD_PORT) {
+                return Optional.empty();
+            }
+            String name = hasStarted("epmesh.socket") ? "epmesh" : "epmd";
+            return hasStarted("epmesh.socket") || hasStarted("epmd.service")
+                    ? Optional.of(
+                            new SocketUnits(List.of(name + ".socket"), List.of(name + ".service")))
                     : Optional.empty();
         }
+    }
+
+    /// Looks for a link that exists from the start of a unit's first process until the unit stops.
+    private static boolean hasStarted(String unit) {
+        return Files.exists(SYSTEMD.resolve("units/invocation:" + unit), LinkOption.NOFOLLOW_LINKS);
+    }
+
+    /// Whether a connection to the port would make systemd start a service.
+    public boolean startsOnConnection() {
+        return !services.stream().allMatch(SocketUnits::hasStarted);
     }
 
     /// Whether the port's listener is in systemd's network namespace. In another namespace, the
@@ -75,7 +88,7 @@ public record SocketUnits(List<String> sockets, List<String> services) {
     }
 
     /// Whether systemd holds the port for the packaged peer.
-    boolean isForPeer() {
+    public boolean isForPeer() {
         return sockets.contains("epmesh.socket");
     }
 

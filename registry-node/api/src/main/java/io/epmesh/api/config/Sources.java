@@ -67,13 +67,16 @@ public final class Sources {
             Optional<Path> file,
             Map<String, String> environment)
             throws ConfigurationException {
-        return read(flags, file, environment, ConfigurationException.Handler.THROW);
+        return read(
+                flags, file, Optional.empty(), environment, ConfigurationException.Handler.THROW);
     }
 
+    /// @param draft replaces the content of `file`
     /// @param errors takes the errors of single lines, and of the environment
     static Sources read(
             Map<ConfigurationKey, String> flags,
             Optional<Path> file,
+            Optional<Draft> draft,
             Map<String, String> environment,
             ConfigurationException.Handler errors)
             throws ConfigurationException {
@@ -83,6 +86,11 @@ public final class Sources {
             if (Files.exists(defaults)) {
                 sources.given.putAll(ConfigurationFile.read(defaults, errors));
             }
+        }
+        if (draft.isPresent()) {
+            sources.given.putAll(
+                    ConfigurationFile.parse(draft.get().file(), draft.get().text(), errors));
+        } else if (file.isPresent()) {
             sources.given.putAll(ConfigurationFile.read(file.get(), errors));
         }
         Map<String, String> variables = new HashMap<>(environment);

@@ -53,7 +53,7 @@ final class HostCheck {
         AddressChoice addresses = new AddressChoice(configuration, occupant);
         PeerCheck peerCheck = new PeerCheck(addresses.effective(), inspector, results);
         HostFiles files = new HostFiles(configuration, id(occupant), results);
-        settings(id(occupant));
+        settings();
         if (!(occupant instanceof PortOccupant.Peer)) {
             next.forEach(it -> nextAddress(it, results));
         }
@@ -99,33 +99,9 @@ final class HostCheck {
     }
 
     /// Finds a configuration that changed after the peer started, or a peer started without it.
-    private void settings(Optional<String> peer) {
+    private void settings() {
         List<Setting> changed = configuration.changesIn(next);
-        CheckResults fatal = new CheckResults();
-        HostFiles files = new HostFiles(configuration, peer, fatal);
-        changed.forEach(files::checkChanged);
-        changed.forEach(it -> nextAddress(it, fatal));
-        for (Obstacle obstacle : obstacles) {
-            String key = obstacle.key().key();
-            List<CheckResult> known =
-                    fatal.all().stream().filter(it -> it.step().equals(key)).toList();
-            if (obstacle.isOfThisUser()) {
-                if (known.isEmpty()) {
-                    fatal.skipped(key, "not checked: " + obstacle.text(), "");
-                }
-            } else if (known.stream().allMatch(CheckResult::isOk)) {
-                fatal.wrong(
-                        key,
-                        obstacle.text(),
-                        "before a restart, change %s or remove the cause".formatted(key));
-            }
-        }
-        String advice =
-                fatal.all().stream().allMatch(CheckResult::isOk)
-                        ? "restart the peer, unless flags or the environment set its value:"
-                                + " 'systemctl restart epmesh', or without systemd 'epmesh leave'"
-                                + " and a new start"
-                        : "do not restart the peer until 'epmesh config check' passes: see below";
+        String advice = restartAdvice();
         for (Setting setting : changed) {
             String now = configuration.value(ConfigurationKey.of(setting.key()).orElseThrow());
             wrong(
@@ -134,7 +110,32 @@ final class HostCheck {
                             .formatted(setting.key(), setting.value(), setting.origin(), now),
                     advice);
         }
-        fatal.all().forEach(results::add);
+        obstacles.forEach(this::report);
+    }
+
+    private String restartAdvice() {
+        if (obstacles.stream().anyMatch(it -> it.kind() == Obstacle.Kind.ERROR)) {
+            return "do not restart the peer until 'epmesh config check' passes: see below";
+        }
+        return (obstacles.isEmpty() ? "" : "read below what was not checked, and only then ")
+                + "restart the peer, unless flags or the environment set its value: 'systemctl"
+                + " restart epmesh', or without systemd 'epmesh leave' and a new start";
+    }
+
+    private void report(Obstacle obstacle) {
+        String step = obstacle.subject().isEmpty() ? "configuration" : obstacle.subject();
+        switch (obstacle.kind()) {
+            case ERROR ->
+                    wrong(
+                            step,
+                            obstacle.text(),
+                            obstacle.subject().isEmpty()
+                                    ? "correct it: no peer can start with this configuration"
+                                    : "before a restart, change %s or remove the cause"
+                                            .formatted(step));
+            case DENIED -> results.skipped(step, "not checked: " + obstacle.text(), "");
+            case WARNING -> results.skipped(step, obstacle.text(), "");
+        }
     }
 
     /// Reports a setting for the next start that names an interface or network in which this host

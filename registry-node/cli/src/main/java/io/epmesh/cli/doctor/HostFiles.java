@@ -3,9 +3,6 @@ package io.epmesh.cli.doctor;
 import io.epmesh.api.config.Configuration;
 import io.epmesh.api.config.Operator;
 import io.epmesh.api.config.PeerUser;
-import io.epmesh.api.config.Secrets;
-import io.epmesh.api.config.Setting;
-import io.epmesh.api.config.Syntax;
 import io.epmesh.api.disk.DataModes;
 import io.epmesh.base.files.FileErrors;
 import io.epmesh.cli.doctor.report.CheckResults;
@@ -39,18 +36,6 @@ final class HostFiles {
         modes();
         configuration.operatorFile().ifPresentOrElse(this::operatorFile, this::noOperatorFile);
         configuration.gossip().key().ifPresent(this::key);
-    }
-
-    /// Checks the file that a changed setting names, if any: without it the next start fails.
-    void checkChanged(Setting setting) {
-        if (setting.value().equals(Syntax.NONE) || setting.value().equals(Secrets.NOT_SHOWN)) {
-            return;
-        }
-        switch (setting.key()) {
-            case "key-file" -> key(Path.of(setting.value()));
-            case "operator-file" -> operatorFile(Path.of(setting.value()));
-            default -> {}
-        }
     }
 
     /// Checks whether the next start could use the directory.

@@ -3,16 +3,16 @@ package io.epmesh.cli.health;
 import io.epmesh.addon.dns.DnsClient;
 import io.epmesh.api.config.Configuration;
 import io.epmesh.api.config.ConfigurationException;
-import io.epmesh.api.config.ConfigurationKey;
-import io.epmesh.api.config.FileCheck;
 import io.epmesh.api.config.HostFacts;
-import io.epmesh.api.config.ListenCheck;
+import io.epmesh.api.config.NextStart;
 import io.epmesh.api.config.Obstacle;
 import io.epmesh.api.config.PortBase;
 import io.epmesh.api.config.Setting;
 import io.epmesh.api.config.Sources;
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshClientException;
+import io.epmesh.cli.check.ConfigCheck;
+import io.epmesh.cli.check.Rehearser;
 import io.epmesh.cli.command.Arguments;
 import io.epmesh.cli.command.Command;
 import io.epmesh.cli.command.ExitCode;
@@ -30,21 +30,20 @@ import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The command `doctor`.
 public final class DoctorCommand implements Command {
     private final PeerOptions peer;
+    private final Rehearser rehearser;
     private @Nullable String node;
     private @Nullable Path cookieFile;
 
-    public DoctorCommand(Terminal terminal) {
-        peer = new PeerOptions(terminal);
+    public DoctorCommand(Terminal terminal, Rehearser rehearser) {
+        this.peer = new PeerOptions(terminal);
+        this.rehearser = rehearser;
     }
 
     @Override
@@ -164,44 +163,31 @@ public final class DoctorCommand implements Command {
             return peer.doctor().host(next, next.settings(), List.of());
         }
         Configuration running = Configuration.of(ofPeer.get(), facts);
-        try {
-            List<Setting> given = Configuration.of(own, facts).settings();
-            return peer.doctor().host(running, given, obstacles(running, own, facts));
-        } catch (ConfigurationException e) {
-            List<CheckResult> results = new ArrayList<>(Doctor.host(e));
-            results.addAll(peer.doctor().host(running, List.of(), List.of()));
-            return results;
-        }
+        NextStart edited = NextStart.read(own, facts);
+        List<Setting> given = edited.configuration().map(Configuration::settings).orElse(List.of());
+        boolean isEdited =
+                !edited.errors().isEmpty()
+                        || !running.changesIn(given).isEmpty()
+                        || hasRemovedLine(given);
+        List<Obstacle> obstacles =
+                isEdited
+                        ? new ConfigCheck(peer.terminal(), rehearser, peer.config())
+                                .restart(peer.port())
+                                .obstacles()
+                        : List.of();
+        return peer.doctor().host(running, given, obstacles);
     }
 
-    /// Checks an edited configuration as `config check` does. The next start is taken to have the
-    /// flags and the environment of the running peer.
-    private List<Obstacle> obstacles(Configuration running, Sources edited, HostFacts facts)
-            throws ConfigurationException, InterruptedException {
-        Configuration given = Configuration.of(edited, facts);
-        Set<String> changed = new HashSet<>();
-        running.changesIn(given.settings()).forEach(it -> changed.add(it.key()));
-        Sources restarted = edited;
-        for (Setting used : peer.settingsOfPeer()) {
-            if (ConfigurationKey.of(used.key()).filter(given::isDefault).isEmpty()) {
-                continue;
-            }
-            if (!used.origin().startsWith("file ") && !used.origin().equals("default")) {
-                restarted = restarted.with(used);
-            } else if (peer.config()
-                    .filter(it -> used.origin().startsWith("file " + it + ":"))
-                    .isPresent()) {
-                changed.add(used.key()); // its line was removed
-            }
-        }
-        if (changed.isEmpty()) {
-            return List.of();
-        }
-        Configuration next = Configuration.of(PortBase.withSaved(restarted, facts), facts);
-        List<Obstacle> found =
-                new ArrayList<>(FileCheck.obstacles(next, peer.config(), Optional.of(running)));
-        found.removeIf(it -> !changed.contains(it.key().key())); // HostCheck has the other files
-        found.addAll(ListenCheck.obstacles(next, Optional.of(running)));
-        return found;
+    /// Whether the running peer has a setting from a line that is no longer in the file.
+    private boolean hasRemovedLine(List<Setting> given) throws ConfigurationException {
+        List<String> unset =
+                given.stream()
+                        .filter(it -> it.origin().equals("default"))
+                        .map(Setting::key)
+                        .toList();
+        return peer.config().isPresent()
+                && peer.settingsOfPeer().stream()
+                        .filter(it -> it.origin().startsWith("file " + peer.config().get() + ":"))
+                        .anyMatch(it -> unset.contains(it.key()));
     }
 }

@@ -1,14 +1,18 @@
 package io.epmesh.cli.peer;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.epmesh.api.config.CheckRequest;
 import io.epmesh.api.config.Configuration;
 import io.epmesh.api.config.ConfigurationException;
 import io.epmesh.api.config.ConfigurationKey;
 import io.epmesh.api.config.HostFacts;
+import io.epmesh.api.config.Obstacle;
 import io.epmesh.api.config.PortBase;
 import io.epmesh.api.config.SavedPort;
 import io.epmesh.api.config.Secrets;
-import io.epmesh.api.config.Setting;
 import io.epmesh.api.config.Sources;
+import io.epmesh.cli.check.RehearsalCodec;
 import io.epmesh.cli.command.Arguments;
 import io.epmesh.cli.command.Command;
 import io.epmesh.cli.command.ExitCode;
@@ -17,6 +21,7 @@ import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.core.log.DaemonLog;
 import io.epmesh.daemon.JvmDefaults;
+import io.epmesh.daemon.Rehearsal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumMap;
@@ -35,6 +40,7 @@ public final class StartCommand implements Command {
     private final Map<ConfigurationKey, String> flags = new EnumMap<>(ConfigurationKey.class);
     private @Nullable Path config;
     private boolean imports;
+    private boolean rehearses;
 
     private StartCommand(
             String description, List<String> examples, Terminal terminal, Starter starter) {
@@ -78,6 +84,15 @@ public final class StartCommand implements Command {
         return command;
     }
 
+    /// The internal command [Rehearser#COMMAND].
+    public static Command rehearsing(Terminal terminal, Starter starter) {
+        StartCommand command =
+                new StartCommand(
+                        "Rehearses a start for 'config check'.", List.of(), terminal, starter);
+        command.rehearses = true;
+        return command;
+    }
+
     @Override
     public Usage usage() {
         Usage usage = new Usage(description);
@@ -108,6 +123,9 @@ public final class StartCommand implements Command {
 
     @Override
     public int run() throws Exception {
+        if (rehearses) {
+            return rehearse();
+        }
         JvmDefaults.apply();
         Configuration configuration;
         try {
@@ -134,15 +152,16 @@ public final class StartCommand implements Command {
         }
     }
 
-    /// Reads the settings, and adds the listen addresses of the epmd that this peer replaces.
-    /// Addresses that the operator has set take precedence.
     private Sources sources(HostFacts facts) throws ConfigurationException {
         Sources sources = Sources.read(flags, Optional.ofNullable(config), terminal.environment());
-        Configuration given = Configuration.of(sources, facts);
-        SavedPort savedPort = new SavedPort(given);
-        Optional<Setting> running =
-                imports || given.takeover() ? savedPort.addressesOfRunningEpmd() : Optional.empty();
-        Optional<Setting> addresses = running.isPresent() ? running : savedPort.savedAddresses();
-        return addresses.map(sources::with).orElse(sources);
+        return SavedPort.withAddresses(sources, facts, imports);
+    }
+
+    private int rehearse() throws IOException, InterruptedException {
+        CheckRequest request = RehearsalCodec.request(new String(System.in.readAllBytes(), UTF_8));
+        List<Obstacle> found =
+                Rehearsal.run(flags, Optional.ofNullable(config), terminal.environment(), request);
+        terminal.out().print(RehearsalCodec.encode(found));
+        return ExitCode.OK;
     }
 }

@@ -306,19 +306,24 @@ public final class PeerOptions {
 
     /// The configuration of the peer at a port of this host; empty if none answers there.
     public Optional<Sources> sourcesOfPeer(int port) throws ConfigurationException {
-        Map<ConfigurationKey, String> values = new EnumMap<>(ConfigurationKey.class);
-        values.put(ConfigurationKey.DNS, "off"); // older peers have no such key
         try (MeshClient client = MeshClient.connect(loopback(), port, timing().session())) {
-            for (Setting setting : client.settings()) {
-                ConfigurationKey.of(setting.key())
-                        .ifPresent(key -> values.put(key, setting.value()));
-            }
+            return Optional.of(sourcesOf(client.settings(), port));
         } catch (MeshClientException noPeer) {
             return Optional.empty();
         }
+    }
+
+    /// The configuration of the peer that has reported its settings at a port.
+    public static Sources sourcesOf(List<Setting> settings, int port)
+            throws ConfigurationException {
+        Map<ConfigurationKey, String> values = new EnumMap<>(ConfigurationKey.class);
+        values.put(ConfigurationKey.DNS, "off"); // older peers have no such key
+        for (Setting setting : settings) {
+            ConfigurationKey.of(setting.key()).ifPresent(key -> values.put(key, setting.value()));
+        }
         // 0 means "any free port", so substitute the port in use.
         values.replace(ConfigurationKey.EPMD_PORT, "0", String.valueOf(port));
-        return Optional.of(Sources.read(values, Optional.empty(), Map.of()));
+        return Sources.read(values, Optional.empty(), Map.of());
     }
 
     /// The settings of this host's peer with their origins; none if it does not answer.

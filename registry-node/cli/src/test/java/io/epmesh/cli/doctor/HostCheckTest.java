@@ -94,16 +94,16 @@ class HostCheckTest {
     }
 
     @Test
-    void run_nextStartNamesMissingFiles_saysSoBeforeTheRestart() throws Exception {
-        flags.put(ConfigurationKey.KEY_FILE, directory + "/mesh.pem");
-        MeshKey.create(directory.resolve("mesh.pem"));
-        next.add(new Setting("key-file", "none", "file /etc/epmesh.conf:1"));
-        assertThat(wrong()).extracting(CheckResult::step).containsExactly("configuration");
+    void run_checkOfTheNextStart_decidesTheAdviceToRestart() throws Exception {
+        next.add(new Setting("gossip-port", "4380", "file /etc/epmesh.conf:2"));
+        assertThat(wrong().getFirst().advice()).startsWith("restart the peer");
 
-        for (String key : List.of("key-file", "operator-file")) {
-            next.add(new Setting(key, directory + "/missing", "file /etc/epmesh.conf:1"));
-        }
-        assertThat(wrong()).extracting(CheckResult::step).contains("key-file", "operator-file");
+        obstacles.add(new Obstacle(Obstacle.Kind.WARNING, "epmesh.service", "not checked: all"));
+        assertThat(wrong().getFirst().advice()).startsWith("read below what was not checked");
+
+        obstacles.add(new Obstacle(ConfigurationKey.KEY_FILE, "no such file"));
+        assertThat(wrong().getFirst().advice()).startsWith("do not restart");
+        assertThat(wrong()).extracting(CheckResult::step).contains("key-file");
     }
 
     @Test
@@ -473,7 +473,7 @@ class HostCheckTest {
 
     @Test
     void fileThatOnlyThisUserCannotUse_isNotChecked_andIsNoFailure() throws Exception {
-        obstacles.add(new Obstacle(ConfigurationKey.LOG_FILE, "this user cannot write", true));
+        obstacles.add(new Obstacle(Obstacle.Kind.DENIED, "log-file", "this user cannot write"));
 
         assertThat(results())
                 .filteredOn(it -> it.step().equals("log-file"))

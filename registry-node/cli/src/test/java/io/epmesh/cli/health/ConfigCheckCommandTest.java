@@ -8,6 +8,7 @@ import io.epmesh.base.TestPorts;
 import io.epmesh.cli.terminal.Invocation;
 import io.epmesh.daemon.RunningPeer;
 import io.epmesh.gossip.transport.MeshKey;
+import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -15,6 +16,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -129,6 +132,40 @@ class ConfigCheckCommandTest {
         }
     }
 
+    @Test
+    void doctor_editWithMissingFilesOrABadStack_advisesAgainstARestart() throws Exception {
+        try (RunningPeer peer = RunningPeer.start(directory.resolve("data"), Map.of())) {
+            String edit = "epmd-port = %d\ngossip-address = 127.0.0.1\n".formatted(peer.epmdPort());
+
+            String files = "key-file = /nowhere/a\noperator-file = /nowhere/b";
+            assertThat(run(edit + files, "doctor").out())
+                    .contains("-> do not restart", "WRONG key-file", "WRONG operator-file");
+            assertThat(run(edit + "gossip-stack = udp", "doctor").out())
+                    .contains("-> do not restart", "WRONG gossip-stack");
+        }
+    }
+
+    @Test
+    void stackWithASource_doesNotOpenIt_andSaysWhatWasNotChecked() throws IOException {
+        Path stack = directory.resolve("stack.xml");
+        String settings =
+                "insecure-gossip = true\ngossip-address = 127.0.0.1\ngossip-stack = " + stack;
+        String xml =
+                "<config><TCP/>%s<pbcast.NAKACK2/><UNICAST3/><pbcast.STABLE/><pbcast.GMS/></config>";
+
+        Files.writeString(
+                stack, xml.formatted("<FILE_PING location=\"%s/share\"/>".formatted(directory)));
+        assertThat(check(settings).exits(0).out()).startsWith("ok: ");
+        assertThat(directory.resolve("share")).doesNotExist();
+
+        Files.writeString(stack, xml.formatted("<JDBC_PING2 connection_url=\"jdbc:none\"/>"));
+        Invocation result = check(settings).exits(0);
+        assertThat(result.out()).startsWith("no errors found");
+        assertThat(result.err()).contains("not checked: whether the server of JDBC_PING2 answers");
+        assertThat(run(settings, "config", "check", "--format=json").out())
+                .startsWith("{\"valid\":true,\"errors\":[],\"warnings\":[\"gossip-stack: ");
+    }
+
     @Tag("integration")
     @Test
     void asRoot_filesAreCheckedForTheOwnerOfTheDataDirectory() throws IOException {
@@ -145,12 +182,44 @@ class ConfigCheckCommandTest {
         Files.setOwner(closed.resolve("key"), nobody);
         String file = "gossip-address = 127.0.0.1\nkey-file = %s/key\nlog-file = %s/log";
 
-        assertThat(check(file.formatted(closed, directory)).exits(2).err())
-                .contains(
-                        "key-file: nobody, the owner of data-dir, cannot read", "log-file: nobody");
+        String classPath = System.getProperty("java.class.path");
+        try {
+            // The rehearsal runs this process's classes, which may be in root's home directory.
+            System.setProperty("java.class.path", closed.toString());
+            Invocation unable = check(file.formatted(closed, directory)).exits(0);
+            assertThat(unable.out()).doesNotContain("ok");
+            assertThat(unable.err()).contains("not checked: the rights of nobody");
 
-        Files.setOwner(closed, nobody);
-        check(file.formatted(closed, data)).exits(0);
+            System.setProperty("java.class.path", readableCopy(classPath));
+            assertThat(check(file.formatted(closed, directory)).exits(2).err())
+                    .contains("key-file: " + closed, "log-file: cannot write in " + directory);
+
+            Files.setOwner(closed, nobody);
+            assertThat(check(file.formatted(closed, data)).exits(0).out())
+                    .startsWith("ok: a peer of the user nobody");
+        } finally {
+            System.setProperty("java.class.path", classPath);
+        }
+    }
+
+    private String readableCopy(String classPath) throws IOException {
+        List<String> copies = new ArrayList<>();
+        for (String entry : classPath.split(File.pathSeparator, -1)) {
+            Path source = Path.of(entry);
+            if (entry.isEmpty() || !Files.exists(source)) {
+                continue;
+            }
+            Path target = directory.resolve("classes" + copies.size());
+            try (Stream<Path> files = Files.walk(source)) {
+                for (Path each : files.toList()) {
+                    Path copy = Files.copy(each, target.resolve(source.relativize(each)));
+                    Files.setPosixFilePermissions(
+                            copy, PosixFilePermissions.fromString("rwxr-xr-x"));
+                }
+            }
+            copies.add(target.toString());
+        }
+        return String.join(File.pathSeparator, copies);
     }
 
     private Invocation check(String settings) throws IOException {

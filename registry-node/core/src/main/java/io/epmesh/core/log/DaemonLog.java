@@ -1,12 +1,15 @@
 package io.epmesh.core.log;
 
 import io.epmesh.api.config.LogFormat;
+import io.epmesh.base.files.WriteProbe;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.System.Logger;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.logging.Handler;
 import java.util.logging.Level;
@@ -55,6 +58,19 @@ public final class DaemonLog {
         EPMESH.setLevel(level(level));
         Thread.setDefaultUncaughtExceptionHandler((thread, bug) ->
                 EPMESH.log(Level.SEVERE, "thread " + thread.getName() + " has failed", bug));
+    }
+
+    /// Fails if [#setUp] could not open a file. Neither creates nor changes the file.
+    public static void check(Path file) throws IOException {
+        if (Files.notExists(file)) {
+            Path target =
+                    Files.isSymbolicLink(file)
+                            ? file.resolveSibling(Files.readSymbolicLink(file))
+                            : file;
+            WriteProbe.in(Objects.requireNonNullElse(target.getParent(), target));
+        } else {
+            new LogFile(file, LogFile.MAX_BYTES).close();
+        }
     }
 
     /// Waits briefly for pending lines. Call it when the peer stops.

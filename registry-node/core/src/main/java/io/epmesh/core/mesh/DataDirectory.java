@@ -1,5 +1,7 @@
 package io.epmesh.core.mesh;
 
+import io.epmesh.base.files.FileErrors;
+import io.epmesh.base.files.WriteProbe;
 import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.journal.Journal;
 import java.io.IOException;
@@ -8,6 +10,8 @@ import java.lang.System.Logger.Level;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.AccessMode;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -49,6 +53,26 @@ public record DataDirectory(
     public static DataDirectory open(Path directory, String mesh)
             throws InUseException, Journal.NewerFormatException {
         return open(directory, mesh, Optional.empty(), Level.ERROR);
+    }
+
+    /// Fails if [#open] could not use the directory. Takes no lock and leaves all files unchanged,
+    /// so a peer may be running in it.
+    public static void check(Path directory) throws IOException {
+        WriteProbe.inOrAbove(directory);
+        try {
+            Path lock = directory.resolve("lock");
+            if (Files.exists(lock)) { // closing the file would release this process's lock on it
+                lock.getFileSystem().provider().checkAccess(lock, AccessMode.WRITE);
+            }
+            var _ = MeshFiles.label(directory);
+            Journal.check(directory.resolve(MeshFiles.JOURNAL));
+            var _ = Identity.storedPeer(directory);
+        } catch (Identity.DamagedException _) {
+            // A start replaces a damaged identity.
+        } catch (FileSystemException e) {
+            throw new IOException(
+                    "cannot use %s (%s)".formatted(e.getFile(), FileErrors.reason(e)), e);
+        }
     }
 
     /// Tries again to open a directory that could not be used. The caller must use the result in

@@ -77,7 +77,7 @@ final class MeshFiles {
 
     /// Reads the mesh name from the file `mesh`. An invalid name counts as missing, so that it
     /// never becomes part of a path.
-    private static Optional<String> label(Path directory) throws IOException {
+    static Optional<String> label(Path directory) throws IOException {
         Path file = directory.resolve(LABEL);
         return Files.exists(file)
                 ? Optional.of(Files.readString(file, ISO_8859_1).strip())

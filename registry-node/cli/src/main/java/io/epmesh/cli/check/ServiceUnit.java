@@ -1,0 +1,160 @@
+package io.epmesh.cli.check;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.epmesh.api.config.CheckRequest;
+import io.epmesh.api.config.Obstacle;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// The packaged service under systemd. A rehearsal runs in a temporary copy of its unit.
+///
+/// The copy is a unit file, which systemd finds without a reload. `systemd-run` would not resolve
+/// specifiers such as `%d`, and accepts only some of a unit's settings.
+record ServiceUnit(UnitText text) {
+    static final String NAME = "epmesh.service";
+
+    private static final String SOCKET = "epmesh.socket";
+    private static final Pattern SANDBOX_SYMPTOM =
+            Pattern.compile("cannot (read|write)|may not listen|Read-only|denied|[Nn]o such");
+    private static final Path RUNTIME_UNITS = Path.of("/run/systemd/system");
+
+    /// Whether systemd runs, and has a unit for the peer. Any user can find that out.
+    static boolean exists() {
+        return Files.isDirectory(RUNTIME_UNITS)
+                && Stream.of("/etc", "/run", "/usr/local/lib", "/usr/lib", "/lib")
+                        .map(it -> Path.of(it, "systemd/system", NAME))
+                        .filter(Files::exists)
+                        .findFirst()
+                        .filter(Files::isRegularFile) // a masked unit is a link to /dev/null
+                        .isPresent();
+    }
+
+    /// Reads the unit.
+    ///
+    /// @param launcher the `bin/epmesh` of this program
+    /// @throws IOException says why this program cannot rehearse in the unit
+    static ServiceUnit read(Path launcher) throws IOException, InterruptedException {
+        UnitText text = UnitText.parse(systemctl("cat", NAME));
+        if (text.start().filter(it -> isSameFile(it.program(), launcher)).isEmpty()) {
+            throw new IOException("its ExecStart is not '%s start'".formatted(launcher));
+        }
+        return new ServiceUnit(text);
+    }
+
+    /// Whether the unit's command line names a file.
+    boolean names(Path file) {
+        return Stream.of(text.start().orElseThrow().arguments().split("[\\s=\"']+", -1))
+                .filter(it -> it.startsWith("/"))
+                .anyMatch(it -> isSameFile(Path.of(it), file));
+    }
+
+    static boolean isSameFile(Path one, Path other) {
+        try {
+            return Files.isSameFile(one, other);
+        } catch (IOException missing) {
+            return false;
+        }
+    }
+
+    boolean isRunning() throws IOException, InterruptedException {
+        return property(NAME, "ActiveState").equals("active");
+    }
+
+    /// The EPMD port, while the socket unit holds it.
+    Optional<Integer> socketPort() throws IOException, InterruptedException {
+        return property(SOCKET, "ActiveState").equals("active")
+                ? Pattern.compile(":(\\d{1,5}) ")
+                        .matcher(property(SOCKET, "Listen"))
+                        .results()
+                        .map(it -> Integer.parseInt(it.group(1)))
+                        .findFirst()
+                : Optional.empty();
+    }
+
+    /// Rehearses a start with the unit's user, sandbox, environment and flags.
+    List<Obstacle> rehearse(CheckRequest request) throws IOException, InterruptedException {
+        List<Obstacle> found = new ArrayList<>();
+        try (RehearsalFiles files = RehearsalFiles.create(Path.of("/run"), request)) {
+            found.addAll(run(files));
+        }
+        if (found.stream()
+                .anyMatch(it -> !it.isWarning() && SANDBOX_SYMPTOM.matcher(it.text()).find())) {
+            found.add(
+                    warning(
+                            "the check ran in this unit's sandbox. As packaged, that hides /home and /tmp, and allows writes only in /var/lib/epmesh. 'systemctl edit epmesh' can add ReadWritePaths= or capabilities"));
+        }
+        if (text.hasPreparation()) {
+            found.add(warning("not checked: ExecStartPre, whose commands were not run"));
+        }
+        if (property(NAME, "NeedDaemonReload").equals("yes")) {
+            found.add(
+                    warning(
+                            "not checked: the latest changes to its files. Run 'systemctl daemon-reload',"
+                                    + " and check again"));
+        }
+        return found;
+    }
+
+    private List<Obstacle> run(RehearsalFiles files) throws IOException, InterruptedException {
+        String name = files.directory().getFileName() + ".service";
+        // Only root may read the copy, since a drop-in may have a key in Environment=.
+        Path unit =
+                Files.createFile(
+                        RUNTIME_UNITS.resolve(name),
+                        PosixFilePermissions.asFileAttribute(
+                                PosixFilePermissions.fromString("rw-------")));
+        try {
+            Files.writeString(unit, text.rehearsal(files.input(), files.output()));
+            String ending = "it printed nothing";
+            try {
+                systemctl("start", name);
+            } catch (IOException failed) {
+                ending = "%s See 'journalctl -u %s'".formatted(failed.getMessage(), name);
+                if (property(name, "ActiveState").equals("failed")) {
+                    systemctl("reset-failed", name);
+                }
+            }
+            try {
+                return files.obstacles(ending);
+            } catch (IOException e) {
+                String reason = "epmesh cannot run with this unit's settings: " + e.getMessage();
+                return List.of(new Obstacle(Obstacle.Kind.ERROR, "", NAME + ": " + reason));
+            }
+        } finally {
+            Files.delete(unit);
+        }
+    }
+
+    static Obstacle warning(String text) {
+        return new Obstacle(Obstacle.Kind.WARNING, NAME, text);
+    }
+
+    private static String property(String unit, String name)
+            throws IOException, InterruptedException {
+        return systemctl("show", "--value", "--property=" + name, unit).strip();
+    }
+
+    private static String systemctl(String... arguments) throws IOException, InterruptedException {
+        ProcessBuilder builder =
+                new ProcessBuilder(
+                        Stream.concat(Stream.of("systemctl"), Stream.of(arguments)).toList());
+        builder.environment().put("SYSTEMD_COLORS", "0");
+        builder.environment().put("SYSTEMD_URLIFY", "0");
+        Process process = builder.redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        if (process.waitFor() != 0) {
+            throw new IOException(
+                    "'systemctl %s' failed: %s"
+                            .formatted(arguments[0], output.lines().findFirst().orElse("")));
+        }
+        return output;
+    }
+}
