@@ -46,6 +46,14 @@ record ServiceUnit(UnitText text) {
         if (text.start().filter(it -> isSameFile(it.program(), launcher)).isEmpty()) {
             throw new IOException("its ExecStart is not '%s start'".formatted(launcher));
         }
+        for (String name : text.stateDirectories()) {
+            Path directory = Path.of("/var/lib", name);
+            if (StateOwner.wouldChange(directory, text)) {
+                throw new IOException(
+                        "systemd would change the owner or the place of %s for that. The next start does so"
+                                .formatted(directory));
+            }
+        }
         return new ServiceUnit(text);
     }
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// The section `[Service]` of the peer's unit and its drop-ins. The values stay as they are
 /// written, so that systemd interprets them for the rehearsal as it does for the peer.
@@ -56,6 +57,26 @@ record UnitText(List<String> lines) {
     /// Whether the unit runs commands before the peer, which may create the peer's files.
     boolean hasPreparation() {
         return last("ExecStartPre=").filter(it -> !it.endsWith("=")).isPresent();
+    }
+
+    /// The value of a key that has only one; empty if it is not set, or was reset.
+    Optional<String> value(String key) {
+        return last(key + "=").map(it -> withPeersName(valueOf(it))).filter(it -> !it.isEmpty());
+    }
+
+    /// The names in `StateDirectory=`, which are relative to `/var/lib`.
+    List<String> stateDirectories() {
+        return lines.reversed().stream()
+                .filter(it -> it.startsWith("StateDirectory="))
+                .map(it -> withPeersName(valueOf(it)))
+                .takeWhile(it -> !it.isEmpty())
+                .flatMap(it -> Stream.of(it.split("\\s+", -1)))
+                .map(it -> it.replaceAll("[\"']|:.*", ""))
+                .toList();
+    }
+
+    private static String valueOf(String line) {
+        return line.substring(line.indexOf('=') + 1);
     }
 
     private Optional<String> last(String prefix) {

@@ -52,6 +52,14 @@ class UnitTextTest {
                 .isEmpty();
     }
 
+    @Test
+    void stateDirectories_addUp_untilTheyAreReset() throws IOException {
+        assertThat(unit("[Service]\nStateDirectory=%N-more \"b:link\"").stateDirectories())
+                .containsExactlyInAnyOrder("epmesh", "epmesh-more", "b");
+        assertThat(unit("[Service]\nStateDirectory=\nStateDirectory=a").stateDirectories())
+                .containsExactly("a");
+    }
+
     private static List<String> rehearsal(String dropIn) throws IOException {
         return unit(dropIn).rehearsal(Path.of("/in"), Path.of("/out")).lines().toList();
     }
