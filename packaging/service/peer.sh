@@ -120,7 +120,7 @@ start_units() {
 }
 
 # Asks the running peer. One that does not answer is restarted all the same.
-ask() { "$peer" "$@" --config /etc/epmesh.conf 2>/dev/null || :; }
+ask() { env -i PATH="$PATH" "$peer" "$@" --config /etc/epmesh.conf 2>/dev/null || :; }
 
 warn_of_cables() {
     host=$(ask config show | awk '$1 == "host-name" { sub(/,.*/, "", $2); print $2 }')

@@ -428,6 +428,44 @@ class EpmeshTest {
     }
 
     @Test
+    void forwardedPort_getsReads_unlessTheFlagNamesAPort() {
+        environment.put("EPMESH_VIA", "127.0.0.1:" + server.port());
+        environment.put("EPMESH_PEER", "127.0.0.1:" + TestPorts.reserve());
+        assertThat(run("names")).isZero();
+        assertThat(run("lookup", "a@h1")).isZero();
+        assertThat(run("peers")).isZero();
+
+        environment.remove("EPMESH_PEER");
+        assertThat(run("names", "--epmd-port", "" + TestPorts.reserve())).isEqualTo(3);
+    }
+
+    @Test
+    void forwardedPort_isDownMalformedOrEmpty_saysSoOrIsIgnored() {
+        String down = "127.0.0.1:" + TestPorts.reserve();
+        environment.put("EPMESH_VIA", down);
+        assertThat(run("names")).isEqualTo(3);
+        assertThat(err()).contains("no peer answers at EPMESH_VIA=" + down, "ssh -L");
+
+        environment.put("EPMESH_VIA", "a:1,b:2");
+        assertThat(run("names")).isEqualTo(2);
+        assertThat(err()).contains("EPMESH_VIA: 'a:1,b:2' (expected: HOST[:PORT]");
+
+        environment.put("EPMESH_VIA", "");
+        assertThat(run("names")).isZero();
+    }
+
+    @Test
+    void forwardedPort_getsNoChangeNoDryRunAndNoWait() {
+        environment.put("EPMESH_VIA", "127.0.0.1:" + TestPorts.reserve());
+
+        assertThat(run("remove-node", "b@h2")).isZero();
+        assertThat(mesh.writes).containsExactly("remove b@h2");
+        assertThat(err()).contains("warning: changes do not use EPMESH_VIA");
+        assertThat(run("forget", "--orphaned", "--dry-run")).isZero();
+        assertThat(run("wait")).isZero();
+    }
+
+    @Test
     void peerVariable_firstOfAListIsDown_warnsAndAsksTheNext() {
         String down = "127.0.0.1:" + TestPorts.reserve();
         environment.put("EPMESH_PEER", down + ", 127.0.0.1:" + server.port());

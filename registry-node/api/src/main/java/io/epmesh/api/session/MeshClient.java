@@ -118,6 +118,11 @@ public final class MeshClient implements AutoCloseable {
         return welcome;
     }
 
+    /// {@return the address at which the peer has answered}
+    public InetSocketAddress address() {
+        return new InetSocketAddress(socket.getInetAddress(), socket.getPort());
+    }
+
     /// {@return the last warning that came with a write or a listing of this session}
     public Optional<Staleness> warning() {
         return warning;

@@ -18,7 +18,7 @@ public abstract sealed class MeshClientException extends Exception {
     public static final class Unreachable extends MeshClientException {
         private static final long serialVersionUID = 1;
 
-        Unreachable(String message) {
+        public Unreachable(String message) {
             super(message);
         }
     }

@@ -49,12 +49,24 @@ public record EndpointArgument(Optional<String> host, Optional<Integer> port) {
                         : parsePeers(text);
         List<EndpointArgument> peers = new ArrayList<>();
         for (EndpointArgument peer : given) {
-            peers.add(
-                    peer.port().isPresent()
-                            ? peer
-                            : new EndpointArgument(peer.host(), Optional.of(epmdPort(sources))));
+            peers.add(peer.withPort(sources));
         }
         return peers;
+    }
+
+    /// Reads the value of `EPMESH_VIA`. The result has a port.
+    public static EndpointArgument ofForwardedPort(String text, Sources sources)
+            throws ConfigurationException {
+        Optional<EndpointArgument> peer = parseHost(bracketed(text));
+        if (peer.isEmpty()) {
+            throw new ConfigurationException(
+                    "EPMESH_VIA: '%s' (expected: HOST[:PORT], port 1..65535)".formatted(text));
+        }
+        return peer.get().withPort(sources);
+    }
+
+    private EndpointArgument withPort(Sources sources) throws ConfigurationException {
+        return port.isPresent() ? this : new EndpointArgument(host, Optional.of(epmdPort(sources)));
     }
 
     private static List<EndpointArgument> parsePeers(String text) throws ConfigurationException {

@@ -82,7 +82,7 @@ public final class MappingsImportCommand implements Command {
         if (!parsed.errors().isEmpty()) {
             return reject(parsed.errors());
         }
-        return peer.query(client -> {
+        return peer.preview(client -> {
             ImportPlan plan = plan(parsed, client, progress);
             if (!plan.errors().isEmpty()) {
                 return reject(plan.errors());

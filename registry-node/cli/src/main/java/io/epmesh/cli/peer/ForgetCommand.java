@@ -94,7 +94,7 @@ public final class ForgetCommand implements Command {
             String name = names.iterator().next();
             return peer.write("forgot " + name, client -> client.write(PeerCalls.FORGET, name));
         }
-        return dryRun ? peer.query(this::forgetAll) : peer.change(this::forgetAll);
+        return dryRun ? peer.preview(this::forgetAll) : peer.change(this::forgetAll);
     }
 
     private int forgetAll(MeshClient client) throws MeshClientException, IOException {

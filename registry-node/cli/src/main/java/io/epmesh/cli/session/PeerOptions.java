@@ -43,6 +43,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The options of all commands that contact a peer: which peer, and the output format.
+///
+/// A command that reads finds its peer as the Erlang client does: at `EPMESH_VIA`, among those of
+/// `EPMESH_PEER`, or on this host. Changes ignore `EPMESH_VIA`. A forwarded port looks like
+/// loopback, so they would send this host's token to another mesh, and `leave` would stop a
+/// server's peer.
 public final class PeerOptions {
     private static final Duration RESOLVE_TIMEOUT = Duration.ofSeconds(2);
 
@@ -51,6 +56,8 @@ public final class PeerOptions {
 
     private final Terminal terminal;
     private final Set<Staleness> warnings = new HashSet<>();
+
+    private boolean hasWarnedOfForwardedPort;
 
     public Format format = Format.TABLE;
     private @Nullable String epmdPort;
@@ -109,6 +116,11 @@ public final class PeerOptions {
         return withSession(this::connect, action);
     }
 
+    /// Like [#query], but asks the peer that would get a change, in order to plan that change.
+    public int preview(SessionAction action) throws IOException {
+        return withSession(() -> connectForChange(sources(), ""), action);
+    }
+
     /// Like [#query], but if the peer does not know a full name, uses another listed peer that
     /// does. The first peer may be cut off from the mesh.
     public int queryAbout(String node, SessionAction action) throws IOException {
@@ -117,6 +129,9 @@ public final class PeerOptions {
 
     private MeshClient connectAbout(String node)
             throws ConfigurationException, MeshClientException {
+        if (isForwarded()) {
+            return connect();
+        }
         PeerList peers = peers(sources());
         boolean hasChoice = node.contains("@") && peers.ownOrAll().size() > 1;
         return hasChoice
@@ -258,11 +273,34 @@ public final class PeerOptions {
 
     /// Opens a session that only reads. It does not need the token, so none is read.
     public MeshClient connect() throws ConfigurationException, MeshClientException {
-        return connect(peers(sources()).ownFirst(), timing().session(), "");
+        if (!isForwarded()) {
+            return connect(peers(sources()).ownFirst(), timing().session(), "");
+        }
+        EndpointArgument port = EndpointArgument.ofForwardedPort(via(), sources());
+        try {
+            return connect(port, timing().session(), "");
+        } catch (MeshClientException.Unreachable | MeshClientException.NotEpmesh e) {
+            throw new MeshClientException.Unreachable(
+                    "no peer answers at EPMESH_VIA=%s. Forward that port to a running peer's EPMD"
+                                    .formatted(via())
+                            + " port, for example with ssh -L, or unset the variable");
+        }
     }
 
-    /// Opens a read-only session, with the given timeout for the whole session. If this host's peer
-    /// is listed, no other is tried, because a node would not use it.
+    /// Whether reads go to the forwarded port of `EPMESH_VIA`. The flag `--epmd-port` overrides it.
+    public boolean isForwarded() {
+        return !via().isEmpty() && epmdPort == null;
+    }
+
+    private String via() {
+        return terminal.environment().getOrDefault("EPMESH_VIA", "");
+    }
+
+    /// Opens a read-only session with the peer at which this host's nodes register, so never at a
+    /// forwarded port. If this host's peer is listed, no other is tried, because a node would not
+    /// use it.
+    ///
+    /// @param timeout for the whole session
     public MeshClient connect(Duration timeout) throws ConfigurationException, MeshClientException {
         return connect(peers(sources()).ownOrAll(), timeout, "");
     }
@@ -276,7 +314,19 @@ public final class PeerOptions {
             environment.putIfAbsent("EPMESH_OPERATOR_FILE", packaged);
         }
         Sources sources = sources(environment);
-        return connect(peers(sources).ownFirst(), timing().session(), token(sources));
+        return connectForChange(sources, token(sources));
+    }
+
+    private MeshClient connectForChange(Sources sources, String token)
+            throws ConfigurationException, MeshClientException {
+        String listed = terminal.environment().get("EPMESH_PEER");
+        if (isForwarded() && !via().equals(listed) && !hasWarnedOfForwardedPort) {
+            hasWarnedOfForwardedPort = true;
+            terminal.error(
+                    "warning: changes do not use EPMESH_VIA, so this command asks "
+                            + (listed == null ? "this host's peer" : "EPMESH_PEER"));
+        }
+        return connect(peers(sources).ownFirst(), timing().session(), token);
     }
 
     public Sources sources() throws ConfigurationException {
