@@ -30,8 +30,8 @@
 
 %% is_broken: the stream has lost its cable, and waits for a peer to come back.
 %% peer: the id of the other node's peer, if known.
-%% ask_caller: set if the cable is silent, and the other node, which must dial again, may not have
-%% noticed. It has the arguments for epmesh_redial:ask_caller/2.
+%% awaits_caller: the cable is silent, and the other node, which must dial again, may not have
+%% noticed.
 %% round_trip: what is known about the link. Without a stream, nothing is.
 -type progress() :: #{
     read := integer(),
@@ -39,7 +39,8 @@
     is_paused := boolean(),
     is_broken := boolean(),
     peer := binary() | undefined,
-    ask_caller := {epmesh_liveness:ends(), epmesh_stream_auth:key()} | none,
+    awaits_caller := boolean(),
+    stream := {epmesh_liveness:ends(), epmesh_stream_auth:key()} | none,
     round_trip := epmesh_round_trip:round_trip()
 }.
 %% forwarded: the other node reaches its peer through a forwarded port (EPMESH_VIA).
@@ -170,17 +171,15 @@ progress(Read, Held, #state{near = Near, resume = Resume, stream = Stream, ends 
         is_paused => epmesh_socket:is_paused(Near),
         is_broken => epmesh_resume:status(Resume) =:= broken orelse is_resuming(Stream),
         peer => other_peer(Ends),
-        ask_caller => ask_caller(State),
+        awaits_caller => awaits_caller(State),
+        stream => hd([{Ends, State#state.key} || Ends =/= undefined] ++ [none]),
         round_trip => round_trip(State)
     }.
 
-ask_caller(#state{ends = #{role := target} = Ends, key = Key, resume = Resume, stream = Stream}) ->
-    case epmesh_stream:is_quiet(Stream) andalso epmesh_resume:status(Resume) =:= silent of
-        true -> {Ends, Key};
-        false -> none
-    end;
-ask_caller(_State) ->
-    none.
+awaits_caller(#state{ends = #{role := target}, resume = Resume, stream = Stream}) ->
+    epmesh_stream:is_quiet(Stream) andalso epmesh_resume:status(Resume) =:= silent;
+awaits_caller(_State) ->
+    false.
 
 other_peer(#{peer := Peer}) -> Peer;
 other_peer(_Unknown) -> undefined.

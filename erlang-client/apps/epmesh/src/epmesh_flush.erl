@@ -150,15 +150,17 @@ flush(Carrier, {Actions, Before}) ->
         Next -> flush(Carrier, epmesh_flush_wait:step(Next, now_ms(), Wait))
     end.
 
-start_action({ask_caller, Ends, Key}) ->
+start_action(Action) ->
     Flush = self(),
-    spawn(fun() -> Flush ! {answer, epmesh_redial:ask_caller(Ends, Key)} end);
-start_action({check_peer, Ends}) ->
-    Flush = self(),
-    spawn(fun() -> Flush ! {answer, check_peer(Ends)} end).
+    spawn(fun() ->
+        _ = [Flush ! {answer, shutting_down} || is_host_shutting_down()],
+        Flush ! {answer, run(Action)}
+    end).
 
-check_peer(Ends) ->
-    case not is_host_shutting_down() andalso epmesh_liveness:is_peer_reachable(Ends) of
+run({ask_other_end, Ends, Key}) ->
+    epmesh_redial:ask_other_end(Ends, Key);
+run({check_peer, Ends}) ->
+    case epmesh_liveness:is_peer_reachable(Ends) of
         true -> reachable;
         false -> failed
     end.

@@ -1,9 +1,9 @@
 %% One attempt to get a new relay connection (a cable) for an interrupted stream, made by the node
 %% that opened the stream. It may take seconds, so it runs in a process whose exit reason is the
-%% result. The other node cannot dial, but can ask for such an attempt with ask_caller/2.
+%% result. The other node cannot dial, but can ask for such an attempt with ask_other_end/2.
 -module(epmesh_redial).
 
--export([run/4, ask_caller/2]).
+-export([run/4, ask_other_end/2]).
 
 -export_type([result/0]).
 
@@ -54,10 +54,11 @@ challenged({error, reset}, _Socket, _Other, _Carrier) ->
 challenged({error, _}, _Socket, _Other, _Carrier) ->
     failed.
 
-%% Asks the node that opened a stream to check its cable. The request begins like a new cable for
-%% the stream, but in the opposite direction, which a firewall or a loopback name may not allow.
--spec ask_caller(epmesh_liveness:ends(), epmesh_stream_auth:key()) -> notified | cut | failed.
-ask_caller(#{own := Own, other := Other}, Key) ->
+%% Begins a new cable for a stream, but does not use it. The relay refuses that during a cut. If the
+%% other end is the caller, it checks its cable, but a firewall or a loopback name may keep the
+%% request from arriving.
+-spec ask_other_end(epmesh_liveness:ends(), epmesh_stream_auth:key()) -> notified | cut | failed.
+ask_other_end(#{own := Own, other := Other}, Key) ->
     case epmesh_exchange:stream(Own, Other, resume, ms(join)) of
         {Outcome, Socket, Early} ->
             Result = notify(Outcome, Socket, Early, Key),

@@ -21,7 +21,7 @@
     acceptor :: pid() | undefined,
     handshakes = [] :: [pid()],
     %% The process of each stream. Only incoming streams have a key, by which a new cable finds
-    %% them. Outgoing streams have just their id, for epmesh_redial:ask_caller/2.
+    %% them. Outgoing streams have just their id, for epmesh_redial:ask_other_end/2.
     streams = #{} :: #{pid() => epmesh_stream_auth:key() | {outgoing, Id :: binary()} | none},
     loans = #{} :: epmesh_budget:loans(),
     probes = epmesh_probes:new() :: epmesh_probes:probes(),

@@ -28,7 +28,7 @@ mutants_areCaught_test_() ->
         {epmesh_reconnect, "Stream#stream{is_dialling = false, busy_until = Busy}",
             "Stream#stream{busy_until = Busy}", fun restart_on_slow_link/0},
         {epmesh_flush_wait, "epmesh_probes:longest_wait_ms()", "0", fun stop_after_drop/0},
-        {epmesh_flush_wait, "W#wait{caller = cut}", "W", fun stop_during_cut/0}
+        {epmesh_flush_wait, "W#wait{other = cut}", "W", fun stop_during_cut/0}
     ],
     [
         {Old, ?_assertMatch({seed, _, _}, epmesh_mutant:with(Module, Old, New, Seeds))}
@@ -43,7 +43,8 @@ scenes() ->
         {"a stream resumes over a slow link", fun restart_on_slow_link/0},
         {"a fast link notices a break in time", fun break_on_fast_link/0},
         {"a stopping node delivers its last message", fun stop_after_drop/0},
-        {"a stop during a cut is quick", fun stop_during_cut/0}
+        {"a stop during a cut is quick", fun stop_during_cut/0},
+        {"a stop during a rule's cut of a slow link is quick", fun stop_during_cut_of_slow_link/0}
     ].
 
 first_failure(Scene) -> epmesh_seeds:first_failure(?SEEDS, Scene).
@@ -130,6 +131,11 @@ stop_during_cut() ->
     Cut = run(rand:uniform(5000), fault({cut, pick([rule, network])}, Idle)),
     Stopped = run(3050, fault({stop_node, pick([?TARGET, ?CALLER])}, Cut)),
     ?assertMatch([_], stop_times(Stopped)).
+
+stop_during_cut_of_slow_link() ->
+    Settings = #{pause => pick([500, ?NEVER]), delay => rand:uniform(3000)},
+    Cut = run(rand:uniform(5000), fault({cut, rule}, run(30000, start(streams(2), Settings)))),
+    ?assertMatch([_], stop_times(run(3050, fault({stop_node, pick([?TARGET, ?CALLER])}, Cut)))).
 
 %% One node on the first host calls this many on the second.
 streams(Count) -> [{?CALLER, {2, N}} || N <- lists:seq(1, Count)].

@@ -494,13 +494,15 @@ flush(End, _DeliveredOrGivenUp, Before) ->
 
 set_flush(End, Wait, W) -> put_side(End, (side(End, W))#side{flush = Wait}, W).
 
-ask({ask_caller, _Ends, _Key}, End, #world{cut = none, settings = #{calls_back := true}} = W) ->
+ask({ask_other_end, _Ends, _Key}, End, #world{cut = rule} = W) ->
+    later(rand:uniform(5), {flush_answer, End, cut}, W);
+ask({ask_other_end, _, _}, {_, target} = End, #world{settings = #{calls_back := true}} = W) when
+    W#world.cut =:= none
+->
     There = delay(W),
     Asked = later(There, {carrier, other(End), {probe, suspicion}}, W),
     later(There + delay(W), {flush_answer, End, notified}, Asked);
-ask({ask_caller, _Ends, _Key}, End, #world{cut = rule} = W) ->
-    later(rand:uniform(5), {flush_answer, End, cut}, W);
-ask({ask_caller, _Ends, _Key}, End, W) ->
+ask({ask_other_end, _Ends, _Key}, End, W) ->
     later(?HUNG_MS, {flush_answer, End, failed}, W);
 ask({check_peer, _Ends}, End, #world{cut = network} = W) ->
     later(1000, {flush_answer, End, failed}, W);

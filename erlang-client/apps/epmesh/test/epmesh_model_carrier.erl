@@ -61,14 +61,15 @@ is_idle(#carrier{stream = Stream, heartbeat = Heartbeat} = C) ->
 
 -spec progress(epmesh_liveness:ends(), carrier()) -> epmesh_carrier:progress().
 progress(Ends, #carrier{role = Role, stream = Stream} = C) ->
-    MayBeUnnoticed = {Role, status(C), epmesh_stream:is_quiet(Stream)} =:= {target, silent, true},
+    IsQuiet = epmesh_stream:is_quiet(Stream),
     #{
         read => epmesh_stream:sent(Stream),
         delivered => epmesh_stream:sent(Stream) - epmesh_stream:unacknowledged(Stream),
         is_paused => false,
         is_broken => status(C) =:= broken orelse epmesh_stream:phase(Stream) =:= resuming,
         peer => map_get(peer, Ends),
-        ask_caller => hd([{Ends, key} || MayBeUnnoticed] ++ [none]),
+        awaits_caller => Role =:= target andalso IsQuiet andalso status(C) =:= silent,
+        stream => {Ends, key},
         round_trip => round_trip(C)
     }.
 
