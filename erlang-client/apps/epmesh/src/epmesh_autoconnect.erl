@@ -202,9 +202,18 @@ refresh(#state{subscribed = Subscribed} = State) ->
         {error, _} ->
             Now;
         Listed ->
-            Entries = epmesh_other_peers:add_names(Listed),
+            Entries = with_other_peers(Listed, Now),
             Search = epmesh_problems:listed(Entries, State#state.search),
             Now#state{targets = targets(Entries, now_ms(), Now), search = Search}
+    end.
+
+%% Another listed peer may be silent, so a starting node asks it only if it has nothing to dial.
+with_other_peers(Listed, #state{phase = Phase} = State) ->
+    Own = epmesh_self:name(),
+    Others = [It || #{node := Node, state := up} = It <- Listed, Node =/= Own],
+    case Phase =:= peer andalso map_size(targets(Others, now_ms(), State)) > 0 of
+        true -> Listed;
+        false -> epmesh_other_peers:add_names(Listed)
     end.
 
 %% Only names that match the patterns are converted to atoms, to protect the atom table.

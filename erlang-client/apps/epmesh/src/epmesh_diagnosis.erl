@@ -57,7 +57,7 @@ with_container(#{cause := Cause, node := Node} = Facts) ->
 %% Whether the node is registered with a remote peer (Owner) whose host does not have Address.
 is_foreign(Address, Owner) ->
     case is_binary(Owner) andalso epmesh_directory:peer(Owner) of
-        {ok, #{self := false} = Peer} -> not epmesh_directory:has_address(Peer, Address);
+        {ok, #{self := false} = Peer} -> not epmesh_entry_codec:has_address(Peer, Address);
         _ -> false
     end.
 

@@ -1,7 +1,7 @@
 %% The entries of the mesh: from this node's table if that has the answer, otherwise from the peer.
 -module(epmesh_directory).
 
--export([names/0, lookup/1, lookup_at_peer/1, cached/1, ask/2, peer/1, has_address/2]).
+-export([names/0, lookup/1, lookup_at_peer/1, cached/1, ask/2, peer/1]).
 
 -import(epmesh_times, [ms/1]).
 
@@ -87,8 +87,3 @@ peer(Id) ->
         {ok, Peers} -> hd([{ok, Peer} || #{id := Its} = Peer <- Peers, Its =:= Id] ++ [error]);
         {error, _} -> error
     end.
-
-%% Whether a peer's host has this address. If not, a node at that address is in a container.
--spec has_address(epmesh_codec:peer(), inet:ip_address()) -> boolean().
-has_address(#{hosts := Hosts, advertise := Advertised}, Address) ->
-    lists:member(Address, lists:map(fun epmesh_entry_codec:address/1, Advertised ++ Hosts)).

@@ -3,6 +3,7 @@
 -module(epmesh_entry_codec).
 
 -export([node_record/1, node_info/1, local_endpoint/2, peer/1, mapping/1, address/1]).
+-export([has_address/2]).
 
 -import(epmesh_fields, [record/1, string_field/1, optional_field/2, list/2, choice/2, bool/1]).
 -import(epmesh_fields, [u8/1, u16/1, u32/1, i64/1, malformed/2]).
@@ -133,3 +134,9 @@ address(Text) ->
         {ok, Address} -> Address;
         {error, einval} -> String
     end.
+
+%% Whether a peer's host has this address. If not, a node at that address is in a container.
+-spec has_address(#{hosts := [binary()], advertise := [binary()], _ => _}, inet:ip_address()) ->
+    boolean().
+has_address(#{hosts := Hosts, advertise := Advertised}, Address) ->
+    lists:member(Address, lists:map(fun address/1, Advertised ++ Hosts)).

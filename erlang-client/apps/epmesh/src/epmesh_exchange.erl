@@ -3,8 +3,8 @@
 %% nodes, or not yet.
 -module(epmesh_exchange).
 
--export([ask/3, ask_with_lag/3, ask_as_node/2, ask_over/3, ask_at/3]).
--export([hold/4, connect/2, stream/4]).
+-export([ask/3, ask_with_lag/3, ask_as_node/2, ask_over/3, ask_at/4]).
+-export([hold/4, connect/2, stream/4, running_on_this_host/1, has_peer_at/1]).
 
 -export_type([check/0]).
 
@@ -48,10 +48,13 @@ closed(Error) ->
 -spec ask_over(gen_tcp:socket(), epmesh_codec:request(), Timeout :: pos_integer()) ->
     {ok, term()} | {error, epmesh_session:failure()}.
 ask_over(Socket, Request, Timeout) ->
+    ask_over(Socket, Request, fun any_peer/1, Timeout).
+
+ask_over(Socket, Request, Check, Timeout) ->
     Deadline = erlang:monotonic_time(millisecond) + Timeout,
     case greet(Socket, epmesh_self:name(), <<>>, Deadline) of
-        {ok, _Welcome, Received} ->
-            case ask_now(ok, Socket, Request, Received, Deadline) of
+        {ok, Welcome, Received} ->
+            case ask_now(Check(Welcome), Socket, Request, Received, Deadline) of
                 {{ok, Answer, _Rest}, _Warnings} -> {ok, Answer};
                 {Error, _Warnings} -> Error
             end;
@@ -59,16 +62,38 @@ ask_over(Socket, Request, Timeout) ->
             Error
     end.
 
-%% Like ask_as_node/2, at this peer only. The timeout includes resolving its name and connecting.
--spec ask_at(epmesh_connector:peer(), epmesh_codec:request(), Timeout :: pos_integer()) ->
+%% Like ask_as_node/2, at this peer only. Resolving its name and connecting have their own timeouts.
+-spec ask_at(epmesh_connector:peer(), epmesh_codec:request(), check(), Timeout :: pos_integer()) ->
     {ok, term()} | {error, term()}.
-ask_at(Peer, Request, Timeout) ->
-    epmesh_resolver:within(Timeout, fun() ->
-        case dial(Peer) of
-            {ok, Socket} -> ask_over(Socket, Request, Timeout);
-            Error -> Error
-        end
-    end).
+ask_at(Peer, Request, Check, Timeout) ->
+    case dial(Peer) of
+        {ok, Socket} ->
+            Answer = ask_over(Socket, Request, Check, Timeout),
+            ok = gen_tcp:close(Socket),
+            Answer;
+        Error ->
+            Error
+    end.
+
+%% Those of the listed peers that run on this host. DNS may be silent, so it is asked only if a peer
+%% does.
+-spec running_on_this_host([epmesh_connector:peer()]) -> [epmesh_connector:peer()].
+running_on_this_host(Peers) ->
+    Ports = lists:filter(fun has_peer_at/1, lists:usort([Port || {_, Port} <- Peers])),
+    epmesh_connector:resolving_to_this_host([It || {_, At} = It <- Peers, lists:member(At, Ports)]).
+
+%% Whether a peer listens at this port of loopback. A plain epmd does not answer the hello.
+-spec has_peer_at(inet:port_number()) -> boolean().
+has_peer_at(Port) ->
+    case gen_tcp:connect({127, 0, 0, 1}, Port, [inet, binary, {active, false}], ms(local_answer)) of
+        {ok, Socket} ->
+            _ = gen_tcp:send(Socket, epmesh_codec:hello(<<>>, <<>>)),
+            {Result, _} = gen_tcp:recv(Socket, 0, ms(local_answer)),
+            ok = gen_tcp:close(Socket),
+            Result =:= ok;
+        {error, _} ->
+            false
+    end.
 
 %% Like ask/3, but the connection stays open, and belongs to the caller.
 -spec hold(Token :: binary(), epmesh_codec:request(), check(), Timeout :: pos_integer()) ->
@@ -140,7 +165,7 @@ first_welcome(Own, Token, Timeout) ->
 %% If there is a session, it has already resolved the names.
 own_or_all(Peers) ->
     Unresolved = [Peer || whereis(epmesh_sup) =:= undefined, Peer <- epmesh_connector:unresolved()],
-    case epmesh_connector:resolving_to_this_host(Unresolved) of
+    case running_on_this_host(Unresolved) of
         [] -> Peers;
         Own -> Own
     end.
@@ -170,14 +195,15 @@ welcome(Peer, Own, Token, WelcomeMs, Timeout) ->
                     ok = gen_tcp:close(Socket),
                     Error
             end;
-        Error ->
-            Error
+        {error, _} ->
+            {error, no_peer}
     end.
 
 dial(Peer) ->
     {Pid, Mon} = epmesh_connector:start(inet, Peer),
     receive
         {'DOWN', Mon, process, Pid, {connected, Socket}} -> {ok, Socket};
+        {'DOWN', Mon, process, Pid, {unreachable, timeout}} -> {error, timeout};
         {'DOWN', Mon, process, Pid, _} -> {error, no_peer}
     end.
 

@@ -14,7 +14,8 @@
     socket :: gen_tcp:socket() | undefined,
     retry :: reference() | undefined,
     %% Whether the last registration was with Erlang's own epmd, and not with one inside a node.
-    had_erlangs_epmd = false :: boolean()
+    had_erlangs_epmd = false :: boolean(),
+    closed_at :: integer() | undefined
 }).
 
 -spec start_link() -> {ok, pid()} | {error, term()}.
@@ -44,7 +45,7 @@ handle_cast(register, State) ->
     {noreply, begin_registration(State)}.
 
 handle_info({tcp_closed, Socket}, #state{socket = Socket} = State) ->
-    {noreply, retry_after(ms(local_again), State)};
+    {noreply, retry_after(ms(local_again), State#state{closed_at = now_ms()})};
 handle_info({timeout, Timer, retry}, #state{retry = Timer} = State) ->
     {noreply, attempt(epmesh_self:listener(), may_replace_epmd(State), State)};
 handle_info(_, State) ->
@@ -62,7 +63,8 @@ begin_registration(#state{socket = undefined, retry = undefined} = State) ->
             %% With a peer (the epmesh daemon) on its host, the node must never bind the EPMD port,
             %% not even while that peer is down.
             Own = epmesh_connector:resolving_to_this_host(Peers),
-            case Own =/= [] orelse is_peer_on_loopback() of
+            %% Registering with a peer on loopback would give this node a second entry in the mesh.
+            case Own =/= [] orelse epmesh_exchange:has_peer_at(epmesh_connector:epmd_port()) of
                 true ->
                     ok = epmesh_shared_state:set_on_host(),
                     ok = epmesh_session:use_own(Own),
@@ -76,23 +78,12 @@ begin_registration(State) ->
 
 %% Whether this node takes the port of an epmd that has ended. A host restarts its epmd, which then
 %% needs the port, and which unlike this node answers other hosts. A host in the peer's
-%% register-allow counts as a container, so the kind of the epmd matters too.
-may_replace_epmd(#state{had_erlangs_epmd = HadErlangs}) ->
-    (epmesh_situation:place() =:= container andalso not HadErlangs) orelse
+%% register-allow cannot be told from a container, where nothing restarts an epmd. So Erlang's epmd
+%% is replaced only if it has stayed away.
+may_replace_epmd(#state{had_erlangs_epmd = HadErlangs, closed_at = ClosedAt}) ->
+    MayReturn = HadErlangs andalso now_ms() - ClosedAt < ms(epmd_restart),
+    (epmesh_situation:place() =:= container andalso not MayReturn) orelse
         lists:member({start_epmd, ["false"]}, init:get_arguments()).
-
-%% Whether an epmesh peer listens at the local EPMD port. Registering there would give this node a
-%% second entry in the mesh. A peer answers the hello, and a plain epmd does not.
-is_peer_on_loopback() ->
-    case epmesh_container:connect() of
-        {ok, Socket} ->
-            _ = gen_tcp:send(Socket, epmesh_codec:hello(<<>>, <<>>)),
-            {Result, _} = gen_tcp:recv(Socket, 0, ms(local_answer)),
-            ok = gen_tcp:close(Socket),
-            Result =:= ok;
-        {error, _} ->
-            false
-    end.
 
 attempt(undefined, _MayServe, _State) ->
     #state{};
@@ -141,3 +132,5 @@ is_granted(Socket, Received) ->
 
 retry_after(Ms, State) ->
     State#state{socket = undefined, retry = erlang:start_timer(Ms, self(), retry)}.
+
+now_ms() -> erlang:monotonic_time(millisecond).

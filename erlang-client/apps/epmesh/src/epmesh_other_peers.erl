@@ -17,13 +17,17 @@ lookup(Node, {error, Late} = Answer) when Late =:= timeout; Late =:= closed ->
     case epmesh_connector:peers() of
         {ok, [_, _ | _] = Peers} ->
             ok = epmesh_session:hurry(),
-            element(2, best_answer(Peers, Node, Answer));
+            Ask = fun(Peer) ->
+                epmesh_exchange:ask_at(Peer, {lookup, Node}, fun any_peer/1, ms(other_peers))
+            end,
+            element(2, await_best(start(Peers, Ask), {session, Answer}));
         _OneOrMalformed ->
             Answer
     end;
 lookup(Node, {ok, _} = Answer) ->
-    case rank(Answer) =:= up orelse best_answer(others(), Node, Answer) of
-        true -> Answer;
+    Peers = [Peer || rank(Answer) =/= up, Peer <- element(1, unreached())],
+    Ask = fun(Peer) -> ask(Peer, {lookup, Node}) end,
+    case await_best(start(Peers, Ask), {session, Answer}) of
         {session, _} -> Answer;
         {Peer, Better} -> follow(Peer, Node, Better)
     end;
@@ -33,11 +37,10 @@ lookup(_Node, Error) ->
 %% Adds the running nodes of those listed peers that the session's peer does not reach.
 -spec add_names([epmesh_codec:node_info()]) -> [epmesh_codec:node_info()].
 add_names(Entries) ->
-    case others() of
-        [] ->
+    case unreached() of
+        {[], _} ->
             Entries;
-        Others ->
-            Reached = reached(epmesh_session:request(peers, ms(ask))),
+        {Others, Reached} ->
             Queries = start(Others, fun(Peer) -> names_if_apart(Peer, Reached) end),
             Found = [Entry || Monitor <- maps:keys(Queries), Entry <- await_names(Monitor)],
             %% Of several entries for a node, the last one stays.
@@ -60,16 +63,26 @@ await_names(Monitor) ->
 
 running(Entries) -> [Entry || #{state := up} = Entry <- Entries].
 
-others() ->
+%% The other listed peers, except those that the session's peer evidently reaches, because they know
+%% the same. Also returns the ids of all peers that it reaches.
+unreached() ->
     case epmesh_connector:peers() of
-        {ok, [_Sessions | Others]} -> Others;
-        {error, _} -> []
+        {ok, [_Sessions | [_ | _] = Others]} ->
+            Answer = epmesh_session:request(peers, ms(ask)),
+            Up = [It || {ok, All} <- [Answer], #{state := up, self := false} = It <- All],
+            IsUp = fun({[Host | _], _Port}) -> lists:any(fun(It) -> is_at(Host, It) end, Up) end,
+            {[Peer || Peer <- Others, not IsUp(Peer)], reached(Answer)};
+        _OneOrMalformed ->
+            {[], []}
     end.
 
-%% Asks the peers at once. Returns the best answer and its source, as soon as none can be better.
-best_answer(Peers, Node, Answer) ->
-    await_best(start(Peers, fun(Peer) -> ask(Peer, {lookup, Node}) end), {session, Answer}).
+is_at(Address, Peer) when is_tuple(Address) ->
+    epmesh_entry_codec:has_address(Peer, Address);
+is_at(Name, #{hosts := Hosts}) ->
+    [Short | _] = string:split(Name, "."),
+    [It || It <- [Name, Short], lists:member(unicode:characters_to_binary(It), Hosts)] =/= [].
 
+%% Returns the best answer and its source, as soon as none can be better.
 await_best(Queries, {_, Answer} = Best) ->
     case map_size(Queries) =:= 0 orelse rank(Answer) =:= up of
         true ->
@@ -99,10 +112,18 @@ start(Peers, Ask) ->
         {element(2, spawn_monitor(fun() -> exit(Ask(Peer)) end)), Peer} || Peer <- Peers
     ]).
 
-%% A peer that hangs delays only the first request.
 ask(Peer, Request) ->
-    Ask = fun() -> epmesh_exchange:ask_at(Peer, Request, ms(other_peers)) end,
-    epmesh_resolver:unless_slow(Peer, ms(silent_peer), Ask).
+    ask(Peer, Request, fun any_peer/1).
+
+%% A peer that hangs delays only the first request. The limit includes connecting to it.
+ask(Peer, Request, Check) ->
+    Limit = 2 * ms(other_peers),
+    Ask = fun() -> epmesh_exchange:ask_at(Peer, Request, Check, 2 * Limit) end,
+    epmesh_resolver:unless_slow(Peer, ms(silent_peer), fun() ->
+        epmesh_resolver:within(Limit, Ask)
+    end).
+
+any_peer(_Welcome) -> ok.
 
 %% Peer knows a node better than the session's peer does. The session moves there if it should,
 %% because the node's registration, its subscriptions and its relayed connections depend on it.
@@ -123,10 +144,19 @@ follow(Peer, Node, Answer) ->
 %% mesh wins. Between equal parts, a node stays once it is connected, so it does not keep moving.
 should_move(Peer) ->
     Here = reached(epmesh_session:request(peers, ms(ask))),
-    Its = ask(Peer, peers),
+    Its = ask(Peer, peers, fun(Welcome) -> keeps_registration(Peer, Welcome) end),
     There = reached(Its),
     Here =/= [] andalso is_apart(Its, Here) andalso
         (length(There) > length(Here) orelse length(There) =:= length(Here) andalso nodes() =:= []).
+
+%% A registered node must not move to a peer that would refuse it. Of another host's peers, only one
+%% that relays for the node says in its welcome that the node may register.
+keeps_registration(Peer, #{through_peer := IsRelayed}) ->
+    IsKept = IsRelayed orelse epmesh_connector:is_on_this_host(Peer),
+    case IsKept orelse not epmesh_shared_state:may_register() of
+        true -> ok;
+        false -> {error, no_peer}
+    end.
 
 %% Whether the peer that sent this list of peers is not among those with the ids Reached.
 is_apart({ok, Peers}, Reached) ->

@@ -37,7 +37,7 @@ is_unreachable_container(#{peer := Owner, may_ask := true, port := Port}, Addres
     is_binary(Owner)
 ->
     case epmesh_direct:probe(Address, Port) =/= open andalso epmesh_directory:peer(Owner) of
-        {ok, #{has_relay := true} = Peer} -> not epmesh_directory:has_address(Peer, Address);
+        {ok, #{has_relay := true} = Peer} -> not epmesh_entry_codec:has_address(Peer, Address);
         _ -> false
     end;
 is_unreachable_container(_Entry, _Address) ->

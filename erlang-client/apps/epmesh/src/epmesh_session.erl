@@ -181,7 +181,7 @@ handle_continue(connect, State) ->
         [] ->
             {noreply, connect(State)};
         Peers ->
-            Resolve = fun() -> exit({own, epmesh_connector:resolving_to_this_host(Peers)}) end,
+            Resolve = fun() -> exit({own, epmesh_exchange:running_on_this_host(Peers)}) end,
             {_Pid, Mon} = spawn_monitor(Resolve),
             {noreply, announce(State#state{link = {connecting, Mon}})}
     end.

@@ -109,6 +109,8 @@ default(local_answer) -> {pause, 1000};
 default(local_request) -> {pause, 5000};
 %% The delay before registering again after the container's epmd has stopped.
 default(local_again) -> {pause, 50};
+%% How long a registered node leaves the port to Erlang's epmd, which a host may be restarting.
+default(epmd_restart) -> {limit, 30000};
 
 %% Setting up a connection to another node, for which distribution allows 7 s by default.
 

@@ -22,6 +22,8 @@ all() ->
         firstPeer_isCutOff_autoConnectFindsTheCluster,
         firstPeer_isCutOff_vmThatIsNoNodeFindsTheSecondsNodes,
         secondPeer_hangs_isAwaitedOnceForAnUnknownName,
+        secondPeer_isInTheSameMesh_isNotAskedForAnUnknownName,
+        firstPeer_hangs_lookupAsksASecondThatWasLateBefore,
         session_isStillGreeting_movesWhenAsked,
         allPeers_areDown_nodeUsesTheFirstThatStarts,
         malformedList_isLoggedOnce
@@ -116,6 +118,29 @@ secondPeer_hangs_isAwaitedOnceForAnUnknownName(Config) ->
     ?assertEqual({error, not_found}, call(Node, Lookup)),
     ok = epmesh_world:set_timeouts(Node, #{other_peers => 2 * ?HANG}),
     ?assertEqual({error, not_found}, call(Node, Lookup)).
+
+%% The list has a hanging listener in place of the second peer, so asking it would outlast the test.
+secondPeer_isInTheSameMesh_isNotAskedForAnUnknownName(Config) ->
+    [First, Gossip] = [epmesh_world:free_port() || _ <- [1, 2]],
+    Start = fun(Port, Flags) ->
+        Own = ["--gossip-address", "127.0.0.1" | Flags],
+        epmesh_world:peer(?config(priv_dir, Config), Port, Own, [])
+    end,
+    _ = Start(First, ["--gossip-port", integer_to_list(Gossip)]),
+    Join = ["--gossip-port", "0", "--join", "127.0.0.1:" ++ integer_to_list(Gossip)],
+    _ = Start(epmesh_world:free_port(), Join),
+    Node = start([First, silent()], #{other_peers => 2 * ?HANG}, Config),
+    Peers = fun() -> element(2, call(Node, {epmesh_session, request, [peers, ?HANG]})) end,
+    until(fun() -> length([It || #{state := up} = It <- Peers()]) =:= 2 end),
+    ?assertEqual({error, not_found}, call(Node, {epmesh, lookup, [absent@localhost]})).
+
+firstPeer_hangs_lookupAsksASecondThatWasLateBefore(Config) ->
+    Second = ?config(port, Config),
+    #{node := Other} = node_at(Second, Config),
+    Node = start([silent(), Second], #{boot => ?SHORT, ask => ?SHORT}, Config),
+    ok = call(Node, {epmesh_shared_state, set_timed_out, [{[{127, 0, 0, 1}], Second}, true]}),
+    Lookup = {epmesh_directory, ask, [atom_to_binary(Other), ?SHORT]},
+    ?assertMatch({ok, {_, _, _}}, call(Node, Lookup)).
 
 session_isStillGreeting_movesWhenAsked(Config) ->
     Second = ?config(port, Config),

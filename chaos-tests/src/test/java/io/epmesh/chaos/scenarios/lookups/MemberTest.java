@@ -226,6 +226,52 @@ final class MemberTest {
     }
 
     @Test
+    void registeredNode_whoseFirstPeerIsCutOff_doesNotMoveToOneThatRefusesIt() throws Exception {
+        Host h2 = hosts.host(2);
+        String allowed = "\nregister-allow = " + h3.address();
+        Peer.start(h1, "gossip-address = " + h1.address()).awaitHttp();
+        Peer.start(h2, "gossip-address = " + h2.address() + allowed).awaitHttp();
+        ErlangNode _ = member(h1, "a", "");
+        ErlangNode db = node(h3, h2.address() + "," + h1.address(), "db", FIXED_PORT);
+        eventually().until(() -> db.eval("epmesh:info().").contains("registered => mesh"));
+
+        eventually().until(() -> db.reaches("a@h1"));
+        assertThat(db.eval("maps:get(asks, epmesh:info()).")).isEqualTo("{{10,213,77,2},4369}");
+    }
+
+    /// Nothing restarts the epmd of a container, whose tools would no longer find the node.
+    @Test
+    void erlangsEpmd_doesNotComeBack_isReplacedByARegisteredNode() throws Exception {
+        Peer.start(h1, "gossip-address = " + h1.address() + "\nregister-allow = " + h3.address())
+                .awaitHttp();
+        Process epmd = startEpmd();
+        ErlangNode db = member(h3, "db", FIXED_PORT);
+        eventually().until(() -> h3.run("epmd", "-names").out().contains("name db"));
+        db.eval("application:set_env(epmesh, times, [{epmd_restart, 1}]).");
+
+        epmd.destroyForcibly().waitFor();
+
+        eventually().until(() -> h3.run("epmd", "-names").out().contains("name db"));
+    }
+
+    /// The list names a host that only DNS could identify, but no peer runs on this host.
+    @Test
+    void vmThatIsNoNode_withASilentNameServer_usesTheFirstPeer() throws Exception {
+        Peer.first(h1).awaitHttp();
+        String script =
+                """
+                application:set_env(epmesh, times, [{all, %d}]), \
+                inet_db:set_lookup([native]), inet:getaddr(localhost, inet), \
+                erlang:suspend_process(whereis(inet_gethost_native)), \
+                io:write(epmesh:names()), halt().\
+                """
+                        .formatted(2 * HANG_MILLIS);
+        String command = "EPMESH_PEER=%s,backup.test erl -noinput -eval '%s'";
+
+        assertThat(shell(h3, command.formatted(h1.address(), script))).isEqualTo("[]");
+    }
+
+    @Test
     void node_restartsWhileTheFirstPeerIsCutOff_isReachedAtItsNewPort() throws Exception {
         Host h2 = hosts.host(2);
         Peer.first(h1).awaitHttp();
