@@ -6,6 +6,7 @@ import io.epmesh.cli.command.EndpointArgument;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// The peers of `EPMESH_PEER`, of which those on this host have priority, as in the Erlang client.
@@ -16,13 +17,21 @@ record PeerList(List<EndpointArgument> own, List<EndpointArgument> all) {
     /// Finds this host's peers. Names are resolved only if the choice depends on that.
     ///
     /// @param resolver returns the address of a host name
-    static PeerList of(List<EndpointArgument> all, Function<String, Optional<String>> resolver) {
+    /// @param mayBeOwn whether a peer's name is worth resolving
+    static PeerList of(
+            List<EndpointArgument> all,
+            Function<String, Optional<String>> resolver,
+            Predicate<EndpointArgument> mayBeOwn) {
         if (all.size() == 1) {
             return new PeerList(List.of(), all);
         }
         List<EndpointArgument> own = all.stream().filter(it -> isKnownAsOwn(host(it))).toList();
         if (own.isEmpty()) {
-            own = all.stream().filter(it -> resolvesToOwn(host(it), resolver)).toList();
+            own =
+                    all.stream()
+                            .filter(mayBeOwn)
+                            .filter(it -> resolvesToOwn(host(it), resolver))
+                            .toList();
         }
         return new PeerList(own, all);
     }

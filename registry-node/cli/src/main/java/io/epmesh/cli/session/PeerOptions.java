@@ -13,6 +13,7 @@ import io.epmesh.api.json.MeshJson;
 import io.epmesh.api.report.Staleness;
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshClientException;
+import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.base.system.SystemResolver;
 import io.epmesh.cli.command.Arguments;
@@ -40,6 +41,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The options of all commands that contact a peer: which peer, and the output format.
@@ -302,7 +304,7 @@ public final class PeerOptions {
     ///
     /// @param timeout for the whole session
     public MeshClient connect(Duration timeout) throws ConfigurationException, MeshClientException {
-        return connect(peers(sources()).ownOrAll(), timeout, "");
+        return connect(peers(sources(), _ -> true).ownOrAll(), timeout, "");
     }
 
     /// Opens a session with the token, if there is one. A package's launcher names the service's
@@ -406,10 +408,27 @@ public final class PeerOptions {
         }
     }
 
+    /// DNS may be silent, so it is asked only about names that can be those of a running peer here.
     private PeerList peers(Sources sources) throws ConfigurationException {
+        return peers(
+                sources, it -> Addresses.parseLenient(PeerList.host(it)).isEmpty() && runsHere(it));
+    }
+
+    private boolean runsHere(EndpointArgument peer) {
+        var onLoopback = new EndpointArgument(Optional.empty(), peer.port());
+        try (MeshClient _ = connect(onLoopback, timing().limit(OTHER_PEER_TIMEOUT), "")) {
+            return true;
+        } catch (MeshClientException noPeer) {
+            return false;
+        }
+    }
+
+    private PeerList peers(Sources sources, Predicate<EndpointArgument> mayBeOwn)
+            throws ConfigurationException {
         return PeerList.of(
                 EndpointArgument.ofPeers(sources, terminal.environment()),
-                SystemResolver.within(timing().limit(RESOLVE_TIMEOUT), SystemResolver::resolve));
+                SystemResolver.within(timing().limit(RESOLVE_TIMEOUT), SystemResolver::resolve),
+                mayBeOwn);
     }
 
     /// Opens a session with the first peer that grants one, or reports why the last has not.

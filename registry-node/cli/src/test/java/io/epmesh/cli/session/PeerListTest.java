@@ -35,13 +35,27 @@ final class PeerListTest {
                         List.of(FAR, peer("127.0.0.1")),
                         host -> {
                             throw new AssertionError("resolved " + host);
-                        });
+                        },
+                        _ -> true);
 
         assertThat(peers.ownOrAll()).containsExactly(peer("127.0.0.1"));
     }
 
+    @Test
+    void name_thatCannotBeARunningPeerOfThisHost_isNotResolved() {
+        PeerList peers =
+                PeerList.of(
+                        List.of(FAR, HERE),
+                        host -> {
+                            throw new AssertionError("resolved " + host);
+                        },
+                        _ -> false);
+
+        assertThat(peers.ownFirst()).containsExactly(FAR, HERE);
+    }
+
     private static PeerList resolved(EndpointArgument... peers) {
-        return PeerList.of(List.of(peers), host -> Optional.ofNullable(DNS.get(host)));
+        return PeerList.of(List.of(peers), host -> Optional.ofNullable(DNS.get(host)), _ -> true);
     }
 
     private static EndpointArgument peer(String host) {
