@@ -8,7 +8,10 @@ import io.epmesh.api.config.Obstacle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The standard input and output of a rehearsal in another process. They are in a directory that
 /// only this user can enter, so the other process reaches them only through its descriptors.
@@ -17,6 +20,9 @@ record RehearsalFiles(Path directory) implements AutoCloseable {
 
     static RehearsalFiles create(Path parent, CheckRequest request) throws IOException {
         var files = new RehearsalFiles(Files.createTempDirectory(parent, "epmesh-check-"));
+        // The JVM deletes these in reverse order, also after Ctrl-C or SIGTERM.
+        Stream.of(files.directory(), files.input(), files.output())
+                .forEach(it -> it.toFile().deleteOnExit());
         try {
             Files.writeString(files.input(), RehearsalCodec.encode(request));
             Files.createFile(files.output());
@@ -26,6 +32,18 @@ record RehearsalFiles(Path directory) implements AutoCloseable {
                 throw e;
             }
         }
+    }
+
+    /// Writes a unit file that is named after the directory. The caller deletes it, unless a signal
+    /// ends this process first. Only this user may read it, since it may have a key in
+    /// `Environment=`.
+    Path writeUnit(Path units, String text) throws IOException {
+        Path unit = units.resolve(directory.getFileName() + ".service");
+        unit.toFile().deleteOnExit();
+        Files.createFile(
+                unit,
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        return Files.writeString(unit, text, StandardOpenOption.WRITE);
     }
 
     Path input() {
@@ -60,6 +78,6 @@ record RehearsalFiles(Path directory) implements AutoCloseable {
     public void close() throws IOException {
         Files.deleteIfExists(input());
         Files.deleteIfExists(output());
-        Files.delete(directory);
+        Files.deleteIfExists(directory);
     }
 }

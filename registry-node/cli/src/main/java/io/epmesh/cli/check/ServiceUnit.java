@@ -7,7 +7,6 @@ import io.epmesh.api.config.Obstacle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -112,15 +111,9 @@ record ServiceUnit(UnitText text) {
     }
 
     private List<Obstacle> run(RehearsalFiles files) throws IOException, InterruptedException {
-        String name = files.directory().getFileName() + ".service";
-        // Only root may read the copy, since a drop-in may have a key in Environment=.
-        Path unit =
-                Files.createFile(
-                        RUNTIME_UNITS.resolve(name),
-                        PosixFilePermissions.asFileAttribute(
-                                PosixFilePermissions.fromString("rw-------")));
+        Path unit = files.writeUnit(RUNTIME_UNITS, text.rehearsal(files.input(), files.output()));
+        String name = String.valueOf(unit.getFileName());
         try {
-            Files.writeString(unit, text.rehearsal(files.input(), files.output()));
             String ending = "it printed nothing";
             try {
                 systemctl("start", name);
@@ -137,7 +130,7 @@ record ServiceUnit(UnitText text) {
                 return List.of(new Obstacle(Obstacle.Kind.ERROR, "", NAME + ": " + reason));
             }
         } finally {
-            Files.delete(unit);
+            Files.deleteIfExists(unit);
         }
     }
 
