@@ -1,5 +1,6 @@
 package io.epmesh.addon.dns.hosts;
 
+import io.epmesh.api.config.HostFacts;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.ResolvConf;
 import io.epmesh.base.threads.PacedTask;
@@ -91,6 +92,7 @@ final class HostsKeeper {
 
     private Absent absent = new Absent(false, List.of());
     private Set<String> excluded = Set.of();
+    private Set<String> defaultNames = Set.of();
     private ResolvConf conf = ResolvConf.EMPTY;
 
     /// Whether a check's result or the system's settings have changed since the last selection.
@@ -131,6 +133,8 @@ final class HostsKeeper {
     /// Repeats all checks, because new resolver settings may change every result.
     void systemChanged(SystemResolver system) {
         excluded = system.ownNames();
+        defaultNames =
+                HostFacts.readNames().stream().map(DomainNames::lower).collect(Collectors.toSet());
         conf = system.conf();
         isStale = true;
         checks.repeatAll();
@@ -176,7 +180,13 @@ final class HostsKeeper {
     private void select(NameTable table) {
         HostsSelection.Input input =
                 new HostsSelection.Input(
-                        table, nodes.current(), absent.addresses(), absent.names(), excluded, conf);
+                        table,
+                        nodes.current(),
+                        absent.addresses(),
+                        absent.names(),
+                        excluded,
+                        defaultNames,
+                        conf);
         long start = System.nanoTime();
         checks.beginRound();
         HostsSelection.Result selection =

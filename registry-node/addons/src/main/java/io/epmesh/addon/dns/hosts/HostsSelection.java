@@ -59,12 +59,14 @@ public final class HostsSelection {
     /// @param isAbsent whether an address may belong to a peer that the table lacks
     /// @param absentNames the host names of peers that an earlier run knew, and the table lacks
     /// @param excluded names that never belong into the file
+    /// @param defaultNames the names that this host has if `host-name` is not set
     record Input(
             NameTable table,
             Map<String, HostNodes> nodes,
             Predicate<InetAddress> isAbsent,
             Set<String> absentNames,
             Set<String> excluded,
+            Set<String> defaultNames,
             ResolvConf conf) {}
 
     /// The selected hosts file, and the state of its checks. All names are in lower case.
@@ -152,7 +154,8 @@ public final class HostsSelection {
 
     /// Adds the names of a peer's host. Any added line changes the reverse lookup of its address.
     /// So if the system resolves the host's main name, its other names are listed only when nodes
-    /// use them.
+    /// use them. This host's aliases in `host-name` are listed at once, because a node such as
+    /// RabbitMQ's resolves its own host before it registers.
     private void addPeer(PeerId id, PeerDescription peer) {
         List<String> used =
                 hostPartsByOwner.getOrDefault(id, List.of()).stream()
@@ -165,7 +168,11 @@ public final class HostsSelection {
         Optional<Boolean> isKnown =
                 isSelf || !isCandidate(main) ? Optional.of(true) : resolves(main);
         for (String name : names) {
-            if (name.equals(main) || used.contains(name) || !isKnown.orElse(!wasListed(name))) {
+            boolean isOwnAlias = isSelf && !mesh.defaultNames().contains(DomainNames.lower(name));
+            if (name.equals(main)
+                    || isOwnAlias
+                    || used.contains(name)
+                    || !isKnown.orElse(!wasListed(name))) {
                 add(name);
             } else if (isKnown.isEmpty() && isCandidate(name)) {
                 var _ = resolves(name); // start in parallel: each check may take many seconds

@@ -48,6 +48,18 @@ class HostsSelectionTest {
     }
 
     @Test
+    void ownAliases_areListedBeforeANodeUsesThem_unlessTheSystemKnowsThem() {
+        resolve("h2", "10.0.0.2");
+        resolve("known", "10.0.0.7");
+        mesh.describe(1, "10.0.0.1", "h1", "h1.corp.test", "old", "h1.old.test", "known");
+        assertThat(lines())
+                .containsExactly(
+                        "10.0.0.1 h1.hosts.epmesh.internal",
+                        "10.0.0.1 h1.old.test",
+                        "10.0.0.1 old");
+    }
+
+    @Test
     void nameThatNodesUse_isTheReverseName() {
         mesh.register(2, MeshState.verified("rabbit@h2.corp.test", 1));
         assertThat(lines()).containsExactly("10.0.0.2 h2.corp.test", "10.0.0.2 h2");
@@ -252,7 +264,14 @@ class HostsSelectionTest {
                 .map(FullName::host)
                 .forEach(host -> nodes.put(host, HostNodes.of(table, host)));
         HostsSelection.Input input =
-                new HostsSelection.Input(table, nodes, isAbsent, absentNames, Set.of("h1"), conf);
+                new HostsSelection.Input(
+                        table,
+                        nodes,
+                        isAbsent,
+                        absentNames,
+                        Set.of("h1"),
+                        Set.of("h1", "h1.corp.test"),
+                        conf);
         HostsSelection.Result last = HostsKeeper.State.of(file, resolved).selection();
         HostsSelection.Result result =
                 new HostsSelection(input, last, this::check, new MappedHosts(aliases, 1)).select();
