@@ -256,9 +256,7 @@ public final class Takeover {
                             + " or newer register again");
         }
         if (holders.isEmpty()) {
-            return Optional.of(
-                    "the epmd has live nodes, and its process is not visible. Run this as root or"
-                            + " as the user of that epmd");
+            return Optional.of(invisibleEpmd(System.getProperty("user.name", "")));
         }
         for (Holder holder : holders) {
             if (!signal(holder, ProcessHandle::destroy)) {
@@ -276,6 +274,16 @@ public final class Takeover {
         return awaitPortFree()
                 ? Optional.empty()
                 : Optional.of("%s was killed, but the port is still in use".formatted(holders));
+    }
+
+    /// Explains an epmd whose process this user cannot see. Containers that share a network do not
+    /// see each other's processes, even as root.
+    static String invisibleEpmd(String user) {
+        return "the epmd has live nodes, and its process is not visible. If it runs in another"
+                + " container or on this container's host, stop it there, and start those nodes"
+                + " with -start_epmd false. Otherwise run this as "
+                + (user.equals("root") ? "" : "root or as ")
+                + "the user of that epmd";
     }
 
     /// Returns whether the process was signalled, or has already ended.

@@ -126,6 +126,14 @@ class TakeoverTest {
     }
 
     @Test
+    void invisibleEpmd_namesAnotherContainer_andRootOnlyToOtherUsers() {
+        assertThat(Takeover.invisibleEpmd("root"))
+                .contains("another container", "-start_epmd false")
+                .doesNotContain("root");
+        assertThat(Takeover.invisibleEpmd("epmesh")).contains("another container", "as root");
+    }
+
+    @Test
     void inspect_nothingListens_isNothing() throws Exception {
         assertThat(takeover(TestPorts.reserve()).inspect()).isEqualTo(new Takeover.Found.Nothing());
     }
