@@ -2,6 +2,7 @@ package io.epmesh.cli.health;
 
 import io.epmesh.api.config.ConfigurationException;
 import io.epmesh.api.config.ReportedSettings;
+import io.epmesh.api.config.Setting;
 import io.epmesh.api.json.StatusJson;
 import io.epmesh.api.report.Readiness;
 import io.epmesh.api.report.Status;
@@ -51,9 +52,12 @@ public final class StatusCommand implements Command {
                 case TABLE -> {
                     PeerNames names = new PeerNames(status, orphaned);
                     new PeerTables(status, names).print(peer.terminal().out());
+                    Optional<List<Setting>> settings = settings(client);
                     print(
-                            new StatusSummary(status, own, peers, client.settings(), names),
-                            client.welcome().mesh());
+                            new StatusSummary(
+                                    status, own, peers, settings.orElse(List.of()), names),
+                            client.welcome().mesh(),
+                            settings.isPresent());
                 }
                 case JSON ->
                         peer.json(out ->
@@ -70,9 +74,18 @@ public final class StatusCommand implements Command {
         });
     }
 
+    /// Empty if the peer refuses them, as it does for a client on another host.
+    private static Optional<List<Setting>> settings(MeshClient client) throws MeshClientException {
+        try {
+            return Optional.of(client.settings());
+        } catch (MeshClientException.Refused fromAnotherHost) {
+            return Optional.empty();
+        }
+    }
+
     /// Prints the summary. Nodes, mappings and cuts are fetched in a separate session, so that the
     /// convergence line stays last even if that session fails or warns about missing hosts.
-    private void print(StatusSummary summary, String meshName) {
+    private void print(StatusSummary summary, String meshName, boolean knowsSettings) {
         summary.hosts(meshName).forEach(this::printLine);
         try (MeshClient client = peer.connect()) {
             StatusSummary.contents(client).forEach(this::printLine);
@@ -81,9 +94,12 @@ public final class StatusCommand implements Command {
                     StatusSummary.problem(
                             "cannot list nodes, mappings and cuts: " + e.getMessage()));
         }
-        printLine(summary.dashboard());
+        if (knowsSettings) {
+            printLine(summary.dashboard());
+        }
         summary.problems().forEach(this::printLine);
-        if (new ReportedSettings(summary.settings()).nodeTls()) {
+        // The check dials the nodes of the peer's host, which a forwarded port does not lead to.
+        if (new ReportedSettings(summary.settings()).nodeTls() && !peer.isForwarded()) {
             clearText().map(StatusSummary::problem).forEach(this::printLine);
         }
         printLine("");
