@@ -87,8 +87,8 @@ build_if_needed() {
     app=$(cd "$build_run/current" && pwd -P)
 }
 
-# Compiles the Erlang client into $app/erlang, for "run", "demo" and "env --client", unless it is
-# current. Without Erlang nothing could use it.
+# Compiles the Erlang client into $app/erlang, for "run", "demo", "shell" and "env --client",
+# unless it is current. Without Erlang nothing could use it.
 build_client() (
     command -v erlc >/dev/null 2>&1 || return 0
     exec 9<"$app" && build_lock
@@ -105,7 +105,7 @@ build_for_command() {
     [ -n "$app" ] || build_if_needed || return
     case "$* " in
     run\ * | env\ *--client*) build_client || return ;;
-    demo\ *) [ ! -w "$app" ] || build_client || : ;; # it says so if it must do without
+    demo\ * | shell\ *) [ ! -w "$app" ] || build_client || : ;; # it says so if it must do without
     esac
     printf '%s\n' "$app"
 }

@@ -192,7 +192,10 @@ launch_program() {
         launch_archive=$launch_archives/peer.jsa
         set -- "@$launch_lib/peer.options" -Xrs "-Depmesh.run=$launch_dir" "$@"
         ;;
-    shell) set -- "-Depmesh.exec=$launch_exec" "-Depmesh.terminal=$launch_terminal" "$@" ;;
+    shell)
+        set -- "-Depmesh.exec=$launch_exec" "-Depmesh.terminal=$launch_terminal" \
+            "-Depmesh.erlang=$launch_archives/erlang" "$@"
+        ;;
     env) set -- "-Depmesh.erlang=$launch_archives/erlang" -Depmesh.inetrcs=/var/lib/epmesh-env "$@" ;;
     # It starts its peers and commands with this function.
     demo) set -- "-Depmesh.lib=$launch_lib" "-Depmesh.archives=$launch_archives" "$@" ;;

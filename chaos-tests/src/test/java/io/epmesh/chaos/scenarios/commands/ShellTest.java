@@ -28,6 +28,7 @@ final class ShellTest {
     private static final Path NEWEST = Peer.ROOT.resolve("target/otp/newest/bin");
     private static final String COOKIE = "s3cret of b";
     private static final String SHELL = "\"$EPMESH\" shell ";
+    private static final String VIA = "EPMESH_VIA=127.0.0.1 ";
     private static final String WITH_COOKIE = " --cookie-file \"$FILE\"";
 
     private static TwoHosts hosts;
@@ -103,6 +104,27 @@ final class ShellTest {
         terminal.type("Enum.sum(1..100)\r", "5050");
         terminal.type("\003", "BREAK:");
         assertThat(terminal.end("a\r")).isZero();
+    }
+
+    @Test
+    void forwardedPort_opensAShellThroughThePeer_withAndWithoutTls() throws Exception {
+        withCookie(hosts.tlsNode("far@h2"));
+        for (String node : List.of("b@h2", "far@h2")) {
+            String command = VIA + SHELL + node + WITH_COOKIE;
+            Terminal terminal = open(command, Map.of(), "(%s)1>".formatted(node));
+            eventually()
+                    .untilAsserted(() ->
+                            assertThat(hosts.here().epmesh("cables").out())
+                                    .containsPattern("epmesh-shell-.*" + node));
+            terminal.checkAndLeave();
+        }
+    }
+
+    @Test
+    void forwardedPort_anotherCookie_isNamedAsTheReason() throws Exception {
+        String command = VIA + SHELL + "b@h2 --cookie-file \"$OTHER\"";
+        Map<String, String> file = Map.of("OTHER", hosts.cookieFile("other").toString());
+        assertThat(open(command, file, "b@h2 has another cookie").end("")).isEqualTo(1);
     }
 
     @Test

@@ -266,6 +266,13 @@ public final class MeshClient implements AutoCloseable {
         deadline = deadline.map(it -> it - soonest > 0 ? it : soonest);
     }
 
+    /// {@return the connection, without a deadline} Call this once the peer has turned the session
+    /// into a cable to a node. The session takes no requests afterwards.
+    public Socket asCable() throws IOException {
+        socket.setSoTimeout(0);
+        return socket;
+    }
+
     /// Waits until the peer closes the session, as it does when it ends, or until the deadline.
     public void awaitEnd() {
         try {

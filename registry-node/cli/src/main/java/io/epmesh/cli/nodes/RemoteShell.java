@@ -1,9 +1,12 @@
 package io.epmesh.cli.nodes;
 
+import io.epmesh.addon.tls.ErlFlags;
 import io.epmesh.api.config.Configuration;
+import io.epmesh.base.network.HostPort;
 import io.epmesh.cli.doctor.NodeRoute;
 import io.epmesh.names.FullName;
 import java.net.Inet6Address;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -59,11 +62,17 @@ final class RemoteShell {
     private final List<String> flags =
             new ArrayList<>(List.of("-hidden", "-dist_listen", "false", "-start_epmd", "false"));
     private final List<String> setUp = new ArrayList<>();
+    private final List<String> leadingFlags = new ArrayList<>();
 
     /// @param node the target, whose name must have passed [#accepts]
-    /// @param epmdPort the EPMD port, which is the same on all hosts
-    RemoteShell(FullName node, NodeRoute.Found route, int epmdPort) {
+    RemoteShell(FullName node) {
         this.node = node;
+    }
+
+    /// Makes the shell's node dial the target itself.
+    ///
+    /// @param epmdPort the EPMD port, which is the same on all hosts
+    void dial(NodeRoute.Found route, int epmdPort) {
         if (!route.isOrdinary()) {
             flags.addAll(List.of("-erl_epmd_port", Integer.toString(route.address().getPort())));
             setUp.add(
@@ -75,6 +84,16 @@ final class RemoteShell {
         } else if (epmdPort != Configuration.EPMD_PORT) {
             assignments.add("ERL_EPMD_PORT=" + epmdPort);
         }
+    }
+
+    /// Makes the shell's node load the Erlang client, and connect through a peer.
+    ///
+    /// @param client the directory of the client's modules
+    void connectThrough(InetSocketAddress peer, Path client) {
+        assignments.add(
+                "EPMESH_VIA="
+                        + quote(HostPort.text(peer.getAddress().getHostAddress(), peer.getPort())));
+        addFlags("-pa %s -epmd_module epmesh_epmd".formatted(ErlFlags.escaped(client)));
     }
 
     static boolean accepts(FullName node) {
@@ -90,7 +109,7 @@ final class RemoteShell {
     /// Prepends flags to `ERL_AFLAGS`. The command refers to the user's variable instead of copying
     /// its value, which may contain a cookie.
     void addFlags(String text) {
-        assignments.add("ERL_AFLAGS=" + quote(text + " ") + "\"${ERL_AFLAGS-}\"");
+        leadingFlags.add(text);
     }
 
     /// Makes the shell's node read its cookie from a file. Crash dumps are disabled, because they
@@ -110,10 +129,11 @@ final class RemoteShell {
                 List.of("-remsh", node.toString()));
     }
 
+    /// @param program the name or path of `iex`
     /// @param hostNames the names and addresses of this host
-    String iex(List<String> hostNames) {
+    String iex(String program, List<String> hostNames) {
         return line(
-                List.of("iex", "-" + nameFlag(), ownName(hostNames)),
+                List.of(program, "-" + nameFlag(), ownName(hostNames)),
                 List.of("--erl", String.join(" ", flags(START_IEX))),
                 List.of("--remsh", node.toString()));
     }
@@ -169,9 +189,12 @@ final class RemoteShell {
                         .flatMap(List::stream)
                         .map(RemoteShell::quote)
                         .collect(Collectors.joining(" "));
-        return assignments.isEmpty()
-                ? command
-                : "env " + String.join(" ", assignments) + " " + command;
+        List<String> variables = new ArrayList<>(assignments);
+        if (!leadingFlags.isEmpty()) {
+            String text = String.join(" ", leadingFlags) + " ";
+            variables.add("ERL_AFLAGS=" + quote(text) + "\"${ERL_AFLAGS-}\"");
+        }
+        return variables.isEmpty() ? command : "env " + String.join(" ", variables) + " " + command;
     }
 
     private static String quote(String word) {

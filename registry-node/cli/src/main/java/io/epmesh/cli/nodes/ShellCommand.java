@@ -7,12 +7,15 @@ import io.epmesh.api.config.HostFacts;
 import io.epmesh.api.json.MeshJson;
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshClientException;
+import io.epmesh.api.session.Welcome;
+import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.cli.command.Arguments;
 import io.epmesh.cli.command.Command;
 import io.epmesh.cli.command.ExitCode;
 import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.command.UsageException;
 import io.epmesh.cli.doctor.NodeRoute;
+import io.epmesh.cli.doctor.inspection.SystemInspector;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Format;
 import io.epmesh.cli.terminal.Terminal;
@@ -24,7 +27,7 @@ import io.epmesh.names.Scope;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,6 +45,9 @@ public final class ShellCommand implements Command {
     /// terminal.
     private static final String HAS_TERMINAL = "epmesh.terminal";
 
+    /// A system property from the launcher script: the directory of the compiled Erlang client.
+    private static final String CLIENT = "epmesh.erlang";
+
     private static final int MAX_NAMES_SHOWN = 5;
 
     private final PeerOptions peer;
@@ -50,13 +56,16 @@ public final class ShellCommand implements Command {
     private boolean iex;
     private boolean print;
 
-    /// The shell cannot be opened. The message says why, and what to do.
-    private static final class NoShellException extends Exception {
-        private static final long serialVersionUID = 1;
+    /// How the shell's node reaches the target.
+    private enum Way {
+        /// It dials a port that the host's epmd or the mesh names.
+        DIRECT,
 
-        NoShellException(String sentence) {
-            super(sentence);
-        }
+        /// It dials a port of the peer's relay.
+        THROUGH_RELAY_PORT,
+
+        /// It loads the Erlang client, whose session the peer turns into a cable.
+        THROUGH_SESSION
     }
 
     public ShellCommand(Terminal terminal) {
@@ -94,7 +103,11 @@ public final class ShellCommand implements Command {
         PeerOptions.SessionAction open =
                 client -> {
                     try {
-                        return show(command(find(client), cookie()));
+                        ErlangRuntime runtime =
+                                ErlangRuntime.find(
+                                        iex ? "iex" : "erl",
+                                        environment().getOrDefault("PATH", ""));
+                        return show(command(client, runtime), runtime);
                     } catch (NoShellException e) {
                         peer.terminal().error(String.valueOf(e.getMessage()));
                         return ExitCode.NO;
@@ -154,8 +167,10 @@ public final class ShellCommand implements Command {
         return found.stream().findFirst();
     }
 
-    private String command(Optional<NodeEntry> entry, Optional<Cookie> cookie)
-            throws NoShellException, ConfigurationException {
+    private String command(MeshClient session, ErlangRuntime runtime)
+            throws NoShellException, ConfigurationException, MeshClientException, IOException {
+        Optional<NodeEntry> entry = find(session);
+        Optional<Cookie> cookie = cookie();
         FullName node = entry.map(NodeEntry::node).orElseGet(() -> Arguments.node(pattern));
         if (!RemoteShell.accepts(node)) {
             throw new NoShellException(
@@ -165,25 +180,109 @@ public final class ShellCommand implements Command {
         Configuration configuration =
                 Configuration.of(
                         peer.sourcesOfPeer().orElse(peer.sources()), HostFacts.read(environment()));
-        NodeRoute.Found route =
-                switch (peer.doctor()
-                        .route(node, entry, peer.port(), configuration.dataDir(), cookie)) {
-                    case NodeRoute.Found found -> found;
-                    case NodeRoute.Missing(String reason) ->
-                            throw new NoShellException(
-                                    "%s. 'epmesh doctor %s%s' says more"
-                                            .formatted(
-                                                    reason,
-                                                    node,
-                                                    cookie.isEmpty() ? "" : " --cookie-file FILE"));
-                };
-        RemoteShell shell = new RemoteShell(node, route, peer.port());
+        RemoteShell shell = new RemoteShell(node);
+        NodeRoute.Found route;
+        try (SystemInspector inspector =
+                SystemInspector.withNodeCertificate(
+                        configuration.dataDir(), peer.timing().deadlines())) {
+            PeerRoutes routes =
+                    new PeerRoutes(
+                            session.address(), node, cookie, inspector, peer.timing().session());
+            route = connect(shell, ways(session, node, entry), routes, entry, configuration);
+        }
+        runtime.bootFlags().ifPresent(shell::addFlags);
         protocolFlags(node, route, configuration).ifPresent(shell::addFlags);
         if (cookieFile != null) {
             shell.readCookie(cookieFile);
         }
         List<String> hostNames = configuration.host().names();
-        return iex ? shell.iex(hostNames) : shell.erl(hostNames);
+        return iex ? shell.iex(runtime.program().orElse("iex"), hostNames) : shell.erl(hostNames);
+    }
+
+    /// The ways to try in turn. They include the way of an Erlang client with the same peer.
+    private List<Way> ways(MeshClient session, FullName node, Optional<NodeEntry> entry)
+            throws ConfigurationException {
+        if (peer.isForwarded()) {
+            return List.of(Way.THROUGH_SESSION);
+        }
+        Welcome welcome = session.welcome();
+        if (entry.isPresent() && welcome.has(Welcome.CONNECT_THROUGH_PEER)) {
+            // A direct connection needs no client. To another host, it would be in clear text.
+            boolean isNear =
+                    entry.get().peer().equals(Optional.of(welcome.peer()))
+                            || node.host().equals("localhost")
+                            || OwnAddresses.containsLiteral(node.host())
+                            || HostFacts.readNames().contains(node.host());
+            return isNear
+                    ? List.of(Way.DIRECT, Way.THROUGH_SESSION)
+                    : List.of(Way.THROUGH_SESSION, Way.DIRECT);
+        }
+        // The direct way includes the relay of the peer at the usual EPMD port.
+        boolean hasOtherRelay =
+                welcome.has(Welcome.ASK_FOR_ROUTES) && session.address().getPort() != peer.port();
+        return entry.isPresent() && hasOtherRelay
+                ? List.of(Way.DIRECT, Way.THROUGH_RELAY_PORT)
+                : List.of(Way.DIRECT);
+    }
+
+    /// Gives the shell the first way on which the node answers, or reports why the first fails.
+    private NodeRoute.Found connect(
+            RemoteShell shell,
+            List<Way> ways,
+            PeerRoutes routes,
+            Optional<NodeEntry> entry,
+            Configuration configuration)
+            throws NoShellException, ConfigurationException, MeshClientException, IOException {
+        Path client = Path.of(System.getProperty(CLIENT, ""), "epmesh", "ebin").toAbsolutePath();
+        List<String> reasons = new ArrayList<>();
+        for (Way way : ways) {
+            NodeRoute route =
+                    switch (way) {
+                        case DIRECT -> direct(routes.node(), entry, configuration, routes.cookie());
+                        case THROUGH_RELAY_PORT -> routes.throughRelayPort();
+                        case THROUGH_SESSION ->
+                                Files.isReadable(client.resolve("epmesh.app"))
+                                        ? routes.throughSession()
+                                        : withoutClient(client);
+                    };
+            switch (route) {
+                case NodeRoute.Missing(String reason) -> reasons.add(reason);
+                case NodeRoute.Found found -> {
+                    if (way == Way.THROUGH_SESSION) {
+                        shell.connectThrough(routes.peer(), client);
+                    } else {
+                        shell.dial(found, peer.port());
+                    }
+                    return found;
+                }
+            }
+        }
+        throw new NoShellException(reasons.getFirst());
+    }
+
+    private static NodeRoute withoutClient(Path client) {
+        return new NodeRoute.Missing(
+                "a shell through the peer needs the Erlang client, but %s is missing or unreadable"
+                                .formatted(client)
+                        + ". Use a package that has it");
+    }
+
+    private NodeRoute direct(
+            FullName node,
+            Optional<NodeEntry> entry,
+            Configuration configuration,
+            Optional<Cookie> cookie)
+            throws ConfigurationException {
+        NodeRoute route =
+                peer.doctor().route(node, entry, peer.port(), configuration.dataDir(), cookie);
+        return route instanceof NodeRoute.Missing(String reason)
+                ? new NodeRoute.Missing(
+                        "%s. 'epmesh doctor %s%s' says more"
+                                .formatted(
+                                        reason,
+                                        node,
+                                        cookie.isEmpty() ? "" : " --cookie-file FILE"))
+                : route;
     }
 
     /// The flags that select the node's distribution protocol, if any are needed. The user's own
@@ -236,7 +335,7 @@ public final class ShellCommand implements Command {
                         + " ERL_FLAGS='-proto_dist %s -ssl_dist_optfile FILE'".formatted(protocol));
     }
 
-    private int show(String command) throws IOException, NoShellException {
+    private int show(String command, ErlangRuntime runtime) throws IOException, NoShellException {
         Integer execCode = Integer.getInteger(EXEC_CODE);
         if (print || execCode == null) {
             switch (peer.format) {
@@ -250,12 +349,11 @@ public final class ShellCommand implements Command {
                     "a remote shell needs a terminal: without one, the end of its input can stop"
                             + " the node. Use ssh -t or docker exec -it");
         }
-        String program = iex ? "iex" : "erl";
-        if (Arrays.stream(environment().getOrDefault("PATH", "").split(":", -1))
-                .noneMatch(directory -> Files.isExecutable(Path.of(directory, program)))) {
+        if (runtime.program().isEmpty()) {
             throw new NoShellException(
-                    "%s is not on the PATH. Install %s, or add its directory"
-                            .formatted(program, iex ? "Elixir" : "Erlang"));
+                    ("%s is not on the PATH. Install %s, or add its directory. For a release's"
+                                    + " runtime, add the release's erts-VERSION/bin")
+                            .formatted(iex ? "iex" : "erl", iex ? "Elixir" : "Erlang"));
         }
         peer.terminal().out().println(command);
         return execCode;

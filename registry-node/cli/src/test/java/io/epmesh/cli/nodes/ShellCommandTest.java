@@ -3,6 +3,7 @@ package io.epmesh.cli.nodes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.api.config.ConfigurationKey;
 import io.epmesh.cli.Epmesh;
 import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.cli.terminal.Timings;
@@ -58,6 +59,7 @@ final class ShellCommandTest {
 
     @AfterEach
     void stop() {
+        System.clearProperty("epmesh.erlang");
         peer.close();
     }
 
@@ -155,6 +157,78 @@ final class ShellCommandTest {
         assertThat(text()).contains("--cookie-file needs NODE");
     }
 
+    @Test
+    void forwardedPort_loadsTheClient_andChecksNameCookieAndTls() throws Exception {
+        String file = "" + Files.writeString(directory.resolve("cookie"), "s3cret");
+        try (ServerSocket _ = node("a@localhost", CLEAR_TEXT);
+                ServerSocket _ = node("b@localhost", CLEAR_TEXT);
+                ServerSocket _ = node("tls@localhost", TLS_ALERT)) {
+            environment.put("EPMESH_VIA", "127.0.0.1:" + peer.epmdPort());
+            assertThat(run("shell", "a@localhost", "--print")).isEqualTo(1);
+            assertThat(text()).contains("needs the Erlang client");
+
+            Path ebin = installClient();
+            assertThat(run("shell", "a@localhost", "--print", "--cookie-file", file)).isZero();
+            assertThat(text())
+                    .contains("EPMESH_VIA=127.0.0.1:" + peer.epmdPort())
+                    .contains("-pa " + ebin + " -epmd_module epmesh_epmd")
+                    .doesNotContain("-erl_epmd_port");
+            assertThat(digests).hasValue(1);
+            assertThat(run("shell", "b@localhost")).isEqualTo(1);
+            assertThat(text()).contains("a@localhost answers instead of b@localhost");
+            assertThat(run("shell", "tls@localhost")).isEqualTo(1);
+            assertThat(text()).contains("tls@localhost uses TLS, but");
+            assertThat(run("shell", "nobody@localhost")).isEqualTo(1);
+            assertThat(text()).contains("the mesh has no such node");
+        }
+    }
+
+    @Test
+    void forwardedPort_peerHasNoRemoteAccess_namesTheSetting() throws Exception {
+        peer.close();
+        peer = RunningPeer.start(directory, Map.of(ConfigurationKey.REMOTE_ACCESS, "false"));
+        installClient();
+        try (ServerSocket _ = node("a@localhost", CLEAR_TEXT)) {
+            environment.put("EPMESH_VIA", "127.0.0.1:" + peer.epmdPort());
+            assertThat(run("shell", "a@localhost", "--print")).isEqualTo(1);
+        }
+        assertThat(text()).contains("Set remote-access = true");
+    }
+
+    @Test
+    void runtimeOfARelease_getsItsBootFile_orNamesTheReleasesOwnCommand() throws Exception {
+        Path root = directory.toRealPath().resolve("app");
+        for (String program : new String[] {"erts-13/bin/erl", "releases/0.2.0/iex"}) {
+            Files.createDirectories(root.resolve(program).resolveSibling(""));
+            assertThat(Files.createFile(root.resolve(program)).toFile().setExecutable(true))
+                    .isTrue();
+        }
+        Files.writeString(root.resolve("releases/start_erl.data"), "13 0.2.0\n");
+        environment.put("PATH", root + "/erts-13/bin");
+        try (ServerSocket _ = node("a@localhost", CLEAR_TEXT)) {
+            assertThat(run("shell", "a@localhost", "--print")).isEqualTo(1);
+            assertThat(text()).contains("'bin/NAME remote'");
+
+            Files.createFile(root.resolve("releases/0.2.0/start_clean.boot"));
+            assertThat(run("shell", "a@localhost", "--print", "--iex")).isZero();
+            assertThat(text())
+                    .contains("-boot " + root + "/releases/0.2.0/start_clean ")
+                    .contains("-boot_var RELEASE_LIB " + root + "/lib ")
+                    .contains(" " + root + "/releases/0.2.0/iex --sname ");
+
+            Files.createFile(Files.createDirectory(root.resolve("bin")).resolve("start.boot"));
+            assertThat(run("shell", "a@localhost", "--print")).isZero();
+            assertThat(text()).doesNotContain("-boot");
+        }
+    }
+
+    private Path installClient() throws IOException {
+        Path ebin = Files.createDirectories(directory.resolve("erlang/epmesh/ebin"));
+        Files.createFile(ebin.resolve("epmesh.app"));
+        System.setProperty("epmesh.erlang", directory.resolve("erlang").toString());
+        return ebin;
+    }
+
     /// Maps a name to a port that gives the same answer to all clients.
     private ServerSocket node(String name, String answer) throws IOException {
         ServerSocket server = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
@@ -166,8 +240,11 @@ final class ShellCommandTest {
     private void serve(ServerSocket server, byte[] answer) {
         while (!server.isClosed()) {
             try (Socket client = server.accept()) {
-                client.getOutputStream().write(answer);
-                countDigests(client);
+                // Like a node, it does not speak first. A relay would reset the connection.
+                if (client.getInputStream().read() >= 0) {
+                    client.getOutputStream().write(answer);
+                    countDigests(client);
+                }
             } catch (IOException ended) {
                 // The client has disconnected, or the test has closed the server.
             }
