@@ -23,6 +23,8 @@ services:
       - ${HOST_ADDRESS:-127.0.0.1}:4370:4370 # gossip
       - ${HOST_ADDRESS:-127.0.0.1}:4372:4372 # relay
       - 127.0.0.1:4371:4371 # dashboard
+      # For a laptop's forwarded port. It gives all users of this host a container's rights.
+      # - 127.0.0.1:14369:4369
     volumes: [peer:/var/lib/epmesh, client:/epmesh]
     # Healthy once it has joined the mesh. A node that starts earlier would find no others.
     # Older engines wait one interval before the first check, so it is short. Later checks start
