@@ -1,8 +1,10 @@
 package io.epmesh.names;
 
+import io.epmesh.base.network.Addresses;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// One row in the list of peers, as seen by the peer that produces the list.
 ///
@@ -64,5 +66,17 @@ public record PeerEntry(
         /// The peer's published data exceeds the limits, and is ignored until it is within them
         /// again.
         QUARANTINED
+    }
+
+    /// {@return its first host name, or its id while that is not known}
+    public String name() {
+        return hosts.isEmpty() ? id : hosts.getFirst();
+    }
+
+    /// {@return whether it announces an address, as its own or as a host name}
+    public boolean announces(String address) {
+        return Stream.concat(advertise.stream(), hosts.stream())
+                .map(Addresses::parseRemote)
+                .anyMatch(Addresses.parseRemote(address)::equals);
     }
 }

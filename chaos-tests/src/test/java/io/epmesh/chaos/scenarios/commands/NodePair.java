@@ -83,7 +83,7 @@ record NodePair(
                 twists);
     }
 
-    private static <T> T any(SplittableRandom random, T[] choices) {
+    static <T> T any(SplittableRandom random, T[] choices) {
         return choices[random.nextInt(choices.length)];
     }
 

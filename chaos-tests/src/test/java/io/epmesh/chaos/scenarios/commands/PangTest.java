@@ -50,7 +50,11 @@ final class PangTest {
     }
 
     static LongStream seeds() {
-        String usual = Boolean.getBoolean("epmesh.doctor.long") ? "1..300" : "1..4";
+        return seedsOf("1..4", "1..300");
+    }
+
+    static LongStream seedsOf(String quick, String slow) {
+        String usual = Boolean.getBoolean("epmesh.doctor.long") ? slow : quick;
         String[] ends = System.getProperty("epmesh.doctor.seeds", usual).split("\\.\\.", -1);
         return LongStream.rangeClosed(
                 Long.parseLong(ends[0]), Long.parseLong(ends[ends.length - 1]));

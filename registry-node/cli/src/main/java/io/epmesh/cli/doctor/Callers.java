@@ -33,15 +33,20 @@ record Callers(RouteProber prober, Optional<InetSocketAddress> byEpmd, List<Chec
                                     + " with WRONG are fixed.")
                             .formatted(prober.node);
         }
+        Optional<Reply> ordinary =
+                answers.stream().filter(it -> byEpmd.equals(Optional.of(it.at()))).findAny();
         String callers =
                 "Nodes with %s can connect to %s from this host"
-                        .formatted(requirements(answers.getFirst()), prober.node);
-        boolean stopsClient = isWrong("distribution port") || isWrong("relay-port of");
-        boolean isFoundByEpmd =
-                !prober.ordinary.hosts().isEmpty()
-                        && answers.stream().anyMatch(it -> byEpmd.equals(Optional.of(it.at())));
-        if (isFoundByEpmd) {
+                        .formatted(requirements(ordinary.orElse(answers.getFirst())), prober.node);
+        boolean stopsClient =
+                hasAdvice(PortCheck.ROUTE)
+                        || hasAdvice("distribution port")
+                        || isWrong("relay-port of");
+        if (ordinary.isPresent() && !prober.ordinary.hosts().isEmpty()) {
             return callers + (stopsClient ? ", unless they have the Erlang client." : ".");
+        }
+        if (!stopsClient && results.stream().anyMatch(it -> it.step().equals(PortCheck.ROUTE))) {
+            return callers + ", if they have the Erlang client.";
         }
         return callers
                 + ", if they were started after: "
@@ -67,6 +72,10 @@ record Callers(RouteProber prober, Optional<InetSocketAddress> byEpmd, List<Chec
         String cookie =
                 isWrong("cookie") ? "its cookie (not the one that you gave)" : "the same cookie";
         return needs.isEmpty() ? cookie : String.join(", ", needs) + " and " + cookie;
+    }
+
+    private boolean hasAdvice(String step) {
+        return results.stream().anyMatch(it -> it.step().equals(step) && !it.advice().isEmpty());
     }
 
     private boolean isWrong(String step) {

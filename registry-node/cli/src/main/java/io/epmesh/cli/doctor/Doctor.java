@@ -1,5 +1,6 @@
 package io.epmesh.cli.doctor;
 
+import io.epmesh.addon.relay.api.PeerAccess;
 import io.epmesh.api.config.Configuration;
 import io.epmesh.api.config.ConfigurationException;
 import io.epmesh.api.config.Obstacle;
@@ -90,8 +91,14 @@ public final class Doctor {
     /// @param epmdPort the EPMD port of all hosts
     /// @param dataDir of this host's peer, which may have a certificate for nodes
     /// @param cookie is compared with the node's
-    public Report node(FullName node, int epmdPort, Path dataDir, Optional<Cookie> cookie) {
+    public Report node(
+            FullName node,
+            int epmdPort,
+            Optional<PeerAccess> peer,
+            Path dataDir,
+            Optional<Cookie> cookie) {
         try (SystemInspector inspector = SystemInspector.withNodeCertificate(dataDir, deadlines)) {
+            peer.ifPresent(inspector::use);
             return NodeCheck.run(node, epmdPort, cookie, inspector);
         }
     }

@@ -46,10 +46,9 @@ final class HostCheck {
     List<CheckResult> run() {
         PortOccupant occupant = inspector.atPort(configuration.epmd().port());
         // Report unreachable relay ports first, because they may cause other failures.
-        if (occupant instanceof PortOccupant.Peer peer) {
-            ClosedRelayPort.among(peer.peers(), inspector)
-                    .forEach(it -> results.add(it.result(configuration.relay().isOn())));
-        }
+        List<PeerEntry> peers = occupant instanceof PortOccupant.Peer it ? it.peers() : List.of();
+        List<ClosedRelayPort> closed = ClosedRelayPort.among(peers, inspector);
+        closed.forEach(it -> results.add(it.result(configuration.relay().isOn())));
         AddressChoice addresses = new AddressChoice(configuration, occupant);
         PeerCheck peerCheck = new PeerCheck(addresses.effective(), inspector, results);
         HostFiles files = new HostFiles(configuration, id(occupant), results);
@@ -86,6 +85,8 @@ final class HostCheck {
             new CablePorts(configuration, inspector, results).run();
             results.attempt("relay", this::relay);
             peerCheck.run(peer);
+            var hosts = new UnreachableHosts(configuration.epmd().port(), inspector, results);
+            results.attempt("unreachable hosts", () -> hosts.check(peers, closed));
             results.attempt("hosts file", this::hostsFile);
             results.attempt(
                     "files",

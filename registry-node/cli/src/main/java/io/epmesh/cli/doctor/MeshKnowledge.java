@@ -52,12 +52,7 @@ record MeshKnowledge(FullName node, Optional<PortOccupant.Peer> peer, Optional<N
 
     /// Whether the node registered from another address than its peer's, where no epmd is expected.
     boolean isInContainer() {
-        return entry.isPresent()
-                && !isContainerRuledOut()
-                && owner().anyMatch(it ->
-                        !it.advertise().contains(entry.get().address())
-                                && !it.hosts().contains(entry.get().address())
-                                && !it.hosts().contains(entry.get().node().host()));
+        return hasContainerAddress() && owner().noneMatch(it -> it.hosts().contains(node.host()));
     }
 
     /// Whether the node's address is not one of its peer's, and may belong to a container.
@@ -101,7 +96,7 @@ record MeshKnowledge(FullName node, Optional<PortOccupant.Peer> peer, Optional<N
         return entry.filter(it -> it.source() == source).isPresent();
     }
 
-    private Stream<PeerEntry> owner() {
+    Stream<PeerEntry> owner() {
         Optional<String> id = entry.flatMap(NodeEntry::peer);
         return peers().stream().filter(it -> id.equals(Optional.of(it.id())));
     }

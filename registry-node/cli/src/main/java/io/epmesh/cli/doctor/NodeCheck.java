@@ -1,27 +1,28 @@
 package io.epmesh.cli.doctor;
 
 import io.epmesh.api.config.HostAliases;
+import io.epmesh.api.config.ReportedSettings;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.cli.doctor.inspection.Inspector;
+import io.epmesh.cli.doctor.inspection.PortOccupant.Peer;
 import io.epmesh.cli.doctor.inspection.QueryException;
 import io.epmesh.cli.doctor.report.CheckResult;
 import io.epmesh.cli.doctor.report.CheckResults;
 import io.epmesh.cli.doctor.report.Report;
-import io.epmesh.cli.terminal.Words;
 import io.epmesh.epmd.handshake.Cookie;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
+import io.epmesh.names.PeerEntry;
 import io.epmesh.names.Scope;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Checks both routes to a node, from its name to the handshake at its port. An ordinary node,
 /// meaning one without epmesh's Erlang client, asks the epmd on the target's host. A node with the
-/// client asks the mesh. Not thread-safe.
+/// client asks its peer for the route, and so does this check. Not thread-safe.
 final class NodeCheck {
     private final FullName node;
     private final MeshKnowledge known;
@@ -30,6 +31,9 @@ final class NodeCheck {
     private final CheckResults results;
     private final HostLookup.Resolved host;
     private final Optional<InetSocketAddress> byEpmd;
+    private final Optional<InetSocketAddress> byClient;
+    private final boolean hasRemotePeer;
+    private final boolean isLocalNode;
 
     private NodeCheck(FullName node, int epmdPort, Inspector inspector, CheckResults results) {
         this.node = node;
@@ -39,6 +43,9 @@ final class NodeCheck {
         prober = new RouteProber(node, known.entry(), epmdPort, inspector);
         host = new HostLookup(node.host(), inspector).run(prober.ordinary, known);
         byEpmd = host.address().flatMap(prober.ordinary::byEpmd);
+        byClient = known.peer().flatMap(_ -> prober.byClient());
+        hasRemotePeer = inspector.hasRemotePeer();
+        isLocalNode = known.isRegisteredHere() && !hasRemotePeer;
     }
 
     /// @param epmdPort the EPMD port, which is the same on all hosts
@@ -62,20 +69,28 @@ final class NodeCheck {
                         && prober.isBeam()
                         && byEpmd.flatMap(at -> prober.dial(at).identity()).isPresent();
         new MeshLookup(node, prober.epmdPort, inspector, results).report(known, isOutsideMesh);
-        // A node such as a@localhost need not listen at the address that its peer advertises.
-        boolean isLocalOnly = !known.isMapped() && node.hasLoopbackHost() && byEpmd.isPresent();
-        Optional<InetSocketAddress> byMesh =
-                onThisHost()
-                        .or(() -> prober.byMesh().findFirst())
-                        .filter(it -> it.getPort() != 0 && !isLocalOnly);
-        if (known.hasContainerAddress() && !known.usesMeshHost() && byMesh.isPresent()) {
-            reportContainer(ports, byMesh.get());
-        } else {
-            ordinarySteps().stream().map(this::forThisShell).forEach(results::add);
-            reportPorts(ports, byMesh);
+        addOrdinary(host.result());
+        EpmdLookup epmd = new EpmdLookup(prober, known, inspector);
+        host.address().map(epmd::at).ifPresent(this::addOrdinary);
+        String advice = known.isMapped() ? reportMapping() : refusedAdvice();
+        Optional<InetSocketAddress> direct =
+                isCarried() ? reportCarried(ports) : byClient.map(at -> onThisHost().orElse(at));
+        Optional<CheckResult> own =
+                direct.map(at -> ports.identify("distribution port", at, advice));
+        // Behind the relay of its host, ordinary nodes do not need the node's own port.
+        boolean isOptional = isRelayed() && !expectsClient() && !known.hasContainerAddress();
+        own.map(it -> isOptional && !it.isOk() ? onlyFor("with", it) : it).ifPresent(results::add);
+        if (byClient.isEmpty()
+                && !known.isMapped()
+                && known.entry().filter(it -> it.port() != 0).isPresent()) {
+            results.wrong("route", "the peer gives no usable route", "check the peer's log");
+        }
+        reportPortByEpmd(ports, direct, own.filter(it -> !it.isOk()).isPresent(), advice);
+        if (known.hasContainerAddress() && !known.usesMeshHost()) {
+            reportContainer(own);
         }
         ports.checkRequirements(
-                known.peer().isPresent()
+                known.peer().isPresent() && !hasRemotePeer
                         ? inspector.nodes(prober.epmdPort, Scope.LOCAL)
                         : List.of());
     }
@@ -84,7 +99,7 @@ final class NodeCheck {
     /// the advertised address.
     private Optional<InetSocketAddress> onThisHost() {
         return known.entry()
-                .filter(_ -> known.isRegisteredHere())
+                .filter(_ -> isLocalNode)
                 .flatMap(entry ->
                         entry.localAddress()
                                 .flatMap(Addresses::parse)
@@ -94,84 +109,111 @@ final class NodeCheck {
     /// Reports an unreachable relay port on the node's host. This runs first, because it may
     /// explain later failures. Returns the port's address if the route to the node needs it.
     private Optional<InetSocketAddress> reportClosedRelay() {
+        List<PeerEntry> owner = hasRemotePeer ? List.of() : known.owner().toList();
         Optional<ClosedRelayPort> closed =
-                known.entry()
-                        .flatMap(it -> ClosedRelayPort.onRouteTo(it, known.peers(), inspector));
-        boolean isNeeded =
-                closed.isPresent() && (leadsToThisPeer() || prober.byRelay().isPresent());
+                ClosedRelayPort.among(owner, inspector).stream()
+                        .filter(_ -> !isCarried() || !answers(byClient.orElseThrow()))
+                        .findAny();
+        boolean isNeeded = isCarried() || leadsToThisPeer();
         closed.ifPresent(it -> results.add(it.result(isNeeded)));
         return closed.filter(_ -> isNeeded).map(ClosedRelayPort::address);
     }
 
-    /// The results of an ordinary node's steps before it connects: host resolution and the EPMD
-    /// lookup.
-    private List<CheckResult> ordinarySteps() {
-        Optional<CheckResult> epmd =
-                host.address().map(new EpmdLookup(prober, known, inspector)::at);
-        return Stream.concat(Stream.of(host.result()), epmd.stream()).toList();
+    private boolean answers(InetSocketAddress at) {
+        return prober.reasonToSkip().isEmpty() && prober.dial(at).mayBeNode();
     }
 
-    /// Turns a result that advises loading the Erlang client into a success, if this shell's
-    /// environment already loads the client and the mesh knows the node.
-    private CheckResult forThisShell(CheckResult step) {
-        return inspector.shellHasClient()
-                        && known.entry().isPresent()
-                        && step.advice().endsWith(Words.CLIENT_LINE)
-                ? CheckResult.ok(
-                        step.step(),
-                        step.text() + "; nodes from this shell have the client, and ask the mesh")
-                : step;
+    /// Whether the route of the Erlang client leads through the peers, and not to the node's port.
+    private boolean isCarried() {
+        int own = known.entry().map(NodeEntry::port).orElse(0);
+        return byClient.filter(it -> it.getAddress().isLoopbackAddress() && it.getPort() != own)
+                .isPresent();
     }
 
-    /// Checks the port that the mesh gives, and also the one from epmd if that differs.
-    private void reportPorts(PortCheck ports, Optional<InetSocketAddress> byMesh) {
+    /// Whether the setup is one for nodes with the Erlang client. The mesh host and `relay = all`
+    /// also serve ordinary nodes.
+    private boolean expectsClient() {
+        var settings = new ReportedSettings(known.peer().map(Peer::settings).orElse(List.of()));
+        boolean needsClient =
+                !known.usesMeshHost() && (!settings.relaysAll() || known.hasContainerAddress());
+        return byClient.isPresent()
+                && (inspector.shellHasClient() || hasRemotePeer || (isCarried() && needsClient));
+    }
+
+    private void addOrdinary(CheckResult step) {
+        results.add(expectsClient() && !step.advice().isEmpty() ? onlyFor("without", step) : step);
+    }
+
+    private static CheckResult onlyFor(String withOrWithout, CheckResult step) {
+        String advice = "this affects only nodes %s the Erlang client".formatted(withOrWithout);
+        return new CheckResult(step.step(), true, step.isChecked(), step.text(), advice);
+    }
+
+    /// Checks the route through the peers. If it fails and this host's peer dials the node itself,
+    /// returns the node's own port, whose reply shows the reason.
+    private Optional<InetSocketAddress> reportCarried(PortCheck ports) {
+        boolean isTunnelled = !isLocalNode && known.owner().anyMatch(it -> it.relayPort() != 0);
+        String advice =
+                "unless a cut is shown, the node may be suspended, or listen only on loopback (inet_dist_use_interface)"
+                        + (isTunnelled ? "; run this check where the node's own peer runs" : "");
+        CheckResult reached = ports.throughPeers(byClient.orElseThrow(), advice);
+        results.add(reached);
+        return onThisHost()
+                .or(() -> prober.byMesh().findFirst())
+                .filter(_ -> !reached.isOk() && !isTunnelled);
+    }
+
+    /// Checks the port that epmd gives, unless it has been checked as the node's own.
+    private void reportPortByEpmd(
+            PortCheck ports, Optional<InetSocketAddress> own, boolean hasFailed, String advice) {
         if (isRelayed()) {
-            results.add(ports.identify("relay", byEpmd.orElseThrow(), relayAdvice()));
+            addOrdinary(ports.identify("relay", byEpmd.orElseThrow(), relayAdvice()));
             return;
         }
-        String advice = known.isMapped() ? reportMapping() : refusedAdvice();
-        Optional<CheckResult> own =
-                byMesh.map(at -> ports.identify("distribution port", at, advice));
-        own.ifPresent(results::add);
-        boolean hasFailed = own.filter(it -> !it.isOk()).isPresent();
         // If a mapped node answers, a different port from epmd belongs to a relay and is not a
         // mismatch. If the node does not answer, this host's relay cannot reach it either, so that
         // check is skipped.
         boolean isBrokenAnyway = known.isMapped() && hasFailed && leadsToThisPeer();
-        if (byEpmd.isPresent() && !byEpmd.equals(byMesh) && !isBrokenAnyway) {
+        if (byEpmd.isPresent() && !byEpmd.equals(own) && !isBrokenAnyway) {
             int port = byEpmd.get().getPort();
-            byMesh.filter(at -> at.getPort() != port && (hasFailed || !known.isMapped()))
+            own.filter(at -> at.getPort() != port && (hasFailed || !known.isMapped()))
                     .ifPresent(at -> reportPortMismatch(at.getPort(), port));
-            results.add(ports.identify("port by epmd", byEpmd.get(), advice));
+            addOrdinary(ports.identify("port by epmd", byEpmd.get(), advice));
         }
     }
 
-    /// Checks a node in a container, whose address may be valid only on the container's host. If
-    /// the relay reaches the node, failures on the EPMD route are downgraded to notes.
-    private void reportContainer(PortCheck ports, InetSocketAddress own) {
-        List<CheckResult> ordinary = new ArrayList<>(ordinarySteps());
-        String advice = isRelayed() ? relayAdvice() : refusedAdvice();
-        byEpmd.filter(at -> !at.equals(own))
-                .ifPresent(at -> ordinary.add(ports.identify("port by epmd", at, advice)));
-        boolean isOrdinaryToo = prober.answer().isPresent();
-        Optional<CheckResult> relay =
-                prober.byRelay()
-                        .map(at ->
-                                ports.identify("relay", at, "check the log of this host's peer"));
-        for (CheckResult step : ordinary) {
-            if (!step.isOk() && relay.filter(CheckResult::isOk).isPresent()) {
-                results.note(
-                        step.step(),
-                        step.text(),
-                        "this affects only nodes without the Erlang client");
-            } else {
-                results.add(step);
-            }
+    /// Explains the route to a node whose address may be valid only on its container's host.
+    ///
+    /// @param own the result for that address, if it was dialled
+    private void reportContainer(Optional<CheckResult> own) {
+        if (own.isEmpty()
+                && byEpmd.filter(this::answers).isEmpty()
+                && prober.answer().isPresent()) {
+            results.note(
+                    "container",
+                    "nodes with the Erlang client connect through the peers",
+                    "from other networks, nodes without it find no epmd in a container: they need 'epmesh env' if the node has its container's host name, or relay = all there if it has its host's");
         }
-        ContainerCheck container = new ContainerCheck(known.entry().orElseThrow(), ports, results);
-        relay.ifPresentOrElse(
-                it -> container.throughRelay(it, isOrdinaryToo),
-                () -> container.directly(own, known.isRegisteredHere()));
+        List<String> remedies =
+                Stream.concat(
+                                known.peers().stream().filter(it -> it.self() && !isCarried()),
+                                known.owner().filter(it -> it.relayPort() == 0))
+                        .distinct()
+                        .map(it ->
+                                it.relayPort() != 0 && hasRemotePeer
+                                        ? "add this host to register-allow on " + it.name()
+                                        : "set relay = module on " + it.name())
+                        .toList();
+        if (!remedies.isEmpty() && own.filter(it -> !it.isOk() || isLocalNode).isPresent()) {
+            results.add(
+                    new CheckResult(
+                            "container",
+                            isLocalNode,
+                            "%s is not an address of the node's host; other hosts cannot reach it if it is in a bridge network, or behind NAT without a forwarded port"
+                                    .formatted(known.entry().orElseThrow().address()),
+                            "%s, so that the peers carry the connections of nodes with the Erlang client; or name the node by its host's address, and publish its port under the same number"
+                                    .formatted(String.join(", and ", remedies))));
+        }
     }
 
     /// Whether this host's peer stands in for the epmd of the node's host.
@@ -220,12 +262,10 @@ final class NodeCheck {
     private String refusedAdvice() {
         String listen = "let the node listen on that address (inet_dist_use_interface)";
         String range = " (inet_dist_listen_min and _max fix its number)";
-        if (known.hasContainerAddress()) {
-            return "it runs in another network, such as a container's: publish the"
-                    + " port under the same number, or "
-                    + listen;
+        if (known.hasContainerAddress() || (isCarried() && isLocalNode)) {
+            return listen + (isCarried() ? "" : ", and open its port to this host");
         }
-        if (known.isRegisteredHere()) {
+        if (isLocalNode) {
             return known.address().filter(inspector::isOwn).isPresent()
                     ? listen + "; if it runs in another network, publish its port"
                     : ("that is not an address of this host: behind NAT, forward"

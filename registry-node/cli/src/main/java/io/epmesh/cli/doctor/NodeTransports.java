@@ -1,5 +1,7 @@
 package io.epmesh.cli.doctor;
 
+import static java.util.stream.Gatherers.mapConcurrent;
+
 import io.epmesh.cli.doctor.inspection.Inspector;
 import io.epmesh.cli.doctor.inspection.Inspector.Transport;
 import io.epmesh.cli.doctor.report.CheckResult;
@@ -9,7 +11,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /// Finds out which nodes accept clear text, and from where.
@@ -26,14 +27,9 @@ record NodeTransports(boolean relaysAll, Owners owners, Inspector inspector) {
 
     /// Probes all nodes at once, since each may take seconds.
     List<Probed> probe(List<NodeEntry> nodes) {
-        List<CompletableFuture<Probed>> probes =
-                nodes.stream()
-                        .map(node ->
-                                CompletableFuture.supplyAsync(
-                                        () -> new Probed(node, transport(node)),
-                                        Thread::startVirtualThread))
-                        .toList();
-        return probes.stream().map(CompletableFuture::join).toList();
+        return nodes.stream()
+                .gather(mapConcurrent(nodes.size() + 1, it -> new Probed(it, transport(it))))
+                .toList();
     }
 
     static List<NodeEntry> with(Transport transport, List<Probed> nodes) {

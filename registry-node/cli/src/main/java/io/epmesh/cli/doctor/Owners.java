@@ -1,13 +1,11 @@
 package io.epmesh.cli.doctor;
 
-import io.epmesh.base.network.Addresses;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// Relates nodes to the peers with which they have registered. Immutable.
 public final class Owners {
@@ -24,11 +22,7 @@ public final class Owners {
 
     /// Whether a registered node has an address that its peer does not announce, as in a container.
     public boolean hasOtherAddress(NodeEntry node) {
-        return of(node).stream()
-                .anyMatch(it ->
-                        Stream.concat(it.advertise().stream(), it.hosts().stream())
-                                .map(Addresses::parseRemote)
-                                .noneMatch(Addresses.parseRemote(node.address())::equals));
+        return of(node).filter(it -> !it.announces(node.address())).isPresent();
     }
 
     /// Whether other hosts reach the node through its peer's relay, because the node's address may

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 /// Checks a node's distribution port: who answers there, and which nodes could connect. Not
 /// thread-safe.
 final class PortCheck {
+    static final String ROUTE = "route through the peers";
     private static final String COOKIE = "cookie";
     private static final String FAMILY = "address family";
 
@@ -53,26 +54,18 @@ final class PortCheck {
         this.results = results;
     }
 
-    /// Why `doctor` must not connect to the node; empty if it may.
-    private Optional<String> reasonToSkip() {
-        return prober.isBeam()
-                ? prober.entry
-                        .filter(it -> !it.mayProbe())
-                        .map(_ -> "ask-nodes is false on its host")
-                : Optional.of("the node is not the BEAM, and may accept only one connection");
-    }
-
     /// The result for one port, which the caller records.
     ///
     /// @param refusedAdvice the advice if the port cannot be reached
     CheckResult identify(String step, InetSocketAddress at, String refusedAdvice) {
         int port = at.getPort();
-        if (reasonToSkip().isPresent()) {
+        if (prober.reasonToSkip().isPresent()) {
             return new CheckResult(
                     step,
                     true,
                     false,
-                    "port %d was not checked, since %s".formatted(port, reasonToSkip().get()),
+                    "port %d was not checked, since %s"
+                            .formatted(port, prober.reasonToSkip().get()),
                     "doctor does not connect to such a node: try it from one of your own nodes");
         }
         if (closedRelay.isPresent() && at.getAddress().isLoopbackAddress()) {
@@ -125,6 +118,19 @@ final class PortCheck {
                             "port %d of %s: %s"
                                     .formatted(port, at.getAddress().getHostAddress(), reason),
                             familyAdvice(at).orElse(refusedAdvice));
+        };
+    }
+
+    /// The result for a local port that leads to the node through the peers.
+    CheckResult throughPeers(InetSocketAddress at, String advice) {
+        if (prober.reasonToSkip().isPresent() || closedRelay.isPresent()) {
+            return identify(ROUTE, at, advice);
+        }
+        return switch (prober.dial(at).handshake()) {
+            case HandshakeResult.Accepts() ->
+                    CheckResult.wrong(ROUTE, node + " does not answer", advice);
+            case HandshakeResult.Refused(String reason) -> CheckResult.wrong(ROUTE, reason, advice);
+            default -> identify(ROUTE, at, advice);
         };
     }
 
@@ -290,7 +296,7 @@ final class PortCheck {
                             "not checked, since "
                                     + (prober.answer().isPresent()
                                             ? "the node did not finish the handshake"
-                                            : reasonToSkip().orElse(obstacle)),
+                                            : prober.reasonToSkip().orElse(obstacle)),
                             "correct that, or run epmesh:diagnose/1 on the node that cannot"
                                     + " connect");
         }

@@ -50,7 +50,7 @@ record RouteFinder(RouteProber prober, Optional<Cookie> cookie) {
     /// Tries this host's relay, which is the only route to a container on another host.
     private Optional<Reply> byRelay() {
         try {
-            return prober.entry.flatMap(_ -> prober.byRelay()).flatMap(this::attempt);
+            return prober.entry.flatMap(_ -> prober.byClient()).flatMap(this::attempt);
         } catch (QueryException noPeerHere) {
             return Optional.empty(); // the entry may be from the peer of another host
         }

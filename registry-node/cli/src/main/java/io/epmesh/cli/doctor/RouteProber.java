@@ -74,10 +74,9 @@ final class RouteProber {
                                 .map(host -> new InetSocketAddress(host, it.port())));
     }
 
-    /// The address of a local relay listener that forwards to the node, if any. Throws
-    /// `QueryException` if this host's peer does not answer.
-    Optional<InetSocketAddress> byRelay() {
-        return inspector.relayTo(epmdPort, node.toString());
+    /// Where a node with the Erlang client connects. Throws `QueryException` if no peer answers.
+    Optional<InetSocketAddress> byClient() {
+        return inspector.route(epmdPort, node.toString());
     }
 
     /// Whether the node is assumed to be an Erlang VM. False if the mesh or an epmd reports another
@@ -85,6 +84,13 @@ final class RouteProber {
     boolean isBeam() {
         return entry.stream().allMatch(it -> it.type() == NodeEntry.Type.NORMAL)
                 && ordinary.isBeam();
+    }
+
+    /// Why `doctor` must not connect to the node; empty if it may.
+    Optional<String> reasonToSkip() {
+        return isBeam()
+                ? entry.filter(it -> !it.mayProbe()).map(_ -> "ask-nodes is false on its host")
+                : Optional.of("the node is not the BEAM, and may accept only one connection");
     }
 
     Reply dial(InetSocketAddress at) {

@@ -6,9 +6,9 @@ import io.epmesh.cli.doctor.report.CheckResults;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
 import java.net.InetSocketAddress;
-import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.stream.Gatherers;
 
 /// Finds nodes in this host's containers that its relay cannot connect to. They can still dial
 /// others, which leaves a cluster partly connected.
@@ -17,30 +17,15 @@ record UnreachableContainers(
     private static final int MAX_NODES = 128;
 
     void run() {
-        List<NodeEntry> nodes =
-                inspector.nodes(epmdPort, Scope.LOCAL).stream()
-                        .filter(owners::isBehindRelay)
-                        .filter(it ->
-                                it.mayProbe() && it.port() != 0 && !it.node().hasLoopbackHost())
-                        // Skip nodes named by an IP address: their entry shows that address, not
-                        // the one that the relay dials.
-                        .filter(it -> Addresses.parse(it.node().host()).isEmpty())
-                        .limit(MAX_NODES)
-                        .toList();
-        var failures =
-                nodes.stream()
-                        .map(it ->
-                                CompletableFuture.supplyAsync(
-                                        () -> failure(it), Thread::startVirtualThread))
-                        .toList();
-        for (int i = 0; i < nodes.size(); i++) {
-            NodeEntry node = nodes.get(i);
-            // A tool, such as a release's rpc, may have ended meanwhile.
-            failures.get(i)
-                    .join()
-                    .filter(_ -> inspector.nodes(epmdPort, Scope.LOCAL).contains(node))
-                    .ifPresent(reason -> report(node, reason));
-        }
+        inspector.nodes(epmdPort, Scope.LOCAL).stream()
+                .filter(owners::isBehindRelay)
+                .filter(it -> it.mayProbe() && it.port() != 0 && !it.node().hasLoopbackHost())
+                // Skip nodes named by an IP address: their entry shows that address, not the one
+                // that the relay dials.
+                .filter(it -> Addresses.parse(it.node().host()).isEmpty())
+                .limit(MAX_NODES)
+                .gather(Gatherers.mapConcurrent(MAX_NODES, it -> Map.entry(it, failure(it))))
+                .forEach(it -> it.getValue().ifPresent(reason -> report(it.getKey(), reason)));
     }
 
     /// Why the node cannot be reached, if it cannot. The transport probe comes first, because
@@ -54,6 +39,9 @@ record UnreachableContainers(
     }
 
     private void report(NodeEntry node, String reason) {
+        if (!inspector.nodes(epmdPort, Scope.LOCAL).contains(node)) {
+            return; // a tool, such as a release's rpc, has ended meanwhile
+        }
         results.wrong(
                 "container",
                 "%s cannot be reached at %s port %d: %s"

@@ -1,6 +1,7 @@
 package io.epmesh.cli.health;
 
 import io.epmesh.addon.dns.DnsClient;
+import io.epmesh.addon.relay.api.PeerAccess;
 import io.epmesh.api.config.Configuration;
 import io.epmesh.api.config.ConfigurationException;
 import io.epmesh.api.config.HostFacts;
@@ -98,8 +99,25 @@ public final class DoctorCommand implements Command {
                         .map(it -> Arguments.cookie(it, peer.terminal().environment()));
         Sources sources = peer.sourcesOfPeer().orElse(peer.sources());
         HostFacts facts = HostFacts.read(peer.terminal().environment());
-        return peer.doctor()
-                .node(name, peer.port(), Configuration.of(sources, facts).dataDir(), cookie);
+        Path dataDir = Configuration.of(sources, facts).dataDir();
+        Optional<PeerAccess> access = Optional.empty();
+        boolean isForwarded = isSet("EPMESH_VIA");
+        if (isForwarded || isSet("EPMESH_PEER")) {
+            try (MeshClient client = peer.connect(peer.timing().session())) {
+                access = Optional.of(new PeerAccess(client, isForwarded, peer.timing().session()));
+            } catch (MeshClientException e) {
+                String advice =
+                        "check that peer, or correct "
+                                + (isForwarded ? "EPMESH_VIA" : "EPMESH_PEER");
+                return Report.of(
+                        List.of(CheckResult.wrong("mesh", String.valueOf(e.getMessage()), advice)));
+            }
+        }
+        return peer.doctor().node(name, peer.port(), access, dataDir, cookie);
+    }
+
+    private boolean isSet(String variable) {
+        return !peer.terminal().environment().getOrDefault(variable, "").isEmpty();
     }
 
     private void print(Report report) {
@@ -132,8 +150,7 @@ public final class DoctorCommand implements Command {
         if (name.contains("@")) {
             return name;
         }
-        try (MeshClient client =
-                MeshClient.connect(PeerOptions.loopback(), peer.port(), peer.timing().session())) {
+        try (MeshClient client = peer.connect(peer.timing().session())) {
             Optional<NodeEntry> known = client.lookup(name);
             if (known.isPresent()) {
                 return known.get().node().toString();

@@ -79,6 +79,35 @@ class CallersTest {
     }
 
     @Test
+    void reachedOnlyThroughThePeers_isNotWrong_andAdvisesNoOpenPort() {
+        InetSocketAddress relay = FakeInspector.at("127.0.0.1", 40000);
+        inspector.routes.put("b@h2", relay);
+        inspector.handshakes.put(relay, inspector.handshakes.remove(PORT));
+        inspector.ports.clear();
+        assertThat(report().results()).allMatch(CheckResult::isOk);
+        assertThat(report().toString()).doesNotContain("open");
+        assertThat(report().callers().orElseThrow()).endsWith("if they have the Erlang client.");
+    }
+
+    @Test
+    void brokenRouteThroughThePeers_isWrong_althoughTheNodesPortAnswers() {
+        inspector.routes.put("b@h2", FakeInspector.at("127.0.0.1", 40000));
+        assertThat(report().results())
+                .filteredOn(it -> !it.isOk())
+                .extracting(CheckResult::step)
+                .containsExactly(PortCheck.ROUTE);
+        assertThat(report().callers().orElseThrow())
+                .endsWith("unless they have the Erlang client.");
+    }
+
+    @Test
+    void remotePeer_hasOnlyNodesWithTheClient() {
+        inspector.ports.clear();
+        inspector.hasRemotePeer = true;
+        assertThat(report().results()).allMatch(CheckResult::isOk);
+    }
+
+    @Test
     void slowPeer_reportsCallersAsUnknown() {
         inspector.isSlow = true;
         assertThat(report().callers()).hasValue(Callers.UNKNOWN);

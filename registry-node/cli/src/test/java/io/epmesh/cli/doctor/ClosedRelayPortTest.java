@@ -80,6 +80,15 @@ final class ClosedRelayPortTest {
                         Instant.EPOCH,
                         NodeEntry.Protocol.MODERN,
                         NodeEntry.EntryRank.SOLE));
+        if (!name.equals("b@h2")) {
+            inspector.routes.put(name, FakeInspector.at("127.0.0.1", 5001));
+            inspector.handshakes.put(
+                    FakeInspector.at("127.0.0.1", 5001),
+                    name.equals("b@mesh")
+                            ? new HandshakeResult.Accepts()
+                            : new HandshakeResult.Identified(
+                                    name, OptionalLong.of(1), Optional.empty()));
+        }
         inspector.hosts.put("mesh", InetAddress.ofLiteral("127.77.0.1"));
         inspector.ports.put(
                 FakeInspector.at("127.77.0.1", 4369),

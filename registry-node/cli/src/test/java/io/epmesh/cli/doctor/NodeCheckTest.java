@@ -117,6 +117,7 @@ class NodeCheckTest {
     void run_nodeThatListensOnLoopbackAndIsNamedSo_isNotWrong() {
         InetSocketAddress epmd = FakeInspector.at("127.0.0.1", 4369);
         inspector.nodes.put("b@localhost", entry(9100, NodeEntry.State.UP));
+        inspector.routes.put("b@localhost", FakeInspector.at("127.0.0.1", 9100));
         inspector.hosts.put("localhost", epmd.getAddress());
         inspector.ports.put(epmd, found(9100));
         inspector.handshakes.clear();

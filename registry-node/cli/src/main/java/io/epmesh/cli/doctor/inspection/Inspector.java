@@ -27,9 +27,11 @@ public interface Inspector extends EpmdResolution.Probes {
     /// Asks the peer at a port of this host for a node.
     Optional<NodeEntry> lookup(int port, String node);
 
-    /// Asks the peer at a port of this host for a listener of its relay that leads to a node; empty
-    /// if nodes with the client connect directly.
-    Optional<InetSocketAddress> relayTo(int port, String node);
+    /// Asks the peer where a node with the Erlang client would connect to reach a node.
+    Optional<InetSocketAddress> route(int port, String node);
+
+    /// Whether requests go to a peer in a container or on another host, instead of a local port.
+    boolean hasRemotePeer();
 
     /// Asks the peer at a port of this host whether it has joined; empty if it is too old to say.
     Optional<Readiness> readiness(int port);

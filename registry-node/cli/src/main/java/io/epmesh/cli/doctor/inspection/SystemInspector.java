@@ -2,16 +2,18 @@ package io.epmesh.cli.doctor.inspection;
 
 import io.epmesh.addon.dns.DnsClient;
 import io.epmesh.addon.relay.api.CableEntry;
+import io.epmesh.addon.relay.api.Endpoint;
+import io.epmesh.addon.relay.api.PeerAccess;
 import io.epmesh.addon.relay.api.RelayClient;
 import io.epmesh.addon.relay.rules.RuleEntry;
 import io.epmesh.addon.relay.rules.SortedRules;
 import io.epmesh.addon.tls.NodeClient;
 import io.epmesh.addon.tls.TlsFiles;
 import io.epmesh.api.config.NodePorts;
+import io.epmesh.api.config.Setting;
 import io.epmesh.api.report.Readiness;
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshClientException;
-import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.base.system.PortProbe;
@@ -67,6 +69,7 @@ public final class SystemInspector implements Inspector, AutoCloseable {
     private final DistributionHandshake handshake;
     private final Duration timeout;
     private final Duration sessionTimeout;
+    private Optional<PeerAccess> peer = Optional.empty();
 
     /// An inspector that identifies only nodes with clear text.
     public SystemInspector(Deadlines deadlines) {
@@ -91,11 +94,16 @@ public final class SystemInspector implements Inspector, AutoCloseable {
         }
     }
 
+    /// Sends all requests to this peer, instead of to a port of this host.
+    public void use(PeerAccess access) {
+        peer = Optional.of(access);
+    }
+
     @Override
     public PortOccupant atPort(int port) {
-        try (MeshClient client =
-                MeshClient.connect(LOOPBACK.getHostAddress(), port, sessionTimeout)) {
-            return new PortOccupant.Peer(client.settings(), client.peers(), client.status());
+        try (MeshClient client = session(port)) {
+            List<Setting> settings = hasRemotePeer() ? List.of() : client.settings();
+            return new PortOccupant.Peer(settings, client.peers(), client.status());
         } catch (MeshClientException e) {
             InetSocketAddress epmd = new InetSocketAddress(LOOPBACK, port);
             return switch (names(epmd)) {
@@ -127,12 +135,16 @@ public final class SystemInspector implements Inspector, AutoCloseable {
     }
 
     @Override
-    public Optional<InetSocketAddress> relayTo(int port, String node) {
-        return query(port, client -> new RelayClient(client).route(node))
-                .flatMap(to ->
-                        Addresses.parse(to.address())
-                                .filter(InetAddress::isLoopbackAddress)
-                                .map(address -> new InetSocketAddress(address, to.port())));
+    public Optional<InetSocketAddress> route(int port, String node) {
+        Optional<Endpoint> route = query(port, client -> new RelayClient(client).route(node));
+        return route.flatMap(to -> peer.flatMap(it -> it.forward(node, to)))
+                .or(() -> route.map(to -> new InetSocketAddress(to.address(), to.port())))
+                .filter(it -> !it.isUnresolved());
+    }
+
+    @Override
+    public boolean hasRemotePeer() {
+        return peer.filter(PeerAccess::isRemote).isPresent();
     }
 
     @Override
@@ -370,16 +382,22 @@ public final class SystemInspector implements Inspector, AutoCloseable {
 
     @Override
     public HandshakeResult identify(InetSocketAddress node) {
-        return switch (handshake.ask(node, DISTRIBUTION_VERSION).toCompletableFuture().join()) {
-            case HandshakeResult.Refused(String reason) ->
-                    new HandshakeResult.Refused(withoutAddress(reason));
-            case HandshakeResult answer -> answer;
-        };
+        var answer = handshake.ask(node, DISTRIBUTION_VERSION).toCompletableFuture().join();
+        Optional<String> failure =
+                answer instanceof HandshakeResult.Refused(String reason)
+                        ? Optional.of(withoutAddress(reason))
+                        : peer.flatMap(it -> it.failureAt(node));
+        return failure.isPresent() ? new HandshakeResult.Refused(failure.get()) : answer;
+    }
+
+    private MeshClient session(int port) throws MeshClientException {
+        return peer.isPresent()
+                ? peer.get().connect()
+                : MeshClient.connect(LOOPBACK.getHostAddress(), port, sessionTimeout);
     }
 
     private <T> T query(int port, Query<T> query) {
-        try (MeshClient client =
-                MeshClient.connect(LOOPBACK.getHostAddress(), port, sessionTimeout)) {
+        try (MeshClient client = session(port)) {
             return query.run(client);
         } catch (MeshClientException e) {
             throw new QueryException(String.valueOf(e.getMessage()));
@@ -398,5 +416,6 @@ public final class SystemInspector implements Inspector, AutoCloseable {
     @Override
     public void close() {
         handshake.close();
+        peer.ifPresent(PeerAccess::close);
     }
 }

@@ -23,9 +23,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.CompletableFuture;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /// Checks whether this host's peer can join, reach and agree with the others. Not thread-safe.
@@ -208,18 +209,11 @@ public final class PeerCheck {
     /// to time out.
     private void checkReachable(
             List<PeerEntry> others, List<InetSocketAddress> own, Status status) {
-        List<CompletableFuture<Optional<String>>> failures =
-                others.stream()
-                        .map(it ->
-                                CompletableFuture.supplyAsync(
-                                        () ->
-                                                HostPort.parseAddress(it.gossipAddress())
-                                                        .flatMap(to -> connect(to, own)),
-                                        Thread::startVirtualThread))
-                        .toList();
-        for (int i = 0; i < others.size(); i++) {
-            checkReachable(others.get(i), failures.get(i).join(), status);
-        }
+        others.stream()
+                .gather(
+                        Gatherers.mapConcurrent(
+                                others.size() + 1, it -> Map.entry(it, connect(it, own))))
+                .forEach(it -> checkReachable(it.getKey(), it.getValue(), status));
     }
 
     /// Where this peer gossips, and the address that it advertises for that. They differ behind
@@ -239,10 +233,11 @@ public final class PeerCheck {
     /// Returns why another peer cannot be reached, if it cannot. Containers on different hosts
     /// often have the same address. That counts as a failure, because the connection would only
     /// reach this peer.
-    private Optional<String> connect(InetSocketAddress other, List<InetSocketAddress> own) {
-        return own.contains(other)
+    private Optional<String> connect(PeerEntry other, List<InetSocketAddress> own) {
+        Optional<InetSocketAddress> gossip = HostPort.parseAddress(other.gossipAddress());
+        return gossip.filter(own::contains).isPresent()
                 ? Optional.of("that address leads to this peer itself")
-                : inspector.connect(other);
+                : gossip.flatMap(inspector::connect);
     }
 
     /// Adds the problems that the peer reports, except for targets that failed in [#seeds].
@@ -266,8 +261,7 @@ public final class PeerCheck {
 
     /// @param failure why the gossip port of `other` cannot be reached; empty if it can
     private void checkReachable(PeerEntry other, Optional<String> failure, Status status) {
-        String host = other.hosts().isEmpty() ? other.id() : other.hosts().getFirst();
-        String step = "peer " + host;
+        String step = "peer " + other.name();
         if (other.state() == PeerEntry.State.QUARANTINED) {
             StackCheck.quarantined(step, results);
             return;

@@ -97,19 +97,12 @@ record PeerNetworks(int epmdPort, Inspector inspector, CheckResults results) {
                         .findFirst();
         Stream<String> ofNodes =
                 nodes.stream()
-                        .filter(node -> !isBehindRelay(node, peer))
+                        // The client does not dial a container whose peer has a relay.
+                        .filter(node -> peer.relayPort() == 0 || peer.announces(node.address()))
                         .map(node -> new Dialled(node.node().host(), node.address()))
                         .distinct()
                         .flatMap(it -> mismatch(it).stream());
         return Stream.concat(ofPeer.stream(), ofNodes).distinct().toList();
-    }
-
-    /// The client does not dial the address of a container if its peer has a relay.
-    private static boolean isBehindRelay(NodeEntry node, PeerEntry peer) {
-        return peer.relayPort() != 0
-                && Stream.concat(peer.advertise().stream(), peer.hosts().stream())
-                        .map(Addresses::parseRemote)
-                        .noneMatch(Addresses.parseRemote(node.address())::equals);
     }
 
     private Optional<String> mismatch(Dialled host) {

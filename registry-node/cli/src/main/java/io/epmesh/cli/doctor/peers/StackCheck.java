@@ -53,7 +53,7 @@ final class StackCheck {
             return;
         }
         Map<String, String> hosts =
-                peer.peers().stream().collect(Collectors.toMap(PeerEntry::id, StackCheck::host));
+                peer.peers().stream().collect(Collectors.toMap(PeerEntry::id, PeerEntry::name));
         String members =
                 view.stream()
                         .map(it -> hosts.getOrDefault(it, it))
@@ -61,7 +61,7 @@ final class StackCheck {
         List<String> missing =
                 peer.peers().stream()
                         .filter(it -> it.state() == PeerEntry.State.UP && !view.contains(it.id()))
-                        .map(StackCheck::host)
+                        .map(PeerEntry::name)
                         .toList();
         if (missing.isEmpty()) {
             results.ok(step, members);
@@ -74,7 +74,7 @@ final class StackCheck {
     }
 
     void member(PeerEntry other) {
-        String step = "peer " + host(other);
+        String step = "peer " + other.name();
         if (other.state() == PeerEntry.State.QUARANTINED) {
             quarantined(step, results);
         } else if (OtherKeys.has(other, peer.status())) {
@@ -107,9 +107,5 @@ final class StackCheck {
                 "peers",
                 "the stack has found no other peer",
                 "start a second one, with the same gossip-stack, mesh-name and key-file. If one runs, discovery does not reach it, as with multicast across networks: set gossip-stack = tcp and name it in join");
-    }
-
-    private static String host(PeerEntry entry) {
-        return entry.hosts().isEmpty() ? entry.id() : entry.hosts().getFirst();
     }
 }

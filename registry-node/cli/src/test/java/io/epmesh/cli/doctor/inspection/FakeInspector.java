@@ -52,6 +52,11 @@ public final class FakeInspector implements Inspector {
     public boolean hasNodeCertificate;
     public boolean shellHasClient;
     public boolean isSlow;
+    public boolean hasRemotePeer;
+
+    /// The peer's routes that do not lead to the address in the node's entry.
+    public final Map<String, InetSocketAddress> routes = new HashMap<>();
+
     public Optional<String> withoutNativeTls = Optional.empty();
     public Optional<Readiness> readiness = Optional.empty();
 
@@ -70,8 +75,15 @@ public final class FakeInspector implements Inspector {
     }
 
     @Override
-    public Optional<InetSocketAddress> relayTo(int port, String node) {
-        return Optional.empty();
+    public Optional<InetSocketAddress> route(int port, String node) {
+        Optional<InetSocketAddress> direct =
+                Optional.ofNullable(nodes.get(node)).map(it -> at(it.address(), it.port()));
+        return Optional.ofNullable(routes.get(node)).or(() -> direct);
+    }
+
+    @Override
+    public boolean hasRemotePeer() {
+        return hasRemotePeer;
     }
 
     @Override

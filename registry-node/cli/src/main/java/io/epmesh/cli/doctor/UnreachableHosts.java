@@ -1,0 +1,54 @@
+package io.epmesh.cli.doctor;
+
+import io.epmesh.base.network.Addresses;
+import io.epmesh.cli.doctor.inspection.Inspector;
+import io.epmesh.cli.doctor.report.CheckResults;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.PeerEntry;
+import io.epmesh.names.Scope;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+
+/// Names the hosts whose peers are up, but whose nodes accept no connection from here. This is only
+/// a note: such hosts may share a network, or their nodes may connect only to a server.
+record UnreachableHosts(int epmdPort, Inspector inspector, CheckResults results) {
+    private static final int MAX_PARALLEL = 256;
+
+    void check(List<PeerEntry> peers, List<ClosedRelayPort> closed) {
+        List<PeerEntry> closedRelays = closed.stream().map(ClosedRelayPort::peer).toList();
+        List<NodeEntry> nodes =
+                peers.size() < 2 ? List.of() : inspector.nodes(epmdPort, Scope.MESH);
+        String hosts =
+                peers.stream()
+                        .filter(it -> !it.self() && it.state() == PeerEntry.State.UP)
+                        .filter(it -> it.relayPort() == 0 || closedRelays.contains(it))
+                        .gather(Gatherers.mapConcurrent(MAX_PARALLEL, it -> ifClosed(it, nodes)))
+                        .flatMap(Optional::stream)
+                        .collect(Collectors.joining(", "));
+        if (!hosts.isEmpty()) {
+            results.note(
+                    "unreachable hosts",
+                    "gossip works, but nodes of this host cannot connect to nodes on " + hosts,
+                    "nodes on two hosts that can only dial out cannot reach each other, and global then disconnects them from the others; use a VPN, or start all nodes with -connect_all false");
+        }
+    }
+
+    /// The name of a peer's host, if neither its EPMD port nor one of its nodes can be reached.
+    private Optional<String> ifClosed(PeerEntry peer, List<NodeEntry> nodes) {
+        return nodes.stream()
+                .filter(it -> it.peer().equals(Optional.of(peer.id())))
+                .filter(it -> it.mayProbe() && it.port() != 0)
+                .findFirst()
+                .filter(it -> isClosed(it, peer.epmdPort()) && isClosed(it, it.port()))
+                .map(_ -> peer.name());
+    }
+
+    private boolean isClosed(NodeEntry node, int port) {
+        return Addresses.parse(node.address())
+                .flatMap(it -> inspector.probePort(new InetSocketAddress(it, port)))
+                .isPresent();
+    }
+}
