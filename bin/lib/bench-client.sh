@@ -32,7 +32,7 @@ mkdir "$work/ebin"
 if [[ $package ]]; then
     cp "$package"/lib/erlang/epmesh/ebin/* "$work/ebin"
 else
-    erlc -o "$work/ebin" "$root"/erlang-client/apps/epmesh/src/*.erl
+    find "$root/erlang-client/apps/epmesh/src" -name '*.erl' -exec erlc -o "$work/ebin" {} +
     cp "$root/erlang-client/apps/epmesh/src/epmesh.app.src" "$work/ebin/epmesh.app"
 fi
 erlc -o "$work/ebin" "$root/erlang-client/bench/epmesh_bench.erl"

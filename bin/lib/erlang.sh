@@ -97,8 +97,9 @@ erlang_other_releases() {
 # peer, which OTP 23 and 24 lack, if this system has its source; its warnings are ignored.
 # shellcheck disable=SC2046 # find prints one file or none
 erlang_compile() {
-    local stdlib helpers=$root/erlang-client/apps/epmesh/test
+    local stdlib sources helpers=$root/erlang-client/apps/epmesh/test
     stdlib=$(erl -noshell -eval 'io:put_chars(code:lib_dir(stdlib)), halt().')
+    mapfile -t sources < <(find "$root"/erlang-client/apps/*/src -name '*.erl')
     rm -rf "$2" && mkdir -p "$2" &&
         cp "$root/erlang-client/apps/epmesh/src/epmesh.app.src" "$2/epmesh.app" || return 1
     [[ ! -r $stdlib/src/peer.erl ]] || cp "$stdlib/src/peer.erl" "$2" || return 1
@@ -109,7 +110,7 @@ erlang_compile() {
             compile:file(F, [{outdir, Out}, report | Strict(filename:basename(F))])
         end,
         halt(length([F || F <- Files, Compile(F) =:= error])).' \
-        -extra "$2" "$root"/erlang-client/apps/*/src/*.erl \
+        -extra "$2" "${sources[@]}" \
         "$helpers"/epmesh_{booting,listener,lookups,stopping}.erl $(find "$2" -name peer.erl)
 }
 

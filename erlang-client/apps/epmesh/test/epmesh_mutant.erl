@@ -7,7 +7,8 @@
 -spec with(module(), Old :: string(), New :: string(), fun(() -> Result)) -> Result.
 with(Module, Old, New, Test) ->
     Sources = filename:join(epmesh_tree:root(), "erlang-client/apps/epmesh/src"),
-    {ok, Source} = file:read_file(filename:join(Sources, lists:concat([Module, ".erl"]))),
+    [Path] = filelib:wildcard(lists:concat(["**/", Module, ".erl"]), Sources),
+    {ok, Source} = file:read_file(filename:join(Sources, Path)),
     [Before, After] = string:split(Source, Old, all),
     File = filename:join(epmesh_world:tests(), "mutant.source"),
     ok = file:write_file(File, [Before, New, After]),

@@ -14,6 +14,7 @@ all() ->
         oldestRelease_runsIt,
         newestRelease_runsIt,
         newestRelease_compilesTheTests,
+        compile_withoutAModule_failsAndRemovesItsOldFile,
         unsupportedOtp_printsError,
         start_leavesNothingToLoadLater,
         firstStart_afterAnUpgrade_replacesTheOlderModules
@@ -49,6 +50,18 @@ newestRelease_compilesTheTests(_Config) ->
         Args = ["-Werror", "+warn_export_vars", "+strong_validation" | Files],
         ?assertEqual({0, <<>>}, epmesh_project:run(filename:join(Bin, "erlc"), Args, Client, []))
     end).
+
+compile_withoutAModule_failsAndRemovesItsOldFile(Config) ->
+    Script =
+        "mkdir \"$1\" && cp -R erlang-client/compile erlang-client/apps \"$1\" && cp -R \"$0\" \"$1\" "
+        "&& cd \"$1\" && find apps -name epmesh_chunks.erl -delete && ./compile lib",
+    Copy = filename:join(?config(priv_dir, Config), "incomplete"),
+    Args = ["-c", Script, ?config(lib, Config), Copy],
+    ?assertEqual(
+        {1, <<"compile: the module epmesh_chunks is missing\n">>},
+        epmesh_project:run("sh", Args, epmesh_tree:root(), [])
+    ),
+    ?assertEqual([], filelib:wildcard("**/epmesh_chunks.*", Copy)).
 
 unsupportedOtp_printsError(Config) ->
     Root = epmesh_tree:root(),

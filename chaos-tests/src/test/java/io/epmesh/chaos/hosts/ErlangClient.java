@@ -14,7 +14,7 @@ public final class ErlangClient {
             for app in epmesh epmdless; do
                 mkdir -p $app/ebin
                 cp "$1/$app/src/$app.app.src" $app/ebin/$app.app
-                erlc -o $app/ebin "$1/$app"/src/*.erl
+                find "$1/$app/src" -name '*.erl' -exec erlc -o $app/ebin {} +
             done
             """;
 
