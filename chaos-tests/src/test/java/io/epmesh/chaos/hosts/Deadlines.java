@@ -34,6 +34,7 @@ public final class Deadlines {
                                     entries(
                                             "{%s,%d}",
                                             "boot",
+                                            "epmd_restart",
                                             "welcome",
                                             "register",
                                             "ask",
