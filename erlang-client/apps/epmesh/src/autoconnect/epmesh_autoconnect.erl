@@ -197,8 +197,10 @@ report_unjoined(#{link := Link}) ->
 
 refresh(#state{subscribed = Subscribed} = State) ->
     _ = erlang:send_after(ms(refresh), self(), refresh),
-    Now = State#state{subscribed = Subscribed orelse epmesh:subscribe() =/= {error, no_peer}},
-    case epmesh:names() of
+    Now = State#state{
+        subscribed = Subscribed orelse epmesh_session:subscribe(self()) =/= {error, no_peer}
+    },
+    case epmesh_directory:names() of
         {error, _} ->
             Now;
         Listed ->

@@ -1,7 +1,7 @@
-%% The names and addresses of this host or container. No function here asks DNS.
+%% The names, addresses and random numbers of this host or container. No function here asks DNS.
 -module(epmesh_this_host).
 
--export([is_own_host/1, is_own_name/1, is_own_address/1, addresses/0, in_hosts_file/1]).
+-export([is_own_host/1, is_own_name/1, is_own_address/1, addresses/0, in_hosts_file/1, random/0]).
 
 %% Whether the system itself has this host name or address.
 -spec is_own_host(binary()) -> boolean().
@@ -56,4 +56,19 @@ read_all(File) ->
     case file:read(File, 65536) of
         {ok, Part} -> [Part | read_all(File)];
         _EndOrError -> []
+    end.
+
+%% Returns 16 secure random bytes. Uses prim_file, because the file server may not be running yet.
+-spec random() -> {ok, binary()} | error.
+random() ->
+    case prim_file:open("/dev/urandom", [read, binary]) of
+        {ok, File} ->
+            {ok, <<_:128>> = Bytes} = prim_file:read(File, 16),
+            ok = prim_file:close(File),
+            {ok, Bytes};
+        {error, _} ->
+            case code:ensure_loaded(crypto) of
+                {module, Crypto} -> {ok, Crypto:strong_rand_bytes(16)};
+                {error, _} -> error
+            end
     end.

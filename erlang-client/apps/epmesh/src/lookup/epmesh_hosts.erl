@@ -1,7 +1,7 @@
 %% Lists the names that a host's epmd would list, from what the mesh knows.
 -module(epmesh_hosts).
 
--export([names/2, is_loopback/1]).
+-export([names/2]).
 
 %% unknown: the host is not in the mesh, or no peer answers. mapped: the host has mappings and no
 %% peer, so it may have other nodes too.
@@ -31,7 +31,7 @@ shorts(Nodes) ->
     lists:sort(lists:map(fun short/1, Nodes)).
 
 peer_of(Host, Peers) ->
-    Own = is_loopback(Host),
+    Own = epmesh_text:is_loopback(Host),
     Known = [P || #{hosts := Hosts, self := Self} = P <- Peers, Own and Self or is_in(Host, Hosts)],
     %% A host that was reinstalled has two peers, one of them dead.
     case [P || #{state := up} = P <- Known] ++ Known of
@@ -56,13 +56,6 @@ is_of(_, _, _) ->
     false.
 
 is_in(Host, Hosts) -> lists:member(Host, Hosts).
-
--spec is_loopback(Host :: binary()) -> boolean().
-is_loopback(<<"localhost">>) -> true;
-is_loopback(<<"::1">>) -> true;
-is_loopback(<<"127.", _/bits>> = Host) ->
-    inet:parse_ipv4_address(binary_to_list(Host)) =/= {error, einval};
-is_loopback(_) -> false.
 
 host_part(Node) ->
     [_, Host] = binary:split(Node, <<"@">>),

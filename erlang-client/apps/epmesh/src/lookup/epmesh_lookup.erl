@@ -170,7 +170,7 @@ loopback_host(Node) ->
         <<"localhost">> -> {ok, {127, 0, 0, 1}};
         <<"::1">> -> {ok, {0, 0, 0, 0, 0, 0, 0, 1}};
         Host ->
-            case epmesh_hosts:is_loopback(Host) of
+            case epmesh_text:is_loopback(Host) of
                 true -> {ok, binary_to_list(Host)};
                 false -> error
             end

@@ -213,7 +213,7 @@ move(Address, #state{listener = {_, Socket, _}} = State) ->
 move(undefined, State) ->
     State;
 move(Address, State) ->
-    case open(Address, epmesh_stream_auth:random()) of
+    case open(Address, epmesh_this_host:random()) of
         {ok, Socket, Ticket} ->
             accept(State#state{listener = {Address, Socket, Ticket}});
         {error, Reason} ->

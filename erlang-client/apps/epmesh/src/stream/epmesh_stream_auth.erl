@@ -11,10 +11,11 @@
 %% collision resistance, which MD5 has lost.
 -module(epmesh_stream_auth).
 
--export([random/0, new_key/0, first/2, read_first/1, challenge/3, prove/3, verify/2, hmac/2]).
+-export([new_key/0, first/2, read_first/1, challenge/3, prove/3, verify/2, hmac/2]).
 
 -export_type([key/0, caller/0]).
 
+-import(epmesh_this_host, [random/0]).
 -import(epmesh_times, [ms/1]).
 
 -define(VERSION, 1).
@@ -31,21 +32,6 @@
 -type caller() :: #{
     node := binary(), creation := non_neg_integer(), forwarded := boolean(), quiet => boolean()
 }.
-
-%% Returns 16 secure random bytes. Uses prim_file, because the file server may not be running yet.
--spec random() -> {ok, binary()} | error.
-random() ->
-    case prim_file:open("/dev/urandom", [read, binary]) of
-        {ok, File} ->
-            {ok, <<_:128>> = Bytes} = prim_file:read(File, 16),
-            ok = prim_file:close(File),
-            {ok, Bytes};
-        {error, _} ->
-            case code:ensure_loaded(crypto) of
-                {module, Crypto} -> {ok, Crypto:strong_rand_bytes(16)};
-                {error, _} -> error
-            end
-    end.
 
 -spec new_key() -> {ok, key()} | error.
 new_key() ->

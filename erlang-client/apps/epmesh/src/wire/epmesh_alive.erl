@@ -26,7 +26,7 @@ request(#{node := Node, port := Port, highest := Highest, lowest := Lowest}, Ext
 %% resumable connections either, for which it would need the takeover.
 -spec replaceable(own()) -> {Request :: binary(), Secret :: binary() | undefined}.
 replaceable(Own) ->
-    case epmesh_stream_auth:random() of
+    case epmesh_this_host:random() of
         {ok, <<Random:128>>} ->
             Secret = iolist_to_binary(io_lib:format("~32.16.0b", [Random])),
             {request(Own, <<"epmesh-resume:", Secret/binary>>), Secret};
