@@ -6,7 +6,7 @@
 
 -behaviour(gen_server).
 
--export([child_spec/1, start_link/2, server/1, exit_quietly/1]).
+-export([child_spec/1, start_link/2, server/1, call/3, exit_quietly/1]).
 -export([init/1, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
 -import(epmesh_times, [ms/1]).
@@ -32,6 +32,15 @@ start_link(Module, Args) ->
 -spec server(Restarter :: pid()) -> pid() | undefined.
 server(Restarter) ->
     gen_server:call(Restarter, server, infinity).
+
+%% Calls a server, and returns IfDown if it does not run or crashes. The crash is logged elsewhere.
+-spec call(Server :: pid() | atom(), Request :: term(), IfDown :: term()) -> term().
+call(Server, Request, IfDown) ->
+    try
+        gen_server:call(Server, Request, infinity)
+    catch
+        exit:_ -> IfDown
+    end.
 
 %% Call this from a server's terminate/2. The exit signal kills the server before gen_server and
 %% proc_lib log their crash reports, which would otherwise repeat at every crash.

@@ -165,11 +165,7 @@ unsubscribe(Ref) ->
 
 %% No timeout: the server has a timer for each call that waits.
 call(Call) ->
-    try
-        gen_server:call(?MODULE, Call, infinity)
-    catch
-        exit:_ -> {error, no_peer}
-    end.
+    epmesh_restarter:call(?MODULE, Call, {error, no_peer}).
 
 init([]) ->
     ok = epmesh_connector:check_setting(),

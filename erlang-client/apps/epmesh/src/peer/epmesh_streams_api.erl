@@ -161,8 +161,4 @@ give_up(Peer) -> gen_server:cast(?SERVER, {give_up, Peer}).
 back(Peers) -> gen_server:cast(?SERVER, {back, Peers}).
 
 call(Request, IfDown) ->
-    try
-        gen_server:call(?SERVER, Request, infinity)
-    catch
-        exit:_ -> IfDown
-    end.
+    epmesh_restarter:call(?SERVER, Request, IfDown).

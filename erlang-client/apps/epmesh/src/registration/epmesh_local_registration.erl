@@ -22,17 +22,13 @@
 start_link() ->
     gen_server:start_link({local, ?MODULE}, ?MODULE, [], []).
 
-%% Registers this node's name and port. With `wait`, returns only after the first attempt.
+%% Registers this node's name and port. With `wait`, returns only after the first attempt. If
+%% the server crashes, its successor registers the node.
 -spec register(wait | background) -> ok.
 register(background) ->
     gen_server:cast(?MODULE, register);
 register(wait) ->
-    try
-        gen_server:call(?MODULE, register, infinity)
-    catch
-        %% The server's crash is logged elsewhere, and the restarted server registers the node.
-        exit:_ -> ok
-    end.
+    epmesh_restarter:call(?MODULE, register, ok).
 
 init([]) ->
     ok = register(background),

@@ -37,11 +37,7 @@ start_link() ->
 %% Whether this node holds its name. Also true for a node that the client does not register.
 -spec belongs() -> boolean().
 belongs() ->
-    try
-        gen_server:call(?MODULE, belongs, infinity)
-    catch
-        exit:_ -> false
-    end.
+    epmesh_restarter:call(?MODULE, belongs, false).
 
 %% Replaces the configuration problems that Owner has reported. They are dropped when Owner exits.
 -spec set_problems(Owner :: pid() | undefined, [epmesh_problems:problem()]) -> ok.

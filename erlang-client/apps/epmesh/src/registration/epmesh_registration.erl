@@ -81,11 +81,7 @@ forget() ->
 
 -spec info() -> map().
 info() ->
-    try
-        gen_server:call(?MODULE, info, infinity)
-    catch
-        exit:_ -> #{registered => no}
-    end.
+    epmesh_restarter:call(?MODULE, info, #{registered => no}).
 
 init([]) ->
     ok = epmesh_session:announce(),

@@ -140,17 +140,10 @@ probe(Carrier, Kind) -> gen_server:cast(Carrier, {probe, Kind}).
 %% Returns how many bytes of this node's output were read and delivered. Also asks the other end for
 %% an ack, so that the next call has newer counts.
 -spec progress(pid()) -> progress() | ended.
-progress(Carrier) -> call(Carrier, progress).
+progress(Carrier) -> epmesh_restarter:call(Carrier, progress, ended).
 
 -spec abandon(pid()) -> ended.
-abandon(Carrier) -> call(Carrier, abandon).
-
-call(Carrier, Request) ->
-    try
-        gen_server:call(Carrier, Request, infinity)
-    catch
-        exit:_ -> ended
-    end.
+abandon(Carrier) -> epmesh_restarter:call(Carrier, abandon, ended).
 
 handle_call(progress, _From, #state{mode = streaming, stream = Stream} = State) ->
     Held =

@@ -91,14 +91,10 @@ add_hook(Hook) ->
 at_exit(_Status) ->
     add_hook(fun ?MODULE:after_hooks/1).
 
+%% If the node is already stopping, terminate/2 flushes.
 -spec after_hooks(Status :: integer()) -> ok.
 after_hooks(_Status) ->
-    try
-        gen_server:call(?MODULE, flush, infinity)
-    catch
-        %% The node is already stopping, and terminate/2 flushes.
-        exit:_ -> ok
-    end.
+    epmesh_restarter:call(?MODULE, flush, ok).
 
 handle_call(flush, _From, Carriers) ->
     {reply, flush_all(Carriers), Carriers};
