@@ -71,12 +71,9 @@ on_taken() ->
     end.
 
 %% Picks a random creation before the peer is asked, because the node may have to start without an
-%% answer. Before OTP 23 the only creations are 1 to 3, which later releases avoid.
+%% answer. The creations 1 to 3 belong to releases before OTP 23.
 own_creation() ->
-    case list_to_integer(erlang:system_info(otp_release)) of
-        Old when Old < 23 -> rand:uniform(3);
-        _ -> 3 + rand:uniform(16#ffffffff - 3)
-    end.
+    3 + rand:uniform(16#ffffffff - 3).
 
 %% The port to listen on, or 0 to let the kernel choose. net_kernel calls this before it registers,
 %% and passes the host part of its name only here.
