@@ -78,9 +78,9 @@ suspicion_ofAStreamThatChecksItself_isSkipped_test() ->
 
 unansweredPing_makesTheStreamSilentAtTheThirdTick_test() ->
     Status = fun(Events) ->
-        Step = fun(Event, Resume) -> element(2, epmesh_resume:step(Event, 0, Resume)) end,
-        Measured = [ping_sent, ping_answered | Events],
-        epmesh_resume:status(lists:foldl(Step, epmesh_resume:new(cable, false), Measured))
+        Step = fun(Event, Resume) -> element(2, epmesh_cable_choice:step(Event, 0, Resume)) end,
+        New = epmesh_cable_choice:new(cable, false),
+        epmesh_cable_choice:status(lists:foldl(Step, New, [ping_sent, ping_answered | Events]))
     end,
     Two = [{tick, false}, {tick, false}],
     ?assertEqual(flows, Status([{pinged, false} | Two])),

@@ -24,8 +24,8 @@ mutants_areCaught_test_() ->
         {epmesh_round_trip, "estimate_ms(R) + ms(heartbeat)", "0", fun slow_link/0},
         {epmesh_round_trip, "2 * Backoff", "Backoff", fun link_becomes_slow/0},
         {epmesh_round_trip, "Last < Mean / 2", "Last < -Mean", fun break_on_fast_link/0},
-        {epmesh_resume, "StartedAt < S", "StartedAt + 60000 < S", fun latency_begins/0},
-        {epmesh_reconnect, "Stream#stream{is_dialling = false, busy_until = Busy}",
+        {epmesh_cable_choice, "StartedAt < S", "StartedAt + 60000 < S", fun latency_begins/0},
+        {epmesh_redial_schedule, "Stream#stream{is_dialling = false, busy_until = Busy}",
             "Stream#stream{busy_until = Busy}", fun restart_on_slow_link/0},
         {epmesh_flush_wait, "epmesh_probes:longest_wait_ms()", "0", fun stop_after_drop/0},
         {epmesh_flush_wait, "W#wait{other = cut}", "W", fun stop_during_cut/0}

@@ -1,5 +1,5 @@
 %% Simulates nodes on two hosts in virtual time. Their streams (resumable connections) run the real
-%% epmesh_stream, epmesh_heartbeat, epmesh_resume, epmesh_probes, epmesh_reconnect and
+%% epmesh_stream, epmesh_heartbeat, epmesh_cable_choice, epmesh_probes, epmesh_redial_schedule and
 %% epmesh_flush_wait. This module and epmesh_model_carrier simulate the rest: the proxy processes
 %% (carriers), the TCP connections (cables), the sessions and the daemons (peers).
 %%
@@ -107,7 +107,7 @@ new(Streams, Settings) ->
     World = #world{
         settings = maps:merge(Defaults, Settings),
         nodes = Each(linked),
-        reconnect = Each(epmesh_reconnect:new()),
+        reconnect = Each(epmesh_redial_schedule:new()),
         probes = Each(epmesh_probes:new())
     },
     Round = fun(Node, W) ->
@@ -141,7 +141,7 @@ later(Ms, Event, #world{now = Now, events = Events, count = Count} = W) ->
 
 %% Accessors for the tests.
 
--spec statuses(world()) -> #{stream() => [epmesh_resume:status()]}.
+-spec statuses(world()) -> #{stream() => [epmesh_cable_choice:status()]}.
 statuses(#world{sides = Sides} = W) ->
     Add = fun({Stream, _} = End, _Side, All) ->
         All#{Stream => [status(End, W) || is_running(End, W)] ++ maps:get(Stream, All, [])}
@@ -305,7 +305,7 @@ handle({dialled, End, Result}, W) ->
 handle({reconnect, Node, Event}, W) ->
     reconnect(Node, Event, W);
 handle({wake, Node}, #world{now = Now, reconnect = Reconnect} = W) ->
-    case epmesh_reconnect:deadline(map_get(Node, Reconnect)) =< Now of
+    case epmesh_redial_schedule:deadline(map_get(Node, Reconnect)) =< Now of
         true -> reconnect(Node, wake, W);
         false -> W
     end;
@@ -528,10 +528,10 @@ change_probes(End, Change, #world{probes = All} = W) ->
 reconnect(Node, _Event, #world{nodes = Nodes} = W) when map_get(Node, Nodes) =:= ended ->
     W;
 reconnect(Node, Event, #world{now = Now, reconnect = All} = W) ->
-    {Effects, Reconnect} = epmesh_reconnect:step(Event, Now, map_get(Node, All)),
+    {Effects, Reconnect} = epmesh_redial_schedule:step(Event, Now, map_get(Node, All)),
     Execute = fun(Effect, Acc) -> decided(Effect, Node, Acc) end,
     Stepped = lists:foldl(Execute, W#world{reconnect = All#{Node := Reconnect}}, Effects),
-    case epmesh_reconnect:deadline(Reconnect) of
+    case epmesh_redial_schedule:deadline(Reconnect) of
         infinity -> Stepped;
         At when At > Now -> later(At - Now, {wake, Node}, Stepped)
     end.

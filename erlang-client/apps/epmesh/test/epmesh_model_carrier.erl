@@ -1,6 +1,6 @@
 %% One end of a stream in epmesh_model. It connects the real epmesh_stream, epmesh_heartbeat and
-%% epmesh_resume as epmesh_carrier does, but has no sockets, timers or flow control. Each function
-%% returns what the carrier would do outside of its process.
+%% epmesh_cable_choice as epmesh_carrier does, but has no sockets, timers or flow control. Each
+%% function returns what the carrier would do outside of its process.
 -module(epmesh_model_carrier).
 
 -export([new/3, handle/3, progress/2, status/1, cable/1, is_idle/1, round_trip/1]).
@@ -12,7 +12,7 @@
     cable :: term() | none,
     stream = epmesh_stream:new() :: epmesh_stream:stream(),
     heartbeat :: epmesh_heartbeat:heartbeat(),
-    resume :: epmesh_resume:resume(),
+    choice :: epmesh_cable_choice:choice(),
     is_probed = false :: boolean(),
     now :: integer(),
     %% Newest first.
@@ -26,14 +26,14 @@
     | accept_quiet
     | {send | read, binary()}
     | {probe, epmesh_probes:kind()}
-    | {resume, epmesh_resume:event()}.
+    | {resume, epmesh_cable_choice:event()}.
 -type output() ::
     {write, Cable :: term(), binary()}
     | {deliver, binary()}
     | {use, Cable :: term(), Number :: pos_integer()}
     | late
     | probe_later
-    | epmesh_resume:effect().
+    | epmesh_cable_choice:effect().
 
 -spec new(caller | target, Cable :: term(), Now :: integer()) -> carrier().
 new(Role, Cable, Now) ->
@@ -41,18 +41,18 @@ new(Role, Cable, Now) ->
         role = Role,
         cable = Cable,
         heartbeat = epmesh_heartbeat:new(Role, Now),
-        resume = epmesh_resume:new(Cable, false),
+        choice = epmesh_cable_choice:new(Cable, false),
         now = Now
     }.
 
--spec status(carrier()) -> epmesh_resume:status().
-status(#carrier{resume = Resume}) -> epmesh_resume:status(Resume).
+-spec status(carrier()) -> epmesh_cable_choice:status().
+status(#carrier{choice = Choice}) -> epmesh_cable_choice:status(Choice).
 
 -spec cable(carrier()) -> term() | none.
 cable(#carrier{cable = Cable}) -> Cable.
 
 -spec round_trip(carrier()) -> epmesh_round_trip:round_trip().
-round_trip(#carrier{resume = Resume}) -> epmesh_resume:round_trip(Resume).
+round_trip(#carrier{choice = Choice}) -> epmesh_cable_choice:round_trip(Choice).
 
 -spec is_idle(carrier()) -> boolean().
 is_idle(#carrier{stream = Stream, heartbeat = Heartbeat} = C) ->
@@ -135,9 +135,9 @@ ping_if_due(Reason, #carrier{stream = Stream} = C) ->
 only_if(true, Change, C) -> Change(C);
 only_if(false, _Change, C) -> C.
 
-step(Event, #carrier{resume = Before, now = Now} = C) ->
-    {Effects, Resume} = epmesh_resume:step(Event, Now, Before),
-    lists:foldl(fun execute/2, C#carrier{resume = Resume}, Effects).
+step(Event, #carrier{choice = Before, now = Now} = C) ->
+    {Effects, Choice} = epmesh_cable_choice:step(Event, Now, Before),
+    lists:foldl(fun execute/2, C#carrier{choice = Choice}, Effects).
 
 execute({use, Cable, Number, _Opening}, #carrier{stream = Stream} = C) ->
     write(epmesh_stream:resume(Stream), output({use, Cable, Number}, C#carrier{cable = Cable}));

@@ -17,12 +17,12 @@ outages_belowTheTickTime_loseNoStreamAndNoByte_test() ->
 
 mutants_areCaught_test_() ->
     Mutants = [
-        {epmesh_resume, "false}) -> broken", "false}) -> ended"},
-        {epmesh_resume, "become(silent, [], S#resume{silent_since = Now})",
+        {epmesh_cable_choice, "false}) -> broken", "false}) -> ended"},
+        {epmesh_cable_choice, "become(silent, [], S#resume{silent_since = Now})",
             "{[], S#resume{silent_since = Now}}"},
-        {epmesh_reconnect, "true -> reset_backoff(Id, Now, Now,",
+        {epmesh_redial_schedule, "true -> reset_backoff(Id, Now, Now,",
             "true -> reset_backoff(Id, Now, infinity,"},
-        {epmesh_reconnect, "Now + pause(Key, Now - Since)}", "Now + 1 + 0 * Since}"}
+        {epmesh_redial_schedule, "Now + pause(Key, Now - Since)}", "Now + 1 + 0 * Since}"}
     ],
     Seeds = fun first_failure/0,
     [
@@ -47,23 +47,26 @@ restart_ofAFullMesh_takesFewAttempts_test() ->
 ambiguousClose_endsStreamUnlessResumedInGracePeriod_test() ->
     Grace = epmesh_times:ms(grace),
     Doubt = fun(Notice, IsForwarded) ->
-        New = epmesh_resume:new(first, IsForwarded),
-        {Effects, Waiting} = epmesh_resume:step({cable_ended, Notice, true}, 0, New),
+        New = epmesh_cable_choice:new(first, IsForwarded),
+        {Effects, Waiting} = epmesh_cable_choice:step({cable_ended, Notice, true}, 0, New),
         ?assert(lists:member({wake_after, Grace}, Effects)),
-        ?assertMatch({[finish], _}, epmesh_resume:step(wake, Grace, Waiting)),
-        {_, Resumed} = epmesh_resume:step({offered, second, 1, none}, 1, Waiting),
-        ?assertMatch({[], _}, epmesh_resume:step(wake, Grace, Resumed))
+        ?assertMatch({[finish], _}, epmesh_cable_choice:step(wake, Grace, Waiting)),
+        {_, Resumed} = epmesh_cable_choice:step({offered, second, 1, none}, 1, Waiting),
+        ?assertMatch({[], _}, epmesh_cable_choice:step(wake, Grace, Resumed))
     end,
     Doubt(lost, false),
     Doubt(closed, true).
 
 lateProof_doesNotDisplaceANewerCable_test() ->
-    {_, Newer} = epmesh_resume:step({offered, third, 2, none}, 0, epmesh_resume:new(first, false)),
-    ?assertMatch({[{close, second}], _}, epmesh_resume:step({offered, second, 1, none}, 0, Newer)).
+    Offer = fun(Cable, Number, Choice) ->
+        epmesh_cable_choice:step({offered, Cable, Number, none}, 0, Choice)
+    end,
+    {_, Newer} = Offer(third, 2, epmesh_cable_choice:new(first, false)),
+    ?assertMatch({[{close, second}], _}, Offer(second, 1, Newer)).
 
 cable_endsBeforeTheHandshake_endsTheStream_test() ->
-    New = epmesh_resume:new(first, false),
-    ?assertMatch({[finish], _}, epmesh_resume:step({cable_ended, no_notice, false}, 0, New)).
+    New = epmesh_cable_choice:new(first, false),
+    ?assertMatch({[finish], _}, epmesh_cable_choice:step({cable_ended, no_notice, false}, 0, New)).
 
 first_failure() ->
     epmesh_seeds:first_failure(?SEEDS, fun scene/0).

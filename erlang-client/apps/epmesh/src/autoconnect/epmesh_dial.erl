@@ -64,8 +64,8 @@ address(Node) ->
     end.
 
 is_open(#{node := Node} = Entry) ->
-    case epmesh_via:carries(Entry) of
-        true -> epmesh_via:check(Node) =:= ok;
+    case epmesh_caller:carries(Entry) of
+        true -> epmesh_caller:check(Node) =:= ok;
         false -> accepts(Entry)
     end.
 

@@ -176,7 +176,7 @@ default(drain) -> {pause, 60000};
 %% The longest interval between polls of a socket's output queue, which sends no event as it drains.
 default(last_queue_poll) -> {pause, 64};
 
-%% Reconnecting interrupted streams; see epmesh_reconnect.
+%% Reconnecting interrupted streams; see epmesh_redial_schedule.
 
 %% The shortest and longest interval between attempts to reach a peer. It grows during an outage.
 default(first_redial) -> {pause, 100};

@@ -89,7 +89,7 @@ text(address_family, Node, #{own := Own}) ->
 text(no_route, Node, _) ->
     {"The peer's relay has no route to ~ts. Run 'epmesh doctor ~ts'.", [Node, Node]};
 text(via, Node, #{reason := Reason}) ->
-    {"~ts", [epmesh_via:explain(Node, Reason)]};
+    {"~ts", [epmesh_caller:explain(Node, Reason)]};
 text(no_epmd, Node, #{reason := Reason} = Facts) ->
     {
         "The epmd of ~ts cannot be reached at ~s (~s). Start a peer there, or open the port.~s",

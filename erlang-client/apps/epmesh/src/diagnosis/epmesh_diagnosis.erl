@@ -257,7 +257,7 @@ connect({Address, Port}) ->
 
 %% If the connection goes through the peer, only the peer knows why a node is unreachable.
 check_via(Node) ->
-    case is_carried(Node) andalso epmesh_via:check(Node) of
+    case is_carried(Node) andalso epmesh_caller:check(Node) of
         false -> ok;
         ok -> ok;
         {error, Reason} -> pang(via, #{reason => Reason})
@@ -265,7 +265,7 @@ check_via(Node) ->
 
 is_carried(Node) ->
     epmesh_situation:is_forwarded() orelse
-        (epmesh_self:is_relayed() andalso epmesh_via:carries(entry(Node))).
+        (epmesh_self:is_relayed() andalso epmesh_caller:carries(entry(Node))).
 
 %% Checks whether a node that did not answer TLS speaks clear text. The handshake expects an empty
 %% node name, which never matches, so it stops before the cookie is used.
@@ -373,7 +373,7 @@ first_cut(Node) ->
 check_cuts(Node, Port) ->
     case epmesh_directory:lookup(Node) of
         {ok, #{port := Registered} = Entry} ->
-            IsRelayed = Port =/= Registered orelse epmesh_via:carries(Entry),
+            IsRelayed = Port =/= Registered orelse epmesh_caller:carries(Entry),
             case IsRelayed andalso cuts(Node) of
                 [Rule | _] -> pang(cut, #{order => Rule});
                 _DirectOrUncut -> ok

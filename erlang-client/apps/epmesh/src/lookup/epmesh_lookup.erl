@@ -3,7 +3,7 @@
 %%    1. Where is it? (find)             2. How to get there? (listed, route, follow)
 %%       in this container                  directly, at its own port
 %%       in the cached names of the mesh    at a port of the relay of this host's daemon, the peer
-%%       known to the peer                  at a local port of epmesh_via, which passes it to the
+%%       known to the peer                  at a local port of epmesh_caller, which passes it to the
 %%       otherwise: as erl_epmd finds it    peer: for EPMESH_VIA, containers and streams
 %%
 %% A *stream* is a connection that survives a restart of the peer. An *outage* is such a restart
@@ -194,14 +194,14 @@ listed(Node, Endpoint, Family) ->
 %% fails, and in net_kernel, which must not block.
 is_carried(Node) ->
     case self() =/= whereis(net_kernel) andalso epmesh_directory:lookup(Node) of
-        {ok, Entry} -> epmesh_via:carries(Entry);
+        {ok, Entry} -> epmesh_caller:carries(Entry);
         _ -> true
     end.
 
 %% Opens a local port that leads to Node through the peer. net_kernel gets a dummy address, because
 %% it does not connect itself; see unknown/3.
 via(Node, Family) ->
-    case self() =/= whereis(net_kernel) andalso epmesh_via:listen(Node, Family) of
+    case self() =/= whereis(net_kernel) andalso epmesh_caller:listen(Node, Family) of
         false -> {ok, any(Family)};
         {ok, Address, Port} -> {relayed, {ok, Address, Port, version(epmesh_names:endpoint(Node))}};
         {error, _} = Error -> Error

@@ -125,10 +125,10 @@ probe_later(Ends) -> gen_server:cast(?SERVER, {probe_later, self(), Ends}).
 -spec late(epmesh_liveness:ends()) -> ok.
 late(Ends) -> gen_server:cast(?SERVER, {late, Ends}).
 
-%% Events for epmesh_reconnect. Carriers call report/2 and dialled/1, their attempts call
+%% Events for epmesh_redial_schedule. Carriers call report/2 and dialled/1, their attempts call
 %% connected/2, and the session calls linked/1 and listed/1.
 
--spec report(epmesh_resume:status(), epmesh_liveness:ends()) -> ok.
+-spec report(epmesh_cable_choice:status(), epmesh_liveness:ends()) -> ok.
 report(Status, Ends) when Status =:= silent; Status =:= broken -> event({Status, self(), Ends});
 report(_Status, _Ends) -> event({done, self()}).
 

@@ -6,9 +6,9 @@
 %%
 %% If the other node has a carrier too, the two form a *stream*: they count bytes, and keep each
 %% byte until it is acknowledged (epmesh_stream). When the relay restarts, near stays open, far is
-%% replaced, and the missing bytes are sent again. epmesh_resume makes those decisions, and this
-%% module executes them. Without a second carrier, bytes are only copied. The *window* bounds the
-%% buffered bytes; a busy stream borrows a larger window from the node's epmesh_budget.
+%% replaced, and the missing bytes are sent again. epmesh_cable_choice makes those decisions, and
+%% this module executes them. Without a second carrier, bytes are only copied. The *window* bounds
+%% the buffered bytes; a busy stream borrows a larger window from the node's epmesh_budget.
 %%
 %% A carrier has a timer, its *tick*, only while there is something to do, so an idle one costs no
 %% processor time. epmesh_heartbeat decides what a stream sends at a tick.
@@ -63,7 +63,7 @@
     is_polling = false :: boolean(),
     stream = epmesh_stream:new() :: epmesh_stream:stream(),
     chunks = epmesh_chunks:new() :: epmesh_chunks:reader(),
-    resume :: epmesh_resume:resume(),
+    choice :: epmesh_cable_choice:choice(),
     ends :: epmesh_liveness:ends() | undefined,
     key :: epmesh_stream_auth:key() | undefined,
     %% The epmesh_streams process with which this stream is registered.
@@ -116,7 +116,7 @@ new(Near, Far, Mode, IsForwarded) ->
         near = epmesh_socket:new(Near, epmesh_budget:min_window()),
         far = epmesh_socket:new(Far, epmesh_budget:min_window()),
         mode = Mode,
-        resume = epmesh_resume:new(Far, IsForwarded)
+        choice = epmesh_cable_choice:new(Far, IsForwarded)
     }.
 
 %% Hands a new cable to the carrier on the accepting node. The connecting node has already proved on
@@ -128,7 +128,7 @@ offer(Carrier, Far, Number, Input) ->
         {error, _Ended} -> ok
     end.
 
-%% Tells a carrier whose cable has failed to reconnect or to give up, as epmesh_reconnect has
+%% Tells a carrier whose cable has failed to reconnect or to give up, as epmesh_redial_schedule has
 %% decided.
 -spec tell(pid(), dial | give_up) -> ok.
 tell(Carrier, Decision) -> gen_server:cast(Carrier, Decision).
@@ -157,20 +157,20 @@ handle_call(progress, _From, #state{copied = Copied, far = Far} = State) ->
 handle_call(abandon, _From, State) ->
     {stop, normal, ended, State}.
 
-progress(Read, Held, #state{near = Near, resume = Resume, stream = Stream, ends = Ends} = State) ->
+progress(Read, Held, #state{near = Near, choice = Choice, stream = Stream, ends = Ends} = State) ->
     #{
         read => Read,
         delivered => Read - Held,
         is_paused => epmesh_socket:is_paused(Near),
-        is_broken => epmesh_resume:status(Resume) =:= broken orelse is_resuming(Stream),
+        is_broken => epmesh_cable_choice:status(Choice) =:= broken orelse is_resuming(Stream),
         peer => other_peer(Ends),
         awaits_caller => awaits_caller(State),
         stream => hd([{Ends, State#state.key} || Ends =/= undefined] ++ [none]),
         round_trip => round_trip(State)
     }.
 
-awaits_caller(#state{ends = #{role := target}, resume = Resume, stream = Stream}) ->
-    epmesh_stream:is_quiet(Stream) andalso epmesh_resume:status(Resume) =:= silent;
+awaits_caller(#state{ends = #{role := target}, choice = Choice, stream = Stream}) ->
+    epmesh_stream:is_quiet(Stream) andalso epmesh_cable_choice:status(Choice) =:= silent;
 awaits_caller(_State) ->
     false.
 
@@ -235,8 +235,8 @@ handle_info(_, State) ->
 
 %% Suppresses the standard crash report, which would show the stream's secret and the node's
 %% messages.
-terminate(Reason, #state{near = Near, far = Far, resume = Resume}) ->
-    Replaced = [{Port, 0} || Port <- epmesh_resume:cables(Resume)],
+terminate(Reason, #state{near = Near, far = Far, choice = Choice}) ->
+    Replaced = [{Port, 0} || Port <- epmesh_cable_choice:cables(Choice)],
     lists:foreach(fun epmesh_socket:close/1, [Near, Far | Replaced]),
     _ = Reason =:= normal orelse logger:error("epmesh: a connection crashed: ~0tP", [Reason, 12]),
     epmesh_restarter:exit_quietly(Reason).
@@ -394,12 +394,12 @@ near_closed(#state{far = Far} = State) ->
 
 %% Closes the cable and half-closes the near socket, so that distribution reads the remaining data
 %% before it sees the close.
-finish(#state{near = Near, far = Far, resume = Resume} = State) ->
+finish(#state{near = Near, far = Far, choice = Choice} = State) ->
     ok = epmesh_socket:close(Far),
     ok = epmesh_socket:shutdown(Near),
     ok = epmesh_streams_api:leave(),
-    Ended = epmesh_resume:ended(Resume),
-    drain(State#state{far = none, stream = epmesh_stream:new(), resume = Ended}).
+    Ended = epmesh_cable_choice:ended(Choice),
+    drain(State#state{far = none, stream = epmesh_stream:new(), choice = Ended}).
 
 drain(State) ->
     _ = erlang:send_after(ms(drain), self(), drained),
@@ -450,8 +450,8 @@ take_action({Event, IsHeard}, #state{far = Far} = State) ->
 
 join_probes(#state{ends = Ends, probed_as = Ends} = State) ->
     State;
-join_probes(#state{ends = Ends, stream = Stream, resume = Resume} = State) ->
-    case epmesh_stream:is_quiet(Stream) andalso epmesh_resume:status(Resume) =:= flows of
+join_probes(#state{ends = Ends, stream = Stream, choice = Choice} = State) ->
+    case epmesh_stream:is_quiet(Stream) andalso epmesh_cable_choice:status(Choice) =:= flows of
         true ->
             ok = epmesh_streams_api:probe_later(Ends),
             State#state{probed_as = Ends};
@@ -474,10 +474,10 @@ reregister(undefined, State) ->
     end;
 reregister(_Registry, #state{registry = Known} = State) when is_pid(Known) ->
     State;
-reregister(Registry, #state{ends = Ends, key = Key, resume = Resume} = State) ->
+reregister(Registry, #state{ends = Ends, key = Key, choice = Choice} = State) ->
     ok = epmesh_streams_api:rejoin(Ends, Key),
     Registered = State#state{registry = monitor_registry(Registry)},
-    execute({report, epmesh_resume:status(Resume)}, Registered).
+    execute({report, epmesh_cable_choice:status(Choice)}, Registered).
 
 monitor_registry(undefined) ->
     undefined;
@@ -485,7 +485,8 @@ monitor_registry(Registry) ->
     _ = erlang:monitor(process, Registry),
     Registry.
 
-%% Sending events to the state machine epmesh_resume, and executing the effects that it returns.
+%% Sending events to the state machine epmesh_cable_choice, and executing the effects that it
+%% returns.
 
 cable_ended(Notice, #state{stream = Stream} = State) ->
     step({cable_ended, Notice, epmesh_stream:received(Stream) > 0}, State).
@@ -499,9 +500,9 @@ redialled(Refusal, _StartedAt, State) ->
     ok = epmesh_streams_api:dialled(Refusal),
     State.
 
-step(Event, #state{resume = Before} = State) ->
-    {Effects, Resume} = epmesh_resume:step(Event, now_ms(), Before),
-    lists:foldl(fun execute/2, State#state{resume = Resume}, Effects).
+step(Event, #state{choice = Before} = State) ->
+    {Effects, Choice} = epmesh_cable_choice:step(Event, now_ms(), Before),
+    lists:foldl(fun execute/2, State#state{choice = Choice}, Effects).
 
 execute({use, Port, Number, {Nonces, Input}}, #state{key = Key, stream = Stream} = State) ->
     Far = epmesh_socket:new(Port, State#state.window),
@@ -530,10 +531,10 @@ execute({wake_after, Ms}, State) ->
 
 now_ms() -> erlang:monotonic_time(millisecond).
 
-round_trip(#state{resume = Resume}) -> epmesh_resume:round_trip(Resume).
+round_trip(#state{choice = Choice}) -> epmesh_cable_choice:round_trip(Choice).
 
 is_resuming(Stream) ->
     epmesh_stream:phase(Stream) =:= resuming.
 
-is_waiting(#state{resume = Resume}) ->
-    lists:member(epmesh_resume:status(Resume), [silent, broken]).
+is_waiting(#state{choice = Choice}) ->
+    lists:member(epmesh_cable_choice:status(Choice), [silent, broken]).

@@ -1,6 +1,6 @@
 %% Checks whether the remote nodes of interrupted streams (resumable connections) are still alive,
 %% by asking the mesh. While a relay is down, nothing else tells a stream that its remote node has
-%% stopped. epmesh_reconnect uses the results to decide which streams give up.
+%% stopped. epmesh_redial_schedule uses the results to decide which streams give up.
 -module(epmesh_liveness).
 
 -export([locate/1, run/1, results/1, is_peer_reachable/1]).

@@ -1,7 +1,7 @@
 %% The registry of this node's streams: distribution connections through the peer's relay that can
 %% resume on a new TCP connection (a cable). This server tracks their memory (epmesh_budget), owns
 %% the port at which the relay delivers incoming cables, and runs epmesh_probes for idle streams and
-%% epmesh_reconnect for interrupted ones. Its client functions are in epmesh_streams_api.
+%% epmesh_redial_schedule for interrupted ones. Its client functions are in epmesh_streams_api.
 -module(epmesh_streams).
 
 -behaviour(gen_server).
@@ -27,8 +27,8 @@
     probes = epmesh_probes:new() :: epmesh_probes:probes(),
     %% Whether the timer for the next round of probes runs.
     is_probing = false :: boolean(),
-    reconnect = epmesh_reconnect:new() :: epmesh_reconnect:state(),
-    %% Fires at epmesh_reconnect:deadline/1.
+    schedule = epmesh_redial_schedule:new() :: epmesh_redial_schedule:state(),
+    %% Fires at epmesh_redial_schedule:deadline/1.
     timer :: reference() | undefined,
     liveness_check :: reference() | undefined,
     %% Peers that recently failed to come back in time, so that new connections do not wait for
@@ -74,8 +74,8 @@ handle_call({publish, {Id, _} = Key}, {Pid, _}, State) ->
 handle_call({find, Id}, _From, #state{streams = All, probes = Probes} = State) ->
     Outgoing = [Pid || {Pid, {outgoing, Its}} <- maps:to_list(All), Its =:= Id],
     {reply, find(Id, State), probe(suspicion, {Outgoing, Probes}, State)};
-handle_call(are_waiting, _From, #state{reconnect = Reconnect} = State) ->
-    {reply, epmesh_reconnect:awaited(Reconnect) =/= [], State};
+handle_call(are_waiting, _From, #state{schedule = Schedule} = State) ->
+    {reply, epmesh_redial_schedule:awaited(Schedule) =/= [], State};
 handle_call({awaits, Peer}, _From, State) ->
     {reply, not is_map_key(Peer, State#state.given_up), State};
 handle_call(info, _From, #state{streams = All} = State) ->
@@ -98,8 +98,8 @@ handle_cast({borrow, Pid, Wanted, Held}, #state{loans = Before} = State) ->
     {Window, Loans} = epmesh_budget:lend(Pid, Wanted, Held, Before),
     Pid ! {window, Window},
     {noreply, State#state{loans = Loans}};
-handle_cast({event, {listed, Nodes}}, #state{reconnect = Reconnect} = State) ->
-    Awaited = sets:from_list(epmesh_reconnect:awaited(Reconnect)),
+handle_cast({event, {listed, Nodes}}, #state{schedule = Schedule} = State) ->
+    Awaited = sets:from_list(epmesh_redial_schedule:awaited(Schedule)),
     Back = [Node || Node <- Nodes, sets:is_element(Node, Awaited), is_registered(Node)],
     {noreply, step({listed, Back}, State)};
 handle_cast({probe_later, Pid, Ends}, #state{probes = Probes} = State) ->
@@ -178,13 +178,12 @@ is_registered(Node) ->
         _ -> false
     end.
 
-step(Event, #state{reconnect = Before, timer = Timer} = State) ->
-    {Effects, Reconnect} = epmesh_reconnect:step(Event, erlang:monotonic_time(millisecond), Before),
+step(Event, #state{schedule = Before, timer = Timer} = State) ->
+    Now = erlang:monotonic_time(millisecond),
+    {Effects, Schedule} = epmesh_redial_schedule:step(Event, Now, Before),
     _ = is_reference(Timer) andalso erlang:cancel_timer(Timer),
-    Next = State#state{
-        reconnect = Reconnect, timer = wake_at(epmesh_reconnect:deadline(Reconnect))
-    },
-    lists:foldl(fun execute/2, Next, Effects).
+    Wake = wake_at(epmesh_redial_schedule:deadline(Schedule)),
+    lists:foldl(fun execute/2, State#state{schedule = Schedule, timer = Wake}, Effects).
 
 wake_at(infinity) -> undefined;
 wake_at(Ms) -> erlang:start_timer(Ms, self(), wake, [{abs, true}]).

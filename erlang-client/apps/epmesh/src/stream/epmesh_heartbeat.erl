@@ -26,7 +26,7 @@
 -define(MAX_TICK_BYTES, 128).
 
 -type action() ::
-    %% Events for epmesh_resume.
+    %% Events for epmesh_cable_choice.
     {tick | pinged, IsHeard :: boolean()}
     | ack
     | ping
@@ -62,8 +62,8 @@ heard(Data, Now, #heartbeat{role = Role} = H) ->
         false -> Heard
     end.
 
-%% The events for epmesh_resume after the cable has brought bytes, which have changed the stream.
--spec events(Before :: epmesh_stream:stream(), epmesh_stream:stream()) -> [epmesh_resume:event()].
+%% The events for epmesh_cable_choice after a read has changed the stream from Before to After.
+-spec events(epmesh_stream:stream(), epmesh_stream:stream()) -> [epmesh_cable_choice:event()].
 events(Before, After) ->
     HasEnded = fun(Is) -> Is(Before) andalso not Is(After) end,
     [ping_answered || HasEnded(fun epmesh_stream:is_pinging/1)] ++
@@ -135,10 +135,10 @@ is_needed(turn, Now, _Stream, #heartbeat{heard_at = At}) ->
 is_needed(suspicion, _Now, Stream, #heartbeat{until_ping = Until}) ->
     Until =:= 0 andalso epmesh_stream:awaits(Stream) =/= answer.
 
-%% Whether to ping after sending data, for the action `ping`, or because epmesh_resume wants to
-%% measure the link. A ping is timed until an ack reaches its position. Right after data, no other
-%% ack can. Otherwise a heartbeat or the ack of earlier data could, and the link would seem faster
-%% than it is. That matters unless it is fast.
+%% Whether to ping after sending data, for the action `ping`, or because epmesh_cable_choice wants
+%% to measure the link. A ping is timed until an ack reaches its position. Right after data, no
+%% other ack can. Otherwise a heartbeat or the ack of earlier data could, and the link would seem
+%% faster than it is. That matters unless it is fast.
 -spec is_ping_due(data | probe | measure, epmesh_stream:stream(), epmesh_round_trip:round_trip()) ->
     boolean().
 is_ping_due(data, Stream, RoundTrip) ->

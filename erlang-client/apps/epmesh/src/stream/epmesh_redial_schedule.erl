@@ -14,7 +14,7 @@
 %%         100 ms … 1 s apart
 %%
 %% The backoff ends at once when the local peer is back, or the mesh lists an awaited node again.
--module(epmesh_reconnect).
+-module(epmesh_redial_schedule).
 
 -export([new/0, step/3, deadline/1, awaited/1]).
 

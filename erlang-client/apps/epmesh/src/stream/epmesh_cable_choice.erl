@@ -1,7 +1,7 @@
 %% The state machine of one end of a *stream*: a distribution connection that survives the loss of
 %% its TCP connection to the relay (its *cable*). It decides which cable to use, and when to wait or
 %% end. The functions are pure: an event and the time go in, and effects for epmesh_carrier come
-%% out. epmesh_reconnect decides when to reconnect.
+%% out. epmesh_redial_schedule decides when to reconnect.
 %%
 %%              expected bytes are missing
 %%    FLOWS ◄──────────────────────────────► SILENT
@@ -16,11 +16,11 @@
 %% A late answer is not proof of a break. So epmesh_round_trip adapts the timeout to the link, and a
 %% new cable replaces a silent one only if that has stayed silent during the whole attempt, which
 %% includes a round trip on the new cable.
--module(epmesh_resume).
+-module(epmesh_cable_choice).
 
 -export([new/2, step/3, ended/1, status/1, cables/1, round_trip/1]).
 
--export_type([resume/0, status/0, event/0, effect/0]).
+-export_type([choice/0, status/0, event/0, effect/0]).
 
 -import(epmesh_times, [ms/1]).
 
@@ -58,14 +58,14 @@
     %% Closes a cable. A TCP reset tells the relay that only the cable has ended, whereas a normal
     %% close tells it that the node has ended the connection.
     | {reset | close, cable()}
-    %% Reports the new status to epmesh_reconnect.
+    %% Reports the new status to epmesh_redial_schedule.
     | {report, flows | silent | broken}
     %% A ping would help to measure the link.
     | measure
     | {wake_after, Ms :: pos_integer()}
     | finish.
 
--record(resume, {
+-record(choice, {
     status = flows :: status(),
     %% The cable in use, or none while the status is `broken`.
     cable :: cable() | none,
@@ -84,87 +84,88 @@
     grace_ends = never :: integer() | never
 }).
 
--opaque resume() :: #resume{}.
+-opaque choice() :: #choice{}.
 
--spec new(cable(), IsForwarded :: boolean()) -> resume().
-new(Cable, IsForwarded) -> #resume{cable = Cable, is_forwarded = IsForwarded}.
+-spec new(cable(), IsForwarded :: boolean()) -> choice().
+new(Cable, IsForwarded) -> #choice{cable = Cable, is_forwarded = IsForwarded}.
 
 %% Marks the stream as ended, for example after the carrier has read its end frame.
--spec ended(resume()) -> resume().
-ended(S) -> S#resume{status = ended}.
+-spec ended(choice()) -> choice().
+ended(S) -> S#choice{status = ended}.
 
--spec status(resume()) -> status().
-status(#resume{status = Status}) -> Status.
+-spec status(choice()) -> status().
+status(#choice{status = Status}) -> Status.
 
 %% The replaced cables that are still open. The cable in use is not included.
--spec cables(resume()) -> [cable()].
-cables(#resume{replaced = Replaced}) -> Replaced.
+-spec cables(choice()) -> [cable()].
+cables(#choice{replaced = Replaced}) -> Replaced.
 
--spec round_trip(resume()) -> epmesh_round_trip:round_trip().
-round_trip(#resume{round_trip = RoundTrip}) -> RoundTrip.
+-spec round_trip(choice()) -> epmesh_round_trip:round_trip().
+round_trip(#choice{round_trip = RoundTrip}) -> RoundTrip.
 
--spec step(event(), NowMs :: integer(), resume()) -> {[effect()], resume()}.
-step({dialled, Unwanted, StartedAt, _}, _Now, #resume{status = silent} = S) when
-    StartedAt < S#resume.silent_since
+-spec step(event(), NowMs :: integer(), choice()) -> {[effect()], choice()}.
+step({dialled, Unwanted, StartedAt, _}, _Now, #choice{status = silent} = S) when
+    StartedAt < S#choice.silent_since
 ->
-    %% The report is repeated, because epmesh_reconnect counts a successful attempt as the end.
+    %% The report is repeated, because epmesh_redial_schedule counts a successful attempt as the
+    %% end.
     {[{close, Unwanted}, {report, silent}], S};
-step({dialled, Cable, _StartedAt, Opening}, _Now, #resume{status = Status} = S) when
+step({dialled, Cable, _StartedAt, Opening}, _Now, #choice{status = Status} = S) when
     Status =:= silent; Status =:= broken
 ->
     {Effects, Without} = set_aside(S),
-    use(Effects, Cable, S#resume.number + 1, Opening, Without);
-step({offered, Cable, Number, Opening}, _Now, #resume{status = Status} = S) when
-    Status =/= ended, Number > S#resume.number
+    use(Effects, Cable, S#choice.number + 1, Opening, Without);
+step({offered, Cable, Number, Opening}, _Now, #choice{status = Status} = S) when
+    Status =/= ended, Number > S#choice.number
 ->
-    use([{reset, Old} || Old <- [S#resume.cable], Old =/= none], Cable, Number, Opening, S);
+    use([{reset, Old} || Old <- [S#choice.cable], Old =/= none], Cable, Number, Opening, S);
 step({dialled, Unwanted, _StartedAt, _Opening}, _Now, S) ->
     {[{close, Unwanted}], S};
 step({offered, Unwanted, _Number, _Opening}, _Now, S) ->
     {[{close, Unwanted}], S};
-step(_Event, _Now, #resume{status = ended} = S) ->
+step(_Event, _Now, #choice{status = ended} = S) ->
     {[], S};
-step({tick, _IsHeard}, _Now, #resume{status = broken} = S) ->
+step({tick, _IsHeard}, _Now, #choice{status = broken} = S) ->
     {[], S};
 step({tick, true}, _Now, S) ->
-    {Effects, Next} = become(flows, [], S#resume{quiet_ticks = 0}),
-    {Effects ++ [measure || epmesh_round_trip:is_outdated(Next#resume.round_trip)], Next};
-step({tick, false}, _Now, #resume{status = silent} = S) ->
+    {Effects, Next} = become(flows, [], S#choice{quiet_ticks = 0}),
+    {Effects ++ [measure || epmesh_round_trip:is_outdated(Next#choice.round_trip)], Next};
+step({tick, false}, _Now, #choice{status = silent} = S) ->
     {[], S};
-step({tick, false}, Now, #resume{quiet_ticks = Quiet, round_trip = RoundTrip} = S) ->
+step({tick, false}, Now, #choice{quiet_ticks = Quiet, round_trip = RoundTrip} = S) ->
     %% Count ticks instead of elapsed time: if this node was paused, bytes may be waiting unread.
     case (Quiet + 1) * ms(tick) >= epmesh_round_trip:silence_ms(RoundTrip) of
-        true -> become(silent, [], S#resume{silent_since = Now});
-        false -> {[], S#resume{quiet_ticks = Quiet + 1}}
+        true -> become(silent, [], S#choice{silent_since = Now});
+        false -> {[], S#choice{quiet_ticks = Quiet + 1}}
     end;
-step(heard, _Now, #resume{status = silent} = S) ->
-    become(flows, [], S#resume{quiet_ticks = 0});
+step(heard, _Now, #choice{status = silent} = S) ->
+    become(flows, [], S#choice{quiet_ticks = 0});
 step(heard, _Now, S) ->
     {[], S};
-step(ping_sent, Now, #resume{status = flows, round_trip = RoundTrip} = S) ->
-    {[], S#resume{round_trip = epmesh_round_trip:start(Now, RoundTrip)}};
+step(ping_sent, Now, #choice{status = flows, round_trip = RoundTrip} = S) ->
+    {[], S#choice{round_trip = epmesh_round_trip:start(Now, RoundTrip)}};
 step(ping_sent, _Now, S) ->
     {[], S};
-step(ping_answered, Now, #resume{round_trip = RoundTrip} = S) ->
-    {[], S#resume{round_trip = epmesh_round_trip:stop(Now, RoundTrip)}};
+step(ping_answered, Now, #choice{round_trip = RoundTrip} = S) ->
+    {[], S#choice{round_trip = epmesh_round_trip:stop(Now, RoundTrip)}};
 %% A ping is answered at once, and may have waited a second for its turn. So it gets one tick less.
-step({pinged, IsHeard}, _Now, #resume{status = flows, quiet_ticks = Quiet} = S) ->
-    {[], S#resume{quiet_ticks = lists:max([1 | [Quiet || not IsHeard]])}};
+step({pinged, IsHeard}, _Now, #choice{status = flows, quiet_ticks = Quiet} = S) ->
+    {[], S#choice{quiet_ticks = lists:max([1 | [Quiet || not IsHeard]])}};
 step({pinged, _IsHeard}, _Now, S) ->
     {[], S};
-step(continued, _Now, #resume{replaced = Replaced} = S) ->
-    {[{reset, Cable} || Cable <- Replaced], S#resume{is_shared = true, replaced = []}};
+step(continued, _Now, #choice{replaced = Replaced} = S) ->
+    {[{reset, Cable} || Cable <- Replaced], S#choice{is_shared = true, replaced = []}};
 step({cable_ended, Notice, HasBegun}, Now, S) ->
     case meaning(Notice, S) of
         broken when HasBegun -> break([], S);
         doubtful when HasBegun -> doubt(Now, S);
         _ -> finish(S)
     end;
-step(wake, Now, #resume{grace_ends = End} = S) when is_integer(End), Now >= End ->
+step(wake, Now, #choice{grace_ends = End} = S) when is_integer(End), Now >= End ->
     finish(S);
 step(wake, _Now, S) ->
     {[], S};
-step(give_up, _Now, #resume{status = flows} = S) ->
+step(give_up, _Now, #choice{status = flows} = S) ->
     {[], S};
 step(give_up, _Now, S) ->
     finish(S).
@@ -172,50 +173,50 @@ step(give_up, _Now, S) ->
 meaning(reset, _S) -> ended;
 meaning(no_notice, _S) -> broken;
 %% The other end has not confirmed this cable yet, so it may only have abandoned this attempt.
-meaning(_Notice, #resume{is_shared = false}) -> broken;
-meaning(closed, #resume{is_forwarded = false}) -> ended;
+meaning(_Notice, #choice{is_shared = false}) -> broken;
+meaning(closed, #choice{is_forwarded = false}) -> ended;
 meaning(_LostOrForwarded, _S) -> doubtful.
 
-doubt(Now, #resume{round_trip = RoundTrip} = S) ->
+doubt(Now, #choice{round_trip = RoundTrip} = S) ->
     Grace = ms(grace) + epmesh_round_trip:resumption_ms(RoundTrip),
-    break([{wake_after, Grace}], S#resume{grace_ends = Now + Grace}).
+    break([{wake_after, Grace}], S#choice{grace_ends = Now + Grace}).
 
-break(Effects, #resume{cable = Cable} = S) ->
-    become(broken, [{reset, Cable}, detach | Effects], S#resume{cable = none}).
+break(Effects, #choice{cable = Cable} = S) ->
+    become(broken, [{reset, Cable}, detach | Effects], S#choice{cable = none}).
 
 %% Keeps the old cable open until the target has switched, up to a limit. Closing it earlier could
 %% make the target think that this node has stopped.
-set_aside(#resume{cable = none} = S) ->
+set_aside(#choice{cable = none} = S) ->
     {[], S};
-set_aside(#resume{cable = Cable, replaced = Replaced} = S) when length(Replaced) < ?MAX_REPLACED ->
-    {[], S#resume{replaced = [Cable | Replaced]}};
-set_aside(#resume{cable = Cable} = S) ->
+set_aside(#choice{cable = Cable, replaced = Replaced} = S) when length(Replaced) < ?MAX_REPLACED ->
+    {[], S#choice{replaced = [Cable | Replaced]}};
+set_aside(#choice{cable = Cable} = S) ->
     {[{reset, Cable}], S}.
 
 %% The `use` effect comes last, because executing it reads the cable's first bytes, which may
 %% trigger the next event.
 use(Before, Cable, Number, Opening, S) ->
-    Fresh = S#resume{
+    Fresh = S#choice{
         cable = Cable,
         number = Number,
         is_shared = false,
         quiet_ticks = 0,
-        round_trip = epmesh_round_trip:cancel(S#resume.round_trip),
+        round_trip = epmesh_round_trip:cancel(S#choice.round_trip),
         grace_ends = never
     },
     {Effects, Next} = become(flows, Before, Fresh),
     {Effects ++ [{use, Cable, Number, Opening}], Next}.
 
-become(Status, Effects, #resume{status = Status} = S) ->
+become(Status, Effects, #choice{status = Status} = S) ->
     {Effects, S};
-become(Status, Effects, #resume{status = Before, round_trip = RoundTrip} = S) ->
+become(Status, Effects, #choice{status = Before, round_trip = RoundTrip} = S) ->
     %% The end of a silence may show a false alarm, even if a new cable has ended it.
     Next =
         case {Before, Status} of
             {silent, flows} -> epmesh_round_trip:back_off(RoundTrip);
             _ -> epmesh_round_trip:cancel(RoundTrip)
         end,
-    {Effects ++ [{report, Status}], S#resume{status = Status, round_trip = Next}}.
+    {Effects ++ [{report, Status}], S#choice{status = Status, round_trip = Next}}.
 
 finish(S) ->
     {[finish], ended(S)}.

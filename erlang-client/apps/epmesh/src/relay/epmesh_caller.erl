@@ -6,7 +6,7 @@
 %% which node to connect to. So each connection gets a listener on loopback, and a proxy process
 %% (epmesh_carrier). The proxy does not interpret the bytes, so any protocol over TCP works,
 %% including TLS.
--module(epmesh_via).
+-module(epmesh_caller).
 
 -export([carries/1, listen/2, check/1, explain/2]).
 -export([accept/2]).

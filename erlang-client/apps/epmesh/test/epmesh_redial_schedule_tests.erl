@@ -1,5 +1,5 @@
 %% Tests when interrupted streams reconnect or give up. epmesh_resume_tests simulates whole outages.
--module(epmesh_reconnect_tests).
+-module(epmesh_redial_schedule_tests).
 
 -include_lib("eunit/include/eunit.hrl").
 
@@ -29,9 +29,9 @@ cutPairs_doNotDelayTheOthers_test() ->
 
 openRoute_allowsFourConcurrentAttempts_test() ->
     {[{dial, 1}], Waiting} = steps([{broken, N, ends(caller, N)} || N <- lists:seq(1, 9)], 0),
-    {Effects, Open} = epmesh_reconnect:step({dialled, 1, cable}, 1, Waiting),
+    {Effects, Open} = epmesh_redial_schedule:step({dialled, 1, cable}, 1, Waiting),
     ?assertEqual([{dial, N} || N <- [2, 3, 4, 5]], Effects),
-    ?assertMatch({[{dial, 6}], _}, epmesh_reconnect:step({dialled, 3, cable}, 2, Open)).
+    ?assertMatch({[{dial, 6}], _}, epmesh_redial_schedule:step({dialled, 3, cable}, 2, Open)).
 
 targets_takeTurnsToAskForARule_test() ->
     Effects = minute([{broken, Id, ends(target, Id)} || Id <- [a, b]], none),
@@ -48,7 +48,8 @@ silentCable_doesNotCheckRemoteNode_test() ->
 restartResetOrTimeout_givesUp_test() ->
     {[], Waiting} = steps([{broken, a, (ends(target, a))#{creation => 7}}], 0),
     Effects = fun(Results) ->
-        element(1, epmesh_reconnect:step({checked, maps:merge(nothing(), Results)}, 9, Waiting))
+        Event = {checked, maps:merge(nothing(), Results)},
+        element(1, epmesh_redial_schedule:step(Event, 9, Waiting))
     end,
     ?assertEqual([], Effects(#{nodes => #{a => {creation, 7}}, timeout => 9})),
     ?assertEqual([], Effects(#{nodes => #{a => missing}})),
@@ -61,7 +62,7 @@ missing_givesUpOnlyIfTheNodeIsNeverListedMeanwhile_test() ->
     Limit = epmesh_times:ms(missing),
     Effects = fun(Between) ->
         Step = fun({At, Status}, {_, State}) ->
-            epmesh_reconnect:step({checked, (nothing())#{nodes := #{a => Status}}}, At, State)
+            epmesh_redial_schedule:step({checked, (nothing())#{nodes := #{a => Status}}}, At, State)
         end,
         Results = [{1, missing}, {2, Between}, {Limit + 1, missing}],
         element(1, lists:foldl(Step, steps([{broken, a, ends(target, a)}], 0), Results))
@@ -72,7 +73,7 @@ missing_givesUpOnlyIfTheNodeIsNeverListedMeanwhile_test() ->
 reserved_givesUpAsSoonAsTheReservationEnds_test() ->
     Limit = epmesh_times:ms(missing),
     Step = fun({At, Status}, State) ->
-        epmesh_reconnect:step({checked, (nothing())#{nodes := #{a => Status}}}, At, State)
+        epmesh_redial_schedule:step({checked, (nothing())#{nodes := #{a => Status}}}, At, State)
     end,
     {[], Waiting} = steps([{broken, a, ends(target, a)}], 0),
     Results = [{1, reserved}, {Limit + 1, reserved}, {Limit + 2, missing}],
@@ -86,10 +87,10 @@ nothing() -> #{timeout => infinity, nodes => #{}, reset => []}.
 
 steps(Events, Now) ->
     Step = fun(Event, {Before, State}) ->
-        {Effects, Next} = epmesh_reconnect:step(Event, Now, State),
+        {Effects, Next} = epmesh_redial_schedule:step(Event, Now, State),
         {Before ++ Effects, Next}
     end,
-    lists:foldl(Step, {[], epmesh_reconnect:new()}, Events).
+    lists:foldl(Step, {[], epmesh_redial_schedule:new()}, Events).
 
 %% Simulates a minute in which each attempt and check is answered at once. Returns [{TimeMs,
 %% Effect}].
@@ -97,15 +98,15 @@ minute(Events, Answer) ->
     minute(0, steps(Events, 0), Answer).
 
 minute(Now, {[], State}, Answer) ->
-    case epmesh_reconnect:deadline(State) of
+    case epmesh_redial_schedule:deadline(State) of
         At when At > 60000 -> [];
-        At when At > Now -> minute(At, epmesh_reconnect:step(wake, At, State), Answer)
+        At when At > Now -> minute(At, epmesh_redial_schedule:step(wake, At, State), Answer)
     end;
 minute(Now, {[Effect | Others], State}, Answer) ->
     {More, Next} =
         case Effect of
-            {dial, Id} -> epmesh_reconnect:step({dialled, Id, Answer(Id)}, Now, State);
-            {check_liveness, _} -> epmesh_reconnect:step({checked, nothing()}, Now, State);
+            {dial, Id} -> epmesh_redial_schedule:step({dialled, Id, Answer(Id)}, Now, State);
+            {check_liveness, _} -> epmesh_redial_schedule:step({checked, nothing()}, Now, State);
             hurry -> {[], State}
         end,
     [{Now, Effect} | minute(Now, {Others ++ More, Next}, Answer)].
