@@ -157,7 +157,7 @@ poll_peer(Deadline, State) ->
 is_ready() ->
     case {epmesh_session:has_joined(), epmesh_session:info()} of
         {true, _} -> epmesh_name_status:belongs();
-        {false, #{outage := plain_epmd}} -> not epmesh_situation:has_remote_peer();
+        {false, #{outage := plain_epmd}} -> epmesh_situation:peer() =/= remote;
         {false, _} -> false
     end.
 

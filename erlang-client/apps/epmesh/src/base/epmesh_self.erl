@@ -2,7 +2,7 @@
 %% or stopping. No function here calls a server of the client.
 -module(epmesh_self).
 
--export([name/0, remember/1, listener/0, listen_port/0, is_forwarded/0, is_relayed/0]).
+-export([name/0, remember/1, listener/0, listen_port/0, is_forwarded/0]).
 -export([is_kernel_started/0, after_kernel_start/1, is_stopping/0, is_epmdless/0]).
 -export([dials_fixed_port/0]).
 
@@ -64,12 +64,6 @@ dials_fixed_port() ->
 -spec is_forwarded() -> boolean().
 is_forwarded() ->
     os:getenv("EPMESH_VIA", "") =/= "".
-
-%% Whether the peer has told this node to connect through it. That also holds while the peer is
-%% down: a direct connection would be in clear text, and might reach another container.
--spec is_relayed() -> boolean().
-is_relayed() ->
-    epmesh_shared_state:is_relayed().
 
 %% Whether the kernel application has finished starting. Before that, processes that a connection
 %% needs are missing, and log messages appear twice. Also returns false if the application

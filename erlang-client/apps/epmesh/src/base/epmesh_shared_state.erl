@@ -4,7 +4,7 @@
 -module(epmesh_shared_state).
 
 -export([create/0, delete/0]).
--export([set_peer/1, asks_for_routes/0, is_relayed/0, replaces_plain/0, stream_address/0]).
+-export([set_peer/1, peer_features/0, asks_for_routes/0, replaces_plain/0, stream_address/0]).
 -export([peer_id/0, set_outage/1, outage/0, is_first_warning/1]).
 -export([set_current_generation/1, current_generation/0]).
 -export([set_left/0, has_peer_left/0, skip_peer/0, skipped_peers/0]).
@@ -44,14 +44,14 @@ delete() ->
 -spec set_peer(peer()) -> ok.
 set_peer(Peer) -> set(peer, Peer).
 
+-spec peer_features() -> peer() | #{}.
+peer_features() -> get(peer, #{}).
+
 -spec peer_id() -> binary() | none.
 peer_id() -> of_peer(peer, none).
 
 -spec asks_for_routes() -> boolean().
 asks_for_routes() -> of_peer(ask_for_routes, false).
-
--spec is_relayed() -> boolean().
-is_relayed() -> of_peer(through_peer, false).
 
 -spec replaces_plain() -> boolean().
 replaces_plain() -> of_peer(replaces_plain, false).
@@ -65,12 +65,12 @@ has_other_peers() -> of_peer(has_other_peers, false).
 
 %% The peer has said that it leaves the mesh. The next set_peer/1 clears this.
 -spec set_left() -> ok.
-set_left() -> set(peer, (get(peer, #{}))#{has_left => true}).
+set_left() -> set(peer, (peer_features())#{has_left => true}).
 
 -spec has_peer_left() -> boolean().
 has_peer_left() -> of_peer(has_left, false).
 
-of_peer(Key, Default) -> maps:get(Key, get(peer, #{}), Default).
+of_peer(Key, Default) -> maps:get(Key, peer_features(), Default).
 
 %% Why there is no connection to the peer, or undefined if there is one. Written by epmesh_session.
 

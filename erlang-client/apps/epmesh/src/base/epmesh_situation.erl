@@ -3,49 +3,45 @@
 %% function here calls a server of the client or asks DNS, which may hang while the peer is down.
 -module(epmesh_situation).
 
--export([place/0, has_remote_peer/0, detect_remote_peer/0, is_forwarded/0, needs_peer/0]).
--export([is_tool/0, is_users_escript/0]).
+-export([peer/0, relay/0, detect_remote_peer/0, needs_peer/0, is_tool/0, is_users_escript/0]).
 
--export_type([place/0]).
-
--type place() :: host_with_peer | container | host_without_peer | forwarded_port.
-
-%% A container and a host without a peer have the same settings. They differ in that a peer accepts
-%% a container's registration, so a container is recognised only after a peer has answered.
--spec place() -> place().
-place() ->
-    case {is_forwarded(), has_remote_peer(), epmesh_shared_state:may_register()} of
-        {true, _, _} -> forwarded_port;
-        {false, false, _} -> host_with_peer;
-        {false, true, true} -> container;
-        {false, true, false} -> host_without_peer
+%% Where the peer is. A remote peer is on another host, as for a container or a host without a peer.
+%% Both have their own epmd, and do not share their loopback with the peer. A forwarded peer is
+%% behind the port of EPMESH_VIA.
+-spec peer() -> local | remote | forwarded.
+peer() ->
+    case epmesh_self:is_forwarded() of
+        true -> forwarded;
+        false -> place(epmesh_shared_state:has_remote_peer())
     end.
 
-%% Whether the place is a container or a host without a peer. Both have their own epmd, and do not
-%% share their loopback with the peer.
--spec has_remote_peer() -> boolean().
-has_remote_peer() ->
-    case epmesh_shared_state:has_remote_peer() of
-        unknown -> detect_remote_peer();
-        Has -> Has
+place(unknown) -> place(detect_remote_peer());
+place(true) -> remote;
+place(false) -> local.
+
+%% What the last peer has said about its relay. If that is offered, the peer names a route for each
+%% connection. If it is required, that holds while the peer is down too: a direct connection would
+%% be in clear text, and might reach another container.
+-spec relay() -> none | offered | required.
+relay() ->
+    case epmesh_shared_state:peer_features() of
+        #{through_peer := true} -> required;
+        #{ask_for_routes := true} -> offered;
+        _ -> none
     end.
 
-%% Like has_remote_peer/0, but ignores the saved answer.
+%% Whether peer/0 would be `remote`, without the saved answer.
 -spec detect_remote_peer() -> boolean().
 detect_remote_peer() ->
-    case not is_forwarded() andalso epmesh_connector:peers() of
+    case not epmesh_self:is_forwarded() andalso epmesh_connector:peers() of
         {ok, Peers} -> not lists:any(fun epmesh_connector:is_on_this_host/1, Peers);
         _ForwardedOrMalformed -> false
     end.
 
--spec is_forwarded() -> boolean().
-is_forwarded() ->
-    epmesh_self:is_forwarded().
-
 %% Whether this VM can connect to other nodes only through its peer.
 -spec needs_peer() -> boolean().
 needs_peer() ->
-    is_forwarded() orelse epmesh_self:is_relayed().
+    epmesh_self:is_forwarded() orelse relay() =:= required.
 
 %% Whether this VM runs a command-line tool, such as a release's rpc or rabbitmqctl. Tools need
 %% special handling: they inherit the variables meant for the application's node, and scripts parse

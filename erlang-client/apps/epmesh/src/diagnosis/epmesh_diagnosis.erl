@@ -225,7 +225,8 @@ ask_epmd(Epmd, Node, Name, Address) ->
 %% type, and the mesh does not know the nodes of hosts without a peer.
 check_type(Name, Address) ->
     Endpoint = {Address, epmesh_connector:epmd_port()},
-    case not epmesh_situation:is_forwarded() andalso epmesh_epmd_query:node_type(Endpoint, Name) of
+    IsDirect = epmesh_situation:peer() =/= forwarded,
+    case IsDirect andalso epmesh_epmd_query:node_type(Endpoint, Name) of
         hidden -> unknown(not_beam, #{});
         _ -> ok
     end.
@@ -264,8 +265,8 @@ check_via(Node) ->
     end.
 
 is_carried(Node) ->
-    epmesh_situation:is_forwarded() orelse
-        (epmesh_self:is_relayed() andalso epmesh_caller:carries(entry(Node))).
+    epmesh_situation:peer() =:= forwarded orelse
+        (epmesh_situation:relay() =:= required andalso epmesh_caller:carries(entry(Node))).
 
 %% Checks whether a node that did not answer TLS speaks clear text. The handshake expects an empty
 %% node name, which never matches, so it stops before the cookie is used.

@@ -26,10 +26,10 @@ register_node(Name, Port, Driver) ->
     end.
 
 register_own(Node, Port, Family, Creation) ->
-    case {epmesh_situation:is_forwarded(), self() =:= whereis(net_kernel)} of
-        {true, _} -> {ok, -1};
-        {false, true} -> register_starting(Node, Port, Family, Creation);
-        {false, false} -> epmesh_registration:register(Node, Port, Family, on_taken())
+    case {epmesh_situation:peer(), self() =:= whereis(net_kernel)} of
+        {forwarded, _} -> {ok, -1};
+        {_, true} -> register_starting(Node, Port, Family, Creation);
+        {_, false} -> epmesh_registration:register(Node, Port, Family, on_taken())
     end.
 
 register_starting(Node, Port, Family, Creation) ->
@@ -37,9 +37,9 @@ register_starting(Node, Port, Family, Creation) ->
         node => Node, port => Port, family => Family, creation => Creation
     }),
     Result =
-        case epmesh_situation:has_remote_peer() of
-            true -> register_in_container(Node, Port, Family, epmesh_situation:is_tool());
-            false -> epmesh_registration:register(Node, Port, Family, on_taken())
+        case epmesh_situation:peer() of
+            remote -> register_in_container(Node, Port, Family, epmesh_situation:is_tool());
+            _ -> epmesh_registration:register(Node, Port, Family, on_taken())
         end,
     _ = element(1, Result) =:= ok andalso epmesh_boot:connect(),
     Result.

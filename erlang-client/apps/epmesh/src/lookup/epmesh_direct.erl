@@ -74,7 +74,7 @@ route(#{explicit_host := true}, _Address, _Family) ->
     remote;
 route(#{source := Source, peer := Peer}, Address, Family) ->
     MayBeHere = Source =:= mapping orelse Peer =:= epmesh_shared_state:peer_id(),
-    case MayBeHere andalso not epmesh_situation:has_remote_peer() of
+    case MayBeHere andalso epmesh_situation:peer() =/= remote of
         true -> system_route(Address, Family);
         false -> remote
     end.

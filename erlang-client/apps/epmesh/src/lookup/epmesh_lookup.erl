@@ -79,7 +79,7 @@ corrected(Found, _Listed, _Family) ->
     Found.
 
 find(Name, Host, Family) ->
-    case {epmesh_text:full_name(Name, Host), epmesh_situation:is_forwarded()} of
+    case {epmesh_text:full_name(Name, Host), epmesh_situation:peer() =:= forwarded} of
         {{ok, Node}, true} ->
             via(Node, Family);
         {{ok, Node}, false} ->
@@ -109,7 +109,7 @@ on_this_host(Node) ->
 
 %% Looks for the node in this container. net_kernel skips this, because it must not block.
 in_container(Node) ->
-    Asks = epmesh_situation:has_remote_peer() andalso self() =/= whereis(net_kernel),
+    Asks = epmesh_situation:peer() =:= remote andalso self() =/= whereis(net_kernel),
     case Asks andalso epmesh_container:find(Node) of
         false ->
             elsewhere;
@@ -128,7 +128,7 @@ in_container(Node) ->
 %% Cuts and delays also apply between two nodes of one container. So they connect through the relay,
 %% provided that the mesh's entry for the name is this container's node.
 is_relayed(Node, {_, Port, _}) ->
-    MayBe = epmesh_self:is_relayed() andalso not epmesh_situation:is_tool(),
+    MayBe = epmesh_situation:relay() =:= required andalso not epmesh_situation:is_tool(),
     case MayBe andalso {epmesh_session:info(), epmesh_names:info(Node)} of
         {#{peer := Peer}, #{peer := Peer, port := Port, address := At, conflicting := false}} ->
             lists:member(At, epmesh_this_host:addresses());
@@ -182,7 +182,7 @@ host_part(<<_, Rest/bits>>) -> host_part(Rest).
 listed(Node, Endpoint, Family) ->
     case epmesh_shared_state:asks_for_routes() of
         true ->
-            case epmesh_self:is_relayed() andalso is_carried(Node) of
+            case epmesh_situation:relay() =:= required andalso is_carried(Node) of
                 true -> via(Node, Family);
                 false -> route(Node, Family, reach(Endpoint, Family))
             end;
@@ -225,7 +225,7 @@ follow({plain, {Address, Port}}, _Node, Family, {ok, _, _, Version}) ->
 follow({Kind, Listener}, Node, Family, Direct) when Kind =:= stream; Kind =:= last ->
     {stream, Node, follow({plain, Listener}, Node, Family, Direct)};
 follow({outage, _Whose, Route} = Outage, Node, Family, Direct) ->
-    case epmesh_shared_state:asks_for_routes() andalso not epmesh_situation:has_remote_peer() of
+    case epmesh_shared_state:asks_for_routes() andalso epmesh_situation:peer() =/= remote of
         true -> {outage, Node, Outage, Direct};
         false -> follow(Route, Node, Family, Direct)
     end;
@@ -370,7 +370,8 @@ plain(Host) -> Host.
 %% The names of a host in the mesh, or of any other host with an epmd.
 -spec names(host()) -> {ok, [{string(), inet:port_number()}]} | {error, address | term()}.
 names(Host) ->
-    case epmesh_situation:has_remote_peer() andalso epmesh_this_host:is_own_host(host_text(Host)) of
+    IsRemote = epmesh_situation:peer() =:= remote,
+    case IsRemote andalso epmesh_this_host:is_own_host(host_text(Host)) of
         true -> epmesh_container:names();
         false -> names_in_mesh(Host)
     end.

@@ -17,7 +17,7 @@ check(Record, Address) ->
     ok.
 
 is_member_without_peer() ->
-    epmesh_situation:place() =:= host_without_peer andalso
+    epmesh_situation:peer() =:= remote andalso not epmesh_shared_state:may_register() andalso
         epmesh_self:listener() =/= undefined andalso not epmesh_situation:is_tool().
 
 %% The problem stays reported for as long as this process lives.

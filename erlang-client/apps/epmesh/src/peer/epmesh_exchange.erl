@@ -133,9 +133,9 @@ stream(Own, Node, Mode, Timeout) ->
 %% The ticket proves to the peer that this node runs on the same host, so the peer connects it even
 %% without the setting remote-access.
 ticket() ->
-    case epmesh_self:is_relayed() of
-        true -> undefined;
-        false -> epmesh_streams_api:ticket()
+    case epmesh_situation:relay() of
+        required -> undefined;
+        _ -> epmesh_streams_api:ticket()
     end.
 
 any_peer(_Welcome) -> ok.

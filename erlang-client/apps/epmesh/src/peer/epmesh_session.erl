@@ -230,7 +230,7 @@ handle_info({tcp_closed, Socket}, #state{link = {greeting, Socket}, received = <
     %% forwarded port closes like this while the peer behind it restarts; so may a stopping peer,
     %% which open streams (resumable connections) need back quickly; and another peer may return.
     HasHung = lists:member(State#state.outage, [hangs, {lost, hangs}]),
-    IsAwaited = epmesh_situation:is_forwarded() orelse epmesh_streams_api:exist(),
+    IsAwaited = epmesh_situation:peer() =:= forwarded orelse epmesh_streams_api:exist(),
     case HasHung orelse IsAwaited orelse other_peers() > 0 of
         true -> {noreply, fail(closed, State)};
         false -> {noreply, fail(plain_epmd, State)}
@@ -586,9 +586,9 @@ message(_Unknown, State) ->
 %% Uses host-local addresses for the nodes of the peer's own host, which may listen only there.
 %% Other hosts and containers cannot reach those addresses.
 from_here(Nodes, #state{welcome = #{peer := Peer}}) ->
-    case epmesh_situation:has_remote_peer() of
-        true -> Nodes;
-        false -> [epmesh_entry_codec:local_endpoint(Node, Peer) || Node <- Nodes]
+    case epmesh_situation:peer() of
+        remote -> Nodes;
+        _ -> [epmesh_entry_codec:local_endpoint(Node, Peer) || Node <- Nodes]
     end.
 
 %% Unless all names are watched, watches each name that was looked up.

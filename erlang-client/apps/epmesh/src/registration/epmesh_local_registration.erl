@@ -78,7 +78,8 @@ begin_registration(State) ->
 %% is replaced only if it has stayed away.
 may_replace_epmd(#state{had_erlangs_epmd = HadErlangs, closed_at = ClosedAt}) ->
     MayReturn = HadErlangs andalso now_ms() - ClosedAt < ms(epmd_restart),
-    (epmesh_situation:place() =:= container andalso not MayReturn) orelse
+    IsContainer = epmesh_situation:peer() =:= remote andalso epmesh_shared_state:may_register(),
+    (IsContainer andalso not MayReturn) orelse
         lists:member({start_epmd, ["false"]}, init:get_arguments()).
 
 attempt(undefined, _MayServe, _State) ->

@@ -120,7 +120,7 @@ next_status({no, {not_allowed, Text}}, #{link := up}, Node, Before) ->
     by_mapping(own_entry(Node), Text, Before);
 next_status({no, {Code, Text}}, #{link := up}, _, _) when is_binary(Text) -> {refused, Code, Text};
 next_status(_, #{link := up}, _, Before) -> Before;
-next_status(_, _, _, Before) -> without_peer(epmesh_self:is_relayed(), Before).
+next_status(_, _, _, Before) -> without_peer(epmesh_situation:relay() =:= required, Before).
 
 %% A tool rarely has a mapping, so it would ask the other listed peers at every check.
 own_entry(Node) ->
@@ -237,7 +237,7 @@ report(_, {refused, Code, Text}, _Node) ->
 
 report_unreachable(Node) ->
     Interface = application:get_env(kernel, inet_dist_use_interface, any),
-    epmesh_situation:has_remote_peer() andalso is_loopback(Interface) andalso
+    epmesh_situation:peer() =:= remote andalso is_loopback(Interface) andalso
         logger:warning(
             "epmesh: ~ts listens only on its container's loopback, so other nodes cannot connect "
             "to it, and global may disconnect them from each other. Remove "

@@ -19,7 +19,7 @@
 carries(#{source := Source, address := Address}) when Source =/= static, is_tuple(Address) ->
     epmesh_situation:needs_peer();
 carries(_) ->
-    epmesh_situation:is_forwarded().
+    epmesh_situation:peer() =:= forwarded.
 
 %% Whether the peer reaches a node's port.
 -spec check(Node :: binary()) -> ok | {error, epmesh_session:failure()}.
@@ -73,7 +73,7 @@ join(Near, Node) ->
             Caller = #{
                 node => Own,
                 creation => erlang:system_info(creation),
-                forwarded => epmesh_situation:is_forwarded(),
+                forwarded => epmesh_situation:peer() =:= forwarded,
                 quiet => is_known_to_relay()
             },
             %% If sending fails, the carrier sees the socket close.
@@ -172,18 +172,18 @@ join_ms() ->
 %% written anything. A container prints nothing, since it may retry for days; epmesh:diagnose/1
 %% gives the reason there.
 report(Node, Reason) ->
-    case epmesh_situation:is_forwarded() of
-        true -> io:put_chars(standard_error, [explain(Node, Reason), $\n]);
-        false -> ok
+    case epmesh_situation:peer() of
+        forwarded -> io:put_chars(standard_error, [explain(Node, Reason), $\n]);
+        _ -> ok
     end.
 
 %% One sentence that says why a node was not reached, and what to do.
 -spec explain(Node :: binary(), epmesh_session:failure() | {listen, term()}) -> unicode:chardata().
 explain(Node, Reason) ->
     {Variable, Text} =
-        case epmesh_situation:is_forwarded() of
-            true -> {"EPMESH_VIA", reason(Reason)};
-            false -> {"EPMESH_PEER", container_reason(Reason)}
+        case epmesh_situation:peer() of
+            forwarded -> {"EPMESH_VIA", reason(Reason)};
+            _ -> {"EPMESH_PEER", container_reason(Reason)}
         end,
     io_lib:format("epmesh: cannot reach ~ts through ~s=~ts: ~ts", [
         Node, Variable, os:getenv(Variable, ""), Text

@@ -178,9 +178,9 @@ has_left(Peer) ->
 %% /run/nologin when a shutdown begins. A container cannot see that file, so there the signs are a
 %% SIGTERM and a lost session with the peer.
 is_host_shutting_down() ->
-    case epmesh_situation:has_remote_peer() of
-        true -> epmesh_signal:is_told_to_stop() andalso epmesh_shared_state:outage() =/= undefined;
-        false -> element(1, file:read_file_info("/run/nologin", [raw])) =:= ok
+    case epmesh_situation:peer() of
+        remote -> epmesh_signal:is_told_to_stop() andalso epmesh_shared_state:outage() =/= undefined;
+        _ -> element(1, file:read_file_info("/run/nologin", [raw])) =:= ok
     end.
 
 now_ms() -> erlang:monotonic_time(millisecond).
