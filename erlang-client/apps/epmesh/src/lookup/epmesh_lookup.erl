@@ -1,14 +1,10 @@
-%% Tells distribution which address and port to dial for a node, as erl_epmd otherwise does.
+%% Tells distribution which address and port to dial for a node, as erl_epmd otherwise does. A
+%% lookup has three steps, and none calls an earlier one: locate/1 finds the node, way/2 chooses how
+%% to get there, and open/3 turns that into an address. The client's README has the table of
+%% decisions.
 %%
-%%    1. Where is it? (find)             2. How to get there? (listed, route, follow)
-%%       in this container                  directly, at its own port
-%%       in the cached names of the mesh    at a port of the relay of this host's daemon, the peer
-%%       known to the peer                  at a local port of epmesh_caller, which passes it to the
-%%       otherwise: as erl_epmd finds it    peer: for EPMESH_VIA, containers and streams
-%%
-%% A *stream* is a connection that survives a restart of the peer. An *outage* is such a restart
-%% under way, which best/2 waits for. net_kernel calls this module too, and must never wait: it gets
-%% a cached or a dummy address, and the process that really connects asks again.
+%% A step gathers a fact only when it needs it. Most facts cost a request, and a request can open
+%% the session with the peer (the epmesh daemon), which changes epmesh_situation:relay/0.
 -module(epmesh_lookup).
 
 -export([address_please/3, plain_address/3, port_please/3, names/1]).
@@ -23,230 +19,195 @@
     {ok, inet:ip_address(), inet:port_number(), Version :: 5..6}
     | {ok, inet:ip_address()}
     | {error, term()}.
+%% neighbour: the node runs in this container, or on this host without a peer.
+-type location() ::
+    behind_peer | tunnel | not_running | unlisted
+    | {neighbour, epmesh_names:endpoint()}
+    | {listed, epmesh_codec:node_record()}.
+%% proxy: through epmesh_caller. stream: the same, or else at the relay's own listener.
+-type way() :: {dial, found()} | proxy | {stream, Relay :: found()}.
+%% The node's peer or this one's is restarting. Direct is the address that needs neither.
+-type outage() :: {outage, epmesh_route:answer(), Direct :: found()}.
+
+-record(lookup, {
+    node :: binary(), host :: host(), family :: inet | inet6, purpose :: connection | diagnosis
+}).
 
 %% Where a node is: address, port and version if the mesh knows it, otherwise only the address of
 %% its host's name.
 -spec address_please(name(), host(), inet | inet6) -> found().
-address_please(Name, Host, Family) ->
-    untagged(best(find(Name, Host, Family), Family)).
-
-best({listed, Listed, Found}, Family) ->
-    corrected(best(Found, Family), Listed, Family);
-best({outage, Node, Outage, Direct}, Family) ->
-    Take = fun(Route, _HasTime) -> best(follow(Route, Node, Family, Direct), Family) end,
-    epmesh_route:await(Node, Family, Outage, Take);
-best({stream, Node, Listener}, Family) ->
-    %% A node without a name cannot identify itself to the peer, which needs that to apply cuts. So
-    %% it uses the relay's port, where the relay reads its host from the handshake.
-    case node() =/= nonode@nohost andalso epmesh_streams_api:have_room() of
-        true -> via(Node, Family);
-        false -> {relayed, Listener}
-    end;
-best(Found, _Family) ->
-    Found.
+address_please(Name, Host, Family) -> look_up(Name, Host, Family, connection).
 
 %% Like address_please/3, but returns the relay's own listener in place of the single-use port of a
 %% stream, and does not wait during an outage. Used by epmesh:diagnose/1.
 -spec plain_address(name(), host(), inet | inet6) -> found().
-plain_address(Name, Host, Family) ->
-    untagged(without_stream(find(Name, Host, Family), Family)).
+plain_address(Name, Host, Family) -> look_up(Name, Host, Family, diagnosis).
 
-without_stream({listed, Listed, Found}, Family) ->
-    corrected(without_stream(Found, Family), Listed, Family);
-without_stream({stream, _Node, Listener}, _Family) ->
-    {relayed, Listener};
-without_stream({outage, Node, {outage, _Whose, Route}, Direct}, Family) ->
-    follow(Route, Node, Family, Direct);
-without_stream(Found, _Family) ->
-    Found.
-
-untagged({relayed, Found}) -> Found;
-untagged(Found) -> Found.
-
-%% Lets epmesh_direct correct the address and port of a direct connection. A proxy's port may equal
-%% the registered one by chance, so it has the tag `relayed`. A route from the peer has no tag, and
-%% leads to the relay if its port is not the registered one.
-corrected({ok, Address, Port, Version} = Found, {_, {_, Port, _}, Record}, Family) ->
-    case self() =:= whereis(net_kernel) of
-        true ->
-            Found;
-        false ->
-            ok = epmesh_relay_permission:check(Record, Address),
-            Current = epmesh_direct:port(Record, Address, Port),
-            {ok, epmesh_direct:address(Record, Address, Current, Family), Current, Version}
-    end;
-corrected(Found, _Listed, _Family) ->
-    Found.
-
-find(Name, Host, Family) ->
-    case {epmesh_text:full_name(Name, Host), epmesh_situation:peer() =:= forwarded} of
-        {{ok, Node}, true} ->
-            via(Node, Family);
-        {{ok, Node}, false} ->
-            case on_this_host(Node) of
-                tunnel -> resolve(Host, Family);
-                {ok, Endpoint} -> reach(Endpoint, Family);
-                down -> {error, not_running};
-                elsewhere -> in_mesh(Node, Host, Family)
-            end;
+look_up(Name, Host, Family, Purpose) ->
+    case {epmesh_text:full_name(Name, Host), self() =:= whereis(net_kernel)} of
         {error, _} ->
-            resolve(Host, Family)
+            resolve(Host, Family);
+        {{ok, Node}, true} ->
+            for_net_kernel(Node, Family);
+        {{ok, Node}, false} ->
+            Lookup = #lookup{node = Node, host = Host, family = Family, purpose = Purpose},
+            Location = locate(Node),
+            open(after_outage(way(Location, Lookup), Lookup), Location, Lookup)
     end.
 
-in_mesh(Node, Host, Family) ->
-    case epmesh_directory:cached(Node) of
-        undefined -> unknown(Node, Host, Family);
-        {_, Endpoint, _} = Listed -> {listed, Listed, known(Node, Endpoint, Family)}
+%% In OTP 24 and 25, net_kernel first checks that the node may have an address. It must never wait,
+%% so it gets a cached or a dummy one. The process that connects then asks again.
+for_net_kernel(Node, Family) ->
+    IsInMesh = epmesh_situation:peer() =/= forwarded andalso not is_tunnel(Node),
+    case IsInMesh andalso epmesh_directory:cached(Node) of
+        {_, Endpoint, _} ->
+            ByName = by_loopback_name(Node, Endpoint, Family),
+            case {is_loopback(ByName), epmesh_situation:relay()} of
+                {true, _} -> ByName;
+                {false, required} -> {ok, any(Family)};
+                {false, _} -> reach(Endpoint, Family)
+            end;
+        _ ->
+            {ok, any(Family)}
+    end.
+
+%% Step 1: where the node is.
+
+-spec locate(Node :: binary()) -> location().
+locate(Node) ->
+    Peer = epmesh_situation:peer(),
+    case Peer =:= forwarded orelse on_this_host(Node, Peer) of
+        true -> behind_peer;
+        elsewhere -> in_mesh(Node, epmesh_directory:cached(Node));
+        Here -> Here
+    end.
+
+on_this_host(Node, Peer) ->
+    case is_tunnel(Node) of
+        true -> tunnel;
+        false when Peer =:= remote -> in_container(Node, epmesh_container:find(Node));
+        false -> elsewhere
     end.
 
 %% A remote shell with a fixed port and a loopback target, such as app@127.0.0.1, wants whatever
 %% listens at that port, often a tunnel. It must not reach a local node of the same name instead.
-on_this_host(Node) ->
-    case epmesh_self:dials_fixed_port() andalso loopback_host(Node) of
-        {ok, _} -> tunnel;
-        _ -> in_container(Node)
-    end.
+is_tunnel(Node) -> epmesh_self:dials_fixed_port() andalso loopback_host(Node) =/= error.
 
-%% Looks for the node in this container. net_kernel skips this, because it must not block.
-in_container(Node) ->
-    Asks = epmesh_situation:peer() =:= remote andalso self() =/= whereis(net_kernel),
-    case Asks andalso epmesh_container:find(Node) of
-        false ->
-            elsewhere;
-        undefined ->
-            case epmesh_container:is_reserved(Node) of
-                true -> down;
-                false -> elsewhere
-            end;
-        Endpoint ->
-            case is_relayed(Node, Endpoint) of
-                true -> elsewhere;
-                false -> {ok, Endpoint}
-            end
-    end.
-
+in_container(Node, undefined) ->
+    case epmesh_container:is_reserved(Node) of
+        true -> not_running;
+        false -> elsewhere
+    end;
 %% Cuts and delays also apply between two nodes of one container. So they connect through the relay,
 %% provided that the mesh's entry for the name is this container's node.
-is_relayed(Node, {_, Port, _}) ->
-    MayBe = epmesh_situation:relay() =:= required andalso not epmesh_situation:is_tool(),
-    case MayBe andalso {epmesh_session:info(), epmesh_names:info(Node)} of
+in_container(Node, {_, Port, _} = Endpoint) ->
+    MayBeRelayed = epmesh_situation:relay() =:= required andalso not epmesh_situation:is_tool(),
+    case MayBeRelayed andalso is_listed_here(Node, Port) of
+        true -> elsewhere;
+        false -> {neighbour, Endpoint}
+    end.
+
+is_listed_here(Node, Port) ->
+    case {epmesh_session:info(), epmesh_names:info(Node)} of
         {#{peer := Peer}, #{peer := Peer, port := Port, address := At, conflicting := false}} ->
             lists:member(At, epmesh_this_host:addresses());
         _ ->
             false
     end.
 
-%% Routes to a node that the mesh lists. For a name such as x@localhost, the peer is asked whether
-%% that node shares this node's loopback, unless it is already listed at a loopback address.
-known(Node, {{127, _, _, _}, _, _} = Endpoint, Family) ->
-    listed(Node, Endpoint, Family);
-known(Node, {{0, 0, 0, 0, 0, 0, 0, 1}, _, _} = Endpoint, Family) ->
-    listed(Node, Endpoint, Family);
-known(Node, {_, Port, Version} = Endpoint, Family) ->
-    case loopback_host(Node) of
+in_mesh(Node, _Cached = undefined) ->
+    case epmesh_directory:ask(Node, ms(ask)) of
+        {ok, {_, _, _} = Record} -> {listed, Record};
+        _ -> unlisted
+    end;
+in_mesh(_Node, Cached) ->
+    {listed, Cached}.
+
+%% Step 2: how to get there.
+
+-spec way(location(), #lookup{}) -> way() | outage().
+way(behind_peer, _Lookup) ->
+    proxy;
+way(tunnel, #lookup{host = Host, family = Family}) ->
+    {dial, resolve(Host, Family)};
+way({neighbour, Endpoint}, #lookup{family = Family}) ->
+    {dial, reach(Endpoint, Family)};
+way(not_running, _Lookup) ->
+    {dial, {error, not_running}};
+way(unlisted, #lookup{node = Node, host = Host, family = Family}) ->
+    {dial, resolve_unlisted(Node, Host, Family)};
+way({listed, {_, Endpoint, _}}, #lookup{node = Node, family = Family} = Lookup) ->
+    case ask_route(by_loopback_name(Node, Endpoint, Family), Lookup) of
+        {dial, Found} = Way ->
+            case is_loopback(Found) of
+                true -> Way;
+                false -> by_entry(Endpoint, Lookup)
+            end;
+        StreamOrOutage ->
+            StreamOrOutage
+    end.
+
+%% A node such as x@localhost that is listed at another address may share this node's loopback. Only
+%% the peer can tell, unless the entry is a mapping.
+by_loopback_name(Node, {Address, Port, Version}, Family) ->
+    case is_loopback(Address) orelse loopback_host(Node) of
         {ok, Host} ->
-            ByName = reach({Host, Port, Version}, Family),
-            case is_mapped(Node) orelse route(Node, Family, ByName) of
-                {ok, {127, _, _, _}, _, _} = Own -> Own;
-                {ok, {0, 0, 0, 0, 0, 0, 0, 1}, _, _} = Own -> Own;
-                {stream, _, _} = Relayed -> Relayed;
-                {outage, _, _, _} = Later -> Later;
-                _ -> listed(Node, Endpoint, Family)
+            Found = reach({Host, Port, Version}, Family),
+            case epmesh_names:info(Node) of
+                #{source := mapping} -> {error, not_loopback};
+                _ -> Found
             end;
-        error ->
-            listed(Node, Endpoint, Family)
+        _ ->
+            {error, not_loopback}
     end.
 
-is_mapped(Node) ->
-    case epmesh_names:info(Node) of
-        #{source := mapping} -> true;
-        _ -> false
+is_loopback({ok, Address, _Port, _Version}) -> is_loopback(Address);
+is_loopback({127, _, _, _}) -> true;
+is_loopback(Other) -> Other =:= {0, 0, 0, 0, 0, 0, 0, 1}.
+
+by_entry(Endpoint, #lookup{node = Node, family = Family} = Lookup) ->
+    Relay = epmesh_situation:relay(),
+    case Relay =:= required andalso is_carried(Node) of
+        true -> proxy;
+        false when Relay =:= none -> {dial, reach(Endpoint, Family)};
+        false -> ask_route(reach(Endpoint, Family), Lookup)
     end.
 
-%% The host of a name such as x@localhost.
--spec loopback_host(Node :: binary()) -> {ok, inet:ip_address() | string()} | error.
-loopback_host(Node) ->
-    case host_part(Node) of
-        <<"localhost">> -> {ok, {127, 0, 0, 1}};
-        <<"::1">> -> {ok, {0, 0, 0, 0, 0, 0, 0, 1}};
-        Host ->
-            case epmesh_text:is_loopback(Host) of
-                true -> {ok, binary_to_list(Host)};
-                false -> error
-            end
-    end.
-
-host_part(<<$@, Host/bits>>) -> Host;
-host_part(<<_, Rest/bits>>) -> host_part(Rest).
-
-listed(Node, Endpoint, Family) ->
-    case epmesh_shared_state:asks_for_routes() of
-        true ->
-            case epmesh_situation:relay() =:= required andalso is_carried(Node) of
-                true -> via(Node, Family);
-                false -> route(Node, Family, reach(Endpoint, Family))
-            end;
-        false ->
-            reach(Endpoint, Family)
-    end.
-
-%% Whether a container's connection to Node goes through the peer. Defaults to true if the lookup
-%% fails, and in net_kernel, which must not block.
+%% Whether a container's connection to Node goes through the peer. It does if the lookup fails.
 is_carried(Node) ->
-    case self() =/= whereis(net_kernel) andalso epmesh_directory:lookup(Node) of
+    case epmesh_directory:lookup(Node) of
         {ok, Entry} -> epmesh_caller:carries(Entry);
-        _ -> true
+        {error, _} -> true
     end.
 
-%% Opens a local port that leads to Node through the peer. net_kernel gets a dummy address, because
-%% it does not connect itself; see unknown/3.
-via(Node, Family) ->
-    case self() =/= whereis(net_kernel) andalso epmesh_caller:listen(Node, Family) of
-        false -> {ok, any(Family)};
-        {ok, Address, Port} -> {relayed, {ok, Address, Port, version(epmesh_names:endpoint(Node))}};
-        {error, _} = Error -> Error
-    end.
+ask_route({ok, _, _, _} = Direct, #lookup{node = Node, family = Family}) ->
+    by_route(epmesh_route:ask(Node, Family), Direct, Family);
+ask_route(Error, _Lookup) ->
+    {dial, Error}.
 
-version({_Address, _Port, Version}) -> Version;
-version(undefined) -> 6.
-
-route(Node, Family, {ok, _, _, _} = Direct) ->
-    case self() =/= whereis(net_kernel) of
-        true -> follow(epmesh_route:ask(Node, Family), Node, Family, Direct);
-        false -> Direct
+%% `last` is a final attempt at a stream, after the wait for the remote peer has timed out.
+by_route({plain, {Address, Port}}, {ok, _, _, Version}, Family) ->
+    {dial, reach({Address, Port, Version}, Family)};
+by_route({Kind, Listener}, Direct, Family) when Kind =:= stream; Kind =:= last ->
+    {dial, Relay} = by_route({plain, Listener}, Direct, Family),
+    {stream, Relay};
+by_route({outage, _Whose, Route} = Outage, Direct, Family) ->
+    case epmesh_situation:relay() =/= none andalso epmesh_situation:peer() =:= local of
+        true -> {outage, Outage, Direct};
+        false -> by_route(Route, Direct, Family)
     end;
-route(_Node, _Family, Unknown) ->
-    Unknown.
+by_route(direct, Direct, _Family) ->
+    {dial, Direct};
+by_route(none, _Direct, _Family) ->
+    {dial, {error, no_way}}.
 
-%% Turns an epmesh_route:answer() into an address. `last` is a final attempt at a stream, after the
-%% wait for the remote peer has timed out.
-follow({plain, {Address, Port}}, _Node, Family, {ok, _, _, Version}) ->
-    reach({Address, Port, Version}, Family);
-follow({Kind, Listener}, Node, Family, Direct) when Kind =:= stream; Kind =:= last ->
-    {stream, Node, follow({plain, Listener}, Node, Family, Direct)};
-follow({outage, _Whose, Route} = Outage, Node, Family, Direct) ->
-    case epmesh_shared_state:asks_for_routes() andalso epmesh_situation:peer() =/= remote of
-        true -> {outage, Node, Outage, Direct};
-        false -> follow(Route, Node, Family, Direct)
-    end;
-follow(direct, _Node, _Family, Direct) ->
-    Direct;
-follow(none, _Node, _Family, _Direct) ->
-    {error, no_way}.
-
-%% Looks up a node that is not cached. In OTP 24 and 25, net_kernel first checks that the node may
-%% have an address. It must not block, so it gets a dummy. The process that connects then asks
-%% again, and may wait for the peer. Later releases ask only from that process.
-unknown(Node, Host, Family) ->
-    case self() =:= whereis(net_kernel) of
-        true ->
-            {ok, any(Family)};
-        false ->
-            case epmesh_directory:ask(Node, ms(ask)) of
-                {ok, {_, Endpoint, _} = Listed} -> {listed, Listed, known(Node, Endpoint, Family)};
-                _ -> resolve_unlisted(Node, Host, Family)
-            end
-    end.
+-spec after_outage(way() | outage(), #lookup{}) -> way().
+after_outage({outage, {outage, _, Route}, Direct}, #lookup{purpose = diagnosis, family = Family}) ->
+    by_route(Route, Direct, Family);
+after_outage({outage, Outage, Direct}, #lookup{node = Node, family = Family}) ->
+    by_route(epmesh_route:await(Node, Family, Outage, fun(Route, _) -> Route end), Direct, Family);
+after_outage(Way, _Lookup) ->
+    Way.
 
 %% A silent name server takes longer than distribution waits. So while the answer is late, the
 %% mappings of the host are tried.
@@ -282,6 +243,47 @@ unlisted(Node, Unresolved, Family) ->
     case epmesh_direct:beside_mappings(Node) of
         {ok, Address, Port} -> reach({Address, Port, 6}, Family);
         error -> Unresolved
+    end.
+
+%% Step 3: the address to dial.
+
+-spec open(way(), location(), #lookup{}) -> found().
+%% A route from the peer leads to the relay if its port is not the registered one. Otherwise the
+%% connection is direct, and epmesh_direct may know a better endpoint.
+open({dial, {ok, Address, Port, Version}}, {listed, {_, {_, Port, _}, Record}}, Lookup) ->
+    ok = epmesh_relay_permission:check(Record, Address),
+    Current = epmesh_direct:port(Record, Address, Port),
+    {ok, epmesh_direct:address(Record, Address, Current, Lookup#lookup.family), Current, Version};
+open({dial, Found}, _Location, _Lookup) ->
+    Found;
+%% A node without a name cannot identify itself to the peer, which needs that to apply cuts. So it
+%% uses the relay's listener, where the relay reads its host from the handshake.
+open({stream, Relay}, Location, #lookup{purpose = Purpose} = Lookup) ->
+    MayHaveStream = Purpose =:= connection andalso node() =/= nonode@nohost,
+    case MayHaveStream andalso epmesh_streams_api:have_room() of
+        true -> open(proxy, Location, Lookup);
+        false -> Relay
+    end;
+open(proxy, _Location, #lookup{node = Node, family = Family}) ->
+    case {epmesh_caller:listen(Node, Family), epmesh_names:endpoint(Node)} of
+        {{ok, Address, Port}, {_, _, Version}} -> {ok, Address, Port, Version};
+        {{ok, Address, Port}, undefined} -> {ok, Address, Port, 6};
+        {Error, _} -> Error
+    end.
+
+%% Addresses, and the other callbacks of an epmd module.
+
+%% The host of a name such as x@localhost.
+-spec loopback_host(Node :: binary()) -> {ok, inet:ip_address() | string()} | error.
+loopback_host(Node) ->
+    case lists:last(binary:split(Node, <<"@">>)) of
+        <<"localhost">> -> {ok, {127, 0, 0, 1}};
+        <<"::1">> -> {ok, {0, 0, 0, 0, 0, 0, 0, 1}};
+        Host ->
+            case epmesh_text:is_loopback(Host) of
+                true -> {ok, binary_to_list(Host)};
+                false -> error
+            end
     end.
 
 any(inet) -> {0, 0, 0, 0};
@@ -332,10 +334,10 @@ port_please(Name, Host, Timeout) when is_tuple(Host) ->
 port_please(Name, Host, Timeout) ->
     case epmesh_text:full_name(Name, Host) of
         {ok, Node} ->
-            case on_this_host(Node) of
+            case on_this_host(Node, epmesh_situation:peer()) of
                 tunnel -> plain_port(Name, Host, Timeout);
-                {ok, {_, Port, Version}} -> {port, Port, Version};
-                down -> noport;
+                {neighbour, {_, Port, Version}} -> {port, Port, Version};
+                not_running -> noport;
                 elsewhere -> port_in_mesh(Node, Name, Host, Timeout)
             end;
         error ->

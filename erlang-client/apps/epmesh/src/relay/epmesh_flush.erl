@@ -179,8 +179,10 @@ has_left(Peer) ->
 %% SIGTERM and a lost session with the peer.
 is_host_shutting_down() ->
     case epmesh_situation:peer() of
-        remote -> epmesh_signal:is_told_to_stop() andalso epmesh_shared_state:outage() =/= undefined;
-        _ -> element(1, file:read_file_info("/run/nologin", [raw])) =:= ok
+        remote ->
+            epmesh_signal:is_told_to_stop() andalso epmesh_shared_state:outage() =/= undefined;
+        _ ->
+            element(1, file:read_file_info("/run/nologin", [raw])) =:= ok
     end.
 
 now_ms() -> erlang:monotonic_time(millisecond).
