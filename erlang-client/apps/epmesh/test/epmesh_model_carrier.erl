@@ -123,7 +123,7 @@ action(ping, C) ->
 action(late, C) ->
     only_if(epmesh_round_trip:is_fast(round_trip(C)), fun(It) -> output(late, It) end, C);
 action(Event, C) ->
-    step(Event, C).
+    ping_if_due(measure, step(Event, C)).
 
 ping(#carrier{stream = Stream} = C) ->
     Pinged = write(epmesh_stream:ping(Stream), C),
@@ -143,8 +143,6 @@ execute({use, Cable, Number, _Opening}, #carrier{stream = Stream} = C) ->
     write(epmesh_stream:resume(Stream), output({use, Cable, Number}, C#carrier{cable = Cable}));
 execute(detach, #carrier{stream = Stream} = C) ->
     C#carrier{cable = none, stream = epmesh_stream:break(Stream)};
-execute(measure, C) ->
-    ping_if_due(measure, C);
 execute(finish, C) ->
     output(finish, C#carrier{cable = none});
 execute({report, _Status} = Report, C) ->

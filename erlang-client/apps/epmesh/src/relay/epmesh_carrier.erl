@@ -178,7 +178,7 @@ other_peer(#{peer := Peer}) -> Peer;
 other_peer(_Unknown) -> undefined.
 
 handle_cast({offered, Far, Number, Input}, State) ->
-    next(step({offered, Far, Number, {none, Input}}, State));
+    next(change_cable({offered, Far, Number, none}, Input, State));
 handle_cast(dial, #state{ends = Ends, key = Key} = State) ->
     Args = [Ends, Key, self(), epmesh_round_trip:estimate_ms(round_trip(State))],
     _ = spawn_opt(epmesh_redial, run, Args, [monitor, {priority, max}]),
@@ -446,7 +446,7 @@ take_action(late, #state{ends = Ends} = State) ->
     State;
 take_action({Event, IsHeard}, #state{far = Far} = State) ->
     %% While flow control has paused reading, bytes may be waiting in the cable.
-    step({Event, IsHeard orelse epmesh_socket:is_paused(Far)}, State).
+    ping_if_due(measure, step({Event, IsHeard orelse epmesh_socket:is_paused(Far)}, State)).
 
 join_probes(#state{ends = Ends, probed_as = Ends} = State) ->
     State;
@@ -493,23 +493,31 @@ cable_ended(Notice, #state{stream = Stream} = State) ->
 
 redialled({cable, Far, Nonces, Input}, StartedAt, State) ->
     ok = epmesh_streams_api:dialled(cable),
-    step({dialled, Far, StartedAt, {Nonces, Input}}, State);
+    change_cable({dialled, Far, StartedAt, Nonces}, Input, State);
 redialled(ended, _StartedAt, State) ->
     step(give_up, State);
 redialled(Refusal, _StartedAt, State) ->
     ok = epmesh_streams_api:dialled(Refusal),
     State.
 
+%% Reads the bytes that have come with a new cable, unless the state machine refuses that cable.
+change_cable({_, Port, _, _} = Event, Input, State) ->
+    case step(Event, State) of
+        #state{far = {Port, _}} = Changed -> input(Input, Changed);
+        Unchanged -> Unchanged
+    end.
+
+%% No effect sends another event, so the effects of one step never mix with those of the next.
 step(Event, #state{choice = Before} = State) ->
     {Effects, Choice} = epmesh_cable_choice:step(Event, now_ms(), Before),
     lists:foldl(fun execute/2, State#state{choice = Choice}, Effects).
 
-execute({use, Port, Number, {Nonces, Input}}, #state{key = Key, stream = Stream} = State) ->
+execute({use, Port, Number, Nonces}, #state{key = Key, stream = Stream} = State) ->
     Far = epmesh_socket:new(Port, State#state.window),
     ok = epmesh_socket:write(Far, [
         epmesh_stream_auth:prove(Key, Nonces, Number) || Nonces =/= none
     ]),
-    input(Input, output(epmesh_stream:resume(Stream), State#state{far = Far}));
+    output(epmesh_stream:resume(Stream), State#state{far = Far});
 execute(detach, #state{stream = Stream} = State) ->
     State#state{far = none, stream = epmesh_stream:break(Stream)};
 execute(finish, State) ->
@@ -523,8 +531,6 @@ execute({close, Port}, State) ->
 execute({report, Status}, #state{ends = Ends} = State) ->
     ok = epmesh_streams_api:report(Status, Ends),
     State#state{probed_as = undefined};
-execute(measure, State) ->
-    ping_if_due(measure, State);
 execute({wake_after, Ms}, State) ->
     _ = erlang:send_after(Ms, self(), wake),
     State.

@@ -60,8 +60,6 @@
     | {reset | close, cable()}
     %% Reports the new status to epmesh_redial_schedule.
     | {report, flows | silent | broken}
-    %% A ping would help to measure the link.
-    | measure
     | {wake_after, Ms :: pos_integer()}
     | finish.
 
@@ -128,8 +126,7 @@ step(_Event, _Now, #choice{status = ended} = S) ->
 step({tick, _IsHeard}, _Now, #choice{status = broken} = S) ->
     {[], S};
 step({tick, true}, _Now, S) ->
-    {Effects, Next} = become(flows, [], S#choice{quiet_ticks = 0}),
-    {Effects ++ [measure || epmesh_round_trip:is_outdated(Next#choice.round_trip)], Next};
+    become(flows, [], S#choice{quiet_ticks = 0});
 step({tick, false}, _Now, #choice{status = silent} = S) ->
     {[], S};
 step({tick, false}, Now, #choice{quiet_ticks = Quiet, round_trip = RoundTrip} = S) ->
@@ -193,8 +190,6 @@ set_aside(#choice{cable = Cable, replaced = Replaced} = S) when length(Replaced)
 set_aside(#choice{cable = Cable} = S) ->
     {[{reset, Cable}], S}.
 
-%% The `use` effect comes last, because executing it reads the cable's first bytes, which may
-%% trigger the next event.
 use(Before, Cable, Number, Opening, S) ->
     Fresh = S#choice{
         cable = Cable,

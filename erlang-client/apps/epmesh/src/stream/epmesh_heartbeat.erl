@@ -135,18 +135,19 @@ is_needed(turn, Now, _Stream, #heartbeat{heard_at = At}) ->
 is_needed(suspicion, _Now, Stream, #heartbeat{until_ping = Until}) ->
     Until =:= 0 andalso epmesh_stream:awaits(Stream) =/= answer.
 
-%% Whether to ping after sending data, for the action `ping`, or because epmesh_cable_choice wants
-%% to measure the link. A ping is timed until an ack reaches its position. Right after data, no
-%% other ack can. Otherwise a heartbeat or the ack of earlier data could, and the link would seem
-%% faster than it is. That matters unless it is fast.
+%% Whether to ping after sending data, for the action `ping`, or to measure the link again. A ping
+%% is timed until an ack reaches its position. Right after data, no other ack can. Otherwise a
+%% heartbeat or the ack of earlier data could, and the link would seem faster than it is. That
+%% matters unless it is fast.
 -spec is_ping_due(data | probe | measure, epmesh_stream:stream(), epmesh_round_trip:round_trip()) ->
     boolean().
 is_ping_due(data, Stream, RoundTrip) ->
     not epmesh_round_trip:is_fast(RoundTrip) andalso epmesh_stream:awaits(Stream) =/= answer;
 is_ping_due(probe, Stream, RoundTrip) ->
     epmesh_round_trip:is_fast(RoundTrip) orelse epmesh_stream:awaits(Stream) =:= nothing;
-is_ping_due(measure, Stream, _RoundTrip) ->
-    epmesh_stream:is_quiet(Stream) andalso epmesh_stream:awaits(Stream) =:= nothing.
+is_ping_due(measure, Stream, RoundTrip) ->
+    epmesh_round_trip:is_outdated(RoundTrip) andalso epmesh_stream:is_quiet(Stream) andalso
+        epmesh_stream:awaits(Stream) =:= nothing.
 
 %% Whether further ticks would do nothing, until the next bytes or probe.
 -spec is_idle(epmesh_stream:stream(), heartbeat()) -> boolean().
