@@ -310,7 +310,7 @@ shortBody_isMalformed_test_() ->
         %% This client skips these answers, or all but their first field.
         not lists:any(
             fun(Prefix) -> is_prefix(Prefix, File) end,
-            ["answer-status", "answer-readiness", "answer-config", "answer-events"]
+            ["answer-" ++ It || It <- ["status", "readiness", "config", "events", "measure"]]
         )
     ].
 
