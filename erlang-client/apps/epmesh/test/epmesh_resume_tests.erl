@@ -18,8 +18,8 @@ outages_belowTheTickTime_loseNoStreamAndNoByte_test() ->
 mutants_areCaught_test_() ->
     Mutants = [
         {epmesh_cable_choice, "false}) -> broken", "false}) -> ended"},
-        {epmesh_cable_choice, "become(silent, [], S#resume{silent_since = Now})",
-            "{[], S#resume{silent_since = Now}}"},
+        {epmesh_cable_choice, "become(silent, [], S#choice{silent_since = Now})",
+            "{[], S#choice{silent_since = Now}}"},
         {epmesh_redial_schedule, "true -> reset_backoff(Id, Now, Now,",
             "true -> reset_backoff(Id, Now, infinity,"},
         {epmesh_redial_schedule, "Now + pause(Key, Now - Since)}", "Now + 1 + 0 * Since}"}
