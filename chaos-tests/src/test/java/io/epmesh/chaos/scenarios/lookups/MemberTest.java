@@ -266,9 +266,10 @@ final class MemberTest {
                 io:write(epmesh:names()), halt().\
                 """
                         .formatted(2 * HANG_MILLIS);
-        String command = "EPMESH_PEER=%s,backup.test erl -noinput -eval '%s'";
+        String peers = h1.address() + ",backup.test";
 
-        assertThat(shell(h3, command.formatted(h1.address(), script))).isEqualTo("[]");
+        assertThat(shell(h3, "EPMESH_PEER=%s erl -noinput -eval '%s'".formatted(peers, script)))
+                .isEqualTo("[]");
     }
 
     @Test
