@@ -1,5 +1,6 @@
 package io.epmesh.cli.nodes;
 
+import io.epmesh.addon.relay.api.ForwardedPort;
 import io.epmesh.addon.relay.api.RelayClient;
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshClientException;
@@ -31,9 +32,12 @@ record PeerRoutes(
     /// Probes the node through sessions that the peer turns into cables. A route that is found has
     /// the peer's address, and only the Erlang client can use it.
     NodeRoute throughSession() throws IOException, MeshClientException, NoShellException {
-        try (CablePort port = CablePort.open(peer, node, timeout)) {
+        try (ForwardedPort port = ForwardedPort.open(peer, node.toString(), timeout)) {
             HandshakeResult answer = probe(port.address());
-            port.checkFailure();
+            Optional<MeshClientException> failure = port.failure();
+            if (failure.isPresent()) {
+                throw failure.get();
+            }
             return route(peer, answer);
         } catch (MeshClientException.Unreachable e) {
             return new NodeRoute.Missing(

@@ -19,7 +19,7 @@ public final class ForwardedPort implements AutoCloseable {
     private final InetSocketAddress peer;
     private final CableCalls.Connect request;
     private final Duration timeout;
-    private volatile Optional<String> failure = Optional.empty();
+    private volatile Optional<MeshClientException> failure = Optional.empty();
 
     private ForwardedPort(InetSocketAddress peer, String node, Duration timeout)
             throws IOException {
@@ -43,9 +43,9 @@ public final class ForwardedPort implements AutoCloseable {
         return new InetSocketAddress(listener.getInetAddress(), listener.getLocalPort());
     }
 
-    /// {@return why the last connection did not reach the node} It is set before that connection is
-    /// closed.
-    public Optional<String> failure() {
+    /// {@return why a connection did not reach the node} It is set before that connection is closed.
+    /// Later connections are then closed at once, so that a probe does not wait twice.
+    public Optional<MeshClientException> failure() {
         return failure;
     }
 
@@ -56,25 +56,31 @@ public final class ForwardedPort implements AutoCloseable {
                 Thread.ofVirtual().name("forwarded-to-node").start(() -> serve(caller));
             }
         } catch (IOException e) {
-            failure = Optional.of(String.valueOf(e.getMessage()));
+            if (!listener.isClosed()) {
+                failure = Optional.of(new MeshClientException.Unreachable(e.toString()));
+            }
         }
     }
 
     private void serve(Socket caller) {
         try (caller) {
-            try (MeshClient session =
-                    MeshClient.connect(
-                            peer.getAddress().getHostAddress(), peer.getPort(), timeout)) {
-                var _ = session.ask(CableCalls.CONNECT, request);
-                failure = Optional.empty();
-                Socket cable = session.asCable();
-                Thread.ofVirtual().name("forwarded-from-node").start(() -> copy(cable, caller));
-                copy(caller, cable);
-            } catch (MeshClientException e) {
-                failure = Optional.of(String.valueOf(e.getMessage()));
+            if (failure.isEmpty()) {
+                forward(caller);
             }
-        } catch (IOException e) {
-            failure = Optional.of(String.valueOf(e.getMessage()));
+        } catch (IOException _) {
+            // The connection broke, and the caller learns that from the close.
+        }
+    }
+
+    private void forward(Socket caller) throws IOException {
+        try (MeshClient session =
+                MeshClient.connect(peer.getAddress().getHostAddress(), peer.getPort(), timeout)) {
+            var _ = session.ask(CableCalls.CONNECT, request);
+            Socket cable = session.asCable();
+            Thread.ofVirtual().name("forwarded-from-node").start(() -> copy(cable, caller));
+            copy(caller, cable);
+        } catch (MeshClientException e) {
+            failure = Optional.of(e);
         }
     }
 

@@ -57,12 +57,13 @@ public final class PeerAccess implements AutoCloseable {
         return Optional.of(ports.getLast().address());
     }
 
-    /// {@return why the last connection to a port from `forward` did not reach its node}
+    /// {@return why a connection to a port from `forward` did not reach its node}
     public Optional<String> failureAt(InetSocketAddress port) {
         return ports.stream()
                 .filter(it -> it.address().equals(port))
                 .findAny()
-                .flatMap(ForwardedPort::failure);
+                .flatMap(ForwardedPort::failure)
+                .map(MeshClientException::getMessage);
     }
 
     @Override
