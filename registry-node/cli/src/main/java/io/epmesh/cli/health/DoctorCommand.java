@@ -101,9 +101,9 @@ public final class DoctorCommand implements Command {
         HostFacts facts = HostFacts.read(peer.terminal().environment());
         Path dataDir = Configuration.of(sources, facts).dataDir();
         Optional<PeerAccess> access = Optional.empty();
-        boolean isForwarded = isSet("EPMESH_VIA");
+        boolean isForwarded = peer.isForwarded();
         if (isForwarded || isSet("EPMESH_PEER")) {
-            try (MeshClient client = peer.connect(peer.timing().session())) {
+            try (MeshClient client = connect()) {
                 access = Optional.of(new PeerAccess(client, isForwarded, peer.timing().session()));
             } catch (MeshClientException e) {
                 String advice =
@@ -114,6 +114,11 @@ public final class DoctorCommand implements Command {
             }
         }
         return peer.doctor().node(name, peer.port(), access, dataDir, cookie);
+    }
+
+    /// Opens a session with the peer that a node with this environment would ask.
+    private MeshClient connect() throws ConfigurationException, MeshClientException {
+        return peer.isForwarded() ? peer.connect() : peer.connect(peer.timing().session());
     }
 
     private boolean isSet(String variable) {
@@ -150,7 +155,7 @@ public final class DoctorCommand implements Command {
         if (name.contains("@")) {
             return name;
         }
-        try (MeshClient client = peer.connect(peer.timing().session())) {
+        try (MeshClient client = connect()) {
             Optional<NodeEntry> known = client.lookup(name);
             if (known.isPresent()) {
                 return known.get().node().toString();

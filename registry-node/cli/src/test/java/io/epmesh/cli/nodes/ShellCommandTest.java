@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.api.config.ConfigurationKey;
+import io.epmesh.base.TestPorts;
 import io.epmesh.cli.Epmesh;
 import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.cli.terminal.Timings;
@@ -180,6 +181,22 @@ final class ShellCommandTest {
             assertThat(text()).contains("tls@localhost uses TLS, but");
             assertThat(run("shell", "nobody@localhost")).isEqualTo(1);
             assertThat(text()).contains("the mesh has no such node");
+        }
+    }
+
+    @Test
+    void forwardedPort_doctorOfANode_asksOnlyThatPeer() throws Exception {
+        String down = "127.0.0.1:" + TestPorts.reserve();
+        try (ServerSocket _ = node("a@localhost", CLEAR_TEXT)) {
+            environment.put("EPMESH_VIA", "127.0.0.1:" + peer.epmdPort());
+            environment.put("EPMESH_PEER", down);
+            assertThat(run("doctor", "a@localhost")).as(this::text).isZero();
+            assertThat(text()).contains("route through the peers: a@localhost answers there");
+
+            environment.put("EPMESH_VIA", down);
+            environment.remove("EPMESH_PEER");
+            assertThat(run("doctor", "a@localhost")).as(this::text).isEqualTo(1);
+            assertThat(text()).contains("no peer answers at EPMESH_VIA=" + down);
         }
     }
 
