@@ -5,22 +5,27 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The `erl` or `iex` that runs a remote shell. That of a release has no default boot file.
 ///
 /// @param program a name on the `PATH`, or a path; empty if there is none
 /// @param bootFlags what the program needs in order to boot, in the syntax of `ERL_AFLAGS`
-record ErlangRuntime(Optional<String> program, Optional<String> bootFlags) {
+/// @param isBeforeOtp25 whether it is known to be too old for the Erlang client
+record ErlangRuntime(Optional<String> program, Optional<String> bootFlags, boolean isBeforeOtp25) {
     /// @param name `erl` or `iex`
     /// @param path the value of `PATH`
     static ErlangRuntime find(String name, String path) throws IOException, NoShellException {
         Optional<Path> onPath = onPath(name, path);
-        Optional<Path> known = onPath.or(() -> onPath("erl", path));
+        Optional<Path> erl = onPath("erl", path);
+        boolean isOld = erl.isPresent() && hasOldErts(erl.get().toRealPath());
+        Optional<Path> known = onPath.or(() -> erl);
         Optional<Path> root =
                 known.isPresent() ? releaseOf(known.get().toRealPath()) : Optional.empty();
         if (root.isEmpty()) {
-            return new ErlangRuntime(onPath.map(_ -> name), Optional.empty());
+            return new ErlangRuntime(onPath.map(_ -> name), Optional.empty(), isOld);
         }
         Path version = currentVersion(root.get());
         Optional<String> ofRelease =
@@ -31,7 +36,26 @@ record ErlangRuntime(Optional<String> program, Optional<String> bootFlags) {
                         "-boot %s -boot_var RELEASE_LIB %2$s -boot_var SYSTEM_LIB_DIR %2$s"
                                 .formatted(
                                         ErlFlags.escaped(version.resolve("start_clean")),
-                                        ErlFlags.escaped(root.get().resolve("lib")))));
+                                        ErlFlags.escaped(root.get().resolve("lib")))),
+                isOld);
+    }
+
+    /// Whether `erl` is in `erts-VERSION/bin`, or in a `bin` next to such directories, and all
+    /// these versions are below 13, which is that of OTP 25.
+    private static boolean hasOldErts(Path erl) throws IOException {
+        Path home = erl.resolveSibling("..").normalize();
+        if (!Files.isReadable(home)) {
+            return false;
+        }
+        try (Stream<Path> children = Files.list(home)) {
+            List<String> versions =
+                    Stream.concat(Stream.of(home), children)
+                            .map(it -> String.valueOf(it.getFileName()))
+                            .filter(it -> it.startsWith("erts-"))
+                            .toList();
+            return !versions.isEmpty()
+                    && versions.stream().allMatch(it -> it.matches("erts-(\\d|1[0-2])\\..*"));
+        }
     }
 
     private static Optional<Path> onPath(String name, String path) {

@@ -188,7 +188,14 @@ public final class ShellCommand implements Command {
             PeerRoutes routes =
                     new PeerRoutes(
                             session.address(), node, cookie, inspector, peer.timing().session());
-            route = connect(shell, ways(session, node, entry), routes, entry, configuration);
+            route =
+                    connect(
+                            shell,
+                            ways(session, node, entry),
+                            routes,
+                            entry,
+                            configuration,
+                            runtime);
         }
         runtime.bootFlags().ifPresent(shell::addFlags);
         protocolFlags(node, route, configuration).ifPresent(shell::addFlags);
@@ -231,7 +238,8 @@ public final class ShellCommand implements Command {
             List<Way> ways,
             PeerRoutes routes,
             Optional<NodeEntry> entry,
-            Configuration configuration)
+            Configuration configuration,
+            ErlangRuntime runtime)
             throws NoShellException, ConfigurationException, MeshClientException, IOException {
         Path client = Path.of(System.getProperty(CLIENT, ""), "epmesh", "ebin").toAbsolutePath();
         List<String> reasons = new ArrayList<>();
@@ -240,10 +248,7 @@ public final class ShellCommand implements Command {
                     switch (way) {
                         case DIRECT -> direct(routes.node(), entry, configuration, routes.cookie());
                         case THROUGH_RELAY_PORT -> routes.throughRelayPort();
-                        case THROUGH_SESSION ->
-                                Files.isReadable(client.resolve("epmesh.app"))
-                                        ? routes.throughSession()
-                                        : withoutClient(client);
+                        case THROUGH_SESSION -> throughSession(routes, client, runtime);
                     };
             switch (route) {
                 case NodeRoute.Missing(String reason) -> reasons.add(reason);
@@ -260,7 +265,15 @@ public final class ShellCommand implements Command {
         throw new NoShellException(reasons.getFirst());
     }
 
-    private static NodeRoute withoutClient(Path client) {
+    private static NodeRoute throughSession(PeerRoutes routes, Path client, ErlangRuntime runtime)
+            throws NoShellException, MeshClientException, IOException {
+        if (runtime.isBeforeOtp25()) {
+            return new NodeRoute.Missing(
+                    "a shell through the peer needs OTP 25 or newer. Put such an erl on the PATH");
+        }
+        if (Files.isReadable(client.resolve("epmesh.app"))) {
+            return routes.throughSession();
+        }
         return new NodeRoute.Missing(
                 "a shell through the peer needs the Erlang client, but %s is missing or unreadable"
                                 .formatted(client)

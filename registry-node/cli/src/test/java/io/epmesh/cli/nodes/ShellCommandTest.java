@@ -212,6 +212,24 @@ final class ShellCommandTest {
         assertThat(text()).contains("Set remote-access = true");
     }
 
+    /// The shell then takes the next way, if there is one.
+    @ParameterizedTest
+    @CsvSource({"bin, erts-12.3, 1", "erts-12.3/bin, erts-12.3, 1", "bin, erts-13.1, 0"})
+    void runtimeBeforeOtp25_isNotSentThroughThePeer(String bin, String erts, int exitCode)
+            throws Exception {
+        Path root = directory.resolve("erlang");
+        Files.createDirectories(root.resolve(erts));
+        Path erl = Files.createFile(Files.createDirectories(root.resolve(bin)).resolve("erl"));
+        assertThat(erl.toFile().setExecutable(true)).isTrue();
+        environment.put("PATH", root.resolve(bin).toString());
+        installClient();
+        try (ServerSocket _ = node("a@localhost", CLEAR_TEXT)) {
+            environment.put("EPMESH_VIA", "127.0.0.1:" + peer.epmdPort());
+            assertThat(run("shell", "a@localhost", "--print")).isEqualTo(exitCode);
+        }
+        assertThat(text()).contains(exitCode == 0 ? "epmesh_epmd" : "needs OTP 25 or newer");
+    }
+
     @Test
     void runtimeOfARelease_getsItsBootFile_orNamesTheReleasesOwnCommand() throws Exception {
         Path root = directory.toRealPath().resolve("app");

@@ -43,8 +43,8 @@ public final class ForwardedPort implements AutoCloseable {
         return new InetSocketAddress(listener.getInetAddress(), listener.getLocalPort());
     }
 
-    /// {@return why a connection did not reach the node} It is set before that connection is closed.
-    /// Later connections are then closed at once, so that a probe does not wait twice.
+    /// {@return why a connection did not reach the node} It is set before that connection is
+    /// closed. Later connections are then closed at once, so that a probe does not wait twice.
     public Optional<MeshClientException> failure() {
         return failure;
     }
