@@ -32,7 +32,7 @@ record UnreachableHosts(int epmdPort, Inspector inspector, CheckResults results)
             results.note(
                     "unreachable hosts",
                     "gossip works, but nodes of this host cannot connect to nodes on " + hosts,
-                    "nodes on two hosts that can only dial out cannot reach each other, and global then disconnects them from the others; use a VPN, or start all nodes with -connect_all false");
+                    "if a firewall is the cause, open the ports of their nodes. Nodes on two hosts that can only dial out cannot reach each other, and global then disconnects them from the others; use a VPN, or start all nodes with -connect_all false");
         }
     }
 
