@@ -57,7 +57,15 @@ public final class PeerDns implements AutoCloseable {
     void start(int epmdPort, Duration refresh) throws IOException {
         MappedHosts mapped = new MappedHosts(aliases, epmdPort);
         ResolverFiles files =
-                new ResolverFiles(configuration.dataDir(), mesh, mapped, onBug, refresh);
+                new ResolverFiles(
+                        configuration.dataDir(),
+                        configuration.isDefault(ConfigurationKey.HOST_NAME)
+                                ? List.of()
+                                : configuration.host().names(),
+                        mesh,
+                        mapped,
+                        onBug,
+                        refresh);
         Optional<DnsServer> server =
                 listen(() ->
                         new Responder(

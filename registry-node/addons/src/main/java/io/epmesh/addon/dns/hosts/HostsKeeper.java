@@ -80,6 +80,7 @@ final class HostsKeeper {
         }
     }
 
+    private final List<String> configuredNames;
     private final MeshView mesh;
     private final MappedHosts mapped;
     private final TaskThread thread;
@@ -92,7 +93,7 @@ final class HostsKeeper {
 
     private Absent absent = new Absent(false, List.of());
     private Set<String> excluded = Set.of();
-    private Set<String> defaultNames = Set.of();
+    private Set<String> aliases = Set.of();
     private ResolvConf conf = ResolvConf.EMPTY;
 
     /// Whether a check's result or the system's settings have changed since the last selection.
@@ -100,14 +101,17 @@ final class HostsKeeper {
 
     private boolean hasQueuedChecks;
 
+    /// @param configuredNames the value of `host-name`; empty if that is not set
     /// @param workers runs the checks, which block
     /// @param writer writes the files; may block
     HostsKeeper(
+            List<String> configuredNames,
             MeshView mesh,
             MappedHosts mapped,
             TaskThread thread,
             Executor workers,
             Consumer<HostsSelection.Result> writer) {
+        this.configuredNames = List.copyOf(configuredNames);
         this.mesh = mesh;
         this.mapped = mapped;
         this.thread = thread;
@@ -133,8 +137,12 @@ final class HostsKeeper {
     /// Repeats all checks, because new resolver settings may change every result.
     void systemChanged(SystemResolver system) {
         excluded = system.ownNames();
-        defaultNames =
-                HostFacts.readNames().stream().map(DomainNames::lower).collect(Collectors.toSet());
+        List<String> defaults = HostFacts.readNames().stream().map(DomainNames::lower).toList();
+        aliases =
+                configuredNames.stream()
+                        .map(DomainNames::lower)
+                        .filter(it -> !defaults.contains(it))
+                        .collect(Collectors.toSet());
         conf = system.conf();
         isStale = true;
         checks.repeatAll();
@@ -185,7 +193,7 @@ final class HostsKeeper {
                         absent.addresses(),
                         absent.names(),
                         excluded,
-                        defaultNames,
+                        aliases,
                         conf);
         long start = System.nanoTime();
         checks.beginRound();

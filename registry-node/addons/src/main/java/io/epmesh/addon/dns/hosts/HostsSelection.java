@@ -59,14 +59,14 @@ public final class HostsSelection {
     /// @param isAbsent whether an address may belong to a peer that the table lacks
     /// @param absentNames the host names of peers that an earlier run knew, and the table lacks
     /// @param excluded names that never belong into the file
-    /// @param defaultNames the names that this host has if `host-name` is not set
+    /// @param aliases the names in `host-name` that this host would not have without that setting
     record Input(
             NameTable table,
             Map<String, HostNodes> nodes,
             Predicate<InetAddress> isAbsent,
             Set<String> absentNames,
             Set<String> excluded,
-            Set<String> defaultNames,
+            Set<String> aliases,
             ResolvConf conf) {}
 
     /// The selected hosts file, and the state of its checks. All names are in lower case.
@@ -168,7 +168,7 @@ public final class HostsSelection {
         Optional<Boolean> isKnown =
                 isSelf || !isCandidate(main) ? Optional.of(true) : resolves(main);
         for (String name : names) {
-            boolean isOwnAlias = isSelf && !mesh.defaultNames().contains(DomainNames.lower(name));
+            boolean isOwnAlias = isSelf && mesh.aliases().contains(DomainNames.lower(name));
             if (name.equals(main)
                     || isOwnAlias
                     || used.contains(name)

@@ -51,9 +51,11 @@ public final class ResolverFiles implements AutoCloseable {
 
     private record Wanted(ResolverFile file, String text) {}
 
+    /// @param configuredNames the value of `host-name`; empty if that is not set
     /// @param refresh how often the files are checked, usually [#REFRESH]
     public ResolverFiles(
             Path dataDir,
+            List<String> configuredNames,
             MeshView mesh,
             MappedHosts mapped,
             Consumer<Throwable> onBug,
@@ -71,7 +73,7 @@ public final class ResolverFiles implements AutoCloseable {
         // Platform threads, because a native resolver call would pin the carrier of a virtual
         // thread.
         Executor workers = Thread.ofPlatform().name("host-check").daemon()::start;
-        hosts = new HostsKeeper(mesh, mapped, thread, workers, this::write);
+        hosts = new HostsKeeper(configuredNames, mesh, mapped, thread, workers, this::write);
     }
 
     /// Call this when the names or the peers of the mesh have changed. Any thread.

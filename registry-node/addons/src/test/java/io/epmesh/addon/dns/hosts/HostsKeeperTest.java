@@ -28,6 +28,7 @@ class HostsKeeperTest {
     private final TaskThread thread = new TaskThread("resolver-files", bugs::add);
     private final HostsKeeper keeper =
             new HostsKeeper(
+                    List.of(),
                     view,
                     new MappedHosts(new HostAliases(), 1),
                     thread,

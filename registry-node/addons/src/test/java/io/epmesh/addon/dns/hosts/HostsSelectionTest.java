@@ -270,7 +270,7 @@ class HostsSelectionTest {
                         isAbsent,
                         absentNames,
                         Set.of("h1"),
-                        Set.of("h1", "h1.corp.test"),
+                        Set.of("old", "h1.old.test", "known"),
                         conf);
         HostsSelection.Result last = HostsKeeper.State.of(file, resolved).selection();
         HostsSelection.Result result =
