@@ -4,6 +4,16 @@
 
 : "${root:?}"
 
+# Writes the sources that patch $1 changes to the tree $2, and lists them in $2/patched. Prints the
+# reason if it fails.
+patched_sources() {
+    "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 "$root/bin/test-lib/Patch.java" \
+        "$root" "$2" "$1" >"$2/patched" || {
+        echo "does not apply"
+        return 1
+    }
+}
+
 # Copies the program in directory $2 to $3, and replaces the classes whose sources patch $1 changes.
 # Prints the reason if it fails. javac copies a constant into the classes that use it, so a patch
 # that changes one must change these too. $4 may name a further jar to compile with.
@@ -19,14 +29,8 @@ patched_app() {
 patched_in() {
     local work=$1 patch=$2 from=$3 to=$4 module source sources=()
     build_copy "$from" "$to" || return
-    mapfile -t sources < <(sed -n 's:^--- a/::p' "$patch")
-    for source in "${sources[@]}"; do
-        mkdir -p "$work/$(dirname "$source")" && cp "$root/$source" "$work/$source" || return
-    done
-    (cd "$work" && git apply "$patch") || {
-        echo "does not apply"
-        return 1
-    }
+    patched_sources "$patch" "$work" || return
+    mapfile -t sources <"$work/patched"
     # Together, because the patched sources may need each other.
     (cd "$work" && "$JAVA_HOME/bin/javac" -nowarn -proc:none -d classes -cp "$from/*${5:+:$5}" \
         "${sources[@]}") || {
