@@ -9,14 +9,17 @@ import io.epmesh.addon.relay.TunnelKey;
 import io.epmesh.addon.tls.NodeTls;
 import io.epmesh.api.config.Configuration;
 import io.epmesh.api.config.PortBase;
+import io.epmesh.api.config.Setting;
 import io.epmesh.api.disk.UnwrittenFile;
 import io.epmesh.base.threads.Deadlines;
 import io.epmesh.core.Core;
 import io.epmesh.core.Lifetime;
 import io.epmesh.core.LookupParts;
 import io.epmesh.core.RegistryParts;
+import io.epmesh.core.epmd.EpmdDirectory;
 import io.epmesh.core.mesh.DataDirectory;
 import io.epmesh.core.mesh.Replication;
+import io.epmesh.core.session.SessionHooks;
 import io.epmesh.epmd.EpmdServer;
 import io.epmesh.gossip.transport.MeshKey;
 import java.io.IOException;
@@ -32,7 +35,7 @@ import java.util.function.Consumer;
 
 /// Runs one peer from start to end: the [Core] and the four add-ons. It answers EPMD first, and
 /// joins the mesh afterwards.
-public final class Daemon {
+public final class Daemon implements Core.Hooks {
     private static final Logger LOG = System.getLogger(Daemon.class.getName());
 
     private final Configuration configuration;
@@ -82,14 +85,7 @@ public final class Daemon {
         relay = new RelayAddon(registry, lookups.resolver(), tunnelKey);
         dns = new PeerDns(configuration, replication, lookups.aliases(), onBug);
         replication.onPublished((_, _) -> dns.changed());
-        Core.Hooks hooks =
-                new Core.Hooks(
-                        relay.sessions(),
-                        relay.cables()::open,
-                        this::files,
-                        dns::withBoundAddress,
-                        relay::disconnect);
-        core = new Core(registry, lookups, checked.operator(), hooks, lifetime);
+        core = new Core(registry, lookups, checked.operator(), this, lifetime);
         AccessReview review = new AccessReview(lookups.peers(), core.sessions, relay.cables());
         replication.onPublished((_, _) -> review.published(replication.table()));
     }
@@ -125,11 +121,32 @@ public final class Daemon {
         return lifetime.await(this::close);
     }
 
-    private Core.NodeFiles files(Optional<String> host) {
+    @Override
+    public SessionHooks sessions() {
+        return relay.sessions();
+    }
+
+    @Override
+    public EpmdDirectory.RelayPorts relayPorts() {
+        return relay.cables();
+    }
+
+    @Override
+    public Core.NodeFiles files(Optional<String> host) {
         boolean isPending = dns.isPending(host); // first, so that a recovered file is not listed
         List<UnwrittenFile> unwritten = new ArrayList<>(dns.unwritten());
         tls.unwritten().ifPresent(unwritten::add);
         return new Core.NodeFiles(isPending, dns.omittedHosts(), unwritten);
+    }
+
+    @Override
+    public List<Setting> correct(List<Setting> settings) {
+        return dns.withBoundAddress(settings);
+    }
+
+    @Override
+    public void left() {
+        relay.disconnect();
     }
 
     private void signalled() {

@@ -12,7 +12,6 @@ import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.core.epmd.EpmdDirectory;
 import io.epmesh.core.epmd.EpmdStarter;
 import io.epmesh.core.local.DefaultHostNames;
-import io.epmesh.core.lookup.Resolution;
 import io.epmesh.core.mesh.Convergence;
 import io.epmesh.core.mesh.HostNamePropagation;
 import io.epmesh.core.mesh.MappingCheck;
@@ -26,24 +25,18 @@ import io.epmesh.core.session.SessionAccess;
 import io.epmesh.core.session.SessionHooks;
 import io.epmesh.epmd.EpmdServer;
 import io.epmesh.gossip.discovery.JoinProblem;
-import io.epmesh.names.NodeEntry;
 import io.netty.channel.Channel;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
-import java.util.function.Function;
-import java.util.function.UnaryOperator;
 
 /// The registry of one peer: its EPMD port, its sessions and its part in the mesh. It knows the
 /// add-ons only through [Hooks]. The thread that starts the peer also closes it.
-public final class Core {
+public final class Core implements ReplicatedMesh.ThisPeer {
     /// Time for a leaving peer's last messages to reach the others.
     private static final long LEAVE_GRACE_MILLIS = 300;
 
@@ -57,18 +50,22 @@ public final class Core {
     private static final Duration EPMD_STOP = Duration.ofSeconds(5);
 
     /// What the core asks of the add-ons.
-    ///
-    /// @param relayPort opens a listener at an address that leads to a node, and returns its port
-    /// @param files takes the host that a client waits for; empty: those of all peers
-    /// @param settings corrects what `config show` prints
-    /// @param left runs after this peer has left the mesh
-    public record Hooks(
-            SessionHooks sessions,
-            BiFunction<Resolution.ViaRelay, InetAddress, CompletionStage<Optional<Integer>>>
-                    relayPort,
-            Function<Optional<String>, NodeFiles> files,
-            UnaryOperator<List<Setting>> settings,
-            Runnable left) {}
+    public interface Hooks {
+        SessionHooks sessions();
+
+        EpmdDirectory.RelayPorts relayPorts();
+
+        /// Reports on the files that the add-ons write.
+        ///
+        /// @param host the host that a client waits for; empty: those of all peers
+        NodeFiles files(Optional<String> host);
+
+        /// Corrects the settings that `config show` prints.
+        List<Setting> correct(List<Setting> settings);
+
+        /// Called after this peer has left the mesh.
+        void left();
+    }
 
     /// The state of the files that add-ons write for nodes; see [Readiness].
     public record NodeFiles(
@@ -102,9 +99,7 @@ public final class Core {
         this.hooks = hooks;
         this.lifetime = lifetime;
         Replication replication = registry.replication();
-        propagation =
-                registry.hostNamePropagation(
-                        () -> hooks.files().apply(Optional.empty()).hostsPending());
+        propagation = registry.hostNamePropagation(hooks);
         defaultNames =
                 configuration.isDefault(ConfigurationKey.HOST_NAME)
                         ? Optional.of(
@@ -117,17 +112,16 @@ public final class Core {
                         mesh,
                         hooks.sessions(),
                         this::welcome,
-                        () -> hooks.settings().apply(registry.network().settings()),
+                        this::settings,
                         new SessionAccess(
                                 Core::isLocal, lookups.access()::admitsMeshReader, operator));
         EpmdDirectory directory =
                 new EpmdDirectory(
                         lookups.resolver(),
-                        replication::table,
-                        hooks.relayPort(),
+                        mesh,
+                        hooks.relayPorts(),
                         lookups.unmapped(),
-                        registry.waits()::needed,
-                        mesh::pendingName,
+                        registry.waits(),
                         lifetime::killRequested);
         epmdStarter =
                 new EpmdStarter(
@@ -151,29 +145,26 @@ public final class Core {
                         registry.nodes(),
                         registry.waits(),
                         registry.deadlines());
-        int version = NodeEntry.Protocol.UNREGISTERED.highestVersion();
-        MappingCheck mappingCheck =
-                new MappingCheck(replication::table, it -> registry.handshake().ask(it, version));
         return new ReplicatedMesh(
                 replication.published(),
                 lookups.resolver(),
-                replication::running,
+                replication,
                 new Convergence(
                         replication::table,
                         reach -> replication.running().statuses(reach),
                         registry.network()::report),
-                new ReplicatedMesh.ThisPeer(
-                        task -> Thread.ofVirtual().name("resolve").start(task),
-                        this::readiness,
-                        pending::await,
-                        mappingCheck::leadsTo,
-                        this::left,
-                        () -> registry.schedule(lifetime::stop, LEAVE_GRACE_MILLIS)));
+                pending,
+                new MappingCheck(registry.handshake()),
+                this);
     }
 
     private Welcome welcome() {
         String peer = registry.replication().identity().peer().toString();
         return Welcome.of(peer, configuration.gossip().meshName(), SoftwareVersion.text());
+    }
+
+    private List<Setting> settings() {
+        return hooks.correct(registry.network().settings());
     }
 
     private static boolean isLocal(Channel channel) {
@@ -241,9 +232,10 @@ public final class Core {
         }
     }
 
-    private Readiness readiness(Optional<String> host) {
+    @Override
+    public Readiness readiness(Optional<String> host) {
         boolean hasJoined = registry.replication().hasJoined();
-        NodeFiles files = hooks.files().apply(host);
+        NodeFiles files = hooks.files(host);
         List<UnwrittenFile> unwritten = new ArrayList<>(files.unwritten());
         unwritten.addAll(registry.replication().unwritten());
         registry.adoption().unwritten().ifPresent(unwritten::add);
@@ -260,10 +252,16 @@ public final class Core {
                 .withConfigurationProblems(sessions.problems());
     }
 
-    private void left() {
+    @Override
+    public void left() {
         registry.replication().left();
         sessions.stoppingNodes().announceLeft();
-        registry.schedule(hooks.left(), 0);
+        registry.schedule(hooks::left, 0);
+    }
+
+    @Override
+    public void stopSoon() {
+        registry.schedule(lifetime::stop, LEAVE_GRACE_MILLIS);
     }
 
     /// Ends the thread of the EPMD port. Close its server first.

@@ -21,7 +21,6 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -88,7 +87,7 @@ public record RegistryParts(
 
     /// Creates the tracker of the startup phase in which this peer waits for the others to learn of
     /// its host. Call this once, before gossip starts.
-    HostNamePropagation hostNamePropagation(BooleanSupplier hostsPending) {
+    HostNamePropagation hostNamePropagation(Core.Hooks hooks) {
         return new HostNamePropagation(
                 replication.previouslyKnownPeers(),
                 () -> {
@@ -98,7 +97,7 @@ public record RegistryParts(
                     return new HostNamePropagation.Facts(
                             hasJoined,
                             table.descriptions().minus(table.snapshot().self()).keySet(),
-                            hostsPending.getAsBoolean());
+                            hooks.files(Optional.empty()).hostsPending());
                 },
                 System::nanoTime);
     }

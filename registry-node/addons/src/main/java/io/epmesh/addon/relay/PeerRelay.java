@@ -21,6 +21,7 @@ import io.epmesh.api.config.RelayMode;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.network.PortRange;
 import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.core.epmd.EpmdDirectory;
 import io.epmesh.core.lookup.Lookup;
 import io.epmesh.core.lookup.Resolution;
 import io.epmesh.core.lookup.Resolver;
@@ -50,7 +51,7 @@ import java.util.function.Supplier;
 /// Some features need a relay even if it is configured off: connections to nodes on hosts without
 /// an epmd, connections for clients of a forwarded port, and listing the cables of other relays.
 /// For these, a relay without a tunnel port starts on first use.
-public final class PeerRelay implements AutoCloseable {
+public final class PeerRelay implements EpmdDirectory.RelayPorts, AutoCloseable {
     private static final Logger LOG = System.getLogger(PeerRelay.class.getName());
 
     private final Configuration configuration;
@@ -238,9 +239,7 @@ public final class PeerRelay implements AutoCloseable {
                         port.map(it -> new Endpoint(address, it, obstacle.isEmpty(), outage)));
     }
 
-    /// Opens a listener that leads to a node, for a client whose name is not known yet.
-    ///
-    /// @return its port; empty if none can be opened, which is logged
+    @Override
     public CompletionStage<Optional<Integer>> open(
             Resolution.ViaRelay target, InetAddress listenOn) {
         return open(target, listenOn, Optional.empty(), NotResumableReason.SOURCE_WITHOUT_CLIENT);

@@ -16,10 +16,12 @@ import io.epmesh.api.config.Sources;
 import io.epmesh.core.epmd.EpmdDirectory;
 import io.epmesh.core.epmd.UnmappedNodes;
 import io.epmesh.core.local.LocalNodes;
+import io.epmesh.core.local.NameWaits;
 import io.epmesh.core.local.Nodes;
 import io.epmesh.core.lookup.Resolver;
 import io.epmesh.core.lookup.Resolvers;
 import io.epmesh.core.lookup.ThisHost;
+import io.epmesh.core.mesh.FakeMesh;
 import io.epmesh.epmd.protocol.NamedPort;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.PortInfo;
@@ -32,6 +34,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -246,12 +249,11 @@ class RelayedLookupTest {
         directory =
                 new EpmdDirectory(
                         resolver,
-                        () -> mesh.table(1),
-                        relay::open,
+                        FakeMesh.following(mesh),
+                        relay,
                         new UnmappedNodes(
                                 HANG, _ -> true, _ -> false, (_, _) -> new CompletableFuture<>()),
-                        _ -> CompletableFuture.completedStage(null),
-                        _ -> Optional.empty(),
+                        new NameWaits(nodes, _ -> {}, _ -> Duration.ZERO),
                         () -> {});
     }
 }

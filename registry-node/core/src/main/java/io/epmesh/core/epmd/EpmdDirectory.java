@@ -1,8 +1,10 @@
 package io.epmesh.core.epmd;
 
+import io.epmesh.core.local.NameWaits;
 import io.epmesh.core.lookup.Lookup;
 import io.epmesh.core.lookup.Resolution;
 import io.epmesh.core.lookup.Resolver;
+import io.epmesh.core.mesh.Mesh;
 import io.epmesh.epmd.protocol.NamedPort;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.PortInfo;
@@ -17,38 +19,38 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
-import java.util.function.Function;
-import java.util.function.Supplier;
 
 /// Gives the EPMD server's lookups to the [Resolver]. Called on the EPMD event loop, never blocks.
 ///
-/// @param table supplies the current name table
-/// @param relay opens a listener at an address, and returns its port
-/// @param learnName asks a new node of this host for its full name, and completes when it has
-///   answered or failed to
-/// @param pendingName see [io.epmesh.core.mesh.Mesh#pendingName]
 /// @param onStop run when an epmd client stops this peer
 public record EpmdDirectory(
         Resolver resolver,
-        Supplier<NameTable> table,
-        BiFunction<Resolution.ViaRelay, InetAddress, CompletionStage<Optional<Integer>>> relay,
+        Mesh mesh,
+        RelayPorts relay,
         UnmappedNodes unmapped,
-        Function<String, CompletionStage<Void>> learnName,
-        Function<String, Optional<CompletionStage<Void>>> pendingName,
+        NameWaits waits,
         Runnable onStop)
         implements Directory {
+    public interface RelayPorts {
+        /// Opens a listener that leads to a node, for a client whose name is not known yet.
+        ///
+        /// @return its port; empty if none can be opened, which is logged
+        CompletionStage<Optional<Integer>> open(Resolution.ViaRelay target, InetAddress listenOn);
+    }
+
+    private NameTable table() {
+        return mesh.history().table();
+    }
 
     @Override
     public Optional<PortInfo> lookup(NodeName name, InetAddress remote, InetAddress local) {
         return answer(
-                resolver.resolve(
-                        new Lookup.Epmd(name, Optional.empty(), remote, local), table.get()));
+                resolver.resolve(new Lookup.Epmd(name, Optional.empty(), remote, local), table()));
     }
 
     @Override
     public boolean redirects(InetAddress remote, InetAddress local) {
-        return resolver.mayRedirect(remote, local, table.get());
+        return resolver.mayRedirect(remote, local, table());
     }
 
     @Override
@@ -58,7 +60,7 @@ public record EpmdDirectory(
 
     private Optional<CompletionStage<Void>> pending(NodeName name, InetAddress remote) {
         return name.isFull() && resolver.answersFullNames(remote)
-                ? pendingName.apply(name.value())
+                ? mesh.pendingName(name.value())
                 : Optional.empty();
     }
 
@@ -74,7 +76,7 @@ public record EpmdDirectory(
         Lookup.Epmd request =
                 new Lookup.Epmd(name, registered.map(Registration::info), remote, local);
         return pending(name, remote)
-                .orElseGet(() -> learnName.apply(name.value()))
+                .orElseGet(() -> waits.needed(name.value()))
                 .thenCompose(_ -> resolve(request))
                 .thenCompose(it -> redirect(it, local));
     }
@@ -82,7 +84,7 @@ public record EpmdDirectory(
     /// Resolves a lookup. If it arrived at an alias (a loopback address that stands for another
     /// host) and the mesh does not know the node, this also asks that host's own epmd.
     private CompletionStage<Resolution> resolve(Lookup.Epmd request) {
-        NameTable now = table.get();
+        NameTable now = table();
         Resolution known = resolver.resolve(request, now);
         return resolver.aliasedHost(request.local())
                 .filter(_ -> known instanceof Resolution.Unknown && !request.name().isFull())
@@ -92,7 +94,7 @@ public record EpmdDirectory(
 
     private CompletionStage<Optional<PortInfo>> redirect(Resolution resolution, InetAddress local) {
         return resolution instanceof Resolution.ViaRelay via
-                ? relay.apply(via, local).thenApply(port -> port.map(via.info()::withPort))
+                ? relay.open(via, local).thenApply(port -> port.map(via.info()::withPort))
                 : CompletableFuture.completedFuture(answer(resolution));
     }
 
@@ -120,7 +122,7 @@ public record EpmdDirectory(
         return Optional.of(
                 hosts.stream()
                         .sorted()
-                        .flatMap(table.get()::winnersOf)
+                        .flatMap(table()::winnersOf)
                         .filter(it ->
                                 aliased.isPresent() || it.source() != NodeEntry.Source.MAPPING)
                         .filter(it -> listed.add(it.node().name()))
@@ -130,7 +132,7 @@ public record EpmdDirectory(
 
     @Override
     public Optional<CompletionStage<List<NamedPort>>> moreNamesAt(InetAddress local) {
-        return resolver.aliasedHost(local).flatMap(host -> unmapped.names(host, table.get()));
+        return resolver.aliasedHost(local).flatMap(host -> unmapped.names(host, table()));
     }
 
     /// The host part implied by registering at an address of the mesh host. Empty for other

@@ -1,6 +1,7 @@
 package io.epmesh.core.mesh;
 
 import io.epmesh.base.network.Addresses;
+import io.epmesh.epmd.handshake.DistributionHandshake;
 import io.epmesh.epmd.handshake.HandshakeResult;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
@@ -10,27 +11,20 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
-import java.util.function.Supplier;
 
 /// Finds out whether a node's mapping leads to a client, or to another node with the same name. A
 /// client behind a forwarded port cannot tell that itself. Thread-safe.
 ///
 /// The creation of the node at the mapped port decides. If the node does not reveal it, as with
 /// TLS, or may not be asked, the client must have connected from the mapped address.
-///
-/// @param handshake identifies the node at a port
-public record MappingCheck(
-        Supplier<NameTable> table,
-        Function<InetSocketAddress, CompletionStage<HandshakeResult>> handshake) {
+public record MappingCheck(DistributionHandshake handshake) {
     /// A node that claims a mapping.
     ///
     /// @param source the address from which it has connected to this peer
     public record Client(FullName node, long creation, InetAddress source) {}
 
     /// {@return a stage that completes by the deadline of a handshake}
-    public CompletionStage<Boolean> leadsTo(Client client) {
-        NameTable now = table.get();
+    CompletionStage<Boolean> leadsTo(Client client, NameTable now) {
         Optional<NodeEntry> mapping =
                 now.lookup(client.node()).filter(it -> it.source() == NodeEntry.Source.MAPPING);
         // A loopback address means the client's own host, and not this one.
@@ -49,8 +43,9 @@ public record MappingCheck(
         if (!mayAsk) {
             return CompletableFuture.completedStage(isSameAddress);
         }
+        var target = new InetSocketAddress(address.get(), mapping.orElseThrow().port());
         return handshake
-                .apply(new InetSocketAddress(address.get(), mapping.orElseThrow().port()))
+                .ask(target, NodeEntry.Protocol.UNREGISTERED.highestVersion())
                 .thenApply(result -> isClient(result, client, isSameAddress));
     }
 

@@ -58,12 +58,17 @@ import java.util.stream.StreamSupport;
 
 /// This peer's [Mesh]: reads from the published table, writes to gossip. Thread-safe.
 public final class ReplicatedMesh implements Mesh {
+    /// Runs slow work, such as the lookup of a host name, which may take seconds.
+    private static final Executor BACKGROUND =
+            task -> Thread.ofVirtual().name("resolve").start(task);
+
     private final Published published;
     private final Resolver resolver;
-    private final Supplier<Gossip> gossip;
+    private final Replication replication;
     private final SharedQuery<Status> statuses;
     private final SharedQuery<Status> statusesNearby;
-
+    private final PendingNames pendingNames;
+    private final MappingCheck mappingCheck;
     private final ThisPeer self;
 
     /// Clients poll the list of peers, so a peer's names are counted only once after each change.
@@ -83,40 +88,32 @@ public final class ReplicatedMesh implements Mesh {
             Supplier<EventHistory> events,
             UnaryOperator<Runnable> onChange) {}
 
-    /// The parts of this peer that are not replicated.
-    ///
-    /// @param hostLookups looks up host names, which may take seconds
-    /// @param readiness see [Mesh#readiness]
-    /// @param pendingName see [Mesh#pendingName]
-    /// @param mappingCheck see [Mesh#mappingLeadsTo]
-    /// @param left called when this peer has left the mesh
-    /// @param stop stops the peer, soon
-    public record ThisPeer(
-            Executor hostLookups,
-            Function<Optional<String>, Readiness> readiness,
-            Function<String, Optional<CompletionStage<Void>>> pendingName,
-            Function<MappingCheck.Client, CompletionStage<Boolean>> mappingCheck,
-            Runnable left,
-            Runnable stop) {}
+    /// The peer as a whole, which this package cannot refer to.
+    public interface ThisPeer {
+        /// See [Mesh#readiness].
+        Readiness readiness(Optional<String> host);
 
-    /// Creates the mesh view of a peer.
-    ///
-    /// @param gossip supplies the running instance, which is replaced when this peer takes a new
-    ///   identity
-    /// @param convergence checks whether the peers have the same data
+        /// Called when this peer has left the mesh.
+        void left();
+
+        void stopSoon();
+    }
+
     public ReplicatedMesh(
             Published published,
             Resolver resolver,
-            Supplier<Gossip> gossip,
+            Replication replication,
             Convergence convergence,
+            PendingNames pendingNames,
+            MappingCheck mappingCheck,
             ThisPeer self) {
         this.published = published;
         this.resolver = resolver;
-        this.gossip = gossip;
-
+        this.replication = replication;
         this.statuses = new SharedQuery<>(convergence::ask);
         this.statusesNearby = new SharedQuery<>(convergence::askNearby);
-
+        this.pendingNames = pendingNames;
+        this.mappingCheck = mappingCheck;
         this.self = self;
     }
 
@@ -155,7 +152,7 @@ public final class ReplicatedMesh implements Mesh {
 
     @Override
     public CompletionStage<Boolean> mappingLeadsTo(MappingCheck.Client client) {
-        return self.mappingCheck().apply(client);
+        return mappingCheck.leadsTo(client, table());
     }
 
     @Override
@@ -168,7 +165,7 @@ public final class ReplicatedMesh implements Mesh {
 
     @Override
     public Optional<CompletionStage<Void>> pendingName(String node) {
-        return self.pendingName().apply(node);
+        return pendingNames.await(node);
     }
 
     @Override
@@ -176,7 +173,8 @@ public final class ReplicatedMesh implements Mesh {
         if (isAlone()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        return gossip.get()
+        return replication
+                .running()
                 .catchUp(() -> !published.absent().get().isEmpty())
                 // Catching up fails if gossip is overloaded or restarts under a new identity. All
                 // other living peers then count as unconfirmed.
@@ -231,7 +229,7 @@ public final class ReplicatedMesh implements Mesh {
     /// from. Having joined is not enough, because a restarted peer counts as joined after some
     /// seconds even if it has reached nobody.
     private boolean hasCaughtUp() {
-        Gossip now = gossip.get();
+        Gossip now = replication.running();
         return now.hasCaughtUp() || (now.isOnlySeed() && published.absent().get().isEmpty());
     }
 
@@ -275,7 +273,7 @@ public final class ReplicatedMesh implements Mesh {
 
     @Override
     public Readiness readiness(Optional<String> host) {
-        return self.readiness().apply(host);
+        return self.readiness(host);
     }
 
     @Override
@@ -304,13 +302,12 @@ public final class ReplicatedMesh implements Mesh {
     @Override
     public CompletionStage<MappingGrowth> measure(MappingEdits edits) {
         return prepare(edits)
-                .thenApplyAsync(it -> gossip.get().measure(it.changes()), self.hostLookups());
+                .thenApplyAsync(it -> replication.running().measure(it.changes()), BACKGROUND);
     }
 
     /// A large batch takes milliseconds, which would delay lookups on the caller's event loop.
     private CompletionStage<PreparedEdits> prepare(MappingEdits edits) {
-        return CompletableFuture.supplyAsync(
-                () -> PreparedEdits.of(edits, table()), self.hostLookups());
+        return CompletableFuture.supplyAsync(() -> PreparedEdits.of(edits, table()), BACKGROUND);
     }
 
     @Override
@@ -336,7 +333,7 @@ public final class ReplicatedMesh implements Mesh {
                                         SystemResolver::resolve,
                                         SystemResolver.within(
                                                 SystemResolver.BRIEFLY, SystemResolver::resolve)),
-                        self.hostLookups())
+                        BACKGROUND)
                 .thenCompose(target -> put(request, target, dated));
     }
 
@@ -364,7 +361,7 @@ public final class ReplicatedMesh implements Mesh {
 
     @Override
     public CompletionStage<WriteOutcome> checkForget(String peer) {
-        return withTarget(peer, id -> gossip.get().checkForget(id));
+        return withTarget(peer, id -> replication.running().checkForget(id));
     }
 
     /// Runs an action on the peer that `name` stands for. A peer that is only remembered may be
@@ -393,18 +390,22 @@ public final class ReplicatedMesh implements Mesh {
 
     private CompletionStage<WriteOutcome> forget(PeerId peer) {
         return remembered(peer)
-                .map(it -> gossip.get().forget(peer, it.incarnation(), it.description().encode()))
-                .orElseGet(() -> gossip.get().forget(peer));
+                .map(it ->
+                        replication
+                                .running()
+                                .forget(peer, it.incarnation(), it.description().encode()))
+                .orElseGet(() -> replication.running().forget(peer));
     }
 
     @Override
     public CompletionStage<WriteOutcome> leave(CompletionStage<?> answered) {
-        return gossip.get()
+        return replication
+                .running()
                 .leave()
                 .thenApply(outcome -> {
                     if (outcome instanceof WriteOutcome.Done) {
-                        self.left().run();
-                        answered.thenRun(self.stop());
+                        self.left();
+                        answered.thenRun(self::stopSoon);
                     }
                     return outcome;
                 });
@@ -438,7 +439,7 @@ public final class ReplicatedMesh implements Mesh {
                 description.map(PeerDescription::version).orElse(""),
                 owner.stateVersion().incarnation(),
                 nameCounts.get(owner.entries(), NodeRegistration::count),
-                isSelf ? Optional.of(Duration.ZERO) : gossip.get().silence(owner.id()),
+                isSelf ? Optional.of(Duration.ZERO) : replication.running().silence(owner.id()),
                 isSelf,
                 description.map(PeerDescription::relayPort).orElse(0));
     }
@@ -464,6 +465,6 @@ public final class ReplicatedMesh implements Mesh {
     }
 
     private CompletionStage<WriteOutcome> write(List<MappingChange> changes) {
-        return gossip.get().write(changes);
+        return replication.running().write(changes);
     }
 }

@@ -7,11 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.api.config.StaticPort;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.core.local.LocalNodes;
+import io.epmesh.core.local.NameWaits;
 import io.epmesh.core.local.Nodes;
 import io.epmesh.core.local.PeerAddresses;
 import io.epmesh.core.lookup.Resolver;
 import io.epmesh.core.lookup.Resolvers;
 import io.epmesh.core.lookup.ThisHost;
+import io.epmesh.core.mesh.FakeMesh;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.names.Glob;
@@ -19,6 +21,7 @@ import io.epmesh.names.MeshState;
 import io.epmesh.names.PeerDescription;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -180,7 +183,7 @@ class EpmdDirectoryTest {
                                 peers::contains));
         return new EpmdDirectory(
                 resolver,
-                () -> mesh.table(1),
+                FakeMesh.following(mesh),
                 (_, _) -> {
                     throw new AssertionError("there is no relay");
                 },
@@ -189,8 +192,7 @@ class EpmdDirectoryTest {
                         _ -> true,
                         _ -> false,
                         (_, _) -> new CompletableFuture<>()),
-                _ -> CompletableFuture.completedStage(null),
-                _ -> Optional.empty(),
+                new NameWaits(nodes, _ -> {}, _ -> Duration.ZERO),
                 () -> heard.add("stop"));
     }
 

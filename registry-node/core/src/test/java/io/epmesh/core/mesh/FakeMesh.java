@@ -90,6 +90,16 @@ public class FakeMesh implements Mesh {
     /// Creates a mesh with the samples.
     public FakeMesh() {}
 
+    /// {@return a mesh whose name table is always the current one of peer 1 in `state`}
+    public static FakeMesh following(MeshState state) {
+        return new FakeMesh() {
+            @Override
+            public NameHistory history() {
+                return NameHistory.begin(1, state.table(1));
+            }
+        };
+    }
+
     /// {@return hooks that add nothing to a session}
     public SessionHooks hooks() {
         return new SessionHooks() {

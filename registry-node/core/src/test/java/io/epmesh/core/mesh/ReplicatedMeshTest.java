@@ -9,9 +9,11 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.epmesh.api.config.StaticPort;
 import io.epmesh.api.report.Readiness;
 import io.epmesh.core.local.LocalNodes;
+import io.epmesh.core.local.NameWaits;
 import io.epmesh.core.local.Nodes;
 import io.epmesh.core.lookup.Resolver;
 import io.epmesh.core.lookup.Resolvers;
+import io.epmesh.epmd.handshake.DistributionHandshake;
 import io.epmesh.epmd.protocol.Registration;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.gossip.WriteOutcome;
@@ -52,6 +54,8 @@ class ReplicatedMeshTest {
     private final MeshState mesh = new MeshState();
     private final AtomicInteger leaves = new AtomicInteger();
     private final AtomicInteger stops = new AtomicInteger();
+    private final DistributionHandshake handshake =
+            new DistributionHandshake(HANG, Optional::empty);
     private final LocalNodes nodes =
             new LocalNodes(new PeerDescription(4369, "1", "", List.of("h1"), List.of("10.0.0.1")));
 
@@ -82,6 +86,7 @@ class ReplicatedMeshTest {
 
     @AfterEach
     void close() {
+        handshake.close();
         replication.close();
     }
 
@@ -279,12 +284,10 @@ class ReplicatedMeshTest {
         assertDone(view.addMapping(request("c@10.0.0.7", Optional.empty(), 8003)));
 
         ReplicatedMesh written =
-                new ReplicatedMesh(
+                view(
                         replication.published(),
                         resolver(List.of(), nodes::entry),
-                        replication::running,
-                        convergence(replication::table),
-                        thisPeer());
+                        replication::table);
         assertThat(list(written.mappings()))
                 .extracting(entry -> entry.node() + " " + entry.address() + " " + entry.host())
                 .containsExactly(
@@ -324,30 +327,48 @@ class ReplicatedMeshTest {
     }
 
     private ReplicatedMesh view(List<StaticPort> rules, NameLookup.Own own) {
-        return new ReplicatedMesh(
+        return view(
                 new ReplicatedMesh.Published(
                         () -> NameHistory.begin(1, mesh.table(1)),
                         List::of,
                         () -> EventHistory.begin(1),
                         replication.published().onChange()),
                 resolver(rules, own),
-                replication::running,
-                convergence(() -> mesh.table(1)),
-                thisPeer());
+                () -> mesh.table(1));
+    }
+
+    private ReplicatedMesh view(
+            ReplicatedMesh.Published published, Resolver resolver, Supplier<NameTable> table) {
+        NameWaits waits = new NameWaits(nodes, _ -> {}, _ -> HANG);
+        return new ReplicatedMesh(
+                published,
+                resolver,
+                replication,
+                convergence(table),
+                new PendingNames(published, nodes, waits, _ -> HANG),
+                new MappingCheck(handshake),
+                new CountingPeer());
     }
 
     private Resolver resolver(List<StaticPort> rules, NameLookup.Own own) {
         return Resolvers.withoutRelay(rules, Resolvers.host(own, nodes::find));
     }
 
-    private ReplicatedMesh.ThisPeer thisPeer() {
-        return new ReplicatedMesh.ThisPeer(
-                Runnable::run,
-                _ -> new Readiness(true, List.of(), false, 0),
-                _ -> Optional.empty(),
-                _ -> CompletableFuture.completedStage(false),
-                leaves::incrementAndGet,
-                stops::incrementAndGet);
+    private final class CountingPeer implements ReplicatedMesh.ThisPeer {
+        @Override
+        public Readiness readiness(Optional<String> host) {
+            return new Readiness(true, List.of(), false, 0);
+        }
+
+        @Override
+        public void left() {
+            leaves.incrementAndGet();
+        }
+
+        @Override
+        public void stopSoon() {
+            stops.incrementAndGet();
+        }
     }
 
     private Convergence convergence(Supplier<NameTable> table) {
