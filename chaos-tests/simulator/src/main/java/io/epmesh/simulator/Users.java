@@ -12,10 +12,12 @@ import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.replica.Barrier;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
-import io.epmesh.names.NodeEntry.HostIs;
 import io.epmesh.names.NodeMapping;
-import io.epmesh.names.NodeRegistration;
 import io.epmesh.names.PeerDescription;
+import io.epmesh.names.PublishedNode;
+import io.epmesh.names.PublishedNode.EpmdFields;
+import io.epmesh.names.PublishedNode.Flag;
+import io.epmesh.names.PublishedNode.NodeAddresses;
 import io.epmesh.simulator.Event.Operation;
 import java.time.Duration;
 import java.time.Instant;
@@ -61,10 +63,10 @@ final class Users {
         FullName node = new FullName(operation.name(), operation.part());
         switch (operation.act()) {
             case REGISTER -> {
-                NodeRegistration registration = registration(operation, node, peer);
+                PublishedNode registration = registration(operation, node, peer);
                 mesh.own(peer, peer.own.plus(registration.key(), registration.encode()));
             }
-            case UNREGISTER -> mesh.own(peer, peer.own.minus(NodeRegistration.key(node.name())));
+            case UNREGISTER -> mesh.own(peer, peer.own.minus(PublishedNode.key(node.name())));
             case PUT -> {
                 NodeMapping mapping =
                         new NodeMapping(
@@ -133,22 +135,18 @@ final class Users {
         return Sides.parse(left, List.of("h1"));
     }
 
-    private NodeRegistration registration(Operation operation, FullName node, SimulatedPeer peer) {
-        return new NodeRegistration(
+    private PublishedNode registration(Operation operation, FullName node, SimulatedPeer peer) {
+        return new PublishedNode(
                 node.name(),
                 node.host(),
-                node.host().equals("h" + peer.number) ? HostIs.ASSUMED : HostIs.VERIFIED,
-                Optional.empty(),
-                operation.port(),
-                'M',
-                NodeEntry.Protocol.MODERN,
+                new NodeAddresses(Optional.empty(), Optional.empty()),
+                new EpmdFields(
+                        operation.port(),
+                        'M',
+                        NodeEntry.Protocol.MODERN,
+                        Bytes.copyOf(new byte[padding])),
                 operation.index(),
-                false,
                 Instant.ofEpochMilli(mesh.wall(peer)),
-                Bytes.copyOf(new byte[padding]),
-                false,
-                false,
-                false,
-                Optional.empty());
+                node.host().equals("h" + peer.number) ? Set.of() : Set.of(Flag.HOST_VERIFIED));
     }
 }

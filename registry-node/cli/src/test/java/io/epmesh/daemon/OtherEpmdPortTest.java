@@ -7,8 +7,8 @@ import io.epmesh.api.config.ConfigurationKey;
 import io.epmesh.base.TestPorts;
 import io.epmesh.base.system.KernelBoot;
 import io.epmesh.core.adoption.ListeningNode;
-import io.epmesh.core.adoption.RecordedNode;
 import io.epmesh.core.adoption.RegistrationLog;
+import io.epmesh.core.adoption.SavedNode;
 import io.epmesh.core.local.SelfDescription;
 import io.epmesh.epmd.client.AliveConnection;
 import io.epmesh.epmd.client.EpmdResult;
@@ -70,10 +70,10 @@ class OtherEpmdPortTest {
     private void writeAsEarlierVersion() throws IOException {
         Path file = directory.resolve("registrations.journal");
         Files.deleteIfExists(file);
-        RecordedNode plain = node.remembered();
+        SavedNode plain = node.remembered();
         try (RegistrationLog log = RegistrationLog.open(file, KernelBoot.id())) {
             log.put(
-                    new RecordedNode(
+                    new SavedNode(
                             NAME,
                             plain.info(),
                             plain.creation(),

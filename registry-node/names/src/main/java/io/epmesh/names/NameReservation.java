@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 /// answered, such as a node in a paused container. Lookups do not find the node. The placeholder
 /// tells other nodes that are connected to that node not to assume that it has exited.
 ///
-/// The key has the same name as the key of the node's [NodeRegistration]. The value is the node's
-/// full name in UTF-8.
+/// The key has the same name as the key of the node's [PublishedNode]. The value is the node's full
+/// name in UTF-8.
 public final class NameReservation {
     private static final int KIND = 6;
 

@@ -83,32 +83,31 @@ public record NodeEntry(
 
     /// {@return a copy of this entry with the given rank}
     public NodeEntry as(EntryRank other) {
-        return rank == other
-                ? this
-                : new NodeEntry(
-                        node,
-                        hostIs,
-                        address,
-                        port,
-                        type,
-                        source,
-                        state,
-                        peer,
-                        creation,
-                        since,
-                        protocol,
-                        other,
-                        mayProbe,
-                        localAddress,
-                        hasExplicitHost);
+        return rank == other ? this : copy(address, type, since, other, mayProbe);
     }
 
     /// {@return a copy of this entry with the given address}
     public NodeEntry at(String otherAddress) {
+        return copy(otherAddress, type, since, rank, mayProbe);
+    }
+
+    /// {@return a copy of this entry with the given node type and permission to probe}
+    public NodeEntry withKind(Type otherType, boolean otherMayProbe) {
+        return copy(address, otherType, since, rank, otherMayProbe);
+    }
+
+    /// Returns this entry in a form for detecting changes. A mapping's timestamp is cleared,
+    /// because writing the same mapping again updates the timestamp.
+    public NodeEntry forComparison() {
+        return source != Source.MAPPING ? this : copy(address, type, Instant.EPOCH, rank, mayProbe);
+    }
+
+    private NodeEntry copy(
+            String address, Type type, Instant since, EntryRank rank, boolean mayProbe) {
         return new NodeEntry(
                 node,
                 hostIs,
-                otherAddress,
+                address,
                 port,
                 type,
                 source,
@@ -121,49 +120,6 @@ public record NodeEntry(
                 mayProbe,
                 localAddress,
                 hasExplicitHost);
-    }
-
-    /// {@return a copy of this entry with the given node type and permission to probe}
-    public NodeEntry withKind(Type otherType, boolean otherMayProbe) {
-        return new NodeEntry(
-                node,
-                hostIs,
-                address,
-                port,
-                otherType,
-                source,
-                state,
-                peer,
-                creation,
-                since,
-                protocol,
-                rank,
-                otherMayProbe,
-                localAddress,
-                hasExplicitHost);
-    }
-
-    /// Returns this entry in a form for detecting changes. A mapping's timestamp is cleared,
-    /// because writing the same mapping again updates the timestamp.
-    public NodeEntry forComparison() {
-        return source != Source.MAPPING
-                ? this
-                : new NodeEntry(
-                        node,
-                        hostIs,
-                        address,
-                        port,
-                        type,
-                        source,
-                        state,
-                        peer,
-                        creation,
-                        Instant.EPOCH,
-                        protocol,
-                        rank,
-                        mayProbe,
-                        localAddress,
-                        hasExplicitHost);
     }
 
     /// {@return whether another entry of the same full name exists}

@@ -13,10 +13,13 @@ import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.gossip.StateVersion;
 import io.epmesh.gossip.WriterId;
-import io.epmesh.names.NodeEntry.HostIs;
+import io.epmesh.names.PublishedNode.EpmdFields;
+import io.epmesh.names.PublishedNode.Flag;
+import io.epmesh.names.PublishedNode.NodeAddresses;
 import io.epmesh.names.table.NameLookup;
 import io.epmesh.names.table.NameTable;
 import java.time.Instant;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -51,96 +54,74 @@ public final class MeshState {
     ///
     /// @param full its name
     /// @param port its port
-    public static NodeRegistration verified(String full, int port) {
+    public static PublishedNode verified(String full, int port) {
         return verified(assumed(full, port), FullName.parse(full).host(), Optional.of(7L));
     }
 
     /// {@return a copy with the host part and creation that the node has reported}
-    public static NodeRegistration verified(
-            NodeRegistration node, String host, Optional<Long> creation) {
-        return new NodeRegistration(
+    public static PublishedNode verified(PublishedNode node, String host, Optional<Long> creation) {
+        Set<Flag> flags = EnumSet.of(Flag.HOST_VERIFIED);
+        flags.addAll(node.flags());
+        flags.removeAll(Set.of(Flag.CREATION_VERIFIED, Flag.DECLINED));
+        creation.ifPresent(_ -> flags.add(Flag.CREATION_VERIFIED));
+        return new PublishedNode(
                 node.name(),
                 host,
-                NodeEntry.HostIs.VERIFIED,
-                node.address(),
-                node.port(),
-                node.nodeType(),
-                node.protocol(),
+                node.addresses(),
+                node.epmd(),
                 creation.orElse(node.creation()),
-                creation.isPresent(),
                 node.since(),
-                node.extra(),
-                node.adopted(),
-                false,
-                node.takesStreams(),
-                Optional.empty());
+                flags);
     }
 
     /// {@return a copy for a node that is not at its peer's address}
-    public static NodeRegistration at(NodeRegistration node, String address) {
-        return new NodeRegistration(
+    public static PublishedNode at(PublishedNode node, String address) {
+        return new PublishedNode(
                 node.name(),
                 node.host(),
-                node.hostIs(),
-                Optional.of(address),
-                node.port(),
-                node.nodeType(),
-                node.protocol(),
+                new NodeAddresses(Optional.of(address), Optional.empty()),
+                node.epmd(),
                 node.creation(),
-                node.creationVerified(),
                 node.since(),
-                node.extra(),
-                false,
-                false,
-                false,
-                Optional.empty());
+                node.flags());
     }
 
-    public static NodeRegistration adopted(NodeRegistration node) {
-        return new NodeRegistration(
+    public static PublishedNode adopted(PublishedNode node) {
+        return with(node, Flag.ADOPTED);
+    }
+
+    /// {@return a copy with one more flag}
+    public static PublishedNode with(PublishedNode node, Flag flag) {
+        Set<Flag> flags = EnumSet.of(flag);
+        flags.addAll(node.flags());
+        return new PublishedNode(
                 node.name(),
                 node.host(),
-                node.hostIs(),
-                node.address(),
-                node.port(),
-                node.nodeType(),
-                node.protocol(),
+                node.addresses(),
+                node.epmd(),
                 node.creation(),
-                node.creationVerified(),
                 node.since(),
-                node.extra(),
-                true,
-                node.declined(),
-                node.takesStreams(),
-                Optional.empty());
+                flags);
     }
 
     /// {@return a registration whose host part is assumed}
     ///
     /// @param full its name
     /// @param port its port
-    public static NodeRegistration assumed(String full, int port) {
+    public static PublishedNode assumed(String full, int port) {
         FullName node = FullName.parse(full);
         return since(node.name(), node.host(), port, 1_000);
     }
 
-    public static NodeRegistration since(String name, String host, int port, long millis) {
-        return new NodeRegistration(
+    public static PublishedNode since(String name, String host, int port, long millis) {
+        return new PublishedNode(
                 name,
                 host,
-                HostIs.ASSUMED,
-                Optional.empty(),
-                port,
-                'M',
-                NodeEntry.Protocol.MODERN,
+                new NodeAddresses(Optional.empty(), Optional.empty()),
+                new EpmdFields(port, 'M', NodeEntry.Protocol.MODERN, Bytes.EMPTY),
                 5,
-                false,
                 Instant.ofEpochMilli(millis),
-                Bytes.EMPTY,
-                false,
-                false,
-                false,
-                Optional.empty());
+                Set.of());
     }
 
     /// Sets the description of a living peer.
@@ -167,7 +148,7 @@ public final class MeshState {
     ///
     /// @param peer number
     /// @param node the registration
-    public void register(int peer, NodeRegistration node) {
+    public void register(int peer, PublishedNode node) {
         write(peer, node.key(), node.encode());
     }
 
@@ -222,7 +203,7 @@ public final class MeshState {
     /// @param name short name
     public void unregister(int peer, String name) {
         OwnerView view = owner(peer);
-        Key key = NodeRegistration.key(name);
+        Key key = PublishedNode.key(name);
         if (view.entries().containsKey(key)) {
             entries(peer, view, view.entries().minus(key), key);
         }
@@ -254,7 +235,7 @@ public final class MeshState {
         OwnerView was = owner(peer);
         PMap<Key, EntryCheckResult> byKey = HashTreePMap.empty();
         for (Map.Entry<String, EntryCheckResult> each : checkResults.entrySet()) {
-            byKey = byKey.plus(NodeRegistration.key(each.getKey()), each.getValue());
+            byKey = byKey.plus(PublishedNode.key(each.getKey()), each.getValue());
         }
         owners = owners.plus(id(peer), view(peer, was.phase(), was.entries(), byKey));
         ownersChanged.add(id(peer));

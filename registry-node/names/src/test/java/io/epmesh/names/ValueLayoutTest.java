@@ -6,35 +6,34 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.epmesh.base.bytes.Bytes;
 import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.gossip.Key;
-import io.epmesh.names.NodeEntry.HostIs;
+import io.epmesh.names.PublishedNode.EpmdFields;
+import io.epmesh.names.PublishedNode.Flag;
+import io.epmesh.names.PublishedNode.NodeAddresses;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Tests the bytes of the values that peers exchange. They never change: peers of all versions read
 /// them, and journals keep them.
 class ValueLayoutTest extends LayoutTableTest {
-    private static final NodeRegistration NODE =
-            new NodeRegistration(
+    private static final PublishedNode NODE =
+            new PublishedNode(
                     "räksmörgås",
                     "h1",
-                    HostIs.VERIFIED,
-                    Optional.of("10.0.0.7"),
-                    40_001,
-                    'M',
-                    new NodeEntry.Protocol(6, 5, 1),
+                    new NodeAddresses(Optional.of("10.0.0.7"), Optional.empty()),
+                    new EpmdFields(
+                            40_001,
+                            'M',
+                            new NodeEntry.Protocol(6, 5, 1),
+                            Bytes.copyOf(new byte[] {1, -1})),
                     0xfedc_ba98L,
-                    true,
                     Instant.ofEpochMilli(1_763_637_188_123L),
-                    Bytes.copyOf(new byte[] {1, -1}),
-                    false,
-                    false,
-                    false,
-                    Optional.empty());
+                    Set.of(Flag.HOST_VERIFIED, Flag.CREATION_VERIFIED));
 
     private static final PeerDescription PEER =
             new PeerDescription(
@@ -88,8 +87,7 @@ class ValueLayoutTest extends LayoutTableTest {
                         0008 31302e302e302e37
                         0002 01ff
                         """,
-                        value ->
-                                NodeRegistration.decode(NODE.key(), value).map(Object.class::cast)),
+                        value -> PublishedNode.decode(NODE.key(), value).map(Object.class::cast)),
                 new Layout(
                         "description",
                         PEER.encode(),
@@ -145,9 +143,9 @@ class ValueLayoutTest extends LayoutTableTest {
         Bytes value = new FieldWriter().string("::1").toBytes();
         Bytes longer = Bytes.copyOf(HexFormat.of().parseHex("" + NODE.encode() + value));
 
-        NodeRegistration node = NodeRegistration.decode(NODE.key(), longer).orElseThrow();
+        PublishedNode node = PublishedNode.decode(NODE.key(), longer).orElseThrow();
 
-        assertThat(node.localAddress()).hasValue("::1");
+        assertThat(node.addresses().local()).hasValue("::1");
         assertThat(node.encode()).isEqualTo(longer);
     }
 
@@ -166,7 +164,7 @@ class ValueLayoutTest extends LayoutTableTest {
     void decode_wrongKeyKind_isEmpty() {
         Key other = new Key(999, NODE.key().name());
 
-        assertThat(NodeRegistration.decode(other, NODE.encode())).isEmpty();
+        assertThat(PublishedNode.decode(other, NODE.encode())).isEmpty();
         assertThat(NodeMapping.decode(other, MAPPING.encode())).isEmpty();
     }
 
@@ -176,7 +174,7 @@ class ValueLayoutTest extends LayoutTableTest {
         int flags = HexFormat.of().formatHex(value).indexOf("05000268") / 2;
         value[flags] |= (byte) 0xe0;
 
-        assertThat(NodeRegistration.decode(NODE.key(), Bytes.copyOf(value))).hasValue(NODE);
+        assertThat(PublishedNode.decode(NODE.key(), Bytes.copyOf(value))).hasValue(NODE);
     }
 
     @Test

@@ -3,9 +3,9 @@ package io.epmesh.addon.relay;
 import io.epmesh.addon.relay.api.SourceFinder;
 import io.epmesh.base.system.ClientProcess;
 import io.epmesh.base.system.OwnAddresses;
-import io.epmesh.core.local.LocalNode;
 import io.epmesh.core.local.PeerAddresses;
 import io.epmesh.core.lookup.TargetLocator;
+import io.epmesh.names.PublishedNode;
 import io.epmesh.names.table.NameTable;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
 public final class ConnectionSources implements SourceFinder, AutoCloseable {
     private static final int MAX_QUEUED = 64;
 
-    private final Supplier<Collection<LocalNode>> nodes;
+    private final Supplier<Collection<PublishedNode>> nodes;
     private final Function<String, CompletionStage<Void>> learnName;
     private final Map<InetAddress, List<String>> meshNames;
     private final Supplier<NameTable> table;
@@ -52,7 +52,7 @@ public final class ConnectionSources implements SourceFinder, AutoCloseable {
     /// @param table has the addresses of the other peers
     /// @param learnName probes a node for its full name, unless that was already done
     public ConnectionSources(
-            Supplier<Collection<LocalNode>> nodes,
+            Supplier<Collection<PublishedNode>> nodes,
             Function<String, CompletionStage<Void>> learnName,
             Map<InetAddress, List<String>> meshNames,
             Supplier<NameTable> table) {
@@ -87,7 +87,7 @@ public final class ConnectionSources implements SourceFinder, AutoCloseable {
     }
 
     private Optional<String> findByProcess(InetSocketAddress client, InetSocketAddress server) {
-        List<LocalNode> here =
+        List<PublishedNode> here =
                 nodes.get().stream()
                         .filter(node ->
                                 node.address().map(OwnAddresses::containsLiteral).orElse(true))
@@ -96,8 +96,8 @@ public final class ConnectionSources implements SourceFinder, AutoCloseable {
                 ClientProcess.listeningPorts(
                         client,
                         server,
-                        here.stream().map(LocalNode::port).collect(Collectors.toSet()));
-        List<LocalNode> listening =
+                        here.stream().map(PublishedNode::port).collect(Collectors.toSet()));
+        List<PublishedNode> listening =
                 here.stream().filter(node -> ports.contains(node.port())).toList();
         return listening.size() == 1
                 ? Optional.of(name(probed(listening.getFirst()), server.getAddress()))
@@ -106,14 +106,14 @@ public final class ConnectionSources implements SourceFinder, AutoCloseable {
 
     /// Returns the node after probing it for its full name, since a new node may connect before its
     /// first probe. Blocks for at most a second.
-    private LocalNode probed(LocalNode node) {
-        if (!node.assumed()) {
+    private PublishedNode probed(PublishedNode node) {
+        if (!node.isHostAssumed()) {
             return node;
         }
-        String name = node.node().name();
+        String name = node.shortName();
         learnName.apply(name).toCompletableFuture().join();
         return nodes.get().stream()
-                .filter(it -> it.node().name().equals(name) && it.port() == node.port())
+                .filter(it -> it.shortName().equals(name) && it.port() == node.port())
                 .findFirst()
                 .orElse(node);
     }
@@ -121,11 +121,11 @@ public final class ConnectionSources implements SourceFinder, AutoCloseable {
     /// The node's full name as the source of a cable. If its host part is only assumed and it
     /// connected to an address of the mesh host, it gets the mesh host's name as its host part, as
     /// in lookups.
-    private String name(LocalNode node, InetAddress connectedTo) {
+    private String name(PublishedNode node, InetAddress connectedTo) {
         List<String> names = meshNames.getOrDefault(connectedTo, List.of());
-        return node.assumed() && !names.isEmpty()
-                ? node.node().name() + "@" + names.getFirst()
-                : node.node().toString();
+        return node.isHostAssumed() && !names.isEmpty()
+                ? node.shortName() + "@" + names.getFirst()
+                : node.fullName().toString();
     }
 
     @Override

@@ -7,7 +7,8 @@ import io.epmesh.core.lookup.Target;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
-import io.epmesh.names.NodeRegistration;
+import io.epmesh.names.PublishedNode;
+import io.epmesh.names.PublishedNode.Flag;
 import io.epmesh.names.table.NameTable;
 import java.util.Optional;
 
@@ -32,14 +33,14 @@ record StreamEligibility(FullName node, Target place, NameTable table) {
                 .orElse(Optional.of(NotResumableReason.TARGET_NOT_REGISTERED));
     }
 
-    private Optional<NotResumableReason> obstacle(NodeEntry entry, NodeRegistration registration) {
+    private Optional<NotResumableReason> obstacle(NodeEntry entry, PublishedNode registration) {
         if (!table.isOwn(entry) && !hasRelay(entry)) {
             return Optional.of(NotResumableReason.TARGET_WITHOUT_RELAY);
         }
-        if (registration.adopted() && registersAgain(entry)) {
+        if (registration.has(Flag.ADOPTED) && registersAgain(entry)) {
             return Optional.of(NotResumableReason.TARGET_PEER_AWAY);
         }
-        if (!registration.takesStreams() || table.isOwn(entry)) {
+        if (!registration.has(Flag.TAKES_STREAMS) || table.isOwn(entry)) {
             return Optional.of(NotResumableReason.TARGET_WITHOUT_PORT);
         }
         if (entry.state() == NodeEntry.State.ORPHANED) {

@@ -3,10 +3,9 @@ package io.epmesh.addon.relay;
 import static io.epmesh.base.Waits.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.core.local.LocalNode;
-import io.epmesh.names.FullName;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.PeerDescription;
+import io.epmesh.names.PublishedNode;
 import io.epmesh.names.table.NameTable;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -34,8 +33,7 @@ class ConnectionSourcesTest {
             assertThat(find(List.of(node("a@h1", port), node("b@h1", 1)))).hasValue("a@h1");
             assertThat(find(List.of(node("b@h1", 1)))).isEmpty();
             assertThat(find(List.of(node("a@h1", port), node("b@h1", port)))).isEmpty();
-            LocalNode inContainer =
-                    new LocalNode(FullName.parse("a@h1"), false, Optional.of("172.17.0.2"), port);
+            PublishedNode inContainer = MeshState.at(node("a@h1", port), "172.17.0.2");
             assertThat(find(List.of(inContainer))).isEmpty();
         }
     }
@@ -77,25 +75,25 @@ class ConnectionSourcesTest {
     }
 
     private static ConnectionSources sources(
-            List<LocalNode> nodes, Map<InetAddress, List<String>> meshNames, NameTable table) {
+            List<PublishedNode> nodes, Map<InetAddress, List<String>> meshNames, NameTable table) {
         return new ConnectionSources(
                 () -> nodes, _ -> CompletableFuture.completedStage(null), meshNames, () -> table);
     }
 
-    private static LocalNode assumed(String name, int port) {
-        return new LocalNode(FullName.parse(name), true, Optional.empty(), port);
+    private static PublishedNode assumed(String name, int port) {
+        return MeshState.assumed(name, port);
     }
 
-    private static LocalNode node(String name, int port) {
-        return new LocalNode(FullName.parse(name), false, Optional.empty(), port);
+    private static PublishedNode node(String name, int port) {
+        return MeshState.verified(name, port);
     }
 
-    private static Optional<String> find(List<LocalNode> nodes) throws Exception {
+    private static Optional<String> find(List<PublishedNode> nodes) throws Exception {
         return find(nodes, Map.of());
     }
 
     private static Optional<String> find(
-            List<LocalNode> nodes, Map<InetAddress, List<String>> meshNames) throws Exception {
+            List<PublishedNode> nodes, Map<InetAddress, List<String>> meshNames) throws Exception {
         try (ConnectionSources sources = sources(nodes, meshNames, TABLE);
                 ServerSocket relay = new ServerSocket(0, 5, LOOPBACK);
                 Socket client = new Socket(LOOPBACK, relay.getLocalPort());

@@ -16,7 +16,6 @@ import io.epmesh.api.config.Configuration;
 import io.epmesh.api.config.ConfigurationKey;
 import io.epmesh.api.config.HostFacts;
 import io.epmesh.api.config.Sources;
-import io.epmesh.core.local.LocalNode;
 import io.epmesh.core.lookup.Lookup;
 import io.epmesh.core.lookup.Resolution;
 import io.epmesh.core.lookup.Resolution.ViaRelay;
@@ -30,6 +29,7 @@ import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.PeerDescription;
+import io.epmesh.names.PublishedNode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -314,15 +314,13 @@ class PeerRelayTest {
                         mesh.table(1));
     }
 
-    private Optional<LocalNode> local(String name) {
+    private Optional<PublishedNode> local(String name) {
         return mesh.table(2)
                 .lookupHere(name)
                 .map(entry ->
-                        new LocalNode(
-                                entry.node(),
-                                !entry.node().host().startsWith("mesh"),
-                                Optional.empty(),
-                                entry.port()));
+                        entry.node().host().startsWith("mesh")
+                                ? MeshState.verified(entry.node().toString(), entry.port())
+                                : MeshState.assumed(entry.node().toString(), entry.port()));
     }
 
     private MeshKey newKey(String name) throws IOException {

@@ -9,8 +9,8 @@ import io.epmesh.core.lookup.Target;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MeshState;
-import io.epmesh.names.NodeRegistration;
 import io.epmesh.names.PeerDescription;
+import io.epmesh.names.PublishedNode;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +22,7 @@ class StreamEligibilityTest {
     private static final InetSocketAddress ADDRESS = new InetSocketAddress("127.0.0.2", 4372);
     private static final Target TUNNEL = new Target.Tunnelled(ADDRESS);
     private static final Target OWN_PORT = new Target.Direct(List.of(ADDRESS));
-    private static final NodeRegistration ORDINARY = MeshState.verified("x@h2", 9100);
+    private static final PublishedNode ORDINARY = MeshState.verified("x@h2", 9100);
     private static final Optional<Treatment> NO_RULE = Optional.of(Treatment.OPEN);
 
     private final MeshState mesh = new MeshState();
@@ -90,22 +90,7 @@ class StreamEligibilityTest {
         return new StreamEligibility(FullName.parse("x@h2"), place, mesh.table(1));
     }
 
-    private static NodeRegistration withStreams(NodeRegistration it) {
-        return new NodeRegistration(
-                it.name(),
-                it.host(),
-                it.hostIs(),
-                it.address(),
-                it.port(),
-                it.nodeType(),
-                it.protocol(),
-                it.creation(),
-                it.creationVerified(),
-                it.since(),
-                it.extra(),
-                false,
-                false,
-                true,
-                Optional.empty());
+    private static PublishedNode withStreams(PublishedNode node) {
+        return MeshState.with(node, PublishedNode.Flag.TAKES_STREAMS);
     }
 }

@@ -64,7 +64,7 @@ public final class EpmdImport {
                     yield 0;
                 }
                 case Takeover.Found.Foreign(String reason) -> refuse(reason);
-                case Takeover.Found.Epmd(List<RecordedNode> nodes) -> {
+                case Takeover.Found.Epmd(List<SavedNode> nodes) -> {
                     int code = write(configuration, nodes);
                     if (code == 0) {
                         new SavedPort(configuration).saveAddresses();
@@ -77,13 +77,13 @@ public final class EpmdImport {
         }
     }
 
-    private static int write(Configuration configuration, List<RecordedNode> nodes) {
+    private static int write(Configuration configuration, List<SavedNode> nodes) {
         Path directory = configuration.dataDir();
         try {
             Files.createDirectories(directory);
             try (FileChannel _ = DataDirectory.lock(directory);
                     RegistrationLog log = RestartRecovery.log(configuration)) {
-                Map<NodeName, RecordedNode> known = new HashMap<>();
+                Map<NodeName, SavedNode> known = new HashMap<>();
                 log.nodes().forEach(node -> known.put(node.name(), node));
                 nodes.forEach(
                         node -> log.put(known.merge(node.name(), node, RestartRecovery::newer)));

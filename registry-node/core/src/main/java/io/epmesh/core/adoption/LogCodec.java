@@ -44,7 +44,7 @@ final class LogCodec {
         FieldWriter out = new FieldWriter();
         switch (entry) {
             case LogRecord.Boot(String id) -> out.u8(BOOT).string(id);
-            case LogRecord.Held(RecordedNode node) -> write(out.u8(HELD), node);
+            case LogRecord.Held(SavedNode node) -> write(out.u8(HELD), node);
             case LogRecord.Freed(NodeName name) -> out.u8(FREED).string(name.value());
             case LogRecord.Floor(long creation) -> out.u8(FLOOR).u32(creation);
             case LogRecord.Port(int port) -> out.u8(PORT).u16(port);
@@ -52,7 +52,7 @@ final class LogCodec {
         return out.toArray();
     }
 
-    private static void write(FieldWriter out, RecordedNode node) {
+    private static void write(FieldWriter out, SavedNode node) {
         PortInfo info = node.info();
         int flags =
                 (node.socket().isPresent() ? SOCKET_KNOWN : 0)
@@ -92,7 +92,7 @@ final class LogCodec {
         }
     }
 
-    private static RecordedNode held(FieldReader in) throws UnknownHostException {
+    private static SavedNode held(FieldReader in) throws UnknownHostException {
         int flags = in.u8("flags");
         int port = in.u16("port");
         int nodeType = in.u8("nodeType");
@@ -108,7 +108,7 @@ final class LogCodec {
         Extra extra = Extra.of(in.bytes("Extra").toArray());
         String describedName = in.string("reported name");
         String describedHost = in.string("reported host");
-        return new RecordedNode(
+        return new SavedNode(
                 name,
                 new PortInfo(port, nodeType, protocol, highestVersion, lowestVersion, extra),
                 creation,

@@ -11,7 +11,7 @@ sealed interface LogRecord {
     record Port(int port) implements LogRecord {}
 
     /// The node is registered. Replaces earlier records of the name.
-    record Held(RecordedNode node) implements LogRecord {}
+    record Held(SavedNode node) implements LogRecord {}
 
     /// The name is free.
     record Freed(NodeName name) implements LogRecord {}

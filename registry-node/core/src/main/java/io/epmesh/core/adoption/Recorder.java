@@ -81,8 +81,8 @@ public final class Recorder implements AutoCloseable {
         nodes.sort(Comparator.comparingLong(it -> it.registration().id()));
         var listeners = NodeInspection.listeners(nodes.stream().filter(Recorder::lacksSocket));
         for (NodeRecord node : nodes) {
-            RecordedNode known = RecordedNode.of(node);
-            RecordedNode saved =
+            SavedNode known = SavedNode.of(node);
+            SavedNode saved =
                     listeners
                             .apply(node)
                             .filter(it -> lacksSocket(node) && it.size() == 1)

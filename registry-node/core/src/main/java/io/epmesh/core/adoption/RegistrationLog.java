@@ -32,7 +32,7 @@ public final class RegistrationLog implements AutoCloseable {
     private @Nullable Journal journal;
 
     /// Invariant: what a reader of the file finds, unless a write has failed. Oldest first.
-    private final Map<NodeName, RecordedNode> nodes = new LinkedHashMap<>();
+    private final Map<NodeName, SavedNode> nodes = new LinkedHashMap<>();
 
     /// The EPMD port of the registrations; 0 if the log does not say.
     private int port;
@@ -132,8 +132,8 @@ public final class RegistrationLog implements AutoCloseable {
         switch (entry) {
             case LogRecord.Boot _ -> {}
             case LogRecord.Port(int number) -> port = number;
-            case LogRecord.Held(RecordedNode node) -> {
-                RecordedNode before = nodes.put(node.name(), node);
+            case LogRecord.Held(SavedNode node) -> {
+                SavedNode before = nodes.put(node.name(), node);
                 if (before != null && before.creation() != node.creation()) {
                     nodes.remove(node.name()); // moves it after the older ones
                     nodes.put(node.name(), node);
@@ -148,12 +148,12 @@ public final class RegistrationLog implements AutoCloseable {
     }
 
     /// {@return the recorded registrations of this boot, oldest first}
-    public List<RecordedNode> nodes() {
+    public List<SavedNode> nodes() {
         return List.copyOf(nodes.values());
     }
 
     /// Whether exactly this registration is recorded.
-    boolean holds(RecordedNode node) {
+    boolean holds(SavedNode node) {
         return node.equals(nodes.get(node.name()));
     }
 
@@ -172,7 +172,7 @@ public final class RegistrationLog implements AutoCloseable {
     /// Records a registration in place of the last one of its name. This takes a single record, so
     /// a killed peer leaves either the old one or the new one. A different creation moves it to the
     /// end of [#nodes].
-    public void put(RecordedNode node) {
+    public void put(SavedNode node) {
         change(new LogRecord.Held(node));
     }
 

@@ -37,7 +37,7 @@ public final class RestartRecovery implements AutoCloseable {
 
     private final Predicate<InetAddress> mayRegister;
     private final Deadlines deadlines;
-    private final List<RecordedNode> remembered;
+    private final List<SavedNode> remembered;
     private final long creationFloor;
     private final RegistrationLog log;
     private final Recorder recorder;
@@ -93,8 +93,8 @@ public final class RestartRecovery implements AutoCloseable {
     /// they still run. Call this once, before the EPMD server listens.
     ///
     /// @param imported registrations of another epmd, which are newer than the saved ones
-    public void adopt(Registry registry, List<RecordedNode> imported) throws InterruptedException {
-        Map<NodeName, RecordedNode> candidates = new LinkedHashMap<>();
+    public void adopt(Registry registry, List<SavedNode> imported) throws InterruptedException {
+        Map<NodeName, SavedNode> candidates = new LinkedHashMap<>();
         remembered.forEach(node -> candidates.put(node.name(), node));
         imported.forEach(node -> candidates.merge(node.name(), node, RestartRecovery::newer));
         if (candidates.isEmpty()) {
@@ -102,7 +102,7 @@ public final class RestartRecovery implements AutoCloseable {
         }
         long begin = System.nanoTime();
         List<NodeRecord> allowed = new ArrayList<>();
-        for (RecordedNode node : candidates.values()) {
+        for (SavedNode node : candidates.values()) {
             boolean isInOtherNamespace = !OwnAddresses.contains(node.source());
             if (isInOtherNamespace
                     && !mayRegister.test(node.source())) { // register-allow has changed
@@ -132,7 +132,7 @@ public final class RestartRecovery implements AutoCloseable {
 
     /// Prefers the recorded entry if both describe the same node, because it has more detail than
     /// another epmd provides.
-    static RecordedNode newer(RecordedNode remembered, RecordedNode imported) {
+    static SavedNode newer(SavedNode remembered, SavedNode imported) {
         boolean same =
                 remembered.socket().isPresent()
                         && remembered.socket().equals(imported.socket())

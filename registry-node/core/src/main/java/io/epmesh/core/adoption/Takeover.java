@@ -93,7 +93,7 @@ public final class Takeover {
         ///
         /// @param nodes oldest first. Where available, each has the socket inode or handshake
         ///   result by which the peer can recognise the node later
-        record Epmd(List<RecordedNode> nodes) implements Found {}
+        record Epmd(List<SavedNode> nodes) implements Found {}
 
         /// A program that must not be stopped: another peer, or anything that is not an epmd.
         ///
@@ -132,19 +132,19 @@ public final class Takeover {
         }
     }
 
-    private List<RecordedNode> registrations(List<NamedPort> names) {
+    private List<SavedNode> registrations(List<NamedPort> names) {
         Optional<ListeningSockets> now =
                 sockets.read(names.stream().map(NamedPort::port).collect(Collectors.toSet()));
         Instant since = Instant.now();
-        List<RecordedNode> nodes = new ArrayList<>();
+        List<SavedNode> nodes = new ArrayList<>();
         for (NamedPort each : names.reversed()) {
             // Erlang's epmd does not answer for names of 255 characters.
             PortInfo info =
                     epmd.lookup(each.name()) instanceof EpmdResult.Found found
                             ? found.info()
                             : PortInfo.ofErlangNode(each.port());
-            RecordedNode node =
-                    new RecordedNode(
+            SavedNode node =
+                    new SavedNode(
                             each.name(),
                             info,
                             0,
@@ -161,7 +161,7 @@ public final class Takeover {
 
     /// Adds the name and creation that the node reports in a handshake. They identify the node when
     /// no socket inode does, for example because several sockets listen on its port.
-    private RecordedNode withHandshakeProof(RecordedNode node) {
+    private SavedNode withHandshakeProof(SavedNode node) {
         if (!mayAsk.test(node.info())) {
             return node;
         }

@@ -23,7 +23,7 @@ public sealed interface TakeoverCheck {
     /// @param takeover ends the other epmd
     /// @param imported that epmd's registrations; empty if no epmd runs
     /// @param found whether an epmd runs
-    record Ready(Takeover takeover, List<RecordedNode> imported, boolean found)
+    record Ready(Takeover takeover, List<SavedNode> imported, boolean found)
             implements TakeoverCheck {
         /// Suspends the other epmd, and returns copies of its listening sockets for this peer to
         /// serve. The list is empty if the sockets cannot be shared. That epmd then keeps running
@@ -54,7 +54,7 @@ public sealed interface TakeoverCheck {
                         configuration.epmd()::mayAsk);
         return switch (takeover.inspect()) {
             case Takeover.Found.Nothing() -> new Ready(takeover, List.of(), false);
-            case Takeover.Found.Epmd(List<RecordedNode> nodes) -> new Ready(takeover, nodes, true);
+            case Takeover.Found.Epmd(List<SavedNode> nodes) -> new Ready(takeover, nodes, true);
             case Takeover.Found.Foreign(String reason) -> new Refused(sentence(reason));
         };
     }

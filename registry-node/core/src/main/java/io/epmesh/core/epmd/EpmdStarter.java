@@ -6,8 +6,8 @@ import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.base.system.SocketHolders;
-import io.epmesh.core.adoption.RecordedNode;
 import io.epmesh.core.adoption.RestartRecovery;
+import io.epmesh.core.adoption.SavedNode;
 import io.epmesh.core.adoption.Takeover;
 import io.epmesh.core.adoption.TakeoverCheck;
 import io.epmesh.core.mesh.Replication;
@@ -204,7 +204,7 @@ public final class EpmdStarter {
         }
     }
 
-    private void adopt(List<RecordedNode> imported) throws InterruptedException, IOException {
+    private void adopt(List<SavedNode> imported) throws InterruptedException, IOException {
         adoption.adopt(thread.registry(), imported);
         replication.publish();
     }

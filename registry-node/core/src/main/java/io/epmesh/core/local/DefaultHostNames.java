@@ -4,6 +4,7 @@ import io.epmesh.api.config.HostFacts;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.HostName;
 import io.epmesh.names.FullName;
+import io.epmesh.names.PublishedNode;
 import io.epmesh.names.table.NameTable;
 import java.lang.System.Logger.Level;
 import java.util.List;
@@ -93,9 +94,9 @@ public final class DefaultHostNames {
 
     /// Whether the name may be the node's host part. If the host part is only assumed, the real one
     /// may have a domain appended.
-    private static boolean mayHave(LocalNode node, String name) {
-        String host = node.node().host();
-        return name.equals(host) || (node.assumed() && name.startsWith(host + "."));
+    private static boolean mayHave(PublishedNode node, String name) {
+        return name.equals(node.host())
+                || (node.isHostAssumed() && name.startsWith(node.host() + "."));
     }
 
     /// The names of the hosts that wrote mappings with a loopback host part. Mappings are sorted by

@@ -2,7 +2,6 @@ package io.epmesh.core.local;
 
 import io.epmesh.base.bytes.Bytes;
 import io.epmesh.base.system.OwnAddresses;
-import io.epmesh.epmd.nodes.Identity;
 import io.epmesh.epmd.nodes.NodeRecord;
 import io.epmesh.epmd.nodes.NodeRecord.Naming;
 import io.epmesh.epmd.nodes.NodeRecord.RegistrationState;
@@ -15,15 +14,19 @@ import io.epmesh.gossip.PeerId;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NameReservation;
 import io.epmesh.names.NodeEntry;
-import io.epmesh.names.NodeEntry.HostIs;
 import io.epmesh.names.NodeEntry.Protocol;
-import io.epmesh.names.NodeRegistration;
 import io.epmesh.names.PeerDescription;
+import io.epmesh.names.PublishedNode;
+import io.epmesh.names.PublishedNode.EpmdFields;
+import io.epmesh.names.PublishedNode.Flag;
+import io.epmesh.names.PublishedNode.NodeAddresses;
 import java.net.InetAddress;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
@@ -41,7 +44,7 @@ public final class LocalNodes {
     ///
     /// @param asked completes when the first probe for the node's full name has ended, or none is
     ///   needed
-    private record Node(long id, NodeRegistration registration, CompletableFuture<Void> asked) {}
+    private record Node(long id, PublishedNode published, CompletableFuture<Void> asked) {}
 
     /// @param entries of the nodes and the description, as published
     private record State(
@@ -52,13 +55,13 @@ public final class LocalNodes {
         /// Adds or replaces a node. Returns the unchanged state if that would exceed gossip's
         /// limits for one owner, because peers would then hide all of this peer's entries.
         State plus(Node node) {
-            Key key = node.registration().key();
+            Key key = node.published().key();
             State more =
                     with(
                             nodes.plus(key, node),
-                            named.plus(node.registration(), description),
-                            entries.minus(NameReservation.key(node.registration().name()))
-                                    .plus(key, node.registration().encode()));
+                            named.plus(node.published(), description),
+                            entries.minus(NameReservation.key(node.published().name()))
+                                    .plus(key, node.published().encode()));
             return more.entries.areWithinLimits() ? more : this;
         }
 
@@ -72,7 +75,7 @@ public final class LocalNodes {
         }
 
         State minus(NodeName name) {
-            Key key = NodeRegistration.key(name.value());
+            Key key = PublishedNode.key(name.value());
             return with(
                     nodes.minus(key),
                     named.minus(key),
@@ -167,7 +170,7 @@ public final class LocalNodes {
         // A node keeps its assumed host part if the host is renamed.
         String host =
                 before.filter(it -> it.id() == id)
-                        .map(it -> it.registration().host())
+                        .map(it -> it.published().host())
                         .orElse(assumed.get().host());
         CompletableFuture<Void> asked =
                 before.map(Node::asked)
@@ -175,7 +178,7 @@ public final class LocalNodes {
                         .orElseGet(CompletableFuture::new);
         Node after = new Node(id, published(node, host), asked);
         state.updateAndGet(s -> s.plus(after));
-        if (!before.map(Node::registration).equals(Optional.of(after.registration()))) {
+        if (!before.map(Node::published).equals(Optional.of(after.published()))) {
             onChange.run();
         }
         if (!node.isPending()) {
@@ -215,35 +218,26 @@ public final class LocalNodes {
     }
 
     private Optional<Node> node(String name) {
-        return Optional.ofNullable(state.get().nodes().get(NodeRegistration.key(name)));
+        return Optional.ofNullable(state.get().nodes().get(PublishedNode.key(name)));
     }
 
     /// Finds a node of this host by its short name. A second node with the same short name is
     /// stored, and found, under its full name.
-    public Optional<LocalNode> find(String name) {
-        return node(name).map(LocalNodes::local);
+    public Optional<PublishedNode> find(String name) {
+        return node(name).map(Node::published);
     }
 
     /// The entry that a node of this host will have in the mesh's table.
     public Optional<NodeEntry> entry(String name, PeerId self) {
         State now = state.get();
-        return Optional.ofNullable(now.nodes().get(NodeRegistration.key(name)))
+        return Optional.ofNullable(now.nodes().get(PublishedNode.key(name)))
                 .flatMap(node ->
-                        node.registration().entry(self, NodeEntry.State.UP, now.description()));
+                        node.published().entry(self, NodeEntry.State.UP, now.description()));
     }
 
     /// The nodes of this host.
-    public Collection<LocalNode> all() {
-        return state.get().nodes().values().stream().map(LocalNodes::local).toList();
-    }
-
-    private static LocalNode local(Node node) {
-        NodeRegistration registration = node.registration();
-        return new LocalNode(
-                new FullName(registration.shortName(), registration.host()),
-                registration.hostIs() == HostIs.ASSUMED,
-                registration.address(),
-                registration.port());
+    public Collection<PublishedNode> all() {
+        return state.get().nodes().values().stream().map(Node::published).toList();
     }
 
     boolean holds(Registration registration) {
@@ -252,30 +246,38 @@ public final class LocalNodes {
                 .isPresent();
     }
 
-    private NodeRegistration published(NodeRecord node, String assumedHost) {
+    private PublishedNode published(NodeRecord node, String assumedHost) {
         Registration registration = node.registration();
         PortInfo info = registration.info();
-        Identity identity = node.identity();
         Optional<InetAddress> address =
                 node.isInOtherNamespace()
                         ? Optional.of(registration.source())
                         : node.boundTo().filter(this::isReachable);
-        return new NodeRegistration(
+        Protocol protocol =
+                new Protocol(info.highestVersion(), info.lowestVersion(), info.protocol());
+        Bytes extra = Bytes.copyOf(info.extra().toBytes());
+        Set<Flag> flags = EnumSet.allOf(Flag.class);
+        flags.removeIf(flag -> !applies(flag, node));
+        return new PublishedNode(
                 node.name().value(),
-                identity.host().orElse(assumedHost),
-                identity.host().isPresent() ? HostIs.VERIFIED : HostIs.ASSUMED,
-                address.map(InetAddress::getHostAddress),
-                info.port(),
-                info.nodeType(),
-                new Protocol(info.highestVersion(), info.lowestVersion(), info.protocol()),
-                identity.creation(),
-                identity.isVerified(),
+                node.identity().host().orElse(assumedHost),
+                new NodeAddresses(
+                        address.map(InetAddress::getHostAddress),
+                        localAddress(node).map(InetAddress::getHostAddress)),
+                new EpmdFields(info.port(), info.nodeType(), protocol, extra),
+                node.identity().creation(),
                 registration.since().truncatedTo(ChronoUnit.MILLIS),
-                Bytes.copyOf(info.extra().toBytes()),
-                node.state() == RegistrationState.ADOPTED,
-                node.naming() == Naming.DECLINED,
-                registration.takesStreams(),
-                localAddress(node).map(InetAddress::getHostAddress));
+                flags);
+    }
+
+    private static boolean applies(Flag flag, NodeRecord node) {
+        return switch (flag) {
+            case HOST_VERIFIED -> node.identity().host().isPresent();
+            case ADOPTED -> node.state() == RegistrationState.ADOPTED;
+            case CREATION_VERIFIED -> node.identity().isVerified();
+            case DECLINED -> node.naming() == Naming.DECLINED;
+            case TAKES_STREAMS -> node.registration().takesStreams();
+        };
     }
 
     /// The address that clients on this host must use if the node does not listen on its published

@@ -4,8 +4,8 @@ import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Limits;
-import io.epmesh.names.NodeRegistration;
 import io.epmesh.names.PeerDescription;
+import io.epmesh.names.PublishedNode;
 import java.util.List;
 import java.util.stream.Stream;
 import org.pcollections.HashTreePMap;
@@ -18,7 +18,7 @@ import org.pcollections.PMap;
 record NamedAddresses(PMap<Key, String> byNode) {
     static final NamedAddresses NONE = new NamedAddresses(HashTreePMap.<Key, String>empty());
 
-    NamedAddresses plus(NodeRegistration node, PeerDescription peer) {
+    NamedAddresses plus(PublishedNode node, PeerDescription peer) {
         return node.namedAddress()
                 .filter(it -> !PeerAddresses.of(peer).contains(it) && OwnAddresses.contains(it))
                 .map(it -> new NamedAddresses(byNode.plus(node.key(), Addresses.text(it))))

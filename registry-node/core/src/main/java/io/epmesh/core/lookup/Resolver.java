@@ -5,7 +5,6 @@ import io.epmesh.api.config.MeshHost;
 import io.epmesh.api.config.RelayMode;
 import io.epmesh.api.config.StaticPort;
 import io.epmesh.base.network.Addresses;
-import io.epmesh.core.local.LocalNode;
 import io.epmesh.core.lookup.Resolution.Direct;
 import io.epmesh.core.lookup.Resolution.SameHost;
 import io.epmesh.core.lookup.Resolution.ViaRelay;
@@ -13,6 +12,7 @@ import io.epmesh.epmd.protocol.Extra;
 import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
+import io.epmesh.names.PublishedNode;
 import io.epmesh.names.table.NameLookup;
 import io.epmesh.names.table.NameTable;
 import java.net.InetAddress;
@@ -101,7 +101,7 @@ public final class Resolver {
 
     /// Finds a node such as `x@localhost` that runs in the client's own network. The client dials
     /// it by its name, as ordinary nodes do, since it may listen only on loopback.
-    public Optional<LocalNode> onLoopbackOf(InetAddress client, FullName node) {
+    public Optional<PublishedNode> onLoopbackOf(InetAddress client, FullName node) {
         return Optional.of(node)
                 .filter(FullName::hasLoopbackHost)
                 .flatMap(locator::registered)

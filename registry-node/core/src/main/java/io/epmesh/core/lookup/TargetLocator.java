@@ -1,13 +1,12 @@
 package io.epmesh.core.lookup;
 
 import io.epmesh.base.network.Addresses;
-import io.epmesh.core.local.LocalNode;
 import io.epmesh.core.local.PeerAddresses;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
-import io.epmesh.names.NodeRegistration;
 import io.epmesh.names.PeerDescription;
+import io.epmesh.names.PublishedNode;
 import io.epmesh.names.table.NameTable;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -26,7 +25,7 @@ import java.util.stream.Stream;
 /// another network. Thread-safe.
 public final class TargetLocator {
 
-    private final Function<String, Optional<LocalNode>> nodes;
+    private final Function<String, Optional<PublishedNode>> nodes;
 
     /// Tried before the advertised addresses: loopback works without a network, and some nodes
     /// listen only there.
@@ -34,7 +33,7 @@ public final class TargetLocator {
 
     /// @param nodes finds this host's registered nodes by short name
     /// @param meshAddresses the loopback addresses that stand for the mesh host
-    TargetLocator(Function<String, Optional<LocalNode>> nodes, Set<InetAddress> meshAddresses) {
+    TargetLocator(Function<String, Optional<PublishedNode>> nodes, Set<InetAddress> meshAddresses) {
         this.nodes = nodes;
         Set<InetAddress> own = new LinkedHashSet<>();
         own.add(Addresses.LOOPBACK_V4);
@@ -61,7 +60,7 @@ public final class TargetLocator {
     }
 
     private static Optional<Target> elsewhere(
-            NodeRegistration node, PeerDescription owner, NodeEntry.State state) {
+            PublishedNode node, PeerDescription owner, NodeEntry.State state) {
         // A node in a container is reached through the tunnel even while its peer is down, because
         // on this host the same address may belong to a different container.
         boolean usesTunnel =
@@ -84,7 +83,7 @@ public final class TargetLocator {
     }
 
     /// Whether the node is named by an address of its host at which the tunnel does not listen.
-    private static boolean namesOtherNetwork(NodeRegistration node, PeerDescription owner) {
+    private static boolean namesOtherNetwork(PublishedNode node, PeerDescription owner) {
         Optional<InetAddress> named = namedHostAddress(node, owner);
         return named.isPresent() && !named.equals(Addresses.parse(owner.gossipHost()));
     }
@@ -92,14 +91,14 @@ public final class TargetLocator {
     /// The address at which other peers connect to a node. An address in the node's name is used
     /// only if its host really has that address. Otherwise any user could make the peers connect
     /// anywhere by choosing a node name.
-    public static String addressForPeers(NodeRegistration node, PeerDescription owner) {
+    public static String addressForPeers(PublishedNode node, PeerDescription owner) {
         return namedHostAddress(node, owner)
                 .map(InetAddress::getHostAddress)
                 .orElseGet(() -> node.registeredAddress(owner));
     }
 
     private static Optional<InetAddress> namedHostAddress(
-            NodeRegistration node, PeerDescription owner) {
+            PublishedNode node, PeerDescription owner) {
         return node.namedAddress().filter(it -> PeerAddresses.of(owner).contains(it));
     }
 
@@ -112,14 +111,14 @@ public final class TargetLocator {
                         it.address()
                                 .flatMap(literal -> address(literal, it.port()))
                                 .map(TargetLocator::near)
-                                .orElseGet(() -> here(it.port(), now.lookup(it.node()), now)));
+                                .orElseGet(() -> here(it.port(), now.lookup(it.fullName()), now)));
     }
 
     /// A registered node of this host that takes connections.
-    Optional<LocalNode> registered(FullName node) {
+    Optional<PublishedNode> registered(FullName node) {
         return nodes.apply(node.toString())
                 .or(() -> nodes.apply(node.name()))
-                .filter(it -> it.assumed() || it.node().equals(node))
+                .filter(it -> it.isHostAssumed() || it.fullName().equals(node))
                 .filter(it -> it.port() > 0);
     }
 
@@ -129,7 +128,7 @@ public final class TargetLocator {
     Target.Direct askedAt(String name, InetSocketAddress asked, Predicate<InetAddress> isOwn) {
         Optional<InetSocketAddress> own =
                 nodes.apply(name)
-                        .flatMap(LocalNode::address)
+                        .flatMap(PublishedNode::address)
                         .flatMap(it -> address(it, asked.getPort()))
                         .filter(it -> !isOwn.test(it.getAddress()));
         return new Target.Direct(Stream.concat(own.stream(), Stream.of(asked)).distinct().toList());

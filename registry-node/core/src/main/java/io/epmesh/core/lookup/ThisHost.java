@@ -2,8 +2,8 @@ package io.epmesh.core.lookup;
 
 import io.epmesh.api.config.HostAliases;
 import io.epmesh.base.system.OwnAddresses;
-import io.epmesh.core.local.LocalNode;
 import io.epmesh.core.local.LocalNodes;
+import io.epmesh.names.PublishedNode;
 import io.epmesh.names.table.NameLookup;
 import java.net.InetAddress;
 import java.util.Optional;
@@ -21,7 +21,7 @@ import java.util.function.Predicate;
 /// @param isMember whether a client on another host may look up full names
 public record ThisHost(
         NameLookup.Own entries,
-        Function<String, Optional<LocalNode>> nodes,
+        Function<String, Optional<PublishedNode>> nodes,
         Function<InetAddress, Optional<String>> aliases,
         Predicate<InetAddress> isOwn,
         Predicate<InetAddress> hasRoute,

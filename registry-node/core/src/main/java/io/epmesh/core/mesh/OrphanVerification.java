@@ -10,9 +10,9 @@ import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Snapshot.Phase;
-import io.epmesh.names.NodeEntry.HostIs;
-import io.epmesh.names.NodeRegistration;
 import io.epmesh.names.PeerDescription;
+import io.epmesh.names.PublishedNode;
+import io.epmesh.names.PublishedNode.Flag;
 import io.epmesh.names.Verifier;
 import io.epmesh.names.table.NameTable;
 import java.net.InetSocketAddress;
@@ -135,7 +135,7 @@ public final class OrphanVerification {
         if (rank < 0) {
             return;
         }
-        List<NodeRegistration> nodes = registrations(owner);
+        List<PublishedNode> nodes = registrations(owner);
         if (rank > 0) {
             nodes.removeIf(
                     node -> !OrphanCheckResults.needsWitness(owner.checkResults(), node.key()));
@@ -159,12 +159,12 @@ public final class OrphanVerification {
     }
 
     /// The owner's nodes that may be probed.
-    private List<NodeRegistration> registrations(OwnerView owner) {
+    private List<PublishedNode> registrations(OwnerView owner) {
         Optional<PeerDescription> description = table.get().description(owner.id());
-        List<NodeRegistration> registrations = new ArrayList<>();
+        List<PublishedNode> registrations = new ArrayList<>();
         owner.entries()
                 .forEach((key, value) ->
-                        NodeRegistration.decode(key, value)
+                        PublishedNode.decode(key, value)
                                 .filter(node -> description.filter(node::mayProbe).isPresent())
                                 .ifPresent(registrations::add));
         return registrations;
@@ -172,12 +172,12 @@ public final class OrphanVerification {
 
     /// One round, on its own thread: [#MAX_IN_FLIGHT] nodes at a time, so as not to flood a host
     /// that has many.
-    private void verify(OwnerView owner, List<NodeRegistration> all, Rule rule) {
+    private void verify(OwnerView owner, List<PublishedNode> all, Rule rule) {
         try {
             Map<Key, Probe> probes = new HashMap<>();
             for (int from = 0; from < all.size(); from += MAX_IN_FLIGHT) {
                 Map<Key, CompletableFuture<Optional<Probe>>> asked = new HashMap<>();
-                for (NodeRegistration node :
+                for (PublishedNode node :
                         all.subList(from, Math.min(from + MAX_IN_FLIGHT, all.size()))) {
                     asked.put(node.key(), ask(owner, node));
                 }
@@ -206,7 +206,7 @@ public final class OrphanVerification {
         }
     }
 
-    private CompletableFuture<Optional<Probe>> ask(OwnerView owner, NodeRegistration node) {
+    private CompletableFuture<Optional<Probe>> ask(OwnerView owner, PublishedNode node) {
         Optional<String> address =
                 table.get().description(owner.id()).map(peer -> address(node, peer));
         if (node.port() == 0 || address.isEmpty()) {
@@ -218,9 +218,9 @@ public final class OrphanVerification {
         }
         Set<Key> noisy = noisyNodes.computeIfAbsent(owner.id(), _ -> ConcurrentHashMap.newKeySet());
         CompletionStage<HandshakeResult> asked =
-                node.declined() || noisy.contains(node.key())
+                node.has(Flag.DECLINED) || noisy.contains(node.key())
                         ? handshake.reach(target)
-                        : handshake.ask(target, node.protocol().highestVersion());
+                        : handshake.ask(target, node.epmd().protocol().highestVersion());
         return asked.thenApply(
                         result -> {
                             if (result.isLogged()) {
@@ -234,7 +234,7 @@ public final class OrphanVerification {
     /// The address to probe. For a node that listens on all addresses this is its peer's advertised
     /// address, because an address in the node's name may be on a network that this peer cannot
     /// reach.
-    private static String address(NodeRegistration node, PeerDescription owner) {
+    private static String address(PublishedNode node, PeerDescription owner) {
         return node.address().isPresent()
                 ? TargetLocator.addressForPeers(node, owner)
                 : owner.advertise().getFirst();
@@ -243,15 +243,15 @@ public final class OrphanVerification {
     /// A node is proven if its name and creation match those that were verified earlier.
     ///
     /// @return empty: the node was not probed
-    static Optional<Probe> probe(NodeRegistration node, HandshakeResult result) {
+    static Optional<Probe> probe(PublishedNode node, HandshakeResult result) {
         return switch (result) {
             case HandshakeResult.Identified(var full, var creation, _) -> {
                 boolean sameName =
-                        node.hostIs() == HostIs.VERIFIED
+                        node.has(Flag.HOST_VERIFIED)
                                 ? full.equals(node.shortName() + "@" + node.host())
                                 : full.startsWith(node.shortName() + "@");
                 boolean sameCreation =
-                        !node.creationVerified()
+                        !node.has(Flag.CREATION_VERIFIED)
                                 || creation.isEmpty()
                                 || creation.getAsLong() == node.creation();
                 yield Optional.of(sameName && sameCreation ? Probe.PROVEN : Probe.REFUSED);

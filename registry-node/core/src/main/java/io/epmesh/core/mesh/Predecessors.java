@@ -6,8 +6,8 @@ import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Snapshot.Phase;
-import io.epmesh.names.NodeRegistration;
 import io.epmesh.names.PeerDescription;
+import io.epmesh.names.PublishedNode;
 import io.epmesh.names.table.NameTable;
 import java.util.List;
 import java.util.Set;
@@ -61,7 +61,7 @@ final class Predecessors {
 
     private static boolean hasNoNodeLeft(OwnerView orphan) {
         return orphan.entries().keySet().stream()
-                .filter(key -> key.kind() == NodeRegistration.KIND)
+                .filter(key -> key.kind() == PublishedNode.KIND)
                 .allMatch(key -> orphan.checkResults().get(key) == EntryCheckResult.GONE);
     }
 }

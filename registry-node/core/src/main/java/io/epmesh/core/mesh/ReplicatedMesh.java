@@ -29,9 +29,9 @@ import io.epmesh.names.NameReservation;
 import io.epmesh.names.NaturalOrder;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodeMapping;
-import io.epmesh.names.NodeRegistration;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.names.PeerEntry;
+import io.epmesh.names.PublishedNode;
 import io.epmesh.names.Scope;
 import io.epmesh.names.events.EventHistory;
 import io.epmesh.names.table.MappingChanges;
@@ -438,7 +438,7 @@ public final class ReplicatedMesh implements Mesh {
                 description.map(PeerDescription::gossipAddress).orElse(""),
                 description.map(PeerDescription::version).orElse(""),
                 owner.stateVersion().incarnation(),
-                nameCounts.get(owner.entries(), NodeRegistration::count),
+                nameCounts.get(owner.entries(), PublishedNode::count),
                 isSelf ? Optional.of(Duration.ZERO) : replication.running().silence(owner.id()),
                 isSelf,
                 description.map(PeerDescription::relayPort).orElse(0));

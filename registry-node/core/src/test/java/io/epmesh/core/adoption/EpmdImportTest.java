@@ -53,7 +53,7 @@ class EpmdImportTest {
                         client.alive(new NodeName("a"), PortInfo.ofErlangNode(node.getLocalPort()));
                 try (AliveConnection _ = ((EpmdResult.Registered) alive).connection()) {
                     assertThat(run(port)).isZero();
-                    List<RecordedNode> known = saved(port);
+                    List<SavedNode> known = saved(port);
                     assertThat(run(port)).isZero();
                     assertThat(saved(port)).as("a known node keeps its age").isEqualTo(known);
                 }
@@ -113,7 +113,7 @@ class EpmdImportTest {
         assertThat(run(0)).isEqualTo(1);
     }
 
-    private List<RecordedNode> saved(int port) throws Exception {
+    private List<SavedNode> saved(int port) throws Exception {
         try (RegistrationLog log = RestartRecovery.log(configuration(port, Map.of()))) {
             return log.nodes();
         }

@@ -104,12 +104,12 @@ public final class ListeningNode implements AutoCloseable {
 
     /// A record of this node under the name `a`, with neither a socket inode nor a handshake
     /// result.
-    public RecordedNode remembered() {
+    public SavedNode remembered() {
         return remembered(port());
     }
 
-    static RecordedNode remembered(int port) {
-        return new RecordedNode(
+    static SavedNode remembered(int port) {
+        return new SavedNode(
                 new NodeName("a"),
                 PortInfo.ofErlangNode(port),
                 1_000,

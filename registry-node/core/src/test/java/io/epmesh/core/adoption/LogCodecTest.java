@@ -15,8 +15,8 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class LogCodecTest {
-    private static final RecordedNode NODE =
-            new RecordedNode(
+    private static final SavedNode NODE =
+            new SavedNode(
                     new NodeName("rabbit"),
                     new PortInfo(25672, 77, 0, 6, 5, Extra.of(new byte[] {9, 8})),
                     0xfffffffeL,
@@ -26,8 +26,8 @@ class LogCodecTest {
                     Optional.of(new SelfDescription("rabbit", "h1", 0xfffffffdL)),
                     false);
 
-    private static final RecordedNode BARE =
-            new RecordedNode(
+    private static final SavedNode BARE =
+            new SavedNode(
                     new NodeName("a"),
                     PortInfo.ofErlangNode(1),
                     4,
@@ -63,7 +63,7 @@ class LogCodecTest {
     void held_declined_hasGoldenBytes() {
         check(
                 new LogRecord.Held(
-                        new RecordedNode(
+                        new SavedNode(
                                 BARE.name(),
                                 BARE.info(),
                                 BARE.creation(),

@@ -44,7 +44,7 @@ class RecorderTest {
                 _ -> HANG);
     }
 
-    private List<RecordedNode> written() throws IOException {
+    private List<SavedNode> written() throws IOException {
         try (RegistrationLog log = log()) {
             return log.nodes();
         }
@@ -71,8 +71,8 @@ class RecorderTest {
             }
             assertThat(written())
                     .containsExactly(
-                            RecordedNode.of(Nodes.held(b)).withSocket(socket(node)),
-                            RecordedNode.of(Nodes.held(a)).withSocket(socket(node)));
+                            SavedNode.of(Nodes.held(b)).withSocket(socket(node)),
+                            SavedNode.of(Nodes.held(a)).withSocket(socket(node)));
         }
     }
 
@@ -87,7 +87,7 @@ class RecorderTest {
             try (Recorder recorder = recorder()) {
                 recorder.put(Nodes.held(far));
             }
-            assertThat(written()).containsExactly(RecordedNode.of(Nodes.held(far)));
+            assertThat(written()).containsExactly(SavedNode.of(Nodes.held(far)));
         }
     }
 
@@ -154,7 +154,7 @@ class RecorderTest {
         assertThat(records())
                 .filteredOn(LogRecord.Held.class::isInstance)
                 .containsExactly(
-                        new LogRecord.Held(RecordedNode.of(Nodes.held(a)).withDescription(A)));
+                        new LogRecord.Held(SavedNode.of(Nodes.held(a)).withDescription(A)));
     }
 
     private List<LogRecord> records() throws IOException {

@@ -31,8 +31,8 @@ class RegistrationLogTest {
         file = directory.resolve("registrations.journal");
     }
 
-    private static RecordedNode node(String name, long creation) {
-        return new RecordedNode(
+    private static SavedNode node(String name, long creation) {
+        return new SavedNode(
                 new NodeName(name),
                 PortInfo.ofErlangNode(1).withExtra(Extra.of(new byte[1_000])),
                 creation,
@@ -43,13 +43,13 @@ class RegistrationLogTest {
                 false);
     }
 
-    private void write(RecordedNode... nodes) throws IOException {
+    private void write(SavedNode... nodes) throws IOException {
         try (RegistrationLog log = RegistrationLog.open(file, BOOT)) {
             List.of(nodes).forEach(log::put);
         }
     }
 
-    private List<RecordedNode> read(String boot) throws IOException {
+    private List<SavedNode> read(String boot) throws IOException {
         try (RegistrationLog log = RegistrationLog.open(file, boot)) {
             return log.nodes();
         }

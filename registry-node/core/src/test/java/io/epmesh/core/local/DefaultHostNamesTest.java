@@ -27,7 +27,7 @@ class DefaultHostNamesTest {
         assertThat(renamed("new")).containsExactly("new");
 
         var _ = nodes.put(Nodes.held(Nodes.node(1, "a", 1)));
-        assertThat(nodes.find("a").orElseThrow().node().host()).isEqualTo("new");
+        assertThat(nodes.find("a").orElseThrow().host()).isEqualTo("new");
     }
 
     @Test

@@ -17,9 +17,9 @@ import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.OwnerEntries;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.FullName;
-import io.epmesh.names.NodeEntry.HostIs;
-import io.epmesh.names.NodeRegistration;
 import io.epmesh.names.PeerDescription;
+import io.epmesh.names.PublishedNode;
+import io.epmesh.names.PublishedNode.Flag;
 import io.epmesh.names.table.NameLookup;
 import io.epmesh.names.table.NameTable;
 import java.net.Inet4Address;
@@ -49,13 +49,13 @@ class LocalNodesTest {
     void registered_isPublishedUnderTheCanonicalHost() {
         assertThat(nodes.put(Nodes.held(node(1, "a", 9001)))).isTrue();
 
-        NodeRegistration published = published("a").orElseThrow();
+        PublishedNode published = published("a").orElseThrow();
         assertThat(published.host()).isEqualTo("h1");
-        assertThat(published.hostIs()).isEqualTo(HostIs.ASSUMED);
+        assertThat(published.isHostAssumed()).isTrue();
         assertThat(published.port()).isEqualTo(9001);
         assertThat(published.address()).isEmpty();
         assertThat(published.creation()).isEqualTo(101);
-        assertThat(published.creationVerified()).isFalse();
+        assertThat(published.has(Flag.CREATION_VERIFIED)).isFalse();
     }
 
     @Test
@@ -103,7 +103,7 @@ class LocalNodesTest {
                 Nodes.with(a, RegistrationState.HELD, Naming.DECLINED, Identity.verified("h1", 7)));
         assertThat(changes).hasValue(2);
         assertThat(asked).isDone();
-        assertThat(published("a").orElseThrow().declined()).isTrue();
+        assertThat(published("a").orElseThrow().has(Flag.DECLINED)).isTrue();
     }
 
     @Test
@@ -148,9 +148,9 @@ class LocalNodesTest {
                         false);
         nodes.put(Nodes.held(full));
 
-        NodeRegistration published = published("a").orElseThrow();
+        PublishedNode published = published("a").orElseThrow();
         assertThat(published.host()).isEqualTo("h9");
-        assertThat(published.hostIs()).isEqualTo(HostIs.VERIFIED);
+        assertThat(published.isHostAssumed()).isFalse();
         assertThat(published.creation()).isEqualTo(77);
     }
 
@@ -208,11 +208,11 @@ class LocalNodesTest {
         nodes.put(Nodes.held(first));
 
         assertThat(nodes.put(Nodes.named(first, "h1.test", Optional.of(7L)))).isTrue();
-        NodeRegistration published = published("a").orElseThrow();
+        PublishedNode published = published("a").orElseThrow();
         assertThat(published.host()).isEqualTo("h1.test");
-        assertThat(published.hostIs()).isEqualTo(HostIs.VERIFIED);
+        assertThat(published.isHostAssumed()).isFalse();
         assertThat(published.creation()).isEqualTo(7);
-        assertThat(published.creationVerified()).isTrue();
+        assertThat(published.has(Flag.CREATION_VERIFIED)).isTrue();
     }
 
     @Test
@@ -221,8 +221,8 @@ class LocalNodesTest {
         nodes.put(Nodes.held(first));
         nodes.put(Nodes.named(first, "h1", Optional.empty()));
 
-        assertThat(published("a").map(NodeRegistration::creation)).hasValue(101L);
-        assertThat(published("a").map(NodeRegistration::creationVerified)).hasValue(false);
+        assertThat(published("a").map(PublishedNode::creation)).hasValue(101L);
+        assertThat(published("a").map(it -> it.has(Flag.CREATION_VERIFIED))).hasValue(false);
     }
 
     @Test
@@ -274,9 +274,9 @@ class LocalNodesTest {
                 .hosts();
     }
 
-    private Optional<NodeRegistration> published(String name) {
-        var key = NodeRegistration.key(name);
+    private Optional<PublishedNode> published(String name) {
+        var key = PublishedNode.key(name);
         return Optional.ofNullable(nodes.entries().get(key))
-                .flatMap(value -> NodeRegistration.decode(key, value));
+                .flatMap(value -> PublishedNode.decode(key, value));
     }
 }

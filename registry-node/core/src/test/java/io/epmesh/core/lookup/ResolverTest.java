@@ -10,7 +10,6 @@ import io.epmesh.api.config.RelayMode;
 import io.epmesh.api.config.StaticPort;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.network.PortRange;
-import io.epmesh.core.local.LocalNode;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.gossip.PeerId;
@@ -267,12 +266,7 @@ class ResolverTest {
                         mesh.own(1),
                         name ->
                                 Optional.ofNullable(REGISTERED.get(name))
-                                        .map(port ->
-                                                new LocalNode(
-                                                        new FullName(name, "h1"),
-                                                        false,
-                                                        Optional.empty(),
-                                                        port)),
+                                        .map(port -> MeshState.verified(name + "@h1", port)),
                         local -> Optional.of("far").filter(_ -> local.equals(address("alias"))),
                         it -> it.isLoopbackAddress() || it.equals(address("h1")),
                         _ -> true,

@@ -5,7 +5,7 @@ import io.epmesh.api.config.RelayMode;
 import io.epmesh.api.config.StaticPort;
 import io.epmesh.base.network.PortRange;
 import io.epmesh.base.system.OwnAddresses;
-import io.epmesh.core.local.LocalNode;
+import io.epmesh.names.PublishedNode;
 import io.epmesh.names.table.NameLookup;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +33,8 @@ public final class Resolvers {
     }
 
     /// {@return a host without aliases, which refuses lookups of full names from other hosts}
-    public static ThisHost host(NameLookup.Own own, Function<String, Optional<LocalNode>> nodes) {
+    public static ThisHost host(
+            NameLookup.Own own, Function<String, Optional<PublishedNode>> nodes) {
         return new ThisHost(
                 own, nodes, _ -> Optional.empty(), OwnAddresses::contains, _ -> true, _ -> false);
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.core.mesh.OrphanCheckResults.Probe;
 import io.epmesh.gossip.EntryCheckResult;
 import io.epmesh.gossip.Key;
-import io.epmesh.names.NodeRegistration;
+import io.epmesh.names.PublishedNode;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.pcollections.HashTreePMap;
@@ -15,7 +15,7 @@ import org.pcollections.PMap;
 /// expected texts, each round has a `+` if the verifier left the node listed, and a `-` if it
 /// withdrew the node.
 class OrphanCheckResultsTest {
-    private static final Key NODE = NodeRegistration.key("a");
+    private static final Key NODE = PublishedNode.key("a");
 
     private final OrphanCheckResults verifier = new OrphanCheckResults(0);
     private PMap<Key, EntryCheckResult> verification = HashTreePMap.empty();

@@ -22,7 +22,7 @@ import io.epmesh.gossip.EntryCheckResult;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.names.MeshState;
-import io.epmesh.names.NodeRegistration;
+import io.epmesh.names.PublishedNode;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Map;
@@ -41,9 +41,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.pcollections.PMap;
 
 class OrphanVerificationTest {
-    private static final NodeRegistration VERIFIED = MeshState.verified("a@h", 1); // creation 7
-    private static final NodeRegistration ASSUMED = MeshState.assumed("a@h", 1);
-    private static final NodeRegistration NO_CREATION =
+    private static final PublishedNode VERIFIED = MeshState.verified("a@h", 1); // creation 7
+    private static final PublishedNode ASSUMED = MeshState.assumed("a@h", 1);
+    private static final PublishedNode NO_CREATION =
             MeshState.verified(ASSUMED, "h", Optional.<Long>empty());
 
     /// Time passes this much faster for the verification.
@@ -73,7 +73,7 @@ class OrphanVerificationTest {
     @ParameterizedTest
     @MethodSource("cases")
     void probe_isProofOnlyOfTheSameNode(
-            NodeRegistration node, HandshakeResult result, Probe expected) {
+            PublishedNode node, HandshakeResult result, Probe expected) {
         assertThat(OrphanVerification.probe(node, result)).hasValue(expected);
     }
 
@@ -108,9 +108,9 @@ class OrphanVerificationTest {
 
             assertThat(verification.get(HANG.toSeconds(), TimeUnit.SECONDS))
                     .containsOnlyKeys(
-                            NodeRegistration.key("refused"),
-                            NodeRegistration.key("portless"),
-                            NodeRegistration.key("nowhere"))
+                            PublishedNode.key("refused"),
+                            PublishedNode.key("portless"),
+                            PublishedNode.key("nowhere"))
                     .allSatisfy((_, checkResult) ->
                             assertThat(checkResult).isEqualTo(EntryCheckResult.GONE));
         } finally {
@@ -209,23 +209,7 @@ class OrphanVerificationTest {
         return new Identified(full, OptionalLong.empty(), Optional.empty());
     }
 
-    private static NodeRegistration at(String full, String address) {
-        NodeRegistration node = MeshState.assumed(full, 9001);
-        return new NodeRegistration(
-                node.name(),
-                node.host(),
-                node.hostIs(),
-                Optional.of(address),
-                node.port(),
-                node.nodeType(),
-                node.protocol(),
-                node.creation(),
-                false,
-                node.since(),
-                node.extra(),
-                false,
-                false,
-                false,
-                Optional.empty());
+    private static PublishedNode at(String full, String address) {
+        return MeshState.at(MeshState.assumed(full, 9001), address);
     }
 }

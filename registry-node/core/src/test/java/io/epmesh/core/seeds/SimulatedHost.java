@@ -1,6 +1,6 @@
 package io.epmesh.core.seeds;
 
-import io.epmesh.core.adoption.RecordedNode;
+import io.epmesh.core.adoption.SavedNode;
 import io.epmesh.epmd.nodes.Event;
 import io.epmesh.epmd.nodes.NodeTable;
 import io.epmesh.epmd.protocol.NodeName;
@@ -226,8 +226,8 @@ final class SimulatedHost {
         disk.clear();
         killPeer();
         for (Life life : listed) {
-            RecordedNode node =
-                    new RecordedNode(
+            SavedNode node =
+                    new SavedNode(
                             life.name,
                             PortInfo.ofErlangNode(life.place.getPort()),
                             0,

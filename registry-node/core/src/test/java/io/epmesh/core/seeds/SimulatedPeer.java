@@ -2,7 +2,7 @@ package io.epmesh.core.seeds;
 
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.ListeningSockets.Listener;
-import io.epmesh.core.adoption.RecordedNode;
+import io.epmesh.core.adoption.SavedNode;
 import io.epmesh.epmd.nodes.Claim;
 import io.epmesh.epmd.nodes.Effect;
 import io.epmesh.epmd.nodes.Event;
@@ -30,7 +30,7 @@ final class SimulatedPeer {
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long HANDSHAKE_MILLIS = 2_000;
 
-    record Saved(RecordedNode node, Optional<Life> owner) {}
+    record Saved(SavedNode node, Optional<Life> owner) {}
 
     final NodeTable table;
     private final VirtualTime time;
@@ -249,7 +249,7 @@ final class SimulatedPeer {
                         node.identity(),
                         socket,
                         node.boundTo());
-        write(node.name(), Optional.of(new Saved(RecordedNode.of(proven), owner)));
+        write(node.name(), Optional.of(new Saved(SavedNode.of(proven), owner)));
     }
 
     private void write(NodeName name, Optional<Saved> saved) {

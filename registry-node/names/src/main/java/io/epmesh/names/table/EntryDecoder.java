@@ -15,9 +15,9 @@ import io.epmesh.names.NodeEntry.HostIs;
 import io.epmesh.names.NodeEntry.Source;
 import io.epmesh.names.NodeEntry.State;
 import io.epmesh.names.NodeMapping;
-import io.epmesh.names.NodeRegistration;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.names.PeerHosts;
+import io.epmesh.names.PublishedNode;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -78,7 +78,7 @@ record EntryDecoder(
                 .filter(owner -> owner.checkResults().get(key) != EntryCheckResult.GONE)
                 .flatMap(owner ->
                         Optional.ofNullable(owner.entries().get(key))
-                                .flatMap(value -> NodeRegistration.decode(key, value))
+                                .flatMap(value -> PublishedNode.decode(key, value))
                                 .flatMap(node -> registered(node, owner)));
     }
 
@@ -98,7 +98,7 @@ record EntryDecoder(
                 .orElse(List.of());
     }
 
-    private Optional<NodeEntry> registered(NodeRegistration node, OwnerView owner) {
+    private Optional<NodeEntry> registered(PublishedNode node, OwnerView owner) {
         PeerDescription description = descriptions.get(owner.id());
         if (description == null) {
             return Optional.empty();

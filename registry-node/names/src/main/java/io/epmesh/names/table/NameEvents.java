@@ -12,8 +12,8 @@ import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodeEntry.Source;
 import io.epmesh.names.NodeEntry.State;
 import io.epmesh.names.NodeMapping;
-import io.epmesh.names.NodeRegistration;
 import io.epmesh.names.PeerDescription;
+import io.epmesh.names.PublishedNode;
 import io.epmesh.names.events.Event.Draft;
 import io.epmesh.names.events.Event.Kind;
 import java.util.ArrayList;
@@ -205,10 +205,10 @@ public final class NameEvents {
     private record RegistrationId(String owner, Key key) {}
 
     private static Key key(NameTable table, String owner, FullName node) {
-        Key fullNameKey = NodeRegistration.key(node.toString());
+        Key fullNameKey = PublishedNode.key(node.toString());
         return owner(table, owner).filter(it -> it.entries().containsKey(fullNameKey)).isPresent()
                 ? fullNameKey
-                : NodeRegistration.key(node.name());
+                : PublishedNode.key(node.name());
     }
 
     private Map<RegistrationId, NodeEntry> registrations(NameTable table, Changes changes) {

@@ -12,9 +12,10 @@ import io.epmesh.names.MappingEntry;
 import io.epmesh.names.MappingTarget;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodeEntry.HostIs;
-import io.epmesh.names.NodeRegistration;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.names.PeerHosts;
+import io.epmesh.names.PublishedNode;
+import io.epmesh.names.PublishedNode.Flag;
 import io.epmesh.names.table.RankedEntry.Ref;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -194,7 +195,7 @@ public final class NameTable {
         if (ranked != null) {
             return Optional.of(ranked.getFirst().entry());
         }
-        Key key = NodeRegistration.key(node.name());
+        Key key = PublishedNode.key(node.name());
         return entries.descriptions().entrySet().stream()
                 .filter(peer -> isHostOf(node.host(), peer))
                 .flatMap(peer -> entryAt(Ref.of(peer.getKey(), key)).stream())
@@ -207,7 +208,7 @@ public final class NameTable {
     ///
     /// @return the winner if there are several
     public Optional<NodeEntry> lookupAssumed(String name) {
-        Key key = NodeRegistration.key(name);
+        Key key = PublishedNode.key(name);
         return entries.descriptions().keySet().stream()
                 .flatMap(peer -> entryAt(Ref.of(peer, key)).stream())
                 .filter(one -> one.entry().hostIs() == HostIs.ASSUMED)
@@ -217,19 +218,19 @@ public final class NameTable {
 
     /// Finds a registration at a live peer whose host part is still assumed, provided that the peer
     /// can still probe the node for its full name.
-    public Optional<NodeRegistration> awaitingProbe(PeerId peer, String name) {
-        Key key = NodeRegistration.key(name);
+    public Optional<PublishedNode> awaitingProbe(PeerId peer, String name) {
+        Key key = PublishedNode.key(name);
         return Optional.ofNullable(snapshot().owners().get(peer))
                 .filter(owner -> owner.phase() == Phase.LIVING)
                 .map(owner -> owner.entries().get(key))
-                .flatMap(value -> NodeRegistration.decode(key, value))
+                .flatMap(value -> PublishedNode.decode(key, value))
                 .filter(node ->
-                        node.hostIs() == HostIs.ASSUMED && !node.declined() && node.port() != 0)
+                        node.isHostAssumed() && !node.has(Flag.DECLINED) && node.port() != 0)
                 .filter(node -> description(peer).filter(node::mayProbe).isPresent());
     }
 
     /// {@return the registration from which an entry was made; empty for a mapping}
-    public Optional<NodeRegistration> registration(NodeEntry entry) {
+    public Optional<PublishedNode> registration(NodeEntry entry) {
         return entry.peer()
                 .map(PeerId::parse)
                 .flatMap(peer ->
@@ -237,16 +238,16 @@ public final class NameTable {
                                 .or(() -> registration(peer, entry.node().name())));
     }
 
-    private Optional<NodeRegistration> registration(PeerId peer, String name) {
-        Key key = NodeRegistration.key(name);
+    private Optional<PublishedNode> registration(PeerId peer, String name) {
+        Key key = PublishedNode.key(name);
         return Optional.ofNullable(snapshot().owners().get(peer))
                 .map(owner -> owner.entries().get(key))
-                .flatMap(value -> NodeRegistration.decode(key, value));
+                .flatMap(value -> PublishedNode.decode(key, value));
     }
 
     /// {@return the node that is registered under a short name at a peer}
     public Optional<NodeEntry> lookupAt(PeerId peer, String name) {
-        return entryAt(Ref.of(peer, NodeRegistration.key(name))).map(RankedEntry::entry);
+        return entryAt(Ref.of(peer, PublishedNode.key(name))).map(RankedEntry::entry);
     }
 
     /// Finds the entry for a short name on this host. A local registration wins, regardless of

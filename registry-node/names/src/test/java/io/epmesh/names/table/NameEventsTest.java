@@ -8,7 +8,7 @@ import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.NodeMapping;
-import io.epmesh.names.NodeRegistration;
+import io.epmesh.names.PublishedNode;
 import io.epmesh.names.events.Event;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,7 @@ class NameEventsTest {
 
     @Test
     void firstTable_emitsOnlyStartedAndAdoptedEvents() {
-        NodeRegistration adopted = MeshState.adopted(MeshState.verified("a@h1", 1));
+        PublishedNode adopted = MeshState.adopted(MeshState.verified("a@h1", 1));
         mesh.register(1, adopted);
         mesh.register(1, MeshState.verified("b@h1", 2));
         mesh.map("m@h1", "10.0.0.9", 3);

@@ -9,8 +9,8 @@ import io.epmesh.names.FullName;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodeEntry.EntryRank;
-import io.epmesh.names.NodeRegistration;
 import io.epmesh.names.PeerDescription;
+import io.epmesh.names.PublishedNode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +25,7 @@ class NameLookupTest {
             new PeerDescription(4369, "1", "", List.of("h1", "h1.test"), List.of("10.0.0.1"));
 
     private final MeshState mesh = new MeshState();
-    private final Map<String, NodeRegistration> here = new HashMap<>();
+    private final Map<String, PublishedNode> here = new HashMap<>();
 
     NameLookupTest() {
         mesh.describe(1, H1);

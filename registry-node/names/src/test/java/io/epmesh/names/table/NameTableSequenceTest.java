@@ -11,8 +11,8 @@ import io.epmesh.names.FullName;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodeMapping;
-import io.epmesh.names.NodeRegistration;
 import io.epmesh.names.PeerDescription;
+import io.epmesh.names.PublishedNode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -83,8 +83,8 @@ class NameTableSequenceTest {
         mesh.put(mapping.key(), mapping.encode());
     }
 
-    private static NodeRegistration registration(String name, String host, Random random) {
-        NodeRegistration node =
+    private static PublishedNode registration(String name, String host, Random random) {
+        PublishedNode node =
                 MeshState.since(name, host, 9000 + random.nextInt(9), random.nextInt(3));
         return random.nextBoolean() ? node : MeshState.verified(node, host, Optional.of(3L));
     }

@@ -18,13 +18,16 @@ import io.epmesh.names.NodeEntry.EntryRank;
 import io.epmesh.names.NodeEntry.Source;
 import io.epmesh.names.NodeEntry.State;
 import io.epmesh.names.NodeMapping;
-import io.epmesh.names.NodeRegistration;
 import io.epmesh.names.PeerDescription;
+import io.epmesh.names.PublishedNode;
+import io.epmesh.names.PublishedNode.EpmdFields;
+import io.epmesh.names.PublishedNode.NodeAddresses;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -338,12 +341,12 @@ class NameTableTest {
     @Test
     void entries_invalidKeysOrValues_areNotListed() {
         Bytes good = verified("a@h2", 1).encode();
-        mesh.write(2, NodeRegistration.key(""), good);
-        mesh.write(2, NodeRegistration.key("a@b"), good);
-        mesh.write(2, NodeRegistration.key("a b"), good);
-        mesh.write(2, NodeRegistration.key("x".repeat(256)), good);
-        mesh.write(2, new Key(NodeRegistration.KIND, Bytes.copyOf(new byte[] {-1, 0})), good);
-        mesh.write(2, NodeRegistration.key("short"), Bytes.EMPTY);
+        mesh.write(2, PublishedNode.key(""), good);
+        mesh.write(2, PublishedNode.key("a@b"), good);
+        mesh.write(2, PublishedNode.key("a b"), good);
+        mesh.write(2, PublishedNode.key("x".repeat(256)), good);
+        mesh.write(2, new Key(PublishedNode.KIND, Bytes.copyOf(new byte[] {-1, 0})), good);
+        mesh.write(2, PublishedNode.key("short"), Bytes.EMPTY);
         mesh.write(2, new Key(999, Bytes.utf8("future")), Bytes.utf8("?"));
         mesh.put(NodeMapping.key(FullName.parse("short@x")), Bytes.EMPTY);
         mesh.put(new Key(NodeMapping.KIND, Bytes.utf8("nohost")), good);
@@ -375,23 +378,15 @@ class NameTableTest {
         assertThat(mesh.publish(before, 1).lookup(FullName.parse("a@h5"))).isPresent();
     }
 
-    private static NodeRegistration cNode(String name, String host, int port) {
-        return new NodeRegistration(
+    private static PublishedNode cNode(String name, String host, int port) {
+        return new PublishedNode(
                 name,
                 host,
-                NodeEntry.HostIs.ASSUMED,
-                Optional.empty(),
-                port,
-                'H',
-                NodeEntry.Protocol.MODERN,
+                new NodeAddresses(Optional.empty(), Optional.empty()),
+                new EpmdFields(port, 'H', NodeEntry.Protocol.MODERN, Bytes.EMPTY),
                 1,
-                false,
                 Instant.EPOCH,
-                Bytes.EMPTY,
-                false,
-                false,
-                false,
-                Optional.empty());
+                Set.of());
     }
 
     private Optional<NodeEntry> lookup(int self, String full) {

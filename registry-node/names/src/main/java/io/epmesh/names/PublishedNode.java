@@ -9,9 +9,11 @@ import io.epmesh.gossip.PeerId;
 import io.epmesh.names.NodeEntry.HostIs;
 import java.net.InetAddress;
 import java.time.Instant;
+import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /// A node's registration, which its peer publishes under a key of kind [#KIND] and the node's short
 /// name. A node in a container may have the same short name as another node of the same peer. Such
@@ -19,57 +21,60 @@ import java.util.OptionalLong;
 ///
 /// ```
 /// | port 16 | nodeType 8 | protocol 8 | highestVersion 16 | lowestVersion 16 | creation 64 |
-/// | since, ms since 1970, 64 | flags 8: 1 host verified, 2 adopted, 4 creation verified,
-///   8 declined, 16 takes streams |
+/// | since, ms since 1970, 64 | flags 8: the bits of Flag |
 /// | host: length 16, UTF-8 | address: the same, empty for the peer's own |
 /// | Extra: length 16, bytes | local address: as the host; may be absent or empty |
 /// ```
 ///
 /// @param name the short name, or the full name if the short name is a duplicate
 /// @param host the host part of the full name
-/// @param hostIs whether the host part is verified or assumed
-/// @param address where the node is reached, if not at its peer's address
-/// @param port 0..65535; 0 if the node accepts no connections
-/// @param nodeType EPMD's NodeType
-/// @param protocol EPMD's versions and protocol
 /// @param creation 0..2^32-1: the number that the node reported, otherwise the one its peer
 ///   assigned
-/// @param creationVerified whether `creation` was reported by the node
 /// @param since when the node registered, by the peer's clock
-/// @param extra EPMD's Extra field
-/// @param adopted whether the node registered before its peer started, and has no EPMD connection
-/// @param declined whether the node has rejected a probe for its name, and would log each further
-///   probe
-/// @param takesStreams whether the node's Erlang client has registered a port for incoming streams
-/// @param localAddress the address for nodes on the same host, if other hosts cannot use it
-public record NodeRegistration(
+public record PublishedNode(
         String name,
         String host,
-        HostIs hostIs,
-        Optional<String> address,
-        int port,
-        int nodeType,
-        NodeEntry.Protocol protocol,
+        NodeAddresses addresses,
+        EpmdFields epmd,
         long creation,
-        boolean creationVerified,
         Instant since,
-        Bytes extra,
-        boolean adopted,
-        boolean declined,
-        boolean takesStreams,
-        Optional<String> localAddress) {
+        Set<Flag> flags) {
     public static final int KIND = 1;
 
-    private static final int HOST_VERIFIED = 1;
-    private static final int ADOPTED = 2;
-    private static final int CREATION_VERIFIED = 4;
-    private static final int DECLINED = 8;
-    private static final int TAKES_STREAMS = 16;
+    /// The addresses at which the node is reached instead of its peer's.
+    ///
+    /// @param local the address for nodes on the same host, if other hosts cannot use it
+    public record NodeAddresses(Optional<String> address, Optional<String> local) {}
 
-    public NodeRegistration {
-        Ranges.check("port", port, 0, 0xffff);
-        Ranges.check("nodeType", nodeType, 0, 0xff);
+    /// What the node has sent in EPMD's request.
+    ///
+    /// @param port 0..65535; 0 if the node accepts no connections
+    public record EpmdFields(int port, int nodeType, NodeEntry.Protocol protocol, Bytes extra) {}
+
+    public enum Flag {
+        /// The node has reported its host part. Otherwise the host part is assumed.
+        HOST_VERIFIED(1),
+        /// The node registered before its peer started, and has no EPMD connection.
+        ADOPTED(2),
+        /// The node has reported its creation.
+        CREATION_VERIFIED(4),
+        /// The node has rejected a probe for its name, and would log each further probe.
+        DECLINED(8),
+        /// The node's Erlang client has registered a port for incoming streams.
+        TAKES_STREAMS(16);
+
+        private final int bit;
+
+        Flag(int bit) {
+            this.bit = bit;
+        }
+    }
+
+    public PublishedNode {
+        Ranges.check("port", epmd.port(), 0, 0xffff);
+        Ranges.check("nodeType", epmd.nodeType(), 0, 0xff);
         Ranges.check("creation", creation, 0, 0xffff_ffffL);
+        flags = Set.copyOf(flags);
     }
 
     /// {@return the key of a registration}
@@ -88,6 +93,27 @@ public record NodeRegistration(
         return key(name);
     }
 
+    public int port() {
+        return epmd.port();
+    }
+
+    public Optional<String> address() {
+        return addresses.address();
+    }
+
+    public boolean has(Flag flag) {
+        return flags.contains(flag);
+    }
+
+    public boolean isHostAssumed() {
+        return !has(Flag.HOST_VERIFIED);
+    }
+
+    /// Throws an `IllegalArgumentException` if the name is not a valid node name.
+    public FullName fullName() {
+        return new FullName(shortName(), host);
+    }
+
     /// {@return the part of the node's name before the `@`}
     public String shortName() {
         return name.endsWith("@" + host) ? name.substring(0, name.indexOf('@')) : name;
@@ -97,7 +123,7 @@ public record NodeRegistration(
     ///
     /// @param owner the description of the node's peer
     public boolean mayProbe(PeerDescription owner) {
-        return nodeType == 'M' && owner.asksNodes();
+        return epmd.nodeType() == 'M' && owner.asksNodes();
     }
 
     /// The IP address in the node's verified name, as in `a@10.0.0.1`, unless it is a loopback or
@@ -105,13 +131,13 @@ public record NodeRegistration(
     /// network they use. The value is untrusted: a node can put any address in its name.
     public Optional<InetAddress> namedAddress() {
         return Addresses.parseRemote(host)
-                .filter(_ -> hostIs == HostIs.VERIFIED)
+                .filter(_ -> !isHostAssumed())
                 .filter(it -> !it.isLoopbackAddress() && !it.isAnyLocalAddress());
     }
 
     /// {@return the address that the peer recorded for the node, ignoring any address in its name}
     public String registeredAddress(PeerDescription owner) {
-        return address.orElse(owner.advertise().getFirst());
+        return address().orElse(owner.advertise().getFirst());
     }
 
     /// Converts this registration to an entry of the name table.
@@ -126,22 +152,22 @@ public record NodeRegistration(
         try {
             return Optional.of(
                     new NodeEntry(
-                            new FullName(shortName(), host),
-                            hostIs,
+                            fullName(),
+                            isHostAssumed() ? HostIs.ASSUMED : HostIs.VERIFIED,
                             namedAddress()
                                     .map(InetAddress::getHostAddress)
                                     .orElseGet(() -> registeredAddress(description)),
-                            port,
-                            nodeType == 'M' ? NodeEntry.Type.NORMAL : NodeEntry.Type.HIDDEN,
-                            adopted ? NodeEntry.Source.ADOPTED : NodeEntry.Source.LIVE,
+                            port(),
+                            epmd.nodeType() == 'M' ? NodeEntry.Type.NORMAL : NodeEntry.Type.HIDDEN,
+                            has(Flag.ADOPTED) ? NodeEntry.Source.ADOPTED : NodeEntry.Source.LIVE,
                             state,
                             Optional.of(owner.toString()),
                             OptionalLong.of(creation),
                             since,
-                            protocol,
+                            epmd.protocol(),
                             NodeEntry.EntryRank.SOLE,
                             mayProbe(description),
-                            localAddress,
+                            addresses.local(),
                             false));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
@@ -149,37 +175,35 @@ public record NodeRegistration(
     }
 
     public Bytes encode() {
-        int flags =
-                (hostIs == HostIs.VERIFIED ? HOST_VERIFIED : 0)
-                        | (adopted ? ADOPTED : 0)
-                        | (creationVerified ? CREATION_VERIFIED : 0)
-                        | (declined ? DECLINED : 0)
-                        | (takesStreams ? TAKES_STREAMS : 0);
+        int bits = 0;
+        for (Flag flag : flags) {
+            bits |= flag.bit;
+        }
         FieldWriter out = new FieldWriter();
-        out.u16(port)
-                .u8(nodeType)
-                .u8(protocol.protocol())
-                .u16(protocol.highestVersion())
-                .u16(protocol.lowestVersion())
+        out.u16(epmd.port())
+                .u8(epmd.nodeType())
+                .u8(epmd.protocol().protocol())
+                .u16(epmd.protocol().highestVersion())
+                .u16(epmd.protocol().lowestVersion())
                 .i64(creation)
                 .time(since)
-                .u8(flags)
+                .u8(bits)
                 .string(host)
-                .string(address.orElse(""))
-                .bytes(extra);
-        localAddress.ifPresent(out::string);
+                .string(address().orElse(""))
+                .bytes(epmd.extra());
+        addresses.local().ifPresent(out::string);
         return out.toBytes();
     }
 
     /// {@return the registration under a key, if it is one that this version can read}
-    public static Optional<NodeRegistration> decode(Key key, Bytes value) {
+    public static Optional<PublishedNode> decode(Key key, Bytes value) {
         if (key.kind() != KIND) {
             return Optional.empty();
         }
         return FieldReader.tryRead(value, in -> read(key.name().toUtf8(), in));
     }
 
-    private static NodeRegistration read(String name, FieldReader in) {
+    private static PublishedNode read(String name, FieldReader in) {
         int port = in.u16("port");
         int nodeType = in.u8("nodeType");
         int protocol = in.u8("protocol");
@@ -187,23 +211,18 @@ public record NodeRegistration(
                 new NodeEntry.Protocol(in.u16("highestVersion"), in.u16("lowestVersion"), protocol);
         long creation = in.i64("creation");
         Instant since = in.time("since");
-        int flags = in.u8("flags");
-        return new NodeRegistration(
-                name,
-                in.string("host"),
-                (flags & HOST_VERIFIED) != 0 ? HostIs.VERIFIED : HostIs.ASSUMED,
-                Optional.of(in.string("address")).filter(text -> !text.isEmpty()),
-                port,
-                nodeType,
-                versions,
-                creation,
-                (flags & CREATION_VERIFIED) != 0,
-                since,
-                in.bytes("Extra"),
-                (flags & ADOPTED) != 0,
-                (flags & DECLINED) != 0,
-                (flags & TAKES_STREAMS) != 0,
-                Optional.of(in.hasMore() ? in.string("localAddress") : "")
-                        .filter(text -> !text.isEmpty()));
+        int bits = in.u8("flags");
+        Set<Flag> flags = EnumSet.allOf(Flag.class);
+        flags.removeIf(flag -> (bits & flag.bit) == 0);
+        String host = in.string("host");
+        Optional<String> address = unlessEmpty(in.string("address"));
+        EpmdFields epmd = new EpmdFields(port, nodeType, versions, in.bytes("Extra"));
+        Optional<String> local = unlessEmpty(in.hasMore() ? in.string("localAddress") : "");
+        NodeAddresses addresses = new NodeAddresses(address, local);
+        return new PublishedNode(name, host, addresses, epmd, creation, since, flags);
+    }
+
+    private static Optional<String> unlessEmpty(String text) {
+        return text.isEmpty() ? Optional.empty() : Optional.of(text);
     }
 }

@@ -24,7 +24,7 @@ import java.util.OptionalLong;
 ///   empty if it is not clear which one is the node's
 /// @param description the node's name and creation from a handshake; empty if none has succeeded
 /// @param declined whether the node has refused a handshake, and would log another one
-public record RecordedNode(
+public record SavedNode(
         NodeName name,
         PortInfo info,
         long creation,
@@ -33,11 +33,11 @@ public record RecordedNode(
         OptionalLong socket,
         Optional<SelfDescription> description,
         boolean declined) {
-    public static RecordedNode of(NodeRecord node) {
+    public static SavedNode of(NodeRecord node) {
         Registration registration = node.registration();
         Identity identity = node.identity();
         String shortName = node.name().withoutHost().value();
-        return new RecordedNode(
+        return new SavedNode(
                 node.name(),
                 registration.info(),
                 registration.creation(),
@@ -50,13 +50,12 @@ public record RecordedNode(
                 node.naming() == Naming.DECLINED);
     }
 
-    RecordedNode withSocket(OptionalLong inode) {
-        return new RecordedNode(name, info, creation, since, source, inode, description, declined);
+    SavedNode withSocket(OptionalLong inode) {
+        return new SavedNode(name, info, creation, since, source, inode, description, declined);
     }
 
-    RecordedNode withDescription(SelfDescription self) {
-        return new RecordedNode(
-                name, info, creation, since, source, socket, Optional.of(self), false);
+    SavedNode withDescription(SelfDescription self) {
+        return new SavedNode(name, info, creation, since, source, socket, Optional.of(self), false);
     }
 
     /// Converts this saved registration to a record for the table of nodes. Its state is
