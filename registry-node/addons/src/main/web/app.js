@@ -14,7 +14,7 @@ import {nodeView} from '/node.js';
 const main = document.getElementById('main');
 const search = document.getElementById('search');
 let view = null;
-let route = null;
+let current = null;
 
 const VIEWS = {'': mapView, names: namesView, mappings: mappingsView,
   peers: peersView, events: eventsView, node: nodeView};
@@ -26,9 +26,9 @@ function go() {
   const [, name = '', ...rest] = location.hash.split('/');
   const known = name in VIEWS ? name : '';
   const argument = decode(rest.join('/'));
-  if (route === known && view.go?.(argument)) return;
+  if (current === known && view.go?.(argument)) return;
   view?.close?.();
-  route = known;
+  current = known;
   view = VIEWS[known](argument, {search});
   pollCables(Boolean(view.showsCables));
   main.className = view.full ? 'full' : '';

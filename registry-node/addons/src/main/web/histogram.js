@@ -9,7 +9,7 @@ const HEIGHT = 60;
 const STEPS = [1, 2, 5, 10, 30, 60, 120, 300, 600, 1800, 3600, 7200, 21600, 43200];
 const DAY_MILLIS = 86_400_000;
 /** The bars at whose left edge the time is written. */
-const TICKS = [0, BARS / 3, 2 * BARS / 3, BARS];
+const MARKS = [0, BARS / 3, 2 * BARS / 3, BARS];
 
 /** @param isFault returns whether an event is shown as an alarm */
 export function histogram(events, isFault) {
@@ -41,7 +41,7 @@ export function histogram(events, isFault) {
     bars.map((bar, i) => bar.all > 0 && s('g', {onclick: () => { location.hash = '#/events/' + bar.id; }},
       s('title', {}, `${plural(bar.all, 'event')} from ${timeAt(i)} to ${timeAt(i + 1)}`),
       rect(i, bar.all), rect(i, bar.faults, 'faults')))),
-    h('div', {class: 'times'}, TICKS.map((i) => h('span', {}, h('time', {}, timeAt(i))))),
+    h('div', {class: 'times'}, MARKS.map((i) => h('span', {}, h('time', {}, timeAt(i))))),
     h('div', {class: 'unit'}, 'Local time'));
 }
 

@@ -1,4 +1,4 @@
-// Places cards on the map, and routes links between them. They run through the gaps between rows
+// Places cards on the map, and lays out the links between them. They run through the gaps between rows
 // and columns, so that none seems to belong to a card that it only passes.
 
 export const HEAD_HEIGHT = 44;
@@ -73,8 +73,8 @@ function placeHosts(group) {
 const isStraight = (a, b) =>
   a.row === b.row && Math.abs(a.column - b.column) === 1 && a.gap >= STRAIGHT_GAP;
 
-/** Routes links between placed cards. A route is a start and three points for each curve. */
-export function routeLinks(links, rows) {
+/** Lays out the links between placed cards. A shape is a start and three points for each curve. */
+export function shapeLinks(links, rows) {
   const ordered = links.map(([a, b]) => (a.row < b.row || (a.row === b.row && a.x < b.x) ? [a, b] : [b, a]));
   const ports = portsOf(ordered);
   return ordered.map(([a, b], i) => {
@@ -82,34 +82,34 @@ export function routeLinks(links, rows) {
       const y = a.y + Math.min(a.height, b.height) / 2;
       return [[a.x + a.width, y], [a.x + a.width, y], [b.x, y], [b.x, y]];
     }
-    const route = [[ports[i][0], a.y + a.height]];
-    down(route, rows[a.row].bottom);
+    const shape = [[ports[i][0], a.y + a.height]];
+    down(shape, rows[a.row].bottom);
     if (a.row === b.row) {
       const depth = rows[a.row].bottom + Math.min(GAP - 8, 36 + 16 * (b.column - a.column));
-      const [x] = route.at(-1);
-      route.push([x, depth], [ports[i][1], depth], [ports[i][1], rows[a.row].bottom]);
-      down(route, b.y + b.height);
-      return route;
+      const [x] = shape.at(-1);
+      shape.push([x, depth], [ports[i][1], depth], [ports[i][1], rows[a.row].bottom]);
+      down(shape, b.y + b.height);
+      return shape;
     }
     for (const row of rows.slice(a.row + 1, b.row)) {
-      bend(route, nearest(row.gaps, (route.at(-1)[0] + ports[i][1]) / 2), row.top);
-      down(route, row.bottom);
+      bend(shape, nearest(row.gaps, (shape.at(-1)[0] + ports[i][1]) / 2), row.top);
+      down(shape, row.bottom);
     }
-    bend(route, ports[i][1], b.y);
-    return route;
+    bend(shape, ports[i][1], b.y);
+    return shape;
   });
 }
 
 const nearest = (all, x) => all.reduce((a, b) => (Math.abs(b - x) < Math.abs(a - x) ? b : a));
 
-function down(route, y) {
-  const [x, from] = route.at(-1);
-  if (y !== from) route.push([x, from], [x, y], [x, y]);
+function down(shape, y) {
+  const [x, from] = shape.at(-1);
+  if (y !== from) shape.push([x, from], [x, y], [x, y]);
 }
 
-function bend(route, x, y) {
-  const [from, top] = route.at(-1);
-  route.push([from, (top + y) / 2], [x, (top + y) / 2], [x, y]);
+function bend(shape, x, y) {
+  const [from, top] = shape.at(-1);
+  shape.push([from, (top + y) / 2], [x, (top + y) / 2], [x, y]);
 }
 
 /** Where links end on their cards' edges: side by side, in the order of the other cards. */
@@ -132,15 +132,15 @@ function portsOf(links) {
   return ports;
 }
 
-export const path = (route) => 'M' + route[0] + route.slice(1).map((point, i) => (i % 3 ? ' ' : 'C') + point).join('');
+export const path = (shape) => 'M' + shape[0] + shape.slice(1).map((point, i) => (i % 3 ? ' ' : 'C') + point).join('');
 
-/** Where a tag fits on a route beside the other tags; null if nowhere, unless `always`. */
-export function tagPlace(route, width, taken, always) {
+/** Where a tag fits on a shape beside the other tags; null if nowhere, unless `always`. */
+export function tagPlace(shape, width, taken, always) {
   let free = null;
   let shifted = null;
   for (const t of [0.5, 0.36, 0.64, 0.24, 0.76]) {
-    for (let i = 0; i + 3 < route.length; i += 3) {
-      const [a, b, c, d] = route.slice(i, i + 4);
+    for (let i = 0; i + 3 < shape.length; i += 3) {
+      const [a, b, c, d] = shape.slice(i, i + 4);
       if (b[1] === a[1] && a[1] !== d[1]) continue; // passes a card
       const u = 1 - t;
       const [x, y] = [0, 1].map((k) => u ** 3 * a[k] + 3 * u * u * t * b[k] + 3 * u * t * t * c[k] + t ** 3 * d[k]);

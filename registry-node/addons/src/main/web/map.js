@@ -9,7 +9,7 @@ import {SMALL_MESH, cardsOf} from '/groups.js';
 import {cableLinks, gossipLinks, hostsNow, locator} from '/hosts.js';
 import {joining} from '/joining.js';
 import {warning} from '/warning.js';
-import {path, place, tagPlace, routeLinks} from '/layout.js';
+import {path, place, tagPlace, shapeLinks} from '/layout.js';
 import {anyRelay, mesh} from '/mesh.js';
 import {sharedPanel} from '/shared.js';
 import {mistakes} from '/mistakes.js';
@@ -113,32 +113,32 @@ export function mapView() {
 }
 
 function draw(cards, links, width, choice, toggle) {
-  const between = links.filter(({ends}) => ends[0] !== ends[1]).sort((a, b) => isQuiet(a) - isQuiet(b));
+  const between = links.filter(({ends}) => ends[0] !== ends[1]).sort((a, b) => isOrdinary(a) - isOrdinary(b));
   const pairs = between.map(({ends}) => ends.map((i) => cards[i]));
   const {rows, height} = place(cards, pairs, width);
-  const routes = routeLinks(pairs, rows);
+  const shapes = shapeLinks(pairs, rows);
   const title = (i) => s('title', {}, `${pairs[i][0].name} and ${pairs[i][1].name}: ${between[i].words}`);
-  const line = (link, i) => s('path', {class: link.kind, d: path(routes[i])}, title(i));
+  const line = (link, i) => s('path', {class: link.kind, d: path(shapes[i])}, title(i));
   return s('svg', {class: 'map', viewBox: `0 0 ${width} ${height}`, role: 'group',
     'aria-label': 'Hosts and their names'},
-  between.map((link, i) => isQuiet(link) && line(link, i)),
-  between.map((link, i) => !isQuiet(link) && line(link, i)), // on top, where lines share a gap
+  between.map((link, i) => isOrdinary(link) && line(link, i)),
+  between.map((link, i) => !isOrdinary(link) && line(link, i)), // on top, where lines share a gap
   cards.map((card) => (card.hosts ? groupBox(card, choice, toggle) : hostBox(card, choice))),
-  tags(between, routes, title));
+  tags(between, shapes, title));
 }
 
-const isQuiet = ({kind}) => kind === 'cable open' || kind.startsWith('gossip');
+const isOrdinary = ({kind}) => kind === 'cable open' || kind.startsWith('gossip');
 
 /**
  * Always labels cables that are not open; other links only where there is room. Among cables,
  * healthy gossip needs no label.
  */
-function tags(links, routes, title) {
+function tags(links, shapes, title) {
   const taken = [];
   const hasCables = links.some(({kind}) => kind.startsWith('cable'));
   return links.map((link, i) => {
     if (hasCables && link.kind === 'gossip agree') return null;
-    const tag = tagPlace(routes[i], link.words.length * 6.4 + 14, taken, !isQuiet(link));
+    const tag = tagPlace(shapes[i], link.words.length * 6.4 + 14, taken, !isOrdinary(link));
     if (!tag) return null;
     taken.push(tag);
     const {x, y, width} = tag;

@@ -1,4 +1,4 @@
-// The figures at the top, which stay quiet while all is well.
+// The figures at the top, which stay unobtrusive while all is well.
 
 import {cableCount, cutCount} from '/counts.js';
 import {h, show} from '/dom.js';

@@ -170,15 +170,15 @@ final class ChaosRun {
     }
 
     /// Something that is done while nobody writes.
-    private interface Quiet {
+    private interface Action {
         void act() throws Exception;
     }
 
-    private static void withWritersPaused(Clients clients, Quiet quiet) throws Exception {
+    private static void withWritersPaused(Clients clients, Action action) throws Exception {
         Lock writing = clients.writing().writeLock();
         writing.lock();
         try {
-            quiet.act();
+            action.act();
         } finally {
             writing.unlock();
         }

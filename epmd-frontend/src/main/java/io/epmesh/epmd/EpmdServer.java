@@ -199,9 +199,10 @@ public final class EpmdServer implements AutoCloseable {
             case Listeners.Bound.All(List<Channel> listeners) -> {
                 channels.addAll(listeners);
                 listeners.forEach(listener -> listener.config().setAutoRead(true));
-                long tick = Math.min(SWEEP_NANOS, limits.packetTimeout().toNanos() / 4 + 1);
+                long period = Math.min(SWEEP_NANOS, limits.packetTimeout().toNanos() / 4 + 1);
                 Future<?> _ =
-                        loop.scheduleAtFixedRate(pending::sweep, tick, tick, TimeUnit.NANOSECONDS);
+                        loop.scheduleAtFixedRate(
+                                pending::sweep, period, period, TimeUnit.NANOSECONDS);
                 yield new StartResult.Started(
                         new EpmdServer(
                                 group,

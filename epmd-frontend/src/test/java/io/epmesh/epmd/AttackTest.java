@@ -63,7 +63,7 @@ class AttackTest {
                         }
                         assertThat(lookup(server.port())).isEqualTo(FOUND_X);
                         assertThat(server.statistics().turnedAway()).isEqualTo(40);
-                        assertThat(node.isQuiet()).isTrue();
+                        assertThat(node.isSilent()).isTrue();
                     } finally {
                         closeAll(silent);
                     }
@@ -104,7 +104,7 @@ class AttackTest {
 
             assertThat(lookup(server.port())).isEqualTo(FOUND_X);
             assertThat(server.statistics().turnedAway()).isGreaterThan(3);
-            assertThat(node.isQuiet()).isTrue();
+            assertThat(node.isSilent()).isTrue();
             // A client that reads gets the whole list.
             try (Wire reader = Wire.to(server)) {
                 assertThat(reader.send("0001 6e").readAll().length()).isGreaterThan(9_000_000);
@@ -150,7 +150,7 @@ class AttackTest {
                 assertThat(lookup(port)).isEqualTo(FOUND_X);
             }
             for (Wire node : nodes) {
-                assertThat(node.isQuiet()).isTrue();
+                assertThat(node.isSilent()).isTrue();
             }
             assertThat(process.isAlive()).isTrue();
         } finally {

@@ -111,7 +111,7 @@ class DeviationTest {
             assertThat(ourSecond.send(ALIVE_X).read(6)).isEqualTo(REFUSED);
             them.settle();
             // The C program neither closes the connection nor sends more.
-            assertThat(theirSecond.isQuiet()).isTrue();
+            assertThat(theirSecond.isSilent()).isTrue();
             assertThat(ourSecond.readUntilEnd(1)).isEmpty();
         }
     }

@@ -117,7 +117,7 @@ class EpmdCommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "-daemon", "-d", "-daemon -relaxed_command_check"})
-    void start_portInUse_isQuietSuccess(String arguments) throws Exception {
+    void start_portInUse_succeedsSilently(String arguments) throws Exception {
         String port = Integer.toString(server.port());
         String[] list = arguments.isEmpty() ? new String[0] : arguments.split(" ", -1);
         Result ours = epmd.with("ERL_EPMD_PORT", port).run(list);

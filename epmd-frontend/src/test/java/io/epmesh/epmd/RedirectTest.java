@@ -51,7 +51,7 @@ class RedirectTest {
             redirect();
             try (Wire client = Wire.to(server).send(LOOK_X_UP)) {
                 assertThat(directory.next()).isEqualTo("redirect x Optional[39321] /127.0.0.1");
-                assertThat(client.isQuiet()).isTrue();
+                assertThat(client.isSilent()).isTrue();
                 answer.complete(Optional.of(PortInfo.ofErlangNode(1)));
                 assertThat(client.readAll()).isEqualTo("770000014d00000600050001780000");
             }
@@ -115,7 +115,7 @@ class RedirectTest {
         directory.namesAt.put(LOOPBACK, List.of(new NamedPort(new NodeName("y"), 9)));
         directory.moreNames = Optional.of(more);
         try (Wire client = Wire.to(server).send("0001 6e").endOutput()) {
-            assertThat(client.isQuiet()).isTrue();
+            assertThat(client.isSilent()).isTrue();
             more.complete(List.of(new NamedPort(new NodeName("z"), 8)));
             assertThat(HexFormat.of().parseHex(client.readAll()))
                     .asString(StandardCharsets.ISO_8859_1)

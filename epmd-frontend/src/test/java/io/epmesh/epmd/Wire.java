@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A raw client connection to a server. Reads have a timeout, so that a test cannot hang.
 public final class Wire implements AutoCloseable {
-    private static final int QUIET_MILLIS = 100;
+    private static final int SILENCE_MILLIS = 100;
 
     private final Socket socket = new Socket();
 
@@ -105,8 +105,8 @@ public final class Wire implements AutoCloseable {
     }
 
     /// Whether neither a byte nor the end arrives within a tenth of a second.
-    boolean isQuiet() throws IOException {
-        socket.setSoTimeout(QUIET_MILLIS);
+    boolean isSilent() throws IOException {
+        socket.setSoTimeout(SILENCE_MILLIS);
         try {
             return socket.getInputStream().read() < -1;
         } catch (SocketTimeoutException nothing) {

@@ -44,7 +44,7 @@ public final class Nemesis {
 
     private final Cluster cluster;
     private final History history;
-    private final Lock quiet;
+    private final Lock writerPause;
     private final Map<Fault, Long> faults = new LinkedHashMap<>();
     private final Map<String, Long> cuts = new LinkedHashMap<>();
     private final Map<Host, Long> lossy = new LinkedHashMap<>();
@@ -56,9 +56,9 @@ public final class Nemesis {
 
     /// Creates a nemesis.
     ///
-    /// @param quiet a lock that pauses all writers while it is held
-    public Nemesis(Cluster cluster, History history, Lock quiet) {
-        this.quiet = quiet;
+    /// @param writerPause a lock that pauses all writers while it is held
+    public Nemesis(Cluster cluster, History history, Lock writerPause) {
+        this.writerPause = writerPause;
         this.cluster = cluster;
         this.history = history;
         this.environment = new EnvironmentFaults(cluster, history);
@@ -302,7 +302,7 @@ public final class Nemesis {
     /// given peers. In a mesh of three, both other peers may be unhealthy; then it waits a fixed
     /// time.
     private void killAfterPropagation(List<Host> hosts) {
-        quiet.lock();
+        writerPause.lock();
         try {
             List<Host> healthy =
                     cluster.hosts().all().stream()
@@ -315,7 +315,7 @@ public final class Nemesis {
                     .until(() -> healthy.stream().map(Nemesis::mappings).distinct().count() == 1);
             hosts.forEach(cluster::killPeer);
         } finally {
-            quiet.unlock();
+            writerPause.unlock();
         }
     }
 

@@ -12,7 +12,7 @@ import java.util.Locale;
 record Axis(Kind kind, double low, double high) {
     private static final int MAX_TICKS = 10;
 
-    /// Possible times between two ticks, in seconds.
+    /// Possible times between two marks, in seconds.
     private static final int[] STEPS = {
         1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1_200, 1_800, 3_600, 7_200, 14_400, 43_200, 86_400
     };
@@ -53,18 +53,18 @@ record Axis(Kind kind, double low, double high) {
                 : (value - low) / (high - low);
     }
 
-    /// The values that get a tick.
-    List<Double> ticks() {
-        List<Double> ticks = new ArrayList<>();
+    /// The values that get a mark.
+    List<Double> marks() {
+        List<Double> marks = new ArrayList<>();
         switch (kind) {
             case LOGARITHMIC -> {
-                for (double tick = low; tick < high * 1.5; tick *= 10) {
-                    ticks.add(tick);
+                for (double mark = low; mark < high * 1.5; mark *= 10) {
+                    marks.add(mark);
                 }
             }
             case EVEN -> {
                 for (int part = 0; part <= 4; part++) {
-                    ticks.add(high * part / 4);
+                    marks.add(high * part / 4);
                 }
             }
             case TIME -> {
@@ -72,15 +72,15 @@ record Axis(Kind kind, double low, double high) {
                 for (int i = STEPS.length - 1; i >= 0 && high / STEPS[i] <= MAX_TICKS; i--) {
                     step = STEPS[i];
                 }
-                for (double tick = 0; tick <= high; tick += step) {
-                    ticks.add(tick);
+                for (double mark = 0; mark <= high; mark += step) {
+                    marks.add(mark);
                 }
             }
         }
-        return ticks;
+        return marks;
     }
 
-    /// The label of a value at its tick.
+    /// The label of a value at its mark.
     String name(double value) {
         if (kind == Kind.TIME) {
             return time((long) value);

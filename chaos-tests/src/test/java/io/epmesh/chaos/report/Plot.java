@@ -103,14 +103,14 @@ final class Plot {
                     labels.colour(band),
                     Markup.escape(band.label()));
         }
-        for (double tick : time.ticks()) {
-            rule(out, x(tick), top, x(tick), top + PANEL_HEIGHT);
-            label(out, x(tick), top + PANEL_HEIGHT + 15, "text-anchor=\"middle\"", time.name(tick));
+        for (double mark : time.marks()) {
+            rule(out, x(mark), top, x(mark), top + PANEL_HEIGHT);
+            label(out, x(mark), top + PANEL_HEIGHT + 15, "text-anchor=\"middle\"", time.name(mark));
         }
-        for (double tick : panel.axis().ticks()) {
-            double y = y(panel, top, tick);
+        for (double mark : panel.axis().marks()) {
+            double y = y(panel, top, mark);
             rule(out, LEFT, y, LEFT + PANEL_WIDTH, y);
-            label(out, LEFT - 6, y + 4, "text-anchor=\"end\"", panel.axis().name(tick));
+            label(out, LEFT - 6, y + 4, "text-anchor=\"end\"", panel.axis().name(mark));
         }
         label(out, LEFT, top - 5, "", panel.name());
         int under = top + 12;

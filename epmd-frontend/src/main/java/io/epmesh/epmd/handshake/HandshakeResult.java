@@ -49,7 +49,7 @@ public sealed interface HandshakeResult {
     ///
     /// @param reason a human-readable message
     record Refused(String reason) implements HandshakeResult {
-        /// Whether the port is known to be closed; otherwise the route may be at fault.
+        /// Whether the port is known to be closed; otherwise the network may be at fault.
         public boolean isPortClosed() {
             return SocketError.CONNECTION_REFUSED.isIn(reason);
         }

@@ -186,14 +186,14 @@ final class ClaimRules {
     void checkConnectionIfDue(Slot slot, Now now) {
         RegistrationHolder holder = slot.holder();
         while (holder != null && slot.waiting.nextEndOfGrace() <= now.nanos()) {
-            RegistrationHolder rival = slot.waiting.beginNextReview().holder();
-            slots.emit(new Effect.CheckConnection(slot.node().name(), holder, rival));
+            RegistrationHolder claimant = slot.waiting.beginNextReview().holder();
+            slots.emit(new Effect.CheckConnection(slot.node().name(), holder, claimant));
         }
     }
 
-    void refuse(Slot slot, RegistrationHolder rival) {
-        slot.waiting.remove(rival);
-        slots.emit(new Effect.Refuse(rival, Refusal.TAKEN));
+    void refuse(Slot slot, RegistrationHolder claimant) {
+        slot.waiting.remove(claimant);
+        slots.emit(new Effect.Refuse(claimant, Refusal.TAKEN));
     }
 
     /// Acts on a finished liveness check of a node that has no connection. The record is handed to

@@ -4,8 +4,8 @@ import io.epmesh.epmd.protocol.NodeName;
 import java.net.InetAddress;
 
 /// An action that the [NodeTable] asks its caller to perform. Effects must be performed in the
-/// order in which they are returned. [CheckConnection], [Look] and [Dial] must each be answered
-/// with exactly one [Event].
+/// order in which they are returned. [CheckConnection], [ReadSockets] and [Dial] must each be
+/// answered with exactly one [Event].
 public sealed interface Effect {
     /// Publish and save the record, and then give the holder its registration.
     record Grant(RegistrationHolder holder, NodeRecord node) implements Effect {}
@@ -23,8 +23,8 @@ public sealed interface Effect {
     record Log(String message) implements Effect {}
 
     /// Ask the operating system whether the client that holds the name has closed its socket, since
-    /// its FIN may have been lost. `rival` is the connection that waits for the name.
-    record CheckConnection(NodeName name, RegistrationHolder holder, RegistrationHolder rival)
+    /// its FIN may have been lost. `claimant` is the connection that waits for the name.
+    record CheckConnection(NodeName name, RegistrationHolder holder, RegistrationHolder claimant)
             implements Effect {}
 
     /// Find a node's listening sockets and the command-line flags of its process. This is
@@ -33,7 +33,7 @@ public sealed interface Effect {
 
     /// List the sockets that listen at a node's port. The list must be read after this effect was
     /// emitted, not taken from an earlier read.
-    record Look(NodeRecord node, long probe) implements Effect {}
+    record ReadSockets(NodeRecord node, long probe) implements Effect {}
 
     /// Connect to a node's port.
     ///

@@ -44,17 +44,18 @@ public sealed interface Event {
     record Needed(NodeName name) implements Event {}
 
     /// The result of [Effect.CheckConnection], unless the holder has [Left].
-    record StillHeld(NodeName name, RegistrationHolder holder, RegistrationHolder rival)
+    record StillHeld(NodeName name, RegistrationHolder holder, RegistrationHolder claimant)
             implements Event {}
 
     /// The result of [Effect.Inspect].
     record Inspected(NodeName name, long id, List<Listener> listeners, FirstProbe when)
             implements Event {}
 
-    /// The result of [Effect.Look].
+    /// The result of [Effect.ReadSockets].
     ///
     /// @param listeners the sockets at the node's port; empty if they cannot be seen
-    record Looked(NodeName name, long probe, Optional<List<Listener>> listeners) implements Event {}
+    record SocketsRead(NodeName name, long probe, Optional<List<Listener>> listeners)
+            implements Event {}
 
     /// The result of [Effect.Dial].
     record Replied(NodeName name, long probe, ProbeReply reply) implements Event {}

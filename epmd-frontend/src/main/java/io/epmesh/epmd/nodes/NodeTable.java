@@ -31,16 +31,16 @@ public final class NodeTable {
     /// @param perSource the maximum number of names from one address of another host
     /// @param grace how long a claim waits for a name that is in use; usually [NodeTimes#GRACE]
     /// @param creationFloor 32 bits; creations of names unknown here start above it
-    /// @param mayAsk whether this peer may probe a node by connecting to it
+    /// @param mayProbe whether this peer may probe a node by connecting to it
     public NodeTable(
             int capacity,
             int perSource,
             Duration grace,
             long creationFloor,
-            Predicate<Registration> mayAsk) {
+            Predicate<Registration> mayProbe) {
         slots = new Slots(capacity, perSource);
         creations = new Creations(creationFloor);
-        probes = new ProbeRules(slots, mayAsk);
+        probes = new ProbeRules(slots, mayProbe);
         claims = new ClaimRules(slots, creations, probes, grace);
     }
 
@@ -53,14 +53,17 @@ public final class NodeTable {
             case Event.Recovered recovered -> recovered(recovered, now);
             case Event.Missed _ -> slot.ifPresent(it -> probes.missed(it, now));
             case Event.Needed _ -> slot.ifPresent(it -> probes.probeNow(it, now));
-            case Event.StillHeld(_, var holder, var rival) ->
-                    slot.filter(it -> holder.equals(it.holder()) && it.waiting.isUnderReview(rival))
-                            .ifPresent(it -> claims.refuse(it, rival));
+            case Event.StillHeld(_, var holder, var claimant) ->
+                    slot.filter(it ->
+                                    holder.equals(it.holder())
+                                            && it.waiting.isUnderReview(claimant))
+                            .ifPresent(it -> claims.refuse(it, claimant));
             case Event.Inspected result ->
                     slot.filter(it -> it.node().registration().id() == result.id())
                             .ifPresent(it -> probes.inspected(it, result, now));
-            case Event.Looked(_, long number, var listeners) ->
-                    slot.ifPresent(it -> checked(it, probes.looked(it, number, listeners), now));
+            case Event.SocketsRead(_, long number, var listeners) ->
+                    slot.ifPresent(
+                            it -> checked(it, probes.socketsRead(it, number, listeners), now));
             case Event.Replied(_, long number, ProbeReply reply) -> {
                 slot.ifPresent(it -> checked(it, probes.replied(it, number, reply, now), now));
                 probes.dialEnded();
@@ -118,7 +121,7 @@ public final class NodeTable {
         claims.recovered(node);
         recovering.add(node.name());
         long number = probes.open(slot, NodeProbe.Purpose.CHECK, now);
-        checked(slot, probes.looked(slot, number, event.listeners()), now);
+        checked(slot, probes.socketsRead(slot, number, event.listeners()), now);
     }
 
     private void checked(Slot slot, Optional<NodeProbe> check, Now now) {

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// learn the `@host` of a node's name, which EPMD does not carry (`NAME`), or to find out whether a
 /// node that has no connection to this peer still runs (`CHECK`). Effects do the I/O:
 ///
-/// 1. [#beginIfDue] emits [Effect.Look], which lists the sockets at the node's port.
-/// 2. [#looked] gets the list, which may be enough to finish a `CHECK`. Otherwise it emits
+/// 1. [#beginIfDue] emits [Effect.ReadSockets], which lists the sockets at the node's port.
+/// 2. [#socketsRead] gets the list, which may be enough to finish a `CHECK`. Otherwise it emits
 ///    [Effect.Dial], which begins a distribution handshake with the node.
 /// 3. [#replied] gets the reply, and either finishes the probe or dials the next address.
 ///
@@ -31,14 +31,14 @@ final class ProbeRules {
     static final int MAX_DIALS = 64;
 
     private final Slots slots;
-    private final Predicate<Registration> mayAsk;
+    private final Predicate<Registration> mayProbe;
     private final LinkedHashSet<Slot> queue = new LinkedHashSet<>();
     private int dials;
     private long lastNumber;
 
-    ProbeRules(Slots slots, Predicate<Registration> mayAsk) {
+    ProbeRules(Slots slots, Predicate<Registration> mayProbe) {
         this.slots = slots;
-        this.mayAsk = mayAsk;
+        this.mayProbe = mayProbe;
     }
 
     /// Schedules the first `NAME` probe of a node that has just registered or become visible,
@@ -48,7 +48,7 @@ final class ProbeRules {
         Naming naming = slot.node().naming();
         if (naming == Naming.NAMED || naming == Naming.DECLINED) {
             slot.stopNameProbes();
-        } else if (!mayAsk.test(slot.node().registration())) {
+        } else if (!mayProbe.test(slot.node().registration())) {
             slot.revise(slot.node().with(Naming.UNANSWERED));
         } else if (naming != Naming.BEING_ASKED) {
             slot.revise(slot.node().with(Naming.UNASKED));
@@ -72,7 +72,7 @@ final class ProbeRules {
         } else if (!bound.stream().allMatch(node.registration().source()::equals)
                 && node.boundTo().isEmpty()
                 && node.naming() == Naming.NAMED
-                && mayAsk.test(node.registration())) {
+                && mayProbe.test(node.registration())) {
             slot.askNameAt(now.plus(NodeTimes.BOOT));
         }
         slot.allowFirstProbe(result.when());
@@ -108,12 +108,12 @@ final class ProbeRules {
             while (slot.waiting.hasQueued()) {
                 var _ = slot.waiting.beginNextReview();
             }
-            slots.emit(new Effect.Look(slot.node(), open(slot, Purpose.CHECK, now)));
+            slots.emit(new Effect.ReadSockets(slot.node(), open(slot, Purpose.CHECK, now)));
         } else if (slot.isNameProbeDue(now)) {
             if (slot.node().naming() == Naming.UNASKED) {
                 slots.update(slot, slot.node().with(Naming.BEING_ASKED));
             }
-            slots.emit(new Effect.Look(slot.node(), open(slot, Purpose.NAME, now)));
+            slots.emit(new Effect.ReadSockets(slot.node(), open(slot, Purpose.NAME, now)));
         }
     }
 
@@ -130,7 +130,7 @@ final class ProbeRules {
         }
     }
 
-    Optional<NodeProbe> looked(Slot slot, long number, Optional<List<Listener>> listeners) {
+    Optional<NodeProbe> socketsRead(Slot slot, long number, Optional<List<Listener>> listeners) {
         NodeProbe probe = current(slot, number);
         if (probe == null) {
             return Optional.empty();
@@ -169,7 +169,7 @@ final class ProbeRules {
     /// the probe should go on to connect to the node.
     private Optional<ProbeOutcome> bySockets(
             NodeRecord node, NodeProbe check, Optional<List<Listener>> listeners) {
-        boolean mayDial = mayAsk.test(node.registration()) && node.canRegisterAgain();
+        boolean mayDial = mayProbe.test(node.registration()) && node.canRegisterAgain();
         if (check.addresses.isEmpty()) {
             return Optional.of(ProbeOutcome.GONE);
         }

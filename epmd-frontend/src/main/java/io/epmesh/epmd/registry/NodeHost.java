@@ -16,7 +16,7 @@ public interface NodeHost {
     NodeHost PLAIN = new NodeHost() {};
 
     /// Whether the server may probe this node by connecting to its port.
-    default boolean mayAsk(Registration node) {
+    default boolean mayProbe(Registration node) {
         return false;
     }
 
@@ -34,14 +34,15 @@ public interface NodeHost {
     /// so an implementation need not call `result`.
     default void inspect(NodeRecord node, Consumer<Event> result) {}
 
-    default void look(Effect.Look look, Consumer<Event> result) {
-        result.accept(new Event.Looked(look.node().name(), look.probe(), Optional.empty()));
+    default void readSockets(Effect.ReadSockets request, Consumer<Event> result) {
+        result.accept(
+                new Event.SocketsRead(request.node().name(), request.probe(), Optional.empty()));
     }
 
-    /// Connects to a node's port, and reports the reply. Only called for a node that [#mayAsk]
+    /// Connects to a node's port, and reports the reply. Only called for a node that [#mayProbe]
     /// allows.
     default void dial(Effect.Dial dial, Consumer<Event> result) {
-        throw new IllegalStateException("may not ask " + dial.node().name());
+        throw new IllegalStateException("may not probe " + dial.node().name());
     }
 
     /// Called when a step of the table, or one of its effects, has thrown. The table may then no

@@ -74,7 +74,7 @@ public final class Registry {
                         limits.registrationsPerSource(),
                         limits.takenNameGrace(),
                         Unsigned.u32("creationFloor", creationFloor),
-                        host::mayAsk);
+                        host::mayProbe);
         this.host = host;
         this.loop = loop;
         this.halfOpen = halfOpen;
@@ -227,7 +227,7 @@ public final class Registry {
                                                     it, isHalfOpen -> checked(check, isHalfOpen)),
                                     () -> checked(check, false));
             case Effect.Inspect(var node) -> host.inspect(node, this::post);
-            case Effect.Look look -> host.look(look, this::post);
+            case Effect.ReadSockets request -> host.readSockets(request, this::post);
             case Effect.Dial dial -> host.dial(dial, this::post);
         }
     }
@@ -255,7 +255,7 @@ public final class Registry {
         if (isHalfOpen) {
             check.holder().stopped();
         }
-        handle(new Event.StillHeld(check.name(), check.holder(), check.rival()));
+        handle(new Event.StillHeld(check.name(), check.holder(), check.claimant()));
     }
 
     /// Ignores all further events. The server is about to close its connections, which must not be

@@ -47,11 +47,11 @@ class ProbeRulesTest {
     @CsvSource({"AT_ONCE, 1, 1", "ON_DEMAND, 0, 1", "AFTER_BOOT, 0, 0"})
     void firstProbe_startsWhenTheNodesFlagsAllow(FirstProbe when, int atOnce, int ifMissed) {
         nodes.step(new Event.Inspected(A, nodes.register("a").id(), List.of(), when));
-        assertThat(nodes.looks).hasSize(atOnce);
+        assertThat(nodes.socketReads).hasSize(atOnce);
         nodes.step(new Event.Missed(A));
-        assertThat(nodes.looks).hasSize(ifMissed);
+        assertThat(nodes.socketReads).hasSize(ifMissed);
         nodes.step(new Event.Needed(A));
-        assertThat(nodes.looks).hasSize(1);
+        assertThat(nodes.socketReads).hasSize(1);
     }
 
     @ParameterizedTest
@@ -118,7 +118,7 @@ class ProbeRulesTest {
         int checks = 0;
         for (int second = 0; second < 86_400; second++) {
             nodes.pass(Duration.ofSeconds(1));
-            if (!nodes.looks.isEmpty()) {
+            if (!nodes.socketReads.isEmpty()) {
                 checkAfter(Duration.ZERO, SILENT);
                 checks++;
             }
@@ -189,7 +189,7 @@ class ProbeRulesTest {
 
     @Test
     void containerNode_probesNotAllowed_keepsRegistrationTime() {
-        nodes.mayAsk = false;
+        nodes.mayProbe = false;
         nodes.recover(earlier("a", FAR));
         assertThat(nodes.table.active()).isEmpty();
 
@@ -200,7 +200,7 @@ class ProbeRulesTest {
 
     @Test
     void unreadableSockets_dropNoAdoptedNode() {
-        nodes.mayAsk = false;
+        nodes.mayProbe = false;
         nodes.recover(earlier("a", HERE).withSocket(OptionalLong.of(1)), ONE);
         for (int i = 0; i < 3; i++) {
             nodes.pass(NodeTimes.RESERVED);

@@ -22,9 +22,9 @@ public final class SteppedTable {
     static final String HERE = "127.0.0.1";
 
     public final NodeTable table;
-    final Deque<Effect.Look> looks = new ArrayDeque<>();
+    final Deque<Effect.ReadSockets> socketReads = new ArrayDeque<>();
     final Deque<Effect.Dial> dials = new ArrayDeque<>();
-    boolean mayAsk = true;
+    boolean mayProbe = true;
     Instant wall = Instant.ofEpochSecond(SECONDS);
     private long nanos;
 
@@ -33,7 +33,7 @@ public final class SteppedTable {
     }
 
     SteppedTable(int capacity, int perSource, long floor) {
-        table = new NodeTable(capacity, perSource, NodeTimes.GRACE, floor, _ -> mayAsk);
+        table = new NodeTable(capacity, perSource, NodeTimes.GRACE, floor, _ -> mayProbe);
     }
 
     void step(Event event) {
@@ -52,7 +52,7 @@ public final class SteppedTable {
                 case Effect.Grant(var holder, var node) -> holder.granted(node.registration());
                 case Effect.Refuse(var holder, var reason) -> holder.refused(reason);
                 case Effect.Dismiss(var holder) -> holder.stopped();
-                case Effect.Look look -> looks.add(look);
+                case Effect.ReadSockets request -> socketReads.add(request);
                 case Effect.Dial dial -> dials.add(dial);
                 case Effect.Put _,
                         Effect.Remove _,
@@ -113,10 +113,10 @@ public final class SteppedTable {
         step(new Event.Recovered(node, seen(listeners)));
     }
 
-    /// Answers the oldest pending [Effect.Look] with these sockets.
+    /// Answers the oldest pending [Effect.ReadSockets] with these sockets.
     void see(Listener... listeners) {
-        Effect.Look look = looks.remove();
-        step(new Event.Looked(look.node().name(), look.probe(), seen(listeners)));
+        Effect.ReadSockets request = socketReads.remove();
+        step(new Event.SocketsRead(request.node().name(), request.probe(), seen(listeners)));
     }
 
     private static Optional<List<Listener>> seen(Listener... listeners) {

@@ -36,7 +36,7 @@ class ResumeSecretTest {
     void claim_withSecret_skipsQueueAndTakesOverWithoutUnregistering() {
         Registration plain = register("epmesh-resume:" + SECRET);
         assertThat(plain.info().extra()).isEqualTo(Extra.NONE);
-        List<RecordingOwner> rivals =
+        List<RecordingOwner> claimants =
                 List.of(claim(Optional.empty()), claim(Optional.of("0".repeat(32))));
 
         RecordingOwner session = claim(Optional.of(SECRET));
@@ -46,18 +46,18 @@ class ResumeSecretTest {
         assertThat(successor.id()).isEqualTo(plain.id());
         assertThat(successor.since()).isEqualTo(plain.since());
         assertThat(server.directory.events).hasSize(2).allMatch(it -> it.startsWith("registered"));
-        assertThat(rivals).allMatch(it -> it.granted.isEmpty());
-        rivals.forEach(it -> server.registry.handle(new Event.Left(A.name(), it)));
+        assertThat(claimants).allMatch(it -> it.granted.isEmpty());
+        claimants.forEach(it -> server.registry.handle(new Event.Left(A.name(), it)));
         server.registry.handle(new Event.Left(A.name(), session));
     }
 
     @Test
     void claim_ofAnOrdinaryNodesName_waits() {
         register("");
-        RecordingOwner rival = claim(Optional.of(""));
+        RecordingOwner claimant = claim(Optional.of(""));
 
-        assertThat(rival.granted).isEmpty();
-        server.registry.handle(new Event.Left(A.name(), rival));
+        assertThat(claimant.granted).isEmpty();
+        server.registry.handle(new Event.Left(A.name(), claimant));
     }
 
     private Registration register(String extra) {

@@ -40,7 +40,7 @@ public record LookupParts(
                 new UnmappedNodes(
                         registry.deadlines().of(UnmappedNodes.EPMD_TIMEOUT),
                         it -> peers.contains(it) || OwnAddresses.contains(it),
-                        configuration.epmd()::mayAsk,
+                        configuration.epmd()::mayProbe,
                         registry.handshake()::ask);
         return new LookupParts(peers, access, aliases, resolver, unmapped);
     }

@@ -83,7 +83,7 @@ final class ChangingNetworkTest {
     }
 
     @Test
-    void networkOrInterface_withLowerAddresses_selectsTheRouteToTheSeed() throws Exception {
+    void networkOrInterface_withLowerAddresses_selectsThePathToTheSeed() throws Exception {
         try (Hosts hosts = Hosts.start(2)) {
             Host seed = hosts.host(1);
             Host other = hosts.host(2);

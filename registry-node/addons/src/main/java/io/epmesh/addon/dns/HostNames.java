@@ -1,9 +1,9 @@
 package io.epmesh.addon.dns;
 
 import io.epmesh.core.lookup.DomainNames;
+import io.epmesh.core.lookup.HostLocation;
 import io.epmesh.core.lookup.HostLocator;
 import io.epmesh.core.lookup.HostNodes;
-import io.epmesh.core.lookup.HostRoute;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerDescription;
@@ -17,9 +17,9 @@ record HostNames(NameIndex index) {
     /// Finds how to reach a host; empty if the mesh does not know it.
     ///
     /// @param name the host name, in lower case
-    Optional<HostRoute> route(String name) {
+    Optional<HostLocation> locate(String name) {
         return DomainNames.isHostName(name)
-                ? HostLocator.route(index.peers(name), nodes(name), index.table())
+                ? HostLocator.locate(index.peers(name), nodes(name), index.table())
                 : Optional.empty();
     }
 

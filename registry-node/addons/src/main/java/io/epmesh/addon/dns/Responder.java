@@ -6,7 +6,7 @@ import io.epmesh.addon.dns.hosts.HostsSelection;
 import io.epmesh.addon.dns.hosts.MappedHosts;
 import io.epmesh.base.threads.Deadlines;
 import io.epmesh.core.lookup.DomainNames;
-import io.epmesh.core.lookup.HostRoute;
+import io.epmesh.core.lookup.HostLocation;
 import io.epmesh.core.lookup.MeshView;
 import io.netty.buffer.ByteBuf;
 import java.net.InetAddress;
@@ -142,11 +142,11 @@ final class Responder {
         if (!listed.isEmpty()) {
             return Optional.of(new MeshAnswer(DnsAnswer.ofAddresses(query.type(), listed)));
         }
-        return names.route(query.name())
-                .map(route -> {
-                    boolean isMapped = route instanceof HostRoute.Mapped;
+        return names.locate(query.name())
+                .map(location -> {
+                    boolean isMapped = location instanceof HostLocation.Mapped;
                     return new MeshAnswer(
-                            () -> DnsAnswer.ofAddresses(query.type(), addresses(route)),
+                            () -> DnsAnswer.ofAddresses(query.type(), addresses(location)),
                             isMapped,
                             !isResolved(query) && (isMapped || names.isOfPeer(query.name())));
                 });
@@ -168,11 +168,11 @@ final class Responder {
                         .toList());
     }
 
-    private List<InetAddress> addresses(HostRoute route) {
-        return switch (route) {
-            case HostRoute.Direct(List<InetAddress> addresses) -> addresses;
-            case HostRoute.Relayed(String host) -> List.of(mapped.alias(host));
-            case HostRoute.Mapped host -> List.of(mapped.address(host));
+    private List<InetAddress> addresses(HostLocation location) {
+        return switch (location) {
+            case HostLocation.Direct(List<InetAddress> addresses) -> addresses;
+            case HostLocation.Relayed(String host) -> List.of(mapped.alias(host));
+            case HostLocation.Mapped host -> List.of(mapped.address(host));
         };
     }
 

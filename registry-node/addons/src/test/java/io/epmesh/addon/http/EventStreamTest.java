@@ -111,7 +111,7 @@ class EventStreamTest {
     }
 
     @Test
-    void quietStream_hasAHeartbeat() {
+    void idleStream_hasAHeartbeat() {
         request("/api/v1/events", "");
         read();
         pass(EventStream.HEARTBEAT_SECONDS * 1_000);

@@ -91,7 +91,7 @@ public record Configuration(
         /// Whether this peer may connect to a local node to ask for its full name. Only BEAM nodes
         /// are probed: other implementations would treat the probe as a real client, and many C
         /// nodes accept only one connection.
-        public boolean mayAsk(PortInfo node) {
+        public boolean mayProbe(PortInfo node) {
             return asksNodes && node.isBeam() && node.port() != 0;
         }
     }
@@ -106,8 +106,8 @@ public record Configuration(
     ///
     /// @param meshName peers with different mesh names ignore each other
     /// @param address where to listen
-    /// @param follows whether `address` tracks the source address of the route to the `join` hosts.
-    ///   Until a route is found, it is the host's main address or loopback
+    /// @param follows whether `address` tracks the source address of the network path to the `join`
+    ///   hosts. Until a path is found, it is the host's main address or loopback
     /// @param port 1..65535, or 0 for any free one
     /// @param advertised where other peers connect; empty: at `address` and `port`
     /// @param join where to look for peers; may be empty

@@ -180,7 +180,7 @@ public final class MeshJson {
         json.writeNumberField("port", mapping.port());
         optional(json, "writer", mapping.writer());
         json.writeStringField("when", mapping.when().toString());
-        array(json, "conflicts", mapping.conflicts(), MeshJson::rival);
+        array(json, "conflicts", mapping.conflicts(), MeshJson::losingWrite);
         json.writeBooleanField("override", mapping.override());
         if (mapping.target().isPresent()) {
             target(json, mapping.target().get());
@@ -201,13 +201,13 @@ public final class MeshJson {
         json.writeEndObject();
     }
 
-    private static void rival(JsonGenerator json, MappingEntry.LosingWrite rival)
+    private static void losingWrite(JsonGenerator json, MappingEntry.LosingWrite write)
             throws IOException {
         json.writeStartObject();
-        json.writeStringField("address", rival.address());
-        json.writeNumberField("port", rival.port());
-        optional(json, "writer", rival.writer());
-        json.writeStringField("when", rival.when().toString());
+        json.writeStringField("address", write.address());
+        json.writeNumberField("port", write.port());
+        optional(json, "writer", write.writer());
+        json.writeStringField("when", write.when().toString());
         json.writeEndObject();
     }
 

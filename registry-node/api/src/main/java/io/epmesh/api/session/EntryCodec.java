@@ -115,7 +115,7 @@ final class EntryCodec {
             } else if (node.localAddress().isPresent()) {
                 fields.bool(node.mayProbe()).string(node.localAddress().get());
             } else if (node.type() == NodeEntry.Type.NORMAL && !node.mayProbe()) {
-                fields.bool(false); // mayAsk, which defaults to true for normal nodes
+                fields.bool(false); // mayProbe, which defaults to true for normal nodes
             }
         });
     }
@@ -146,7 +146,7 @@ final class EntryCodec {
                 new NodeEntry.Protocol(
                         f.u16("highestVersion"), f.u16("lowestVersion"), f.u8("protocol")),
                 f.choice("rank", RANKS),
-                f.hasMore() ? f.bool("mayAsk") : type == NodeEntry.Type.NORMAL,
+                f.hasMore() ? f.bool("mayProbe") : type == NodeEntry.Type.NORMAL,
                 Optional.of(f.hasMore() ? f.string("localAddress") : "")
                         .filter(it -> !it.isEmpty()),
                 f.hasMore() && f.bool("explicitHost"));
@@ -199,7 +199,7 @@ final class EntryCodec {
                     .u16(mapping.port())
                     .optional(mapping.writer(), FieldWriter::string)
                     .time(mapping.when())
-                    .list(mapping.conflicts(), EntryCodec::rival);
+                    .list(mapping.conflicts(), EntryCodec::losingWrite);
             if (mapping.override() || mapping.target().isPresent()) {
                 fields.bool(mapping.override());
             }
@@ -219,7 +219,7 @@ final class EntryCodec {
                                 f.u16("port"),
                                 f.optional("writer", g -> g.string("writer")),
                                 f.time("when"),
-                                f.list("conflicts", EntryCodec::rival),
+                                f.list("conflicts", EntryCodec::losingWrite),
                                 f.hasMore() && f.bool("override"),
                                 f.hasMore()
                                         ? Optional.of(MappingTarget.read(f))
@@ -372,18 +372,18 @@ final class EntryCodec {
         }
     }
 
-    private static void rival(FieldWriter out, MappingEntry.LosingWrite rival) {
+    private static void losingWrite(FieldWriter out, MappingEntry.LosingWrite write) {
         out.record(fields ->
-                fields.string(rival.address())
-                        .u16(rival.port())
-                        .optional(rival.writer(), FieldWriter::string)
-                        .time(rival.when()));
+                fields.string(write.address())
+                        .u16(write.port())
+                        .optional(write.writer(), FieldWriter::string)
+                        .time(write.when()));
     }
 
-    private static MappingEntry.LosingWrite rival(FieldReader in) {
+    private static MappingEntry.LosingWrite losingWrite(FieldReader in) {
         return entry(
                 in,
-                "rival",
+                "losingWrite",
                 f ->
                         new MappingEntry.LosingWrite(
                                 f.string("address"),

@@ -90,7 +90,7 @@ public final class MeshClient implements AutoCloseable {
             }
             socket.connect(address, DeadlineStream.remaining(deadline, nanoTime));
         } catch (IOException e) {
-            closeQuietly(socket);
+            discard(socket);
             throw new MeshClientException.Unreachable(
                     "no peer answers at %s: %s. Start one with 'epmesh start', or name its port"
                                     .formatted(where, reason(e))
@@ -99,17 +99,17 @@ public final class MeshClient implements AutoCloseable {
         try {
             return new MeshClient(where, socket, deadline, token, nanoTime);
         } catch (SocketTimeoutException e) {
-            closeQuietly(socket);
+            discard(socket);
             throw new MeshClientException.Unreachable(
                     "something listens at %s, but no peer answered within %d s"
                             .formatted(where, timeout.toSeconds()));
         } catch (IOException | MalformedException e) {
-            closeQuietly(socket);
+            discard(socket);
             throw new MeshClientException.NotEpmesh(
                     "the server at %s is not epmesh; it may be Erlang's epmd (%s)"
                             .formatted(where, reason(e)));
         } catch (MeshClientException e) {
-            closeQuietly(socket);
+            discard(socket);
             throw e;
         }
     }
@@ -284,7 +284,7 @@ public final class MeshClient implements AutoCloseable {
 
     @Override
     public void close() {
-        closeQuietly(socket);
+        discard(socket);
     }
 
     private boolean isOnThisHost() {
@@ -369,7 +369,7 @@ public final class MeshClient implements AutoCloseable {
         };
     }
 
-    private static void closeQuietly(Socket socket) {
+    private static void discard(Socket socket) {
         try {
             socket.close();
         } catch (IOException _) {

@@ -277,7 +277,7 @@ class MeshCodecTest extends CallTableTest {
             for (int at = 4; at < node.remaining(); at++) {
                 body.u8(node.get(at));
             }
-            // mayAsk, localAddress, explicitHost, and a later field
+            // mayProbe, localAddress, explicitHost, and a later field
             body.bool(true).string("").bool(false).u16(0xabcd);
         }
 

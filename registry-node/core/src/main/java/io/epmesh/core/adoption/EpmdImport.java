@@ -53,7 +53,7 @@ public final class EpmdImport {
                             port,
                             ListeningSockets::read,
                             handshake,
-                            configuration.epmd()::mayAsk,
+                            configuration.epmd()::mayProbe,
                             deadlines);
             return switch (takeover.inspect()) {
                 case Takeover.Found.Nothing() -> {

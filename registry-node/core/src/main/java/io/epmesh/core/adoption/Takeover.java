@@ -53,27 +53,27 @@ public final class Takeover {
     private final EpmdClient epmd;
     private final ListeningSockets.Source sockets;
     private final DistributionHandshake handshake;
-    private final Predicate<PortInfo> mayAsk;
+    private final Predicate<PortInfo> mayProbe;
     private Optional<CopiedSockets> copied = Optional.empty();
 
     /// Prepares a takeover.
     ///
     /// @param port where the other epmd listens, 1..65535
     /// @param sockets the current listening sockets; empty if the system does not list them
-    /// @param mayAsk whether this process may connect to a node
+    /// @param mayProbe whether this process may connect to a node
     public Takeover(
             int port,
             ListeningSockets.Source sockets,
             DistributionHandshake handshake,
-            Predicate<PortInfo> mayAsk) {
-        this(port, sockets, handshake, mayAsk, Deadlines.ofThisProcess());
+            Predicate<PortInfo> mayProbe) {
+        this(port, sockets, handshake, mayProbe, Deadlines.ofThisProcess());
     }
 
     Takeover(
             int port,
             ListeningSockets.Source sockets,
             DistributionHandshake handshake,
-            Predicate<PortInfo> mayAsk,
+            Predicate<PortInfo> mayProbe,
             Deadlines deadlines) {
         this.port = port;
         this.deadlines = deadlines;
@@ -81,7 +81,7 @@ public final class Takeover {
         this.epmd = new EpmdClient(new InetSocketAddress(Addresses.LOOPBACK_V4, port), timeout);
         this.sockets = sockets;
         this.handshake = handshake;
-        this.mayAsk = mayAsk;
+        this.mayProbe = mayProbe;
     }
 
     /// What listens on the port.
@@ -162,7 +162,7 @@ public final class Takeover {
     /// Adds the name and creation that the node reports in a handshake. They identify the node when
     /// no socket inode does, for example because several sockets listen on its port.
     private SavedNode withHandshakeProof(SavedNode node) {
-        if (!mayAsk.test(node.info())) {
+        if (!mayProbe.test(node.info())) {
             return node;
         }
         HandshakeResult result =

@@ -51,7 +51,7 @@ public sealed interface TakeoverCheck {
                         configuration.epmd().port(),
                         ListeningSockets::read,
                         handshake,
-                        configuration.epmd()::mayAsk);
+                        configuration.epmd()::mayProbe);
         return switch (takeover.inspect()) {
             case Takeover.Found.Nothing() -> new Ready(takeover, List.of(), false);
             case Takeover.Found.Epmd(List<SavedNode> nodes) -> new Ready(takeover, nodes, true);

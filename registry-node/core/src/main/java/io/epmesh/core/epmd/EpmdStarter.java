@@ -132,7 +132,8 @@ public final class EpmdStarter {
             return false;
         }
         Takeover takeover =
-                new Takeover(port, ListeningSockets::read, handshake, configuration.epmd()::mayAsk);
+                new Takeover(
+                        port, ListeningSockets::read, handshake, configuration.epmd()::mayProbe);
         return switch (takeover.inspect()) {
             case Takeover.Found.Nothing _ -> true;
             case Takeover.Found.Foreign _ -> false;

@@ -43,8 +43,8 @@ public final class NodeEffects implements NodeHost {
     }
 
     @Override
-    public boolean mayAsk(Registration node) {
-        return settings.mayAsk(node.info()) && nodes.canCarry(node.name());
+    public boolean mayProbe(Registration node) {
+        return settings.mayProbe(node.info()) && nodes.canCarry(node.name());
     }
 
     @Override
@@ -66,8 +66,8 @@ public final class NodeEffects implements NodeHost {
     }
 
     @Override
-    public void look(Effect.Look look, Consumer<Event> result) {
-        inspection.look(look, result);
+    public void readSockets(Effect.ReadSockets request, Consumer<Event> result) {
+        inspection.readSockets(request, result);
     }
 
     @Override

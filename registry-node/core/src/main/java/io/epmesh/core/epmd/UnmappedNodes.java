@@ -52,7 +52,7 @@ public final class UnmappedNodes {
 
     private final Duration timeout;
     private final Predicate<InetAddress> hasPeer;
-    private final Predicate<PortInfo> mayAsk;
+    private final Predicate<PortInfo> mayProbe;
     private final BiFunction<InetSocketAddress, Integer, CompletionStage<HandshakeResult>> ask;
     private final Semaphore searches = new Semaphore(MAX_SEARCHES);
 
@@ -102,16 +102,16 @@ public final class UnmappedNodes {
 
     /// @param timeout for each request to an epmd
     /// @param hasPeer whether the mesh knows the nodes at an address; such an address is left alone
-    /// @param mayAsk whether this peer may connect to a node, to ask who it is
+    /// @param mayProbe whether this peer may connect to a node, to ask who it is
     /// @param ask see [io.epmesh.epmd.handshake.DistributionHandshake#ask]
     public UnmappedNodes(
             Duration timeout,
             Predicate<InetAddress> hasPeer,
-            Predicate<PortInfo> mayAsk,
+            Predicate<PortInfo> mayProbe,
             BiFunction<InetSocketAddress, Integer, CompletionStage<HandshakeResult>> ask) {
         this.timeout = timeout;
         this.hasPeer = hasPeer;
-        this.mayAsk = mayAsk;
+        this.mayProbe = mayProbe;
         this.ask = ask;
     }
 
@@ -123,10 +123,10 @@ public final class UnmappedNodes {
         Resolution unknown = new Resolution.Unknown();
         return node.isEmpty()
                 ? CompletableFuture.completedFuture(unknown)
-                : search(() -> route(host.get(), name, node.get()).orElse(unknown), unknown);
+                : search(() -> locate(host.get(), name, node.get()).orElse(unknown), unknown);
     }
 
-    private Optional<Resolution> route(Host host, NodeName name, FullName node) {
+    private Optional<Resolution> locate(Host host, NodeName name, FullName node) {
         return host.port(name)
                 .filter(it -> host.hasMappedNodeIn(host.names()) || givesName(host, it, node))
                 .map(it ->
@@ -162,7 +162,7 @@ public final class UnmappedNodes {
 
     private boolean givesName(Host host, PortInfo info, FullName node) {
         InetSocketAddress address = host.at(info);
-        if (!mayAsk.test(info) || declined.getIfPresent(address) != null) {
+        if (!mayProbe.test(info) || declined.getIfPresent(address) != null) {
             return false;
         }
         HandshakeResult result;

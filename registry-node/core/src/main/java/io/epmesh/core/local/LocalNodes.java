@@ -156,12 +156,12 @@ public final class LocalNodes {
             String shortName = node.name().withoutHost().value();
             // Reserve the name only if this peer may probe nodes. Otherwise it would never notice
             // that the node has stopped.
-            boolean mayAsk = state.get().description().asksNodes();
+            boolean mayProbe = state.get().description().asksNodes();
             unlist(
                     node.name(),
                     node.identity()
                             .host()
-                            .filter(_ -> mayAsk)
+                            .filter(_ -> mayProbe)
                             .flatMap(host -> FullName.read(shortName + "@" + host)));
             return true;
         }

@@ -35,7 +35,7 @@ public final class NodeInspection {
 
     private record Inspection(NodeRecord node, Consumer<Event> result) {}
 
-    private record Look(Effect.Look look, Consumer<Event> result) {}
+    private record PendingRead(Effect.ReadSockets request, Consumer<Event> result) {}
 
     private final ScheduledExecutorService thread;
     private final LocalNodes nodes;
@@ -46,7 +46,8 @@ public final class NodeInspection {
     private final PacedTask batches;
     private final AtomicReference<PStack<Inspection>> inspections =
             new AtomicReference<>(ConsPStack.empty());
-    private final AtomicReference<PStack<Look>> looks = new AtomicReference<>(ConsPStack.empty());
+    private final AtomicReference<PStack<PendingRead>> socketReads =
+            new AtomicReference<>(ConsPStack.empty());
 
     /// @param nodesUseTls whether this peer issues certificates for its nodes
     public NodeInspection(ScheduledExecutorService thread, LocalNodes nodes, boolean nodesUseTls) {
@@ -73,21 +74,21 @@ public final class NodeInspection {
 
     /// Reads the listening sockets at a node's port. This is not rate-limited, because a new
     /// registration of the same name may be waiting for the result.
-    public void look(Effect.Look look, Consumer<Event> result) {
-        if (looks.getAndUpdate(all -> all.plus(new Look(look, result))).isEmpty()) {
-            thread.execute(this::lookAtAll);
+    public void readSockets(Effect.ReadSockets request, Consumer<Event> result) {
+        if (socketReads.getAndUpdate(all -> all.plus(new PendingRead(request, result))).isEmpty()) {
+            thread.execute(this::readAllSockets);
         }
     }
 
-    private void lookAtAll() {
-        List<Look> batch = looks.getAndSet(ConsPStack.empty());
-        var listeners = listeners(batch.stream().map(it -> it.look().node()));
-        for (Look each : batch) {
-            NodeRecord node = each.look().node();
+    private void readAllSockets() {
+        List<PendingRead> batch = socketReads.getAndSet(ConsPStack.empty());
+        var listeners = listeners(batch.stream().map(it -> it.request().node()));
+        for (PendingRead each : batch) {
+            NodeRecord node = each.request().node();
             each.result()
                     .accept(
-                            new Event.Looked(
-                                    node.name(), each.look().probe(), listeners.apply(node)));
+                            new Event.SocketsRead(
+                                    node.name(), each.request().probe(), listeners.apply(node)));
         }
     }
 

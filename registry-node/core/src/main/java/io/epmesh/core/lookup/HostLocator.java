@@ -22,7 +22,8 @@ public final class HostLocator {
     ///
     /// @param peers the peers that have the host name
     /// @param nodes the nodes that have it as their host part
-    public static Optional<HostRoute> route(List<PeerId> peers, HostNodes nodes, NameTable table) {
+    public static Optional<HostLocation> locate(
+            List<PeerId> peers, HostNodes nodes, NameTable table) {
         List<HostNodes.Location> places =
                 nodes.registered().stream()
                         .filter(it -> nodes.mayClaim(it.owner(), peers))
@@ -30,7 +31,7 @@ public final class HostLocator {
         if (peers.isEmpty()
                 && !places.isEmpty()
                 && places.stream().allMatch(it -> isBehindRelay(it, table))) {
-            return Optional.of(new HostRoute.Relayed(places.getFirst().host()));
+            return Optional.of(new HostLocation.Relayed(places.getFirst().host()));
         }
         List<PeerId> owners = places.stream().map(HostNodes.Location::owner).toList();
         Optional<PeerDescription> peer =
@@ -44,11 +45,11 @@ public final class HostLocator {
                         .distinct()
                         .toList();
         if (!addresses.isEmpty()) {
-            return Optional.of(new HostRoute.Direct(addresses));
+            return Optional.of(new HostLocation.Direct(addresses));
         }
         return nodes.mapped().isEmpty()
                 ? Optional.empty()
-                : Optional.of(new HostRoute.Mapped(nodes.mapped()));
+                : Optional.of(new HostLocation.Mapped(nodes.mapped()));
     }
 
     private static boolean isBehindRelay(HostNodes.Location place, NameTable table) {

@@ -159,7 +159,7 @@ public final class Resolver {
     private Optional<PortInfo> unregistered(String name, NameTable table) {
         for (NodeEntry mapping : table.mappingsHere(name)) {
             if (Addresses.parse(mapping.address())
-                    .filter(host.isOwn().or(host.hasRoute().negate()))
+                    .filter(host.isOwn().or(host.hasPathTo().negate()))
                     .isPresent()) {
                 return Optional.of(PortInfo.ofErlangNode(mapping.port()));
             }

@@ -17,14 +17,14 @@ import java.util.function.Predicate;
 /// @param nodes the same nodes with the addresses they listen on, by short name
 /// @param aliases the host without an epmd that a loopback address stands for
 /// @param isOwn whether an address belongs to this host. It takes system calls, so test it last
-/// @param hasRoute whether this host has a route to an address. It takes system calls too
+/// @param hasPathTo whether this host has a network path to an address. It takes system calls too
 /// @param isMember whether a client on another host may look up full names
 public record ThisHost(
         NameLookup.Own entries,
         Function<String, Optional<PublishedNode>> nodes,
         Function<InetAddress, Optional<String>> aliases,
         Predicate<InetAddress> isOwn,
-        Predicate<InetAddress> hasRoute,
+        Predicate<InetAddress> hasPathTo,
         Predicate<InetAddress> isMember) {
     public static ThisHost of(
             LocalNodes nodes, HostAliases aliases, Predicate<InetAddress> isMember) {

@@ -35,12 +35,12 @@ public record MappingCheck(DistributionHandshake handshake) {
             return CompletableFuture.completedStage(false);
         }
         boolean isSameAddress = address.get().equals(client.source());
-        boolean mayAsk =
+        boolean mayProbe =
                 mapping.orElseThrow().mayProbe()
                         && now.description(now.snapshot().self())
                                 .filter(self -> self.asksNodes())
                                 .isPresent();
-        if (!mayAsk) {
+        if (!mayProbe) {
             return CompletableFuture.completedStage(isSameAddress);
         }
         var target = new InetSocketAddress(address.get(), mapping.orElseThrow().port());

@@ -12,10 +12,10 @@ import org.pcollections.PMap;
 /// map from each node to its check result. Used by one round of probes at a time.
 ///
 /// One elected peer, the verifier, probes all the nodes. A node that it cannot reach may be healthy
-/// behind a bad route, so the verifier first only omits that node from the verification, which
-/// keeps the node listed. Other peers, the witnesses, probe the nodes that are omitted or marked
-/// `GONE`, and add those that answer. The verifier marks a node `GONE` if no witness has added it
-/// in time. This needs no extra message type, so peers of earlier versions pass it on.
+/// behind a bad network path, so the verifier first only omits that node from the verification,
+/// which keeps the node listed. Other peers, the witnesses, probe the nodes that are omitted or
+/// marked `GONE`, and add those that answer. The verifier marks a node `GONE` if no witness has
+/// added it in time. This needs no extra message type, so peers of earlier versions pass it on.
 final class OrphanCheckResults {
     /// How long the verifier waits for witnesses. A witness needs up to 3 s until its next round,
     /// and 2 s for that round.

@@ -12,15 +12,15 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// Finds the default of `gossip-address`, which is usually the source address of the route to the
-/// hosts in `join`. One thread at a time may use an instance.
+/// Finds the default of `gossip-address`, which is usually the source address of the network path
+/// to the hosts in `join`. One thread at a time may use an instance.
 ///
-/// The seed host that all others join has no such route, and its own name may resolve only to
+/// The seed host that all others join has no such path, and its own name may resolve only to
 /// loopback. That host listens on its other addresses too, and adopts the address to which the
 /// first peer connects.
 final class DefaultGossipAddress {
-    /// How many previously seen peer hosts are used to find the route. Each host costs a route
-    /// lookup every few seconds.
+    /// How many previously seen peer hosts are used to find the path. Each host costs a routing
+    /// table lookup every few seconds.
     private static final int MAX_REMEMBERED_HOSTS = 3;
 
     private final ReachableAddress reachable;
@@ -49,7 +49,7 @@ final class DefaultGossipAddress {
                     calledAt.add(address);
                 }
             }
-            // Until a peer connects, use the route to the peers known before the restart. That
+            // Until a peer connects, use the path to the peers known before the restart. That
             // usually avoids a later change of address.
             seeds =
                     calledAt.stream()

@@ -113,7 +113,7 @@ record KeptAddresses(Configuration configuration, ConfigurationKey key) {
     }
 
     /// Selects an address as versions up to 0.3.0 did: the lowest, with IPv4 first. Interfaces
-    /// without a route to a known peer are skipped.
+    /// without a network path to a known peer are skipped.
     private static Optional<InetAddress> lowest(List<InetAddress> matches, List<InetAddress> met) {
         return AddressPreference.onRoute(matches, met).stream()
                 .min(

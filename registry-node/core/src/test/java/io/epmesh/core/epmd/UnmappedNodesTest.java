@@ -48,13 +48,13 @@ class UnmappedNodesTest {
 
     private HandshakeResult answer = named("x@legacy");
     private boolean hasPeer;
-    private boolean mayAsk = true;
+    private boolean mayProbe = true;
 
     private final UnmappedNodes nodes =
             new UnmappedNodes(
                     HANG,
                     _ -> hasPeer,
-                    _ -> mayAsk,
+                    _ -> mayProbe,
                     (_, _) -> {
                         probes.incrementAndGet();
                         return CompletableFuture.completedFuture(answer);
@@ -98,7 +98,7 @@ class UnmappedNodesTest {
 
     @Test
     void node_thatMayNotBeAsked_isLeftAlone() {
-        mayAsk = false;
+        mayProbe = false;
         assertNotFound();
         assertThat(probes).hasValue(0);
     }

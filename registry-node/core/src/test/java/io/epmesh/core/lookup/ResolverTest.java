@@ -225,9 +225,10 @@ class ResolverTest {
                         .filter(id -> table.hostsOf(id).contains(name))
                         .toList();
 
-        Optional<HostRoute> route = HostLocator.route(peers, HostNodes.of(table, name), table);
+        Optional<HostLocation> location =
+                HostLocator.locate(peers, HostNodes.of(table, name), table);
 
-        assertThat(route.map(ResolverTest::text).orElse("unknown")).isEqualTo(expected);
+        assertThat(location.map(ResolverTest::text).orElse("unknown")).isEqualTo(expected);
     }
 
     @ParameterizedTest
@@ -289,14 +290,14 @@ class ResolverTest {
         };
     }
 
-    private static String text(HostRoute route) {
-        return switch (route) {
-            case HostRoute.Relayed(String container) -> "relayed " + container;
-            case HostRoute.Direct(var addresses) ->
+    private static String text(HostLocation location) {
+        return switch (location) {
+            case HostLocation.Relayed(String container) -> "relayed " + container;
+            case HostLocation.Direct(var addresses) ->
                     addresses.stream()
                             .map(InetAddress::getHostAddress)
                             .collect(Collectors.joining(" "));
-            case HostRoute.Mapped(var nodes) ->
+            case HostLocation.Mapped(var nodes) ->
                     nodes.stream()
                             .map(it -> it.node().name())
                             .collect(Collectors.joining(" ", "mappings of ", ""));

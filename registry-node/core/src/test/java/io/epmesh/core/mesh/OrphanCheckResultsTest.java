@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
-/// A bad route from the verifier must not withdraw healthy nodes from the whole mesh. In the
+/// A bad network path from the verifier must not withdraw healthy nodes from the whole mesh. In the
 /// expected texts, each round has a `+` if the verifier left the node listed, and a `-` if it
 /// withdrew the node.
 class OrphanCheckResultsTest {

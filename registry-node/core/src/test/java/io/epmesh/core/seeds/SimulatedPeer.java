@@ -152,20 +152,20 @@ final class SimulatedPeer {
                 write(node.name(), Optional.empty());
             }
             case Effect.Log _ -> {}
-            case Effect.CheckConnection(var name, var holder, var rival) ->
+            case Effect.CheckConnection(var name, var holder, var claimant) ->
                     time.soon(() -> {
                         if (holder.hasHungUp()) {
                             post(new Event.Left(name, holder));
                         }
-                        post(new Event.StillHeld(name, holder, rival));
+                        post(new Event.StillHeld(name, holder, claimant));
                     });
             case Effect.Inspect(var node) -> time.soon(() -> inspect(node));
-            case Effect.Look(var node, long probeId) -> {
+            case Effect.ReadSockets(var node, long probeId) -> {
                 invariants.asking(node, false);
                 time.soon(() ->
                         answer(
                                 node,
-                                new Event.Looked(node.name(), probeId, listeners(node)),
+                                new Event.SocketsRead(node.name(), probeId, listeners(node)),
                                 Optional.empty()));
             }
             case Effect.Dial dial -> {

@@ -5,9 +5,9 @@ import io.epmesh.api.config.HostAliases;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.ResolvConf;
 import io.epmesh.core.lookup.DomainNames;
+import io.epmesh.core.lookup.HostLocation;
 import io.epmesh.core.lookup.HostLocator;
 import io.epmesh.core.lookup.HostNodes;
-import io.epmesh.core.lookup.HostRoute;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerDescription;
@@ -197,7 +197,7 @@ public final class HostsSelection {
     }
 
     private boolean leadsTo(String name, InetAddress address) {
-        return route(DomainNames.lower(name)).orElse(null) instanceof HostRoute.Direct(var all)
+        return locate(DomainNames.lower(name)).orElse(null) instanceof HostLocation.Direct(var all)
                 && all.contains(address);
     }
 
@@ -231,7 +231,7 @@ public final class HostsSelection {
     /// peers, and all hosts until this peer has joined.
     private void keepIfAbsent(Host host) {
         if (isAbsent(host)) {
-            add(host.name(), new HostRoute.Direct(host.addresses()));
+            add(host.name(), new HostLocation.Direct(host.addresses()));
         }
     }
 
@@ -241,10 +241,10 @@ public final class HostsSelection {
     }
 
     private void add(String name) {
-        route(DomainNames.lower(name)).ifPresent(route -> add(name, route));
+        locate(DomainNames.lower(name)).ifPresent(location -> add(name, location));
     }
 
-    private void add(String name, HostRoute route) {
+    private void add(String name, HostLocation location) {
         String key = DomainNames.lower(name);
         if (!isCandidate(name) || !seen.add(key)) {
             return;
@@ -256,16 +256,16 @@ public final class HostsSelection {
         boolean isReverseName = key.endsWith(REVERSE_NAMES);
         List<InetAddress> known = isReverseName ? List.of() : system.addresses(key);
         if (!known.isEmpty()) {
-            addBesides(known, name, route);
+            addBesides(known, name, location);
             return;
         }
         freeSlots--;
-        Optional<Boolean> isFree = isReverseName ? Optional.of(true) : isFree(key, route);
+        Optional<Boolean> isFree = isReverseName ? Optional.of(true) : isFree(key, location);
         if (isFree.isEmpty()) {
             pending.add(key);
         }
         if (isFree.orElse(false) || wasListed(key)) {
-            List<InetAddress> addresses = addresses(key, route);
+            List<InetAddress> addresses = addresses(key, location);
             list(name, hasRoom(key, addresses) ? addresses : alias(name, addresses));
         }
     }
@@ -276,11 +276,11 @@ public final class HostsSelection {
     /// Any user can start a node with any host part. So if the lookup failed and only node names
     /// use the name, it is listed only if it cannot exist in DNS. Otherwise a node could hijack a
     /// real host name during a DNS outage.
-    private Optional<Boolean> isFree(String key, HostRoute route) {
+    private Optional<Boolean> isFree(String key, HostLocation location) {
         if (system.isPending(key)) {
             return Optional.empty();
         }
-        return system.hasFailed(key) && isClaim(key, route)
+        return system.hasFailed(key) && isClaim(key, location)
                 ? system.isOutsideDns(key)
                 : Optional.of(true);
     }
@@ -288,13 +288,13 @@ public final class HostsSelection {
     /// Adds lines for a host that the system resolves, without contradicting the system. An address
     /// from the mesh is listed in two cases: the system has no address of that family, or DNS is
     /// down and the system returned the same address earlier.
-    private void addBesides(List<InetAddress> known, String name, HostRoute route) {
+    private void addBesides(List<InetAddress> known, String name, HostLocation location) {
         String key = DomainNames.lower(name);
         List<InetAddress> ofMesh =
-                switch (route) {
-                    case HostRoute.Direct(List<InetAddress> all) -> all;
-                    case HostRoute.Relayed _ -> List.of();
-                    case HostRoute.Mapped(List<NodeEntry> nodes) ->
+                switch (location) {
+                    case HostLocation.Direct(List<InetAddress> all) -> all;
+                    case HostLocation.Relayed _ -> List.of();
+                    case HostLocation.Mapped(List<NodeEntry> nodes) ->
                             Addresses.parseRemote(nodes.getFirst().address()).stream().toList();
                 };
         if (system.isPending(key)) {
@@ -306,7 +306,7 @@ public final class HostsSelection {
                         .filter(it ->
                                 known.stream().anyMatch(it.getClass()::isInstance)
                                         ? isOutage && known.contains(it)
-                                        : !isClaim(key, route))
+                                        : !isClaim(key, location))
                         .toList();
         if (!addresses.isEmpty() && hasRoom(key, addresses)) {
             freeSlots--;
@@ -336,11 +336,11 @@ public final class HostsSelection {
         }
     }
 
-    private List<InetAddress> addresses(String key, HostRoute route) {
-        return switch (route) {
-            case HostRoute.Direct(List<InetAddress> addresses) -> addresses;
-            case HostRoute.Relayed(String host) -> List.of(mapped.alias(host));
-            case HostRoute.Mapped host -> {
+    private List<InetAddress> addresses(String key, HostLocation location) {
+        return switch (location) {
+            case HostLocation.Direct(List<InetAddress> addresses) -> addresses;
+            case HostLocation.Relayed(String host) -> List.of(mapped.alias(host));
+            case HostLocation.Mapped host -> {
                 Optional<Boolean> hasEpmd = check(new ResolverCheck.HasEpmd(mapped, host));
                 if (hasEpmd.isEmpty()) {
                     pending.add(key);
@@ -355,8 +355,8 @@ public final class HostsSelection {
         };
     }
 
-    private Optional<HostRoute> route(String key) {
-        return HostLocator.route(
+    private Optional<HostLocation> locate(String key) {
+        return HostLocator.locate(
                 peersByName.getOrDefault(key, List.of()),
                 nodesByName.getOrDefault(key, HostNodes.NONE),
                 mesh.table());
@@ -373,8 +373,8 @@ public final class HostsSelection {
     }
 
     /// Whether a name is known only as the host part of registered nodes.
-    private boolean isClaim(String key, HostRoute route) {
-        return !(route instanceof HostRoute.Mapped) && !isOfPeer(key);
+    private boolean isClaim(String key, HostLocation location) {
+        return !(location instanceof HostLocation.Mapped) && !isOfPeer(key);
     }
 
     private boolean isOfPeer(String key) {

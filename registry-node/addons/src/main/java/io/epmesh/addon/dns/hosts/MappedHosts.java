@@ -4,8 +4,8 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.epmesh.api.config.HostAliases;
 import io.epmesh.base.network.Addresses;
+import io.epmesh.core.lookup.HostLocation;
 import io.epmesh.core.lookup.HostNodes;
-import io.epmesh.core.lookup.HostRoute;
 import io.epmesh.epmd.client.EpmdClient;
 import io.epmesh.epmd.client.EpmdResult;
 import io.epmesh.epmd.protocol.NamedPort;
@@ -29,7 +29,7 @@ public final class MappedHosts {
     private final int epmdPort;
 
     /// Caches the results of [#hasEpmd] long enough to serve a DNS client's retry.
-    private final Cache<HostRoute.Mapped, Boolean> direct =
+    private final Cache<HostLocation.Mapped, Boolean> direct =
             Caffeine.newBuilder()
                     .executor(Runnable::run)
                     .maximumSize(4_096)
@@ -44,12 +44,12 @@ public final class MappedHosts {
 
     /// Returns the address that the host's name resolves to. May block while it queries the host's
     /// epmd.
-    public InetAddress address(HostRoute.Mapped host) {
+    public InetAddress address(HostLocation.Mapped host) {
         return address(host, direct.get(host, this::hasEpmd));
     }
 
     /// @param hasEpmd what [#hasEpmd] has found
-    InetAddress address(HostRoute.Mapped host, boolean hasEpmd) {
+    InetAddress address(HostLocation.Mapped host, boolean hasEpmd) {
         NodeEntry first = host.nodes().getFirst();
         return Addresses.parseRemote(first.address())
                 .filter(_ -> hasEpmd)
@@ -65,7 +65,7 @@ public final class MappedHosts {
 
     /// Whether an epmd at the mapped address knows all of the host's nodes. Blocks. Always false
     /// for a host with [HostNodes#SAMPLE] or more mapped nodes, which therefore gets an alias.
-    boolean hasEpmd(HostRoute.Mapped host) {
+    boolean hasEpmd(HostLocation.Mapped host) {
         List<NodeEntry> nodes = host.nodes();
         Optional<InetAddress> address = Addresses.parseRemote(nodes.getFirst().address());
         return address.isPresent()

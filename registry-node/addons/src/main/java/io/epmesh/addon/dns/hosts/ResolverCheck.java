@@ -4,7 +4,7 @@ import io.epmesh.addon.dns.hosts.BackgroundChecks.Result;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.AddressLookup;
 import io.epmesh.core.lookup.DomainNames;
-import io.epmesh.core.lookup.HostRoute;
+import io.epmesh.core.lookup.HostLocation;
 import java.net.InetAddress;
 import java.util.Optional;
 
@@ -48,7 +48,7 @@ sealed interface ResolverCheck extends BackgroundChecks.Check {
     }
 
     /// Whether a host without a peer has an epmd that knows its mapped nodes.
-    record HasEpmd(MappedHosts hosts, HostRoute.Mapped host) implements ResolverCheck {
+    record HasEpmd(MappedHosts hosts, HostLocation.Mapped host) implements ResolverCheck {
         @Override
         public Result run() {
             return Result.of(hosts.hasEpmd(host));
