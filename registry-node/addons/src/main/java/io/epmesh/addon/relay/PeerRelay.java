@@ -10,10 +10,10 @@ import io.epmesh.addon.relay.api.SourceFinder;
 import io.epmesh.addon.relay.api.Treatment;
 import io.epmesh.addon.relay.proxy.ConnectMode;
 import io.epmesh.addon.relay.proxy.Handover;
+import io.epmesh.addon.relay.proxy.ListenerSpec;
 import io.epmesh.addon.relay.proxy.OpenResult;
 import io.epmesh.addon.relay.proxy.Relay;
 import io.epmesh.addon.relay.proxy.RelayLimits;
-import io.epmesh.addon.relay.proxy.Route;
 import io.epmesh.addon.relay.proxy.TunnelSettings;
 import io.epmesh.api.config.Allowed;
 import io.epmesh.api.config.Configuration;
@@ -255,7 +255,8 @@ public final class PeerRelay implements EpmdDirectory.RelayPorts, AutoCloseable 
         String unknown = unknownSource();
         String node = target.node().toString();
         return open(() ->
-                        new Route(listenOn, node, target.place(), source, unknown, ports, obstacle))
+                        new ListenerSpec(
+                                listenOn, node, target.place(), source, unknown, ports, obstacle))
                 .thenApply(result ->
                         switch (result) {
                             case OpenResult.Opened(int port) -> Optional.of(port);
@@ -266,9 +267,9 @@ public final class PeerRelay implements EpmdDirectory.RelayPorts, AutoCloseable 
                         });
     }
 
-    private CompletionStage<OpenResult> open(Supplier<Route> route) {
+    private CompletionStage<OpenResult> open(Supplier<ListenerSpec> spec) {
         try {
-            return running().open(route.get());
+            return running().open(spec.get());
         } catch (IOException | IllegalArgumentException e) { // also for a name that is too long
             return CompletableFuture.completedFuture(
                     new OpenResult.Refused(String.valueOf(e.getMessage())));

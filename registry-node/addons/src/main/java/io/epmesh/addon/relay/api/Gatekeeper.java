@@ -24,8 +24,8 @@ public interface Gatekeeper {
         MEMORY
     }
 
-    /// Whether a client may connect to the listener of a `Route`. If not, the connection is reset
-    /// before anything is read.
+    /// Whether a client may connect to the listener of a `ListenerSpec`. If not, the connection is
+    /// reset before anything is read.
     boolean admits(InetAddress client);
 
     /// Whether a TLS connection may be forwarded to a port. With TLS, the relay cannot verify from

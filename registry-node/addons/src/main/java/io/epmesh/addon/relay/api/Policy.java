@@ -10,7 +10,7 @@ public interface Policy {
     /// The treatment of all cables from one node to another. It must be a pure function of its
     /// arguments, and accept unknown names.
     ///
-    /// @param source name of the node that opened the connection, from its route or handshake
+    /// @param source name of the node that opened the connection, from its listener or handshake
     /// @param target name of the node at the other end
     Treatment between(String source, String target, Span span);
 

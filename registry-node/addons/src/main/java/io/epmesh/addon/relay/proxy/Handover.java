@@ -56,7 +56,7 @@ public record Handover(
                             channel,
                             source,
                             target,
-                            Route.span(destination),
+                            ListenerSpec.span(destination),
                             cable ->
                                     connector.connect(
                                             cable, destination, mode, new Replying(connector)))

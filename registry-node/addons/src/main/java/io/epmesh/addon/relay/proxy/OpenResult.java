@@ -1,10 +1,10 @@
 package io.epmesh.addon.relay.proxy;
 
-/// The result of opening a route. Immutable.
+/// The result of opening a listener. Immutable.
 public sealed interface OpenResult {
     /// A listener is open.
     ///
-    /// @param port 1..65535, on the route's `listenOn`
+    /// @param port 1..65535, on the spec's `listenOn`
     record Opened(int port) implements OpenResult {}
 
     /// No listener could be opened.

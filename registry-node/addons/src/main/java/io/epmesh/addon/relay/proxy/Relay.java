@@ -33,7 +33,7 @@ public final class Relay implements AutoCloseable {
     private final RelayLoop loop;
     private final Cables cables;
     private final Connector connector;
-    private final RouteListeners listeners;
+    private final CableListeners listeners;
     private final Optional<TunnelListener> tunnel;
     private final TunnelClient tunnels;
 
@@ -41,7 +41,7 @@ public final class Relay implements AutoCloseable {
             RelayLoop loop,
             Cables cables,
             Connector connector,
-            RouteListeners listeners,
+            CableListeners listeners,
             Optional<TunnelListener> tunnel,
             TunnelClient tunnels,
             RelayLimits limits) {
@@ -140,8 +140,8 @@ public final class Relay implements AutoCloseable {
                 new TunnelClient(connecting, tls, versions, loop.tlsExecutor(), limits.deadlines());
         Cables cables = new Cables(limits.cables(), held, keeper);
         Connector connector = new Connector(connecting, tunnels, keeper, limits);
-        RouteListeners listeners =
-                new RouteListeners(accepting, limits, cables, connector, sources, tunnels, keeper);
+        CableListeners listeners =
+                new CableListeners(accepting, limits, cables, connector, sources, tunnels, keeper);
         try {
             Optional<TunnelListener> tunnel = Optional.empty();
             if (tunnelSettings.isPresent()) {
@@ -182,15 +182,15 @@ public final class Relay implements AutoCloseable {
         }
     }
 
-    /// Opens a listener for a route, or restarts the idle timer of the existing listener.
+    /// Opens a listener for a spec, or restarts the idle timer of the existing listener.
     ///
     /// @return the listener's port, which stays open for [RelayLimits#listenerIdle] after the last
     ///   call, or the reason for a failure
-    public CompletionStage<OpenResult> open(Route route) {
+    public CompletionStage<OpenResult> open(ListenerSpec spec) {
         CompletableFuture<OpenResult> result = new CompletableFuture<>();
         loop.run(
                 () -> {
-                    var _ = listeners.open(route).thenAccept(result::complete);
+                    var _ = listeners.open(spec).thenAccept(result::complete);
                 },
                 () -> result.complete(new OpenResult.Refused("the relay is closed")));
         return result;

@@ -10,7 +10,7 @@ import java.time.Duration;
 ///   least 1
 /// @param heldBytes the total buffer memory at which the relay starts to apply backpressure
 /// @param listeners the maximum number of open listeners; at least 1
-/// @param listenerIdle how long a listener stays open after the last request for its route
+/// @param listenerIdle how long a listener stays open after the last request for it
 /// @param firstMessage how long a connecting node may take to send its name
 /// @param connect how long connecting to the target may take
 /// @param deadlines lets tests override the timeouts for calls to other relays and to nodes

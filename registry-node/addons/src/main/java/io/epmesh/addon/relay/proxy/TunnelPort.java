@@ -117,7 +117,7 @@ final class TunnelPort extends ChannelInitializer<Channel> {
     private void sendSource(Channel channel, TunnelRequest.FindSource request) {
         channel.pipeline().addLast(new Deadline(requestNanos));
         sources.find(request.client(), request.server())
-                .exceptionally(RouteListeners::bug)
+                .exceptionally(CableListeners::bug)
                 .thenAccept(found -> {
                     ByteBuf answer = channel.alloc().buffer();
                     TunnelCodec.encodeSource(found, answer);

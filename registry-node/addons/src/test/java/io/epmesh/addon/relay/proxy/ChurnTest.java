@@ -53,8 +53,8 @@ class ChurnTest {
     void join() throws Exception {
         target = Nodes.listening();
         relay = Relays.start(Optional.empty(), SourceFinder.NONE);
-        Route route =
-                new Route(
+        ListenerSpec spec =
+                new ListenerSpec(
                         LOOPBACK,
                         "b@h1",
                         new Target.Direct(List.of(address(target))),
@@ -62,7 +62,7 @@ class ChurnTest {
                         "unknown@h1",
                         PortRange.ANY,
                         NotResumableReason.UNKNOWN);
-        int port = ((OpenResult.Opened) get(relay.open(route))).port();
+        int port = ((OpenResult.Opened) get(relay.open(spec))).port();
         for (int i = 0; i < CABLES; i++) {
             Socket source = connect(port);
             byte[] greeting = greeting(name(i));

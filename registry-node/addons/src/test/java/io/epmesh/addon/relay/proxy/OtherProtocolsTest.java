@@ -49,7 +49,7 @@ class OtherProtocolsTest {
     private Socket source;
     private Socket target;
 
-    /// The route names its source, so the target is connected before the first byte.
+    /// The listener knows its source, so the target is connected before the first byte.
     @BeforeEach
     void join() throws Exception {
         service = Nodes.listening();
@@ -67,8 +67,8 @@ class OtherProtocolsTest {
                 isInOtherNamespace
                         ? new Target.Tunnelled(there.tunnelAddress().orElseThrow())
                         : near;
-        Route route =
-                new Route(
+        ListenerSpec spec =
+                new ListenerSpec(
                         LOOPBACK,
                         "b@h2",
                         destination,
@@ -76,7 +76,7 @@ class OtherProtocolsTest {
                         "?@h1",
                         PortRange.ANY,
                         NotResumableReason.UNKNOWN);
-        source = Nodes.connect(((OpenResult.Opened) get(here.open(route))).port());
+        source = Nodes.connect(((OpenResult.Opened) get(here.open(spec))).port());
         target = accept(service);
         await("joined")
                 .until(() -> get(here.cables()).getFirst().state() == CableView.State.JOINED);

@@ -307,7 +307,7 @@ class RelayTest {
     }
 
     @Test
-    void open_ofEqualRoutes_sharesAListenerAndIsBounded() throws Exception {
+    void open_ofEqualSpecs_sharesAListenerAndIsBounded() throws Exception {
         int port = open("b@h1");
         assertThat(open("b@h1")).isEqualTo(port);
         assertThat(open("c@h1")).isNotEqualTo(port);
@@ -384,8 +384,8 @@ class RelayTest {
     }
 
     private OpenResult result(String name, PortRange ports) throws Exception {
-        Route route =
-                new Route(
+        ListenerSpec spec =
+                new ListenerSpec(
                         LOOPBACK,
                         name,
                         new Target.Direct(List.of(address(target))),
@@ -393,7 +393,7 @@ class RelayTest {
                         "unknown@h1",
                         ports,
                         NotResumableReason.UNKNOWN);
-        return get(relay.open(route));
+        return get(relay.open(spec));
     }
 
     private void applyPolicy(Treatment treatment) throws Exception {

@@ -98,8 +98,8 @@ final class Relays implements AutoCloseable {
                 span == Policy.Span.WHOLE
                         ? near
                         : new Target.Tunnelled(there.tunnelAddress().orElseThrow());
-        Route route =
-                new Route(
+        ListenerSpec spec =
+                new ListenerSpec(
                         LOOPBACK,
                         "b@h2",
                         destination,
@@ -107,7 +107,7 @@ final class Relays implements AutoCloseable {
                         "?@h1",
                         PortRange.ANY,
                         NotResumableReason.UNKNOWN);
-        sockets.add(Nodes.connect(((OpenResult.Opened) get(here.open(route))).port()));
+        sockets.add(Nodes.connect(((OpenResult.Opened) get(here.open(spec))).port()));
         return sockets.getLast();
     }
 

@@ -138,8 +138,8 @@ class SourceAndTargetTest {
     }
 
     private int open(InetSocketAddress... places) throws Exception {
-        Route route =
-                new Route(
+        ListenerSpec spec =
+                new ListenerSpec(
                         LOOPBACK,
                         "b@h1",
                         new Target.Direct(List.of(places)),
@@ -147,7 +147,7 @@ class SourceAndTargetTest {
                         "unknown@h1",
                         PortRange.ANY,
                         NotResumableReason.UNKNOWN);
-        OpenResult opened = get(relay.open(route));
+        OpenResult opened = get(relay.open(spec));
         return ((OpenResult.Opened) opened).port();
     }
 

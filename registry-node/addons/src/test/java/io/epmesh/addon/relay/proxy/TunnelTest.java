@@ -174,7 +174,7 @@ class TunnelTest {
         Optional<TunnelSettings> settings = Optional.of(plainSettings());
         try (Relay slow = Relays.start(loop, settings, RelayLimits.DEFAULTS, Nodes.ANY_TLS);
                 ServerSocket network = Nodes.listening();
-                Socket source = connect(open(slow, route(address(network), "b@h2")))) {
+                Socket source = connect(open(slow, spec(address(network), "b@h2")))) {
             send(source, greeting("a@h1"));
             try (Socket out = accept(network);
                     Socket in = connect(slow.tunnelAddress().orElseThrow().getPort())) {
@@ -192,8 +192,8 @@ class TunnelTest {
     @Test
     void relay_withAnotherKey_isNotLetIn() throws Exception {
         try (Relay foreign = Relays.start(Optional.of(settings(foreignKey)), SourceFinder.NONE)) {
-            Route route = route(there, "b@h2");
-            int port = ((OpenResult.Opened) get(foreign.open(route))).port();
+            ListenerSpec spec = spec(there, "b@h2");
+            int port = ((OpenResult.Opened) get(foreign.open(spec))).port();
             try (Socket source = connect(port)) {
                 send(source, greeting("a@h1"));
                 assertThatThrownBy(() -> source.getInputStream().read())
@@ -320,7 +320,7 @@ class TunnelTest {
                     ((OpenResult.Opened)
                                     get(
                                             asking.open(
-                                                    new Route(
+                                                    new ListenerSpec(
                                                             LOOPBACK,
                                                             "b@h1",
                                                             new Target.Direct(
@@ -429,19 +429,19 @@ class TunnelTest {
     }
 
     private int open(Relay far, String name) throws Exception {
-        return open(here, route(far, name));
+        return open(here, spec(far, name));
     }
 
-    private static int open(Relay relay, Route route) throws Exception {
-        return ((OpenResult.Opened) get(relay.open(route))).port();
+    private static int open(Relay relay, ListenerSpec spec) throws Exception {
+        return ((OpenResult.Opened) get(relay.open(spec))).port();
     }
 
-    private static Route route(Relay far, String name) {
-        return route(tunnel(far), name);
+    private static ListenerSpec spec(Relay far, String name) {
+        return spec(tunnel(far), name);
     }
 
-    private static Route route(InetSocketAddress tunnel, String name) {
-        return new Route(
+    private static ListenerSpec spec(InetSocketAddress tunnel, String name) {
+        return new ListenerSpec(
                 LOOPBACK,
                 name,
                 new Target.Tunnelled(tunnel),

@@ -23,9 +23,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/// The listeners of all open routes. Owned by the event loop.
-final class RouteListeners {
-    private static final Logger LOG = System.getLogger(RouteListeners.class.getName());
+/// The open listeners, each of which leads to one node. Owned by the event loop.
+final class CableListeners {
+    private static final Logger LOG = System.getLogger(CableListeners.class.getName());
 
     private final ServerBootstrap bootstrap;
     private final RelayLimits limits;
@@ -34,10 +34,10 @@ final class RouteListeners {
     private final SourceFinder sources;
     private final TunnelClient tunnels;
     private final Gatekeeper keeper;
-    private final Map<Route, Listener> listeners = new HashMap<>();
+    private final Map<ListenerSpec, Listener> listeners = new HashMap<>();
 
     /// The `bootstrap` must have its event loop group, channel type and options set.
-    RouteListeners(
+    CableListeners(
             ServerBootstrap bootstrap,
             RelayLimits limits,
             Cables cables,
@@ -66,9 +66,9 @@ final class RouteListeners {
         }
     }
 
-    /// Opens a listener for a route, or restarts the idle timer of the existing listener.
-    CompletableFuture<OpenResult> open(Route route) {
-        Listener known = listeners.get(route);
+    /// Opens a listener for a spec, or restarts the idle timer of the existing listener.
+    CompletableFuture<OpenResult> open(ListenerSpec spec) {
+        Listener known = listeners.get(spec);
         if (known != null) {
             known.askedAt = now();
             return known.opened;
@@ -79,40 +79,40 @@ final class RouteListeners {
                             "the limit of %d listeners is reached".formatted(limits.listeners())));
         }
         Listener listener = new Listener();
-        listeners.put(route, listener);
-        bind(route, listener, route.ports().first());
+        listeners.put(spec, listener);
+        bind(spec, listener, spec.ports().first());
         return listener.opened;
     }
 
     /// Binds this port or the next free one.
-    private void bind(Route route, Listener listener, int port) {
+    private void bind(ListenerSpec spec, Listener listener, int port) {
         ChannelFuture binding =
                 bootstrap
                         .clone()
-                        .childHandler(new Accepted(route))
-                        .bind(new InetSocketAddress(route.listenOn(), port));
+                        .childHandler(new Accepted(spec))
+                        .bind(new InetSocketAddress(spec.listenOn(), port));
         listener.channel = binding.channel();
         binding.addListener(
                 (ChannelFutureListener)
                         bound -> {
                             if (bound.isSuccess()) {
                                 listener.opened.complete(new OpenResult.Opened(port(bound)));
-                            } else if (port < route.ports().last()
-                                    && listeners.get(route) == listener) {
-                                bind(route, listener, port + 1);
+                            } else if (port < spec.ports().last()
+                                    && listeners.get(spec) == listener) {
+                                bind(spec, listener, port + 1);
                             } else {
-                                listeners.remove(route, listener);
+                                listeners.remove(spec, listener);
                                 listener.opened.complete(
-                                        new OpenResult.Refused(refusal(route, bound.cause())));
+                                        new OpenResult.Refused(refusal(spec, bound.cause())));
                             }
                         });
     }
 
-    private static String refusal(Route route, Throwable cause) {
-        return route.ports().equals(PortRange.ANY)
+    private static String refusal(ListenerSpec spec, Throwable cause) {
+        return spec.ports().equals(PortRange.ANY)
                 ? cause.toString()
                 : "none of the ports %d-%d is free: %s"
-                        .formatted(route.ports().first(), route.ports().last(), cause);
+                        .formatted(spec.ports().first(), spec.ports().last(), cause);
     }
 
     private static int port(ChannelFuture bound) {
@@ -165,10 +165,10 @@ final class RouteListeners {
 
     /// Sets up the connections to a listener.
     private final class Accepted extends ChannelInitializer<Channel> {
-        private final Route route;
+        private final ListenerSpec spec;
 
-        Accepted(Route route) {
-            this.route = route;
+        Accepted(ListenerSpec spec) {
+            this.spec = spec;
         }
 
         @Override
@@ -181,8 +181,8 @@ final class RouteListeners {
             if (!cables.admit(channel)) {
                 return;
             }
-            if (route.source().isPresent()) {
-                add(channel, route.source().get());
+            if (spec.source().isPresent()) {
+                add(channel, spec.source().get());
                 return;
             }
             channel.pipeline()
@@ -203,7 +203,7 @@ final class RouteListeners {
             source(
                             (InetSocketAddress) channel.remoteAddress(),
                             (InetSocketAddress) channel.localAddress())
-                    .exceptionally(RouteListeners::bug)
+                    .exceptionally(CableListeners::bug)
                     .thenAcceptAsync(
                             found -> {
                                 if (channel.isActive()) {
@@ -211,7 +211,7 @@ final class RouteListeners {
                                     addRead(
                                             channel,
                                             found.filter(TunnelCodec::isName)
-                                                    .orElse(route.fallback()),
+                                                    .orElse(spec.fallback()),
                                             bytes);
                                 } else {
                                     bytes.release();
@@ -229,17 +229,17 @@ final class RouteListeners {
             cables.add(
                             channel,
                             source,
-                            route.target(),
-                            Route.span(route.destination()),
+                            spec.target(),
+                            ListenerSpec.span(spec.destination()),
                             cable ->
                                     connector.connect(
                                             cable,
-                                            route.destination(),
+                                            spec.destination(),
                                             ConnectMode.PLAIN,
                                             new Silent()))
                     .ifPresentOrElse(
                             cable -> {
-                                cable.recordNotResumable(route.notResumableReason());
+                                cable.recordNotResumable(spec.notResumableReason());
                                 cable.received(channel, bytes);
                                 cable.connectTarget();
                             },

@@ -7,7 +7,7 @@ import io.epmesh.core.lookup.Target;
 import java.net.InetAddress;
 import java.util.Optional;
 
-/// Describes a listener that forwards its connections to one node. Immutable; equal routes share a
+/// Describes a listener that forwards its connections to one node. Immutable; equal specs share a
 /// listener.
 ///
 /// @param listenOn address of the listener
@@ -15,8 +15,8 @@ import java.util.Optional;
 /// @param source name of the node that will connect; if empty, it is read from the handshake
 /// @param fallback the name to use if the connecting node cannot be identified
 /// @param ports the listener binds the first free port in this range
-/// @param notResumableReason why the node uses this route instead of a resumable connection
-public record Route(
+/// @param notResumableReason why the node uses this listener instead of a resumable connection
+public record ListenerSpec(
         InetAddress listenOn,
         String target,
         Target destination,
@@ -24,7 +24,7 @@ public record Route(
         String fallback,
         PortRange ports,
         NotResumableReason notResumableReason) {
-    public Route {
+    public ListenerSpec {
         TunnelCodec.checkName("target", target);
         source.ifPresent(name -> TunnelCodec.checkName("source", name));
         TunnelCodec.checkName("fallback", fallback);
