@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Hosts that each have their own Docker engine, in a network namespace: h1 is 10.77.0.1, and h2 is
-# 10.77.0.2. Sourced after checks.sh and bin/lib/docker.sh; bash. An engine that already runs on the
-# machine is never used, because the tests give their own images the names of public ones.
+# 10.77.0.2. Sourced after checks.sh and bin/test-lib/docker.sh; bash. An engine that already runs
+# on the machine is never used, because the tests give their own images the names of public ones.
 
 declare -A engine_dir=()
 

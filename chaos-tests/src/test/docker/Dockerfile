@@ -1,5 +1,5 @@
-# A host of the runs under faults, with Internet; bin/lib/docker.sh makes the same by debootstrap.
-# The JDK and epmesh are mounted when a run starts.
+# A host of the runs under faults, with Internet; bin/test-lib/docker.sh makes the same by
+# debootstrap. The JDK and epmesh are mounted when a run starts.
 FROM debian:stable-slim
 COPY packages /
 RUN apt-get update \

@@ -69,7 +69,7 @@ unsupportedOtp_printsError(Config) ->
     case filelib:is_dir(Otp23) of
         true ->
             Args = [Otp23, "-noinput", "-sname", "a", "-dist_listen", "false" | flags(Config)],
-            Erl = filename:join(Root, "bin/lib/otp-erl.sh"),
+            Erl = filename:join(Root, "bin/test-lib/otp-erl.sh"),
             {1, Output} = epmesh_project:run(Erl, Args, Root, [{"ERL_CRASH_DUMP_SECONDS", "0"}]),
             ?assertMatch({match, _}, re:run(Output, "epmesh: the client does not load.*\n$"));
         false ->

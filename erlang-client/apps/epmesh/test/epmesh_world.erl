@@ -230,7 +230,7 @@ controllable() ->
 erl_command() ->
     case os:getenv("OTP_UNDER_TEST") of
         false -> {os:find_executable("erl"), []};
-        Otp -> {filename:join(epmesh_tree:root(), "bin/lib/otp-erl.sh"), [Otp]}
+        Otp -> {filename:join(epmesh_tree:root(), "bin/test-lib/otp-erl.sh"), [Otp]}
     end.
 
 ebin() ->

@@ -20,11 +20,9 @@
     <fileSet>
       <directory>../../bin/lib</directory>
       <outputDirectory>lib</outputDirectory>
+      <!-- All files. Without a pattern, the archive would list the directory twice. -->
       <includes>
-        <include>launch.sh</include>
-        <include>jdk.sh</include>
-        <include>hold-port.pl</include>
-        <include>*.options</include>
+        <include>?*</include>
       </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

@@ -24,7 +24,7 @@ class WorkloadsTest {
     @Test
     void workloadNames_matchTheListInTheShellScript() throws Exception {
         String words = "chaos_workloads=\"" + String.join(" ", Workloads.names()) + "\"";
-        assertThat(Files.readString(Peer.ROOT.resolve("bin/lib/chaos.sh"))).contains(words);
+        assertThat(Files.readString(Peer.ROOT.resolve("bin/test-lib/chaos.sh"))).contains(words);
     }
 
     @ParameterizedTest

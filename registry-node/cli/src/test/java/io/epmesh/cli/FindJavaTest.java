@@ -53,7 +53,8 @@ final class FindJavaTest {
 
     @Test
     void archive_needsNoCompiler() throws IOException {
-        assertThat(shell("mv bin/lib lib; jre jre; JAVA_HOME=jre bin/epmesh version"))
+        String archive = "mv bin/lib lib; rm -r bin/build-lib; ";
+        assertThat(shell(archive + "jre jre; JAVA_HOME=jre bin/epmesh version"))
                 .isEqualTo("jre/bin/java\n");
     }
 

@@ -158,7 +158,7 @@ final class DemoTest {
                 hostname a
                 mkdir home tmp path
                 cp -RL "$0/bin" bin
-                root=$0 && . bin/lib/build.sh && build_copy "$1" app
+                root=$0 && . bin/build-lib/build.sh && build_copy "$1" app
                 for it in sh env sed locale perl rm sleep; do ln -s "$(command -v $it)" path; done
                 chmod -R a+rX .
                 chown 65534 home tmp

@@ -56,7 +56,7 @@ final class InterruptedRunTest {
     private Process run(String work) throws IOException {
         String script =
                 ". \"$0\"; docker_sweep() { :; }; work() {\n" + work + "}; processes_run work";
-        String library = Checkout.file("bin/lib/processes.sh").toString();
+        String library = Checkout.file("bin/test-lib/processes.sh").toString();
         // The caller of this test may ignore SIGINT, as a shell's background job does.
         return new ProcessBuilder("env", "--default-signal=INT", "bash", "-c", script, library)
                 .directory(directory.toFile())

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # The part of `bench import` that runs in its own namespaces, which end its servers:
-#   bench-import.sh ETCD_DIRECTORY PAIRS EPMESH [OLDER_EPMESH]
+#   import.sh ETCD_DIRECTORY PAIRS EPMESH [OLDER_EPMESH]
 set -euo pipefail
 
 etcd=$1 pairs=$2 epmesh=$3 older=${4:-}

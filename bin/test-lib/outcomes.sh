@@ -21,7 +21,7 @@ outcomes_reports() {
 
 # Prints the outcomes in them.
 outcomes_of_maven() {
-    outcomes_reports "$@" | awk -f bin/lib/outcomes.awk
+    outcomes_reports "$@" | awk -f bin/test-lib/outcomes.awk
 }
 
 # Prints each reason for which the file $1 has skipped tests, and then each failed test.

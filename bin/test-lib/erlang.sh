@@ -62,7 +62,7 @@ erlang_run() {
 # set-ups and tear-downs that passed.
 erlang_outcomes() {
     find "$root/erlang-client/_build/test/$2" -name "$1" -exec cat {} + 2>/dev/null |
-        awk -f "$root/bin/lib/outcomes.awk" |
+        awk -f "$root/bin/test-lib/outcomes.awk" |
         awk -F '\t' -v who="erlang-client ($2)" \
             '!($1 == "passed" && $2 ~ /(init|end)_per_/) { print $1 "\t" who ":" $2 "\t" $3 }'
 }
@@ -103,7 +103,7 @@ erlang_compile() {
     rm -rf "$2" && mkdir -p "$2" &&
         cp "$root/erlang-client/apps/epmesh/src/epmesh.app.src" "$2/epmesh.app" || return 1
     [[ ! -r $stdlib/src/peer.erl ]] || cp "$stdlib/src/peer.erl" "$2" || return 1
-    "$root/bin/lib/otp-erl.sh" "$1" -noshell -eval '
+    "$root/bin/test-lib/otp-erl.sh" "$1" -noshell -eval '
         [Out | Files] = init:get_plain_arguments(),
         Strict = fun("peer.erl") -> []; (_) -> [warnings_as_errors] end,
         Compile = fun(F) ->

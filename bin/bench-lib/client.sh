@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # The part of `bench client` that runs in its own network namespace:
-#   bench-client.sh ROOT PAIRS SERVER_CORE LOADER_CORE [PACKAGE]
+#   client.sh ROOT PAIRS SERVER_CORE LOADER_CORE [PACKAGE]
 set -eu
 
 root=$1 pairs=$2 server=$3 loader=$4 package=${5:-}

@@ -7,7 +7,7 @@
 # Writes the classes that peers and commands load to peer.classes and commands.classes in $1. The
 # rest are the jar, and the virtual machine's command.
 archive_train() {
-    "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 "$root/bin/lib/ArchiveTraining.java" "$@"
+    "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 "$root/bin/build-lib/ArchiveTraining.java" "$@"
 }
 
 # Makes archive $2 of the classes in $1. The rest: the virtual machine's command, --, and the jar.
