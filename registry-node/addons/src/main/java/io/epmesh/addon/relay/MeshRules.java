@@ -30,7 +30,6 @@ import io.epmesh.names.table.NameTable;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -47,7 +46,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /// The rules of the mesh as this peer knows them. Applies them to its relay, and removes those that
 /// have ended. The thread `rules` owns the mutable state; any thread may call.
@@ -57,10 +55,6 @@ public final class MeshRules implements Rules, RelayStatistics, AutoCloseable {
     private static final int SWEEP_TICKS = 30;
     private static final int MAX_PENDING_COMMANDS = 256;
 
-    /// How long the mesh needs to learn a new node's full name: one second until the node is
-    /// probed, and another for gossip to spread the result.
-    private static final long NAME_MILLIS = 2_000;
-
     /// A fixed, arbitrary input for [Verifier], whose choice for this id is the peer that removes
     /// stale rules.
     private static final PeerId SWEEP_ELECTION_ID = new PeerId(0, 0);
@@ -68,6 +62,7 @@ public final class MeshRules implements Rules, RelayStatistics, AutoCloseable {
     private final TaskThread thread;
     private final CommandQueue queue;
     private final StoppedNodes stopped;
+    private final FreshNodes freshNodes;
     private final Supplier<KnownRules.Time> clock;
     private final Supplier<NameTable> names;
     private final Function<List<MappingChange>, CompletionStage<WriteOutcome>> write;
@@ -148,6 +143,8 @@ public final class MeshRules implements Rules, RelayStatistics, AutoCloseable {
         this.thread = new TaskThread("rules", onBug);
         this.queue = new CommandQueue(thread);
         this.stopped = new StoppedNodes(() -> clock.get().nanos());
+        this.freshNodes =
+                new FreshNodes(names, () -> clock.get().wallMillis(), MeshRules::timer, this::run);
     }
 
     /// Takes a change of the replicated state. On the gossip thread it never blocks.
@@ -157,6 +154,7 @@ public final class MeshRules implements Rules, RelayStatistics, AutoCloseable {
     /// them.
     public void published(Snapshot snapshot, Changes changes) {
         stopped.published(names.get());
+        freshNodes.published();
         boolean isNewIdentity = !publisher.equals(Optional.of(snapshot.self()));
         List<Key> keys = changes.mappings().stream().filter(KnownRules::reads).toList();
         if (keys.isEmpty() && !isNewIdentity) {
@@ -288,42 +286,21 @@ public final class MeshRules implements Rules, RelayStatistics, AutoCloseable {
         }
         // Inside a stage, an exception cannot skip the release.
         return CompletableFuture.completedFuture(query)
-                .thenCompose(it -> decideAndRetry(it, decide))
+                .thenCompose(it -> freshNodes.run(fresh -> attempt(it, decide, fresh)))
                 .whenComplete((_, _) -> commandPermits.release());
     }
 
-    private CompletionStage<RuleResult> decideAndRetry(
-            Supplier<CompletionStage<MeshCables>> query, Function<RuleCommands, Decision> decide) {
-        Set<NodeEntry> fresh = freshNodes();
-        Function<Set<NodeEntry>, CompletionStage<RuleResult>> attempt =
-                unnamed ->
-                        query.get()
-                                .thenCompose(it ->
-                                        queue.add(() ->
-                                                execute(decide.apply(commands(it, unnamed)))));
-        return attempt.apply(fresh)
-                .thenCompose(result ->
-                        !fresh.isEmpty() && result.outcome() instanceof WriteOutcome.Refused
-                                ? afterNames().thenCompose(_ -> attempt.apply(Set.of()))
-                                : CompletableFuture.completedFuture(result));
+    private CompletionStage<RuleResult> attempt(
+            Supplier<CompletionStage<MeshCables>> query,
+            Function<RuleCommands, Decision> decide,
+            Set<NodeEntry> fresh) {
+        return query.get()
+                .thenCompose(it -> queue.add(() -> execute(decide.apply(commands(it, fresh)))));
     }
 
-    /// The nodes that have just registered, and whose host parts are not verified yet. Users' tests
-    /// often start a node and cut it at once, so a refused command is retried if there are such
-    /// nodes.
-    private Set<NodeEntry> freshNodes() {
-        Instant recently = Instant.ofEpochMilli(clock.get().wallMillis() - NAME_MILLIS);
-        return names.get().entries().stream()
-                .filter(it ->
-                        it.hostIs() == NodeEntry.HostIs.ASSUMED
-                                && it.mayProbe()
-                                && it.since().isAfter(recently))
-                .collect(Collectors.toSet());
-    }
-
-    private static CompletionStage<Boolean> afterNames() {
-        return new CompletableFuture<Boolean>()
-                .completeOnTimeout(true, NAME_MILLIS, TimeUnit.MILLISECONDS);
+    private static CompletableFuture<?> timer(Duration time) {
+        return new CompletableFuture<>()
+                .completeOnTimeout(true, time.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private RuleCommands commands(MeshCables cables, Set<NodeEntry> fresh) {
