@@ -71,7 +71,10 @@ final class RuleOptions {
     }
 
     static List<String> side(String text) {
-        return List.of(text.split(","));
+        if (text.matches(",+")) {
+            throw new UsageException("'%s' (expected: names between the commas)".formatted(text));
+        }
+        return text.isEmpty() ? List.of() : List.of(text.split(","));
     }
 
     /// The two sides of the rule. With a single operand, the rule applies among the nodes of that

@@ -11,18 +11,17 @@ import java.util.Set;
 /// A network partition, given as groups of nodes. It selects the link between any two listed nodes
 /// that share no group. Each link is directed from the node that is listed first.
 ///
-/// @param groups at least one, and none empty. A pattern may be in several groups, but no node may
-///   match two different patterns
+/// @param groups at least one that is not empty; empty ones are dropped. A pattern may be in
+///   several groups, but no node may match two different patterns
 public record Partition(List<List<NodePattern>> groups) implements Links {
     /// The maximum number of wildcard patterns. Each must be checked for overlap with every other
     /// pattern.
     private static final int MAX_GLOBS = 100;
 
     public Partition {
-        groups = groups.stream().map(List::copyOf).toList();
-        if (groups.isEmpty() || groups.stream().anyMatch(List::isEmpty)) {
-            throw new IllegalArgumentException(
-                    "groups: none, or an empty one (expected: at least one node in each)");
+        groups = groups.stream().filter(it -> !it.isEmpty()).map(List::copyOf).toList();
+        if (groups.isEmpty()) {
+            throw new IllegalArgumentException("groups: no node (expected: at least one)");
         }
         Ranges.check("nodes in all groups", groups.stream().mapToInt(List::size).sum(), 1, LIMIT);
         List<NodePattern> patterns = patterns(groups);

@@ -43,7 +43,8 @@ public record RuleRequest(Links links, Effect effect, boolean oneWay, Optional<D
             throw new IllegalArgumentException(
                     "a reset cannot be one-way (expected: reset both ways, or stall)");
         }
-        if (links.form() == Links.Form.GROUP && !(effect instanceof Effect.Slow)) {
+        if (links.form() == Links.Form.GROUP
+                && (!(effect instanceof Effect.Slow) || links.all().isEmpty())) {
             throw Sides.overlap(links.patterns().getFirst(), links.patterns().getFirst());
         }
         if (links.form() == Links.Form.GROUP && oneWay) {

@@ -3,13 +3,15 @@ package io.epmesh.addon.relay.rules;
 import io.epmesh.names.NodePattern;
 import io.epmesh.names.Ranges;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
 /// Two groups of nodes. They stand for all cables between a node on the left and one on the right.
-/// Two equal sides stand for all cables within that group.
+/// Two equal sides stand for all cables within that group. If one side lists all of the other and
+/// more, as in "a node and all nodes", it stands for only the additional ones.
 ///
 /// @param left patterns, at least one
 /// @param right patterns, at least one; no node can be on both sides, but a side that is just
@@ -26,6 +28,8 @@ public record Sides(List<NodePattern> left, List<NodePattern> right) implements 
         if (isGroup(left, right)) {
             checkGroup(left);
         } else {
+            left = beyond(left, right);
+            right = beyond(right, left);
             checkSides(left, right);
         }
     }
@@ -34,17 +38,20 @@ public record Sides(List<NodePattern> left, List<NodePattern> right) implements 
         return Set.copyOf(left).equals(Set.copyOf(right));
     }
 
+    /// Returns `side` without `other` if it includes all of `other`, and otherwise unchanged.
+    private static List<NodePattern> beyond(List<NodePattern> side, List<NodePattern> other) {
+        Set<NodePattern> rest = new LinkedHashSet<>(side);
+        return other.stream().allMatch(rest::remove) ? List.copyOf(rest) : side;
+    }
+
     private static void checkGroup(List<NodePattern> group) {
         long globs = group.stream().filter(it -> !it.isName()).count();
         long pairs = group.size() * (group.size() - 1L) / 2 + globs;
-        if (pairs == 0) {
-            throw overlap(group.getFirst(), group.getFirst());
-        }
         if (group.size() > 1 && group.contains(NodePattern.ANY)) {
             throw new IllegalArgumentException(
                     "group: %.200s (expected: * alone)".formatted(text(group)));
         }
-        Ranges.check("pairs", pairs, 1, LIMIT);
+        Ranges.check("pairs", pairs, 0, LIMIT);
     }
 
     private static void checkSides(List<NodePattern> left, List<NodePattern> right) {

@@ -34,10 +34,35 @@ class RuleRequestTest {
     }
 
     @Test
-    void sides_oneNodeTwice_overlap() {
+    void sides_oneNodeTwice_selectNothing_andMakeNoRule() {
+        Sides same = Sides.parse(List.of("a@h1"), List.of("a@h1"));
+        assertThat(same.pairs()).isEmpty();
+        for (Effect effect :
+                List.of(Effect.stall(), new Effect.Slow(Duration.ofMillis(1), Duration.ZERO))) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> new RuleRequest(same, effect, false, Optional.empty()))
+                    .withMessageStartingWith("sides overlap");
+        }
+    }
+
+    @Test
+    void sides_oneIncludesTheOther_standsForTheRest() {
+        List<String> all = List.of("a@h1", "b@h1", "c@h1");
+        assertThat(Sides.parse(List.of("b@h1"), all)).hasToString("b@h1 | a@h1,c@h1");
+        assertThat(Sides.parse(all, List.of("c@h1", "a@h1"))).hasToString("b@h1 | c@h1,a@h1");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> Sides.parse(List.of("a@h1"), List.of("a@h1")))
+                .as("neither side includes the other")
+                .isThrownBy(() -> Sides.parse(List.of("a@h1", "d@h1"), all))
                 .withMessageStartingWith("sides overlap");
+    }
+
+    @Test
+    void partition_emptyGroups_areDropped_unlessNoNodeRemains() {
+        assertThat(Partition.parse(List.of(List.of("a@h1"), List.of(), List.of("b@h1"))))
+                .hasToString("a@h1 | b@h1");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Partition.parse(List.of(List.of(), List.of())))
+                .withMessageStartingWith("groups: no node");
     }
 
     @Test
