@@ -26,11 +26,12 @@
 -type cut_options() ::
     #{one_way => boolean(), treatment => stall | reset, for => duration(), with_id => boolean()}
     | proplists:proplist().
-%% Latency and jitter are in milliseconds.
+%% Latency and jitter are in milliseconds, and the bandwidth is in bytes per second.
 -type slow_options() ::
     #{
         latency => 0..60000,
         jitter => 0..60000,
+        bandwidth => 100..1000000000,
         one_way => boolean(),
         for => duration(),
         with_id => boolean()
@@ -142,12 +143,12 @@ partition(Groups) ->
 partition(Groups, Options) ->
     outcome(epmesh_rules:partition(Groups, Options)).
 
-%% @doc Delays all cables within a group of nodes, or with "*" those of all nodes.
+%% @doc Slows all cables within a group of nodes, or with "*" those of all nodes.
 -spec slow_cables(side(), slow_options()) -> rule_result().
 slow_cables(Group, Options) ->
     slow_cables(Group, Group, Options).
 
-%% @doc Delays what the nodes of two sides send to each other, in each direction.
+%% @doc Delays or limits what the nodes of two sides send to each other, in each direction.
 -spec slow_cables(side(), side(), slow_options()) -> rule_result().
 slow_cables(Left, Right, Options) ->
     outcome(epmesh_rules:slow(Left, Right, Options)).

@@ -19,7 +19,7 @@ slow_invalidOptions_areRefused_test_() ->
         ?_assertEqual({error, {bad_option, Bad}}, epmesh:slow_cables(a@h1, "*", Bad))
      || Bad <- [
             #{}, 50, [50], [{latency, -1}], [{jitter, 60001}], [{latency, 1}, {treatment, reset}]
-        ]
+        ] ++ [#{bandwidth => It} || It <- [0, 99, 1000000001, 1.5e6, "500kB/s"]]
     ].
 
 %% Uses a free port, because a developer's real peer at the EPMD port would execute these cuts.
@@ -55,6 +55,7 @@ olderPeer_unsupportedRequest_isNotSent_test_() ->
             {<<"0.3.0">>, Cut([with_id]), refused},
             {<<"0.3.0">>, fun() -> epmesh:partition([a@h1, b@h1]) end, refused},
             {<<"0.3.0">>, fun() -> epmesh:slow_cables("*", #{latency => 1}) end, refused},
+            {<<"0.8.0">>, fun() -> epmesh:slow_cables(a@h, b@h, #{bandwidth => 100}) end, refused},
             {<<"0.3.0">>, fun() -> epmesh:fix_rule("0123456789abcdef") end, refused}
         ]
     ].

@@ -39,6 +39,7 @@ requests() ->
         {"cut-one-way", {cut, ?SIDES, true, stall, undefined}},
         {"cut-reset", {cut, ?SIDES, false, reset, 1000}},
         {"partition", {partition, [[<<"a@h1">>, <<"b@h1">>], [<<"h2">>]], false, reset, 100}},
+        {"limit", {cut, ?SIDES, true, {limit, 50, 5, 500000}, 600000}},
         {"fix-rule", {fix_rule, ?RULE}},
         {"fix", {fix, ?SIDES}},
         {"fix-all", {fix, undefined}},
@@ -111,6 +112,7 @@ welcome_isRead_test() ->
             ask_for_routes => false,
             through_peer => false,
             rules => false,
+            bandwidth => false,
             streams => false,
             replaces_plain => false
         }},
@@ -208,6 +210,12 @@ rules_areRead_test() ->
         decoded("answer-rule")
     ),
     ?assertMatch({_, _, {part, false, [{cut, #{rule := ?RULE}}]}}, decoded("answer-cables-rule")).
+
+bandwidthLimits_areRead_test() ->
+    {_, _, {part, false, [{cut, Cut}, {cable, Cable}]}} = decoded("answer-cables-limit"),
+    ?assertMatch(#{low_to_high := {slow, 0, 0}, bandwidth_low_to_high := 500000}, Cut),
+    ?assertMatch(#{to_source := {slow, 0, 0}, bandwidth_to_source := 500000}, Cable),
+    ?assertNot(is_map_key(bandwidth_high_to_low, Cut) or is_map_key(bandwidth_to_target, Cable)).
 
 cables_areRead_test() ->
     {answer, ?ANSWERED, {part, true, [Cut, Cable, Silent]}} = decoded("answer-cables"),

@@ -12,11 +12,12 @@ all() ->
         cutFromAllOthers_keepsConnectionsWithinTheSide,
         ruleForCaller_endsWhenCallerExits,
         rule_reachesOtherRelays,
-        rules_combine_andEndIndependently
+        rules_combine_andEndIndependently,
+        bandwidthLimit_makesTheDistributionPortBusy
     ].
 
 groups() ->
-    [{timing, [], [rule_isInForceOnOtherRelays]}].
+    [{timing, [], [rule_isInForceOnOtherRelays, steadySender_isBusyOnlyUnderALimit]}].
 
 suite() ->
     [{timetrap, {seconds, ?CASE_SECONDS}}].
@@ -95,7 +96,7 @@ rules_combine_andEndIndependently(Config) ->
     Nodes = [a@localhost, b@localhost, c@localhost],
     [
         ok = peer:call(A, ?MODULE, Scene, Nodes, ?HANG)
-     || Scene <- [partitions, both_directions, cut_under_delay, short_cut]
+     || Scene <- [partitions, both_directions, cut_under_delay, computed_sides, short_cut]
     ].
 
 partitions(A, B, C) ->
@@ -140,10 +141,66 @@ cut_under_delay(A, B, _C) ->
     ?assertEqual({pong, [Delay]}, {net_adm:ping(B), ids()}),
     epmesh:fix_rule(Delay).
 
+computed_sides(A, B, C) ->
+    All = [A, B, C],
+    Pings = fun() -> [net_adm:ping(Node) || Node <- [B, C]] end,
+    {ok, _} = epmesh:cut_cables(B, All, #{treatment => reset}),
+    ?assertEqual([pang, pong], Pings()),
+    [ok = epmesh:fix_cables(B, Node) || Node <- All],
+    ?assertEqual({[pong, pong], []}, {Pings(), ids()}),
+    {ok, _} = epmesh:partition([[A, B], [], [C]], #{treatment => reset}),
+    ?assertEqual([pong, pang], Pings()),
+    ?assertEqual({ok, []}, epmesh:partition([All, []])),
+    ?assertEqual({[pong, pong], []}, {Pings(), ids()}),
+    [?assertMatch({error, {bad_argument, _}}, epmesh:cut_cables(A, It)) || It <- [[], [A]]],
+    ok.
+
 short_cut(A, B, _C) ->
     ?assertMatch({error, {bad_argument, _}}, epmesh:cut_cables(A, B, #{for => 99})),
     {ok, _} = epmesh:cut_cables(A, B, #{for => 100}),
     ?assertEqual(pong, net_adm:ping(B)).
+
+bandwidthLimit_makesTheDistributionPortBusy(Config) ->
+    with_steady_sender(0, Config).
+
+%% This needs real time, because a pause of the peer would also make the port busy.
+steadySender_isBusyOnlyUnderALimit(Config) ->
+    with_steady_sender(5000, Config).
+
+with_steady_sender(UnlimitedMs, Config) ->
+    Peer = peer(Config, epmesh_world:free_port(), ["--gossip-port", "0"]),
+    [A, _] = [vm(Peer, Name) || Name <- [a, b]],
+    ok = peer:call(A, ?MODULE, busy_port, [a@localhost, b@localhost, UnlimitedMs], ?HANG).
+
+busy_port(A, B, UnlimitedMs) ->
+    true = erpc:call(B, epmesh_traffic, sink, []),
+    _ = erlang:system_monitor(self(), [busy_dist_port]),
+    {Sender, Monitor} = spawn_monitor(fun() -> send_steadily(B, 0) end),
+    receive
+        {monitor, Sender, busy_dist_port, _} when UnlimitedMs > 0 -> error(busy_without_a_limit)
+    after UnlimitedMs -> ok
+    end,
+    {ok, []} = epmesh:slow_cables(A, B, #{bandwidth => 10000}),
+    ?assertMatch(
+        [{cut, #{bandwidth_low_to_high := 10000}}, {cable, #{bandwidth_to_source := 10000}}],
+        epmesh:cables()
+    ),
+    receive
+        {monitor, Sender, busy_dist_port, _} -> Sender ! stop
+    end,
+    ok = epmesh:fix_cables(A, B),
+    receive
+        {'DOWN', Monitor, _, _, {Sent, Received}} -> ?assertEqual(Sent, Received)
+    end.
+
+%% Sends about 5 MB/s, and exits with the numbers of sent and received messages.
+send_steadily(Node, Sent) ->
+    receive
+        stop -> exit({Sent, erpc:call(Node, epmesh_traffic, count, [])})
+    after 10 ->
+        ok = epmesh_traffic:send(Node, 5),
+        send_steadily(Node, Sent + 5)
+    end.
 
 ids() -> lists:usort([Id || {cut, #{rule := Id}} <- epmesh:cables()]).
 

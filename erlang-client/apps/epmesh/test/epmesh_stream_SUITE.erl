@@ -41,6 +41,7 @@ quick() ->
         addressChecks_areNotBypassed,
         carrier_survivesBusyNodeAndNewCode,
         stop_onASlowLink_deliversAll,
+        stop_underABandwidthLimit_deliversAll,
         stop_whileAPeerIsDown_deliversAll,
         stop_afterASilentBreakThatTheCallerMisses_deliversAll,
         connect_toANodeThatHasJustEnded_awaitsNoPeer,
@@ -56,6 +57,7 @@ quick() ->
 groups() ->
     [
         {timing, [], [
+            bandwidthLimit_isNoBreak,
             stop_afterASilentBreakThatTheCallerMisses_deliversAll,
             stop_whenTheCallerAcceptsNoCable_awaitsItsProbe
         ]}
@@ -374,6 +376,30 @@ stop_onASlowLink_deliversAll(Config) ->
     stop(Laptop),
     alone(B),
     ?assertEqual(800, call(B, {epmesh_traffic, count, []})).
+
+stop_underABandwidthLimit_deliversAll(Config) ->
+    {Job, B} = limited_pair(200000, Config),
+    ok = call(Job, {epmesh_traffic, send, [name(B), 80]}),
+    stop(Job),
+    alone(B),
+    ?assertEqual(80, call(B, {epmesh_traffic, count, []})),
+    ok = call(B, {epmesh, fix_cables, []}).
+
+%% Pings and acks wait behind ten seconds of data. This needs real time, because a pause of a peer
+%% does count as a break.
+bandwidthLimit_isNoBreak(Config) ->
+    {A, B} = limited_pair(10000, Config),
+    ok = call(A, {epmesh_traffic, send, [name(B), 10]}),
+    until(fun() -> call(B, {epmesh_traffic, count, []}) =:= 10 end),
+    [?assertMatch(#{streams := 1, resumptions := 0}, info(It)) || It <- [A, B]],
+    ok = call(B, {epmesh, fix_cables, []}).
+
+limited_pair(Bandwidth, Config) ->
+    [A, B] = [node(Host, Config) || Host <- [h1, h2]],
+    connect(A, B),
+    true = call(B, {epmesh_traffic, sink, []}),
+    {ok, _} = call(A, {epmesh, slow_cables, [name(A), name(B), #{bandwidth => Bandwidth}]}),
+    {A, B}.
 
 stop_whileAPeerIsDown_deliversAll(Config) ->
     [Job, B] = [node(Host, Config) || Host <- [h1, h2]],

@@ -14,13 +14,17 @@ cut(Left, Right, Options) ->
 
 -spec slow(epmesh:side(), epmesh:side(), epmesh:slow_options()) -> epmesh:rule_result().
 slow(Left, Right, Options) ->
-    with_options(Options, #{latency => 0, jitter => 0}, fun
-        (#{latency := 0, jitter := 0}) ->
+    with_options(Options, #{latency => 0, jitter => 0, bandwidth => none}, fun
+        (#{latency := 0, jitter := 0, bandwidth := none}) ->
             {error, {bad_option, Options}};
-        (#{latency := Latency, jitter := Jitter} = All) ->
-            Delay = {slow, Latency, Jitter},
-            with_sides([Left, Right], fun([L, R]) -> add(cut, {L, R}, Delay, All) end)
+        (All) ->
+            with_sides([Left, Right], fun([L, R]) -> add(cut, {L, R}, slow_effect(All), All) end)
     end).
+
+slow_effect(#{latency := Latency, jitter := Jitter, bandwidth := none}) ->
+    {slow, Latency, Jitter};
+slow_effect(#{latency := Latency, jitter := Jitter, bandwidth := Rate}) ->
+    {limit, Latency, Jitter, Rate}.
 
 -spec partition([epmesh:side()], epmesh:cut_options()) -> epmesh:rule_result().
 partition(Groups, Options) ->
@@ -98,6 +102,7 @@ send(Request, Needs) ->
 
 needs({partition, _, _, _, _}) -> [{rules, "partitions"}];
 needs({cut, {Group, Group}, _, {slow, _, _}, _}) -> [{rules, "a delay within a group"}];
+needs({cut, _, _, {limit, _, _, _}, _}) -> [{bandwidth, "a bandwidth limit"}];
 needs({fix_rule, _}) -> [{rules, "ids of rules"}];
 needs(_) -> [].
 
@@ -110,6 +115,7 @@ check(Needs, Welcome) ->
             {error, {refused, iolist_to_binary(Text)}}
     end.
 
+has(bandwidth, #{bandwidth := Has}) -> Has;
 has(_Feature, #{rules := true}) -> true;
 %% Version 0.3 supports rules that end with their session, but has no feature bit for them.
 has(held, #{software := <<"0.3.", _/bits>>}) -> true;
@@ -141,6 +147,7 @@ is_valid(with_id, Value) -> is_boolean(Value);
 is_valid(treatment, Value) -> Value =:= stall orelse Value =:= reset;
 is_valid(for, Value) when is_integer(Value) -> Value > 0 andalso Value < 1 bsl 63;
 is_valid(for, Value) -> Value =:= ever orelse Value =:= caller;
+is_valid(bandwidth, Value) -> is_integer(Value) andalso Value >= 100 andalso Value =< 1000000000;
 is_valid(_Delay, Value) -> is_integer(Value) andalso Value >= 0 andalso Value =< 60000.
 
 millis(ever) -> undefined;

@@ -10,11 +10,14 @@
 
 -type request() ::
     cables
-    | {cut, sides(), OneWay :: boolean(), epmesh_codec:effect(), duration()}
+    | {cut, sides(), OneWay :: boolean(), epmesh_codec:effect() | limit(), duration()}
     | {partition, Groups :: [[binary()]], OneWay :: boolean(), stall | reset, duration()}
     %% Ends the rules between two sides, or all rules if the sides are undefined.
     | {fix, sides() | undefined}
     | {fix_rule, Id :: binary()}.
+
+%% A delay with a bandwidth limit.
+-type limit() :: {limit, LatencyMs :: integer(), JitterMs :: integer(), PerSecond :: integer()}.
 
 %% The two sides of a rule. Each is a list of full node names, patterns or host names.
 -type sides() :: {Left :: [binary()], Right :: [binary()]}.
@@ -30,6 +33,9 @@
 -spec body(request()) -> {Type :: byte(), binary()}.
 body({cut, Sides, OneWay, {slow, Latency, Jitter}, Duration}) ->
     {50, rule(sides(Sides), OneWay, <<Latency:32, Jitter:32>>, Duration)};
+body({cut, Sides, OneWay, {limit, Latency, Jitter, Bandwidth}, Duration}) ->
+    {_, Slow} = body({cut, Sides, OneWay, {slow, Latency, Jitter}, Duration}),
+    {56, <<Slow/binary, Bandwidth:32>>};
 body({cut, Sides, OneWay, Treatment, Duration}) ->
     {48, rule(sides(Sides), OneWay, flag(Treatment =:= reset), Duration)};
 body({partition, Groups, OneWay, Treatment, Duration}) ->
@@ -104,7 +110,7 @@ row(cut, Record) ->
     {Remaining, R5} = optional_field(R4, fun epmesh_fields:i64/1),
     {Writer, R6} = string_field(R5),
     {When, R7} = i64(R6),
-    {cut, (rule_id(R7))#{
+    {cut, (rule_fields(R7))#{
         low => Low,
         high => High,
         low_to_high => Up,
@@ -126,8 +132,8 @@ row(cable, Record) ->
     {ToSource, R6} = effect(R5),
     {Age, R7} = i64(R6),
     {BytesTo, R8} = i64(R7),
-    {BytesFrom, _} = i64(R8),
-    {cable, #{
+    {BytesFrom, R9} = i64(R8),
+    {cable, (cable_limits(R9))#{
         relay => Relay,
         source => Source,
         target => Target,
@@ -142,11 +148,22 @@ row(silent, Record) ->
     {Peer, _} = string_field(Record),
     {silent, Peer}.
 
-rule_id(<<>>) ->
+rule_fields(<<>>) ->
     #{};
-rule_id(Bytes) ->
-    {Id, _} = string_field(Bytes),
-    #{rule => Id}.
+rule_fields(Bytes) ->
+    {Id, Rest} = string_field(Bytes),
+    (limits(Rest, bandwidth_low_to_high, bandwidth_high_to_low))#{rule => Id}.
+
+cable_limits(<<_Resumable, _Obstacle, Rest/binary>>) ->
+    limits(Rest, bandwidth_to_target, bandwidth_to_source);
+cable_limits(_) ->
+    #{}.
+
+%% A direction without a bandwidth limit has no key.
+limits(<<One:32, Other:32, _/binary>>, OneKey, OtherKey) ->
+    maps:filter(fun(_, Limit) -> Limit > 0 end, #{OneKey => One, OtherKey => Other});
+limits(_, _OneKey, _OtherKey) ->
+    #{}.
 
 effect(Bytes) ->
     {Code, R1} = choice(Bytes, [open, slow, stall, reset]),

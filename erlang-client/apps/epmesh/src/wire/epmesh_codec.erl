@@ -32,6 +32,7 @@
 -define(RULES, 8).
 -define(STREAMS, 16).
 -define(REPLACES_PLAIN, 32).
+-define(BANDWIDTH, 256).
 
 %% EPMD's NodeType of Erlang nodes, including hidden ones.
 -define(NORMAL, 77).
@@ -138,6 +139,8 @@
         high := binary(),
         low_to_high := effect(),
         high_to_low := effect(),
+        bandwidth_low_to_high => pos_integer(),
+        bandwidth_high_to_low => pos_integer(),
         remaining := integer() | ever,
         writer := binary(),
         since := integer()
@@ -149,6 +152,8 @@
         state := waiting | joined | broken,
         to_target := effect(),
         to_source := effect(),
+        bandwidth_to_target => pos_integer(),
+        bandwidth_to_source => pos_integer(),
         age := integer(),
         bytes_to_target := integer(),
         bytes_to_source := integer()
@@ -163,6 +168,7 @@
     ask_for_routes := boolean(),
     through_peer := boolean(),
     rules := boolean(),
+    bandwidth := boolean(),
     streams := boolean(),
     replaces_plain := boolean()
 }.
@@ -333,6 +339,7 @@ message(?ANSWER, 0, Body) ->
         ask_for_routes => Features band ?ASK_FOR_ROUTES =/= 0,
         through_peer => Features band ?CONNECT_THROUGH_PEER =/= 0,
         rules => Features band ?RULES =/= 0,
+        bandwidth => Features band ?BANDWIDTH =/= 0,
         streams => Features band ?STREAMS =/= 0,
         replaces_plain => Features band ?REPLACES_PLAIN =/= 0
     }};
@@ -382,7 +389,7 @@ answer(32, Body) ->
     {Nodes, B5} = list(B4, fun epmesh_entry_codec:node_record/1),
     {Gone, _} = list(B5, fun epmesh_fields:string_field/1),
     {watched, Kind, More, {Run, Number}, Nodes, Gone};
-answer(Type, Body) when Type >= 48, Type =< 50; Type =:= 54; Type =:= 55 ->
+answer(Type, Body) when Type >= 48, Type =< 50; Type >= 54, Type =< 56 ->
     epmesh_cable_codec:outcome(Body);
 answer(51, Body) ->
     part(Body, fun epmesh_cable_codec:row/1);

@@ -17,7 +17,14 @@ const OUTCOME_MILLIS = 30000;
 const TIMES = [['30s', '30 seconds'], ['2m', '2 minutes'], ['10m', '10 minutes'], ['1h', '1 hour'],
   ['ever', 'until fixed']];
 
-const words = (effect) => (effect.effect === 'slow' ? `delayed by ${effect.latencyMs} ms` : effectWords(effect.effect));
+const rate = (bytes) => (bytes >= 1e6 ? `${bytes / 1e6}MB/s` : `${bytes / 1e3}kB/s`);
+
+function words({effect, latencyMs, bytesPerSecond}) {
+  if (effect !== 'slow') return effectWords(effect);
+  const delayed = `delayed by ${latencyMs} ms`;
+  if (!bytesPerSecond) return delayed;
+  return `${latencyMs ? delayed + ' and ' : ''}limited to ${rate(bytesPerSecond)}`;
+}
 
 /** What a rule does to the traffic between two sides, given the phrase for each direction. */
 export const traffic = (low, high, up, down) =>
@@ -30,20 +37,22 @@ export function cablesPanel(sides, choose, onRelay) {
   const kind = h('select', {id: 'kind', onchange: () => update(new Set(['all']))},
     h('option', {value: 'stall'}, 'cut: block all traffic'),
     h('option', {value: 'reset'}, 'cut: close at once'),
-    h('option', {value: 'slow'}, 'slow: delay traffic'));
+    h('option', {value: 'slow'}, 'slow: delay or limit traffic'));
   const latency = h('input', {id: 'latency', type: 'text', value: '50ms', size: '7'});
+  const bandwidth = h('input', {id: 'bandwidth', type: 'text', placeholder: 'such as 500kB/s', size: '14'});
   const lasts = h('select', {id: 'lasts'}, TIMES.map(([value, text]) => h('option', {value}, text)));
   lasts.value = '2m';
   const oneWay = h('input', {id: 'oneway', type: 'checkbox'});
   const field = (label, id, input) => h('div', {class: 'field'},
     h('span', {}, h('label', {for: id}, label)), input);
   const latencyField = field('Delay', 'latency', latency);
+  const bandwidthField = field('Limit', 'bandwidth', bandwidth);
   const give = h('button', {id: 'give', class: 'main', onclick: () => confirm()}, 'Cut…');
   const chosen = h('div', {});
   const said = h('ul', {class: 'said', role: 'status', id: 'said'});
   const listing = h('div', {});
   const form = h('div', {},
-    field('Effect', 'kind', kind), latencyField, field('For', 'lasts', lasts),
+    field('Effect', 'kind', kind), latencyField, bandwidthField, field('For', 'lasts', lasts),
     field('One way', 'oneway', [oneWay, h('span', {class: 'soft'}, 'only what A sends')]),
     h('div', {class: 'bar'}, give,
       h('button', {onclick: () => run('fix', body(false)), id: 'fix'}, 'Fix'),
@@ -62,9 +71,9 @@ export function cablesPanel(sides, choose, onRelay) {
     if (!withEffect) return rule;
     rule.for = lasts.value;
     rule.oneWay = oneWay.checked;
-    if (kind.value === 'slow') rule.latency = latency.value.trim();
-    else rule.treatment = kind.value;
-    return rule;
+    if (kind.value !== 'slow') return {...rule, treatment: kind.value};
+    // JSON leaves out the fields that are undefined.
+    return {...rule, latency: latency.value.trim() || undefined, bandwidth: bandwidth.value.trim() || undefined};
   }
 
   function confirm() {
@@ -101,6 +110,7 @@ export function cablesPanel(sides, choose, onRelay) {
     }
     if (parts.has('all') || offer.hidden) {
       latencyField.hidden = kind.value !== 'slow';
+      bandwidthField.hidden = latencyField.hidden;
       give.textContent = kind.value === 'slow' ? 'Slow…' : 'Cut…';
       form.hidden = sides.size === 0;
       show(chosen, sides.size === 0

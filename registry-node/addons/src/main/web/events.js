@@ -165,7 +165,8 @@ function foldItem({id, at, folded}, view) {
 }
 
 /** An event has an effect as one word, such as slow-50-ms. */
-const effect = (word) => effectWords(word).replaceAll('-', ' ').replace(/^slow/, 'delayed by');
+const effect = (word) => effectWords(word).replaceAll('-', ' ').replace(/^slow/, 'delayed by')
+  .replace('limit ', 'limited to ');
 
 const effects = (event) =>
   traffic(event.low, event.high, effect(event['low-to-high']), effect(event['high-to-low']));

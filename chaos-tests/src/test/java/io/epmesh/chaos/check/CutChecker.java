@@ -20,6 +20,9 @@ import java.util.Map;
 ///
 /// @param bound how long a rule may take to reach, or to expire at, all connected peers
 public record CutChecker(Duration bound) implements Checker {
+    /// The fewest bytes that pass, one after the other, until a caller has read the challenge.
+    private static final long HANDSHAKE_BYTES = 37;
+
     @Override
     public Result check(List<Operation> history) {
         Orders orders = new Orders(history, bound);
@@ -51,6 +54,12 @@ public record CutChecker(Duration bound) implements Checker {
         figures.put("rule changes", "" + count(history, Outcome.OK));
         figures.put("rule changes of unknown outcome", "" + count(history, Outcome.INFO));
         figures.put("rule changes refused", "" + count(history, Outcome.FAIL));
+        figures.put(
+                "rules with a bandwidth limit",
+                ""
+                        + Operation.select(history, "order").stream()
+                                .filter(it -> it.outcome() == Outcome.OK && sendingMicros(it) > 0)
+                                .count());
         figures.put("calls blocked by a cut during faults", "" + heldInFaults);
         for (Expected expected : Expected.values()) {
             figures.put(
@@ -77,13 +86,21 @@ public record CutChecker(Duration bound) implements Checker {
                                 .filter(it -> it.field("what").equals("slow"))
                                 .toList()
                                 .getLast();
-                long min = 2_000 * Long.parseLong(slow.field("latency"));
+                long min = 2_000 * Long.parseLong(slow.field("latency")) + sendingMicros(slow);
                 yield !isReached
                         ? "slow, but not reached"
                         : reach.micros() < min ? "slow, but reached at once" : "";
             }
             case UNKNOWN -> "";
         };
+    }
+
+    /// How long the bandwidth limit of a rule needs for a handshake, if the rule has one.
+    private static long sendingMicros(Operation slow) {
+        String bandwidth = slow.field("bandwidth");
+        return bandwidth.isEmpty() || bandwidth.equals("0")
+                ? 0
+                : HANDSHAKE_BYTES * 1_000_000 / Long.parseLong(bandwidth);
     }
 
     private static long count(List<Operation> history, Outcome outcome) {

@@ -210,6 +210,42 @@ class CutCheckerTest {
     }
 
     @Test
+    void bandwidthLimit_mustDelayTheHandshake() {
+        Supplier<Script> limited =
+                () ->
+                        hosts().did(
+                                        "orders0",
+                                        "order",
+                                        Outcome.OK,
+                                        1_000,
+                                        1_010,
+                                        "left",
+                                        "a@mesh",
+                                        "right",
+                                        "b@mesh",
+                                        "what",
+                                        "slow",
+                                        "at",
+                                        "h1",
+                                        "lasts",
+                                        "20000",
+                                        "latency",
+                                        "0",
+                                        "bandwidth",
+                                        "100");
+
+        assertThat(atRest(limited.get(), Outcome.OK, 10_000).violations())
+                .singleElement()
+                .asString()
+                .startsWith("slow, but reached at once");
+        assertThat(
+                        reach(limited.get(), Outcome.OK, 10_000, 10_400, "1")
+                                .judgedBy(CHECKER)
+                                .violations())
+                .isEmpty();
+    }
+
+    @Test
     void cut_duringFaults_mustHoldAtPeersThatKnowIt() {
         Script known = order(hosts(), "stall", "h1", 1_000);
         known.saw("nemesis", "cut", 6_000, 15_000, "links", "h1>h3 h3>h1");

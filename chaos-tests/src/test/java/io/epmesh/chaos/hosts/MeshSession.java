@@ -32,6 +32,7 @@ public final class MeshSession implements AutoCloseable {
     private static final int CUT = 48;
     private static final int FIX = 49;
     private static final int SLOW = 50;
+    private static final int LIMIT = 56;
     private static final int CONNECT = 53;
 
     private static final int WELCOME = 128;
@@ -181,8 +182,10 @@ public final class MeshSession implements AutoCloseable {
 
     /// Slows the traffic between two nodes, by this latency each way.
     ///
+    /// @param bytesPerSecond the bandwidth limit, or 0 for none
     /// @throws RefusedException as [#add]
-    public void slow(String left, String right, int latencyMillis, long millis) throws IOException {
+    public void slow(String left, String right, int latencyMillis, int bytesPerSecond, long millis)
+            throws IOException {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(body);
         sides(out, left, right);
@@ -191,7 +194,10 @@ public final class MeshSession implements AutoCloseable {
         out.writeInt(0);
         out.writeBoolean(true);
         out.writeLong(millis);
-        order(SLOW, body.toByteArray());
+        if (bytesPerSecond > 0) {
+            out.writeInt(bytesPerSecond);
+        }
+        order(bytesPerSecond > 0 ? LIMIT : SLOW, body.toByteArray());
     }
 
     /// Opens the cables between two nodes.

@@ -12,14 +12,18 @@ import java.util.concurrent.locks.LockSupport;
 
 /// Cuts, slows and fixes the cables between pairs of nodes, one request at a time, each at a random
 /// peer. Records each request as an `order` operation. Its fields are the nodes `left` and `right`,
-/// `what` (`stall`, `reset`, `one-way`, `slow` or `fix`), the peer's host `at`, and `lasts` and
-/// `latency` in milliseconds.
+/// `what` (`stall`, `reset`, `one-way`, `slow` or `fix`), the peer's host `at`, `lasts` and
+/// `latency` in milliseconds, and `bandwidth` in bytes per second. A slow rule has a latency, a
+/// bandwidth limit or both.
 final class RuleWriter {
     /// The average time between two rule changes for one pair of nodes. It gives a rule time to
     /// take effect, and often to expire.
     private static final Duration PAUSE = Duration.ofSeconds(12);
 
     private static final int LATENCY = 300;
+
+    /// So low that it delays a handshake measurably.
+    private static final int BANDWIDTH = 100;
 
     private final Clients clients;
     private final String name;
@@ -64,17 +68,20 @@ final class RuleWriter {
         String b = clients.node(right);
         Host at = clients.hosts().get(random.nextInt(clients.hosts().size()));
         String what =
-                switch (random.nextInt(8)) {
+                switch (random.nextInt(9)) {
                     case 0, 1 -> "stall";
                     case 2 -> "reset";
                     case 3 -> "one-way";
-                    case 4 -> "slow";
+                    case 4, 5 -> "slow";
                     default -> "fix";
                 };
         int lasts = what.equals("fix") ? 0 : random.nextInt(3_000, 40_000);
+        int kind = what.equals("slow") ? random.nextInt(1, 4) : 0;
+        int latency = kind == 1 || kind == 3 ? LATENCY : 0;
+        int bandwidth = kind >= 2 ? BANDWIDTH : 0;
         long start = clients.history().now();
         Answer answer =
-                at.callIfRunning(() -> give(what, a, b, lasts))
+                at.callIfRunning(() -> give(what, a, b, latency, bandwidth, lasts))
                         .orElse(new Answer(Outcome.FAIL, "the host is off"));
         clients.history()
                 .add(
@@ -94,7 +101,9 @@ final class RuleWriter {
                                 "lasts",
                                 "" + lasts,
                                 "latency",
-                                "" + (what.equals("slow") ? LATENCY : 0),
+                                "" + latency,
+                                "bandwidth",
+                                "" + bandwidth,
                                 "error",
                                 answer.error()));
     }
@@ -102,13 +111,14 @@ final class RuleWriter {
     /// The result of a rule change.
     private record Answer(Outcome outcome, String error) {}
 
-    private static Answer give(String what, String a, String b, int lasts) {
+    private static Answer give(
+            String what, String a, String b, int latency, int bandwidth, int lasts) {
         Outcome before = Outcome.FAIL;
         try (MeshSession session = MeshSession.open(Containers.REQUEST_TIMEOUT)) {
             before = Outcome.INFO; // from here on the request may take effect
             switch (what) {
                 case "fix" -> session.fix(a, b);
-                case "slow" -> session.slow(a, b, LATENCY, lasts);
+                case "slow" -> session.slow(a, b, latency, bandwidth, lasts);
                 default -> session.cut(a, b, what, lasts);
             }
             return new Answer(Outcome.OK, "");

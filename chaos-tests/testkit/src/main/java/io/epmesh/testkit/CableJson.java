@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /// Parses the JSON output of the `epmesh` commands for rules and cables.
 final class CableJson {
@@ -74,7 +75,10 @@ final class CableJson {
         return new Cables.Effect(
                 Cables.Effect.Kind.valueOf(text(json, "effect").toUpperCase(Locale.ROOT)),
                 millis(json, "latencyMs").orElse(Duration.ZERO),
-                millis(json, "jitterMs").orElse(Duration.ZERO));
+                millis(json, "jitterMs").orElse(Duration.ZERO),
+                json.has("bytesPerSecond")
+                        ? OptionalLong.of(json.get("bytesPerSecond").getAsLong())
+                        : OptionalLong.empty());
     }
 
     private static Optional<Duration> millis(JsonObject json, String field) {

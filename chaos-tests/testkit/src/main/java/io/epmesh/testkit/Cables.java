@@ -3,6 +3,7 @@ package io.epmesh.testkit;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /// The active fault rules, and the cables: the node connections that pass through the mesh's
 /// relays.
@@ -56,12 +57,20 @@ public record Cables(List<Rule> rules, List<Cable> cables, List<String> silent) 
     }
 
     /// What happens to the data in one direction. The times are zero except for [Kind#SLOW].
-    public record Effect(Kind kind, Duration latency, Duration jitter) {
+    ///
+    /// @param bytesPerSecond the bandwidth limit, if there is one
+    public record Effect(
+            Kind kind, Duration latency, Duration jitter, OptionalLong bytesPerSecond) {
+        /// An effect without a bandwidth limit.
+        public Effect(Kind kind, Duration latency, Duration jitter) {
+            this(kind, latency, jitter, OptionalLong.empty());
+        }
+
         /// The kinds of effect, from the mildest to the most severe.
         public enum Kind {
             /// The data passes.
             OPEN,
-            /// The data is delayed.
+            /// The data is delayed, or its bandwidth is limited.
             SLOW,
             /// The data is held back.
             STALL,

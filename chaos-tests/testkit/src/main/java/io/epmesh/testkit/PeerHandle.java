@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,16 +77,33 @@ public final class PeerHandle {
 
     /// Delays the data between two sides in each direction, by whole milliseconds.
     public Cut slow(String left, String right, Duration latency, Duration jitter) {
-        List<String> flags =
-                List.of(
-                        "--latency=" + latency.toMillis() + "ms",
-                        "--jitter=" + jitter.toMillis() + "ms");
-        return addRule("slow", List.of(left, right), flags, () -> fix(left, right));
+        return slow(left, right, latency, jitter, List.of());
     }
 
     /// Delays all connections within a group, or with `*` those of all nodes.
     public Cut slow(String group, Duration latency, Duration jitter) {
         return slow(group, group, latency, jitter);
+    }
+
+    /// Limits the bandwidth of each connection between two sides in each direction, and delays
+    /// their data. Both times may be zero.
+    public Cut slow(
+            String left, String right, Duration latency, Duration jitter, long bytesPerSecond) {
+        String rate = BigDecimal.valueOf(bytesPerSecond, 3).toPlainString() + "kB/s";
+        return slow(left, right, latency, jitter, List.of("--bandwidth=" + rate));
+    }
+
+    /// Limits and delays all connections within a group, or with `*` those of all nodes.
+    public Cut slow(String group, Duration latency, Duration jitter, long bytesPerSecond) {
+        return slow(group, group, latency, jitter, bytesPerSecond);
+    }
+
+    private Cut slow(
+            String left, String right, Duration latency, Duration jitter, List<String> more) {
+        List<String> flags = new ArrayList<>(more);
+        flags.add("--latency=" + latency.toMillis() + "ms");
+        flags.add("--jitter=" + jitter.toMillis() + "ms");
+        return addRule("slow", List.of(left, right), flags, () -> fix(left, right));
     }
 
     /// The rules in force, and the connections through the relays.

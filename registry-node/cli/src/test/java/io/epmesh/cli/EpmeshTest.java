@@ -226,6 +226,10 @@ class EpmeshTest {
         assertThat(out()).isEqualTo("{\"result\":\"done\",\"remarks\":[]}\n");
         assertThat(run("cut", "a@h1", "b@h2", "--stall", "--for=90s")).isZero();
         assertThat(run("slow", "a@h1", "b@h2", "--latency=50ms", "--jitter", "5ms")).isZero();
+        assertThat(run("slow", "a@h1", "b@h2", "--bandwidth=500kB/s")).isZero();
+        assertThat(run("slow", "a@h1", "a@h1,b@h2", "--bandwidth=1Mbit/s", "--latency=1s"))
+                .isZero();
+        assertThat(run("partition", "a@h1", "", "b@h2")).isZero();
         mesh.ruleResult = CableSamples.fixed(1);
         assertThat(run("fix", "b@h2", "a@h1")).isZero();
         assertThat(out()).endsWith("fixed b@h2 | a@h1\n");
@@ -238,6 +242,9 @@ class EpmeshTest {
                         "reset a@h1 | b@h2 <-> PT10M",
                         "stall a@h1 | b@h2 <-> PT1M30S",
                         "slow 50 ms, jitter 5 ms a@h1 | b@h2 <-> PT10M",
+                        "limit 500kB/s a@h1 | b@h2 <-> PT10M",
+                        "slow 1000 ms, limit 125kB/s a@h1 | b@h2 <-> PT10M",
+                        "stall a@h1 | b@h2 <-> PT10M",
                         "fix b@h2 | a@h1",
                         "fix all");
     }
@@ -254,6 +261,9 @@ class EpmeshTest {
                 "slow a@h1 b@h2",
                 "slow a@h1 b@h2 --latency 0ms",
                 "slow a@h1 b@h2 --latency 61s",
+                "slow a@h1 b@h2 --bandwidth 500",
+                "cut a@h1 a@h1",
+                "cut  a@h1",
                 "fix",
                 "fix a@h1",
                 "fix --rule 12",

@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 ///
 /// ```
 /// | epmdPort 16 | version | gossipAddress | hosts: count 16, texts | advertise: the same |
-/// | relayPort 16 | flags 8: 1 do not probe nodes, 2 combines rules, 4 the next line is present |
+/// | relayPort 16 | flags 8: 1 do not probe nodes, 2 combines rules, 4 the next line is present,
+///                           8 limits bandwidth |
 /// | addresses: count 16, texts | peers with the same name: count 32, ids of 128 |
 /// ```
 ///
@@ -31,6 +32,7 @@ import java.util.stream.Stream;
 /// @param asksNodes whether peers may connect to its Erlang nodes to probe them
 /// @param combinesRules whether its relay combines all fault rules for a pair of nodes; older
 ///   relays apply only the newest rule
+/// @param limitsBandwidth whether its relay applies the bandwidth limit of a rule
 /// @param addresses the host's IP addresses, if `hosts` was configured and so may lack them
 /// @param sameNamePeers the peers on other hosts that have the same canonical host name. They have
 ///   coexisted with this peer, so none of them may later be treated as its replacement
@@ -43,6 +45,7 @@ public record PeerDescription(
         int relayPort,
         boolean asksNodes,
         boolean combinesRules,
+        boolean limitsBandwidth,
         List<String> addresses,
         List<PeerId> sameNamePeers) {
     public static final Key KEY = Key.DESCRIPTION;
@@ -50,6 +53,7 @@ public record PeerDescription(
     private static final int DO_NOT_ASK = 1;
     private static final int COMBINES_RULES = 2;
     private static final int HAS_LISTS = 4;
+    private static final int LIMITS_BANDWIDTH = 8;
 
     public PeerDescription {
         hosts = List.copyOf(hosts);
@@ -82,6 +86,7 @@ public record PeerDescription(
                 relayPort,
                 asksNodes,
                 combinesRules,
+                false,
                 List.of(),
                 List.of());
     }
@@ -117,7 +122,11 @@ public record PeerDescription(
         FieldWriter out = new FieldWriter().u16(epmdPort).string(version).string(gossipAddress);
         write(out, hosts);
         write(out, advertise);
-        int flags = (asksNodes ? 0 : DO_NOT_ASK) | (combinesRules ? COMBINES_RULES : 0) | lists;
+        int flags =
+                (asksNodes ? 0 : DO_NOT_ASK)
+                        | (combinesRules ? COMBINES_RULES : 0)
+                        | (limitsBandwidth ? LIMITS_BANDWIDTH : 0)
+                        | lists;
         if (flags == 0) {
             return (relayPort == 0 ? out : out.u16(relayPort)).toBytes();
         }
@@ -153,6 +162,7 @@ public record PeerDescription(
                 relayPort,
                 (flags & DO_NOT_ASK) == 0,
                 (flags & COMBINES_RULES) != 0,
+                (flags & LIMITS_BANDWIDTH) != 0,
                 (flags & HAS_LISTS) == 0 ? List.of() : read(in, "addresses"),
                 (flags & HAS_LISTS) == 0 ? List.of() : in.list("namesakes", PeerId::read));
     }
@@ -178,6 +188,7 @@ public record PeerDescription(
         private int relayPort;
         private boolean asksNodes;
         private boolean combinesRules;
+        private boolean limitsBandwidth;
         private List<String> addresses;
         private List<PeerId> sameNamePeers;
 
@@ -190,6 +201,7 @@ public record PeerDescription(
             relayPort = original.relayPort();
             asksNodes = original.asksNodes();
             combinesRules = original.combinesRules();
+            limitsBandwidth = original.limitsBandwidth();
             addresses = original.addresses();
             sameNamePeers = original.sameNamePeers();
         }
@@ -229,6 +241,11 @@ public record PeerDescription(
             return this;
         }
 
+        public Builder limitsBandwidth(boolean limitsBandwidth) {
+            this.limitsBandwidth = limitsBandwidth;
+            return this;
+        }
+
         public Builder addresses(List<String> addresses) {
             this.addresses = addresses;
             return this;
@@ -249,6 +266,7 @@ public record PeerDescription(
                     relayPort,
                     asksNodes,
                     combinesRules,
+                    limitsBandwidth,
                     addresses,
                     sameNamePeers);
         }

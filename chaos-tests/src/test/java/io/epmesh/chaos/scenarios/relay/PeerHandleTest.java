@@ -13,6 +13,7 @@ import io.epmesh.testkit.PeerHandle;
 import io.epmesh.testkit.Remark;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 /// The handle of the testkit, with a real peer.
@@ -37,6 +38,10 @@ final class PeerHandleTest {
             assertThat(effects(host)).isEmpty();
             handle.slow("a@h1", "b@h1", Duration.ofSeconds(1), Duration.ZERO);
             assertThat(effects(host)).containsExactly("slow", "slow");
+            handle.slow("a@h1", "b@h1", Duration.ZERO, Duration.ZERO, 12_345);
+            assertThat(handle.cables().rules())
+                    .extracting(it -> it.highToLow().bytesPerSecond())
+                    .containsExactly(OptionalLong.of(12_345));
             handle.fixAll();
             assertThat(effects(host)).isEmpty();
 

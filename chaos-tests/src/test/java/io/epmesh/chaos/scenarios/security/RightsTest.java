@@ -239,7 +239,8 @@ final class RightsTest {
         assertThatThrownBy(() -> session.add("x@h1", LOOPBACK, 5000)).hasMessageContaining(why);
         assertThatThrownBy(() -> session.remove("x@h1")).hasMessageContaining(why);
         assertThatThrownBy(() -> session.cut("*", "*", "stall", 1_000)).hasMessageContaining(why);
-        assertThatThrownBy(() -> session.slow("*", "*", 1, 1_000)).hasMessageContaining(why);
+        assertThatThrownBy(() -> session.slow("*", "*", 1, 0, 1_000)).hasMessageContaining(why);
+        assertThatThrownBy(() -> session.slow("*", "*", 0, 100, 1_000)).hasMessageContaining(why);
         assertThatThrownBy(() -> session.fix("*", "*")).hasMessageContaining(why);
     }
 

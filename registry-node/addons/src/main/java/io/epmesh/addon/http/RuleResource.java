@@ -2,6 +2,7 @@ package io.epmesh.addon.http;
 
 import io.epmesh.addon.relay.api.CableJson;
 import io.epmesh.addon.relay.api.Rules;
+import io.epmesh.addon.relay.rules.Bandwidth;
 import io.epmesh.addon.relay.rules.Effect;
 import io.epmesh.addon.relay.rules.RuleId;
 import io.epmesh.addon.relay.rules.RuleRequest;
@@ -51,12 +52,19 @@ record RuleResource(Rules rules) {
 
     private static RuleRequest slow(String text) {
         JsonBody body =
-                JsonBody.parse(text, Set.of("left", "right", "oneWay", "latency", "jitter", "for"));
+                JsonBody.parse(
+                        text,
+                        Set.of("left", "right", "oneWay", "latency", "jitter", "bandwidth", "for"));
+        Optional<Bandwidth> limit =
+                body.has("bandwidth")
+                        ? Optional.of(Bandwidth.parse(body.text("bandwidth", "")))
+                        : Optional.empty();
         return request(
                 body,
                 new Effect.Slow(
-                        RuleRequest.delay(body.text("latency", "")),
-                        RuleRequest.delay(body.text("jitter", "0ms"))));
+                        RuleRequest.delay(body.text("latency", limit.isPresent() ? "0ms" : "")),
+                        RuleRequest.delay(body.text("jitter", "0ms")),
+                        limit));
     }
 
     private static RuleRequest request(JsonBody body, Effect effect) {

@@ -202,9 +202,11 @@ public record ConfirmedRules(
     }
 
     /// Whether a relay applies the wanted effect to one direction. An open direction also satisfies
-    /// a wanted delay, because only one of a tunnel's two relays delays each direction.
+    /// a wanted delay, because only one of a tunnel's two relays delays each direction. An older
+    /// relay knows no bandwidth limit, which was reported when that rule was made.
     private static boolean follows(Effect actual, Effect wanted) {
         return actual.equals(wanted)
+                || actual.equals(wanted.with(Optional.empty()))
                 || (wanted instanceof Effect.Slow && actual instanceof Effect.Open);
     }
 

@@ -84,6 +84,7 @@ public final class RelayAddon {
                                         it.toBuilder()
                                                 .relayPort(tunnel.getPort())
                                                 .combinesRules(true)
+                                                .limitsBandwidth(true)
                                                 .build()));
     }
 

@@ -5,6 +5,7 @@ import io.epmesh.addon.relay.api.CableList;
 import io.epmesh.addon.relay.api.CableRow;
 import io.epmesh.addon.relay.api.RuleCalls;
 import io.epmesh.addon.relay.api.Rules;
+import io.epmesh.addon.relay.rules.Bandwidth;
 import io.epmesh.addon.relay.rules.Effect;
 import io.epmesh.addon.relay.rules.Links;
 import io.epmesh.addon.relay.rules.Partition;
@@ -48,7 +49,9 @@ public final class RuleHandlers {
 
     public void addTo(Handlers handlers) {
         handlers.add(RuleCalls.CUT, answering(this::cut));
-        handlers.add(RuleCalls.SLOW, answering(this::slow));
+        handlers.add(
+                RuleCalls.SLOW, answering((it, session) -> slow(it, Optional.empty(), session)));
+        handlers.add(RuleCalls.LIMIT, answering(this::limit));
         handlers.add(RuleCalls.PARTITION, answering(this::partition));
         handlers.add(RuleCalls.FIX, answering((it, _) -> rules.fix(it.map(RuleHandlers::sides))));
         handlers.add(RuleCalls.FIX_RULE, answering((id, _) -> rules.end(RuleId.parse(id))));
@@ -70,12 +73,18 @@ public final class RuleHandlers {
         return add(links, effect(it.treatment()), it.oneWay(), it.lastsMillis(), session);
     }
 
-    private CompletionStage<RuleResult> slow(RuleCalls.Slow it, Session session) {
+    private CompletionStage<RuleResult> limit(RuleCalls.Limit it, Session session) {
+        return slow(it.slow(), Optional.of(new Bandwidth(it.bytesPerSecond())), session);
+    }
+
+    private CompletionStage<RuleResult> slow(
+            RuleCalls.Slow it, Optional<Bandwidth> limit, Session session) {
         Links links = sides(it.sides());
         Effect effect =
                 new Effect.Slow(
                         Duration.ofMillis(it.latencyMillis()),
-                        Duration.ofMillis(it.jitterMillis()));
+                        Duration.ofMillis(it.jitterMillis()),
+                        limit);
         return add(links, effect, it.oneWay(), it.lastsMillis(), session);
     }
 

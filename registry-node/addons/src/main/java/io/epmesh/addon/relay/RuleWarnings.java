@@ -76,11 +76,10 @@ record RuleWarnings(RuleRequest request, NameTable names, MeshCables cables) {
                 .forEach(peer -> warnings.add(new RuleWarning(RuleWarning.Kind.SILENT, peer, "")));
         orphanedRelays(patterns)
                 .forEach(it -> warnings.add(about(names, it, RuleWarning.Kind.SILENT)));
-        if (rulesPerPair > 1 || needsNewRelay(patterns)) {
-            TargetLocator.tunnels(names).keySet().stream()
-                    .filter(peer -> isOld(names, peer))
-                    .forEach(peer -> warnings.add(about(names, peer, RuleWarning.Kind.OLD_RELAY)));
-        }
+        boolean needsRuleIds = rulesPerPair > 1 || needsNewRelay(patterns);
+        TargetLocator.tunnels(names).keySet().stream()
+                .filter(peer -> (needsRuleIds && isOld(names, peer)) || ignoresLimit(peer))
+                .forEach(peer -> warnings.add(about(names, peer, RuleWarning.Kind.OLD_RELAY)));
         return warnings.stream().distinct().toList();
     }
 
@@ -99,6 +98,11 @@ record RuleWarnings(RuleRequest request, NameTable names, MeshCables cables) {
 
     static boolean isOld(NameTable names, PeerId peer) {
         return names.description(peer).filter(it -> !it.combinesRules()).isPresent();
+    }
+
+    private boolean ignoresLimit(PeerId peer) {
+        return request.effect().bandwidth().isPresent()
+                && names.description(peer).filter(it -> !it.limitsBandwidth()).isPresent();
     }
 
     static RuleWarning about(NameTable names, PeerId peer, RuleWarning.Kind kind) {

@@ -344,6 +344,7 @@ class HttpInterfaceTest {
         post("cut", sides + ",\"oneWay\":true,\"for\":\"ever\"}");
         post("cut", sides + ",\"treatment\":\"reset\"}");
         post("slow", sides + ",\"latency\":\"50ms\"}");
+        post("slow", sides + ",\"bandwidth\":\"8Mbit/s\"}");
         post("fix", sides + "}");
         post("fix", "{\"all\":true}");
         assertThat(mesh.writes)
@@ -352,6 +353,7 @@ class HttpInterfaceTest {
                         "stall a@h1 | b@h2 -> ever",
                         "reset a@h1 | b@h2 <-> PT10M",
                         "slow 50 ms a@h1 | b@h2 <-> PT10M",
+                        "limit 1MB/s a@h1 | b@h2 <-> PT10M",
                         "fix a@h1 | b@h2",
                         "fix all");
         mesh.ruleResult = CompletableFuture.completedFuture(RuleResult.refused("relay: off"));

@@ -7,7 +7,7 @@ package io.epmesh.api.session;
 /// @param mesh name of its mesh
 /// @param software its software version
 /// @param features bits: [#ASK_FOR_ROUTES], [#CONNECT_THROUGH_PEER], [#RULE_IDS], [#STREAMS],
-///   [#REPLACES_PLAIN], [#BATCHES] and [#DRY_RUNS]
+///   [#REPLACES_PLAIN], [#BATCHES], [#DRY_RUNS] and [#BANDWIDTH]
 public record Welcome(int version, String peer, String mesh, String software, long features) {
     /// Nodes on the peer's host must ask for a route before they connect to another node, because
     /// the relay may apply.
@@ -35,6 +35,9 @@ public record Welcome(int version, String peer, String mesh, String software, lo
     /// an orphaned peer is at most the time since it went down.
     public static final long DRY_RUNS = 128;
 
+    /// The peer accepts rules with a bandwidth limit.
+    public static final long BANDWIDTH = 256;
+
     /// {@return the welcome of this protocol version, with the features of every session}
     public static Welcome of(String peer, String mesh, String software) {
         return new Welcome(
@@ -42,7 +45,7 @@ public record Welcome(int version, String peer, String mesh, String software, lo
                 peer,
                 mesh,
                 software,
-                RULE_IDS | REPLACES_PLAIN | BATCHES | DRY_RUNS);
+                RULE_IDS | REPLACES_PLAIN | BATCHES | DRY_RUNS | BANDWIDTH);
     }
 
     /// {@return whether the peer has a feature}

@@ -1,7 +1,9 @@
 package io.epmesh.cli.partitions;
 
+import io.epmesh.addon.relay.rules.Bandwidth;
 import io.epmesh.addon.relay.rules.Effect;
 import io.epmesh.addon.relay.rules.RuleRequest;
+import io.epmesh.cli.command.Arguments;
 import io.epmesh.cli.command.Command;
 import io.epmesh.cli.command.HelpText;
 import io.epmesh.cli.command.Usage;
@@ -9,6 +11,7 @@ import io.epmesh.cli.command.UsageException;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Terminal;
 import java.io.IOException;
+import java.util.Optional;
 
 /// The command `slow`.
 public final class SlowCommand implements Command {
@@ -16,6 +19,7 @@ public final class SlowCommand implements Command {
     private final RuleOptions rule = new RuleOptions();
     private String latency = "";
     private String jitter = "0ms";
+    private Optional<Bandwidth> bandwidth = Optional.empty();
 
     public SlowCommand(Terminal terminal) {
         peer = new PeerOptions(terminal);
@@ -41,20 +45,32 @@ public final class SlowCommand implements Command {
                         "TIME",
                         "random extra latency, up to this (default 0ms)",
                         text -> jitter = text)
+                .option(
+                        "--bandwidth",
+                        "RATE",
+                        "limit for each cable and direction, in kB/s, MB/s, kbit/s or Mbit/s",
+                        text ->
+                                bandwidth =
+                                        Optional.of(Arguments.checked(() -> Bandwidth.parse(text))))
                 .note(HelpText.CABLE)
                 .example("epmesh slow h1 h2 --latency 50ms --jitter 10ms")
-                .example("epmesh slow '*' --latency 20ms");
+                .example("epmesh slow '*' --latency 20ms")
+                .example("epmesh slow a@h1 b@h2 --bandwidth 500kB/s");
     }
 
     @Override
     public int run() throws IOException {
-        if (latency.isEmpty()) {
-            throw new UsageException("missing --latency=TIME");
+        if (latency.isEmpty() && bandwidth.isEmpty()) {
+            throw new UsageException("missing --latency=TIME or --bandwidth=RATE");
         }
         return rule.send(
                 peer,
                 "slowed",
                 rule::sides,
-                () -> new Effect.Slow(RuleRequest.delay(latency), RuleRequest.delay(jitter)));
+                () ->
+                        new Effect.Slow(
+                                RuleRequest.delay(latency.isEmpty() ? "0ms" : latency),
+                                RuleRequest.delay(jitter),
+                                bandwidth));
     }
 }

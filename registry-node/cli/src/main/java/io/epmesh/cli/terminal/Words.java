@@ -49,8 +49,7 @@ public final class Words {
         String effect =
                 switch (rule.lowToHigh().or(rule.highToLow())) {
                     case Effect.Open _ -> "traffic unchanged";
-                    case Effect.Slow slow ->
-                            "traffic slowed by %d ms".formatted(slow.latency().toMillis());
+                    case Effect.Slow slow -> "traffic " + slowed(slow);
                     case Effect.Stall _ -> "traffic blocked";
                     case Effect.Reset _ -> "connections closed at once";
                 };
@@ -59,6 +58,13 @@ public final class Words {
                         effect,
                         rule.lowToHigh().equals(rule.highToLow()) ? "" : " one way",
                         String.join(" and ", SortedRules.sides(rule)));
+    }
+
+    private static String slowed(Effect.Slow slow) {
+        String delay = "slowed by %d ms".formatted(slow.latency().toMillis());
+        return slow.bandwidth()
+                .map(it -> (slow.delays() ? delay + " and " : "") + "limited to " + it)
+                .orElse(delay);
     }
 
     /// {@return a number with its noun, which takes an s in the plural}

@@ -340,6 +340,26 @@ class DashboardTest extends DashboardFixture {
         }
     }
 
+    @Test
+    void bandwidthLimit_isShownWithItsRule() throws Exception {
+        show("h3", "/");
+        browser.eval(
+                """
+                import('/write.js').then(async ({write}) => {
+                  await write('POST', 'cables/slow', {left: ['h1'], right: ['h2'], bandwidth: '12Mbit/s'});
+                })
+                """);
+        try {
+            browser.awaitTexts(".rules .pair", "◒ *@h1 and *@h2");
+            assertThat(
+                            browser.eval("document.querySelector('.rules small').textContent")
+                                    .toString())
+                    .contains("traffic limited to 1.5MB/s,");
+        } finally {
+            session(it -> new RelayClient(it).fix(Optional.empty()));
+        }
+    }
+
     /// The list was once rebuilt each second to update the time left, and the focus was lost.
     @Test
     void rule_keepsTheFocus_whileItsTimeRunsDown() throws Exception {

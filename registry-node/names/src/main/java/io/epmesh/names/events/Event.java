@@ -82,7 +82,7 @@ public record Event(EventId id, Instant at, String kind, List<Field> fields) {
         PEER_RELEASED(Level.INFO),
         /// A rule has cut cables, which are the relayed connections between nodes.
         CUT(Level.INFO),
-        /// A rule has added latency to cables.
+        /// A rule has added latency or a bandwidth limit to cables.
         SLOWED(Level.INFO),
         /// A user has removed a rule that cut or slowed cables.
         FIXED(Level.INFO),

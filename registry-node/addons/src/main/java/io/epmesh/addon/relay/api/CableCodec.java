@@ -11,6 +11,7 @@ import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.names.NodePattern;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -119,7 +120,13 @@ final class CableCodec {
         out.optional(cut.remaining().map(Duration::toMillis), FieldWriter::i64)
                 .string(cut.writer())
                 .time(cut.when());
-        cut.rule().ifPresent(id -> out.string(id.toString()));
+        cut.rule()
+                .ifPresent(id -> {
+                    out.string(id.toString());
+                    if (cut.lowToHigh().or(cut.highToLow()).bandwidth().isPresent()) {
+                        Effect.writeLimits(out, cut.lowToHigh(), cut.highToLow());
+                    }
+                });
     }
 
     private static RuleEntry cutEntry(FieldReader in) {
@@ -131,14 +138,21 @@ final class CableCodec {
         } catch (IllegalArgumentException e) {
             throw new MalformedException(String.valueOf(e.getMessage()));
         }
+        Effect lowToHigh = Effect.read(in);
+        Effect highToLow = Effect.read(in);
+        Optional<Duration> remaining =
+                in.optional("remaining", f -> f.i64("remaining")).map(Duration::ofMillis);
+        String writer = in.string("writer");
+        Instant when = in.time("when");
+        Optional<RuleId> rule = in.hasMore() ? Optional.of(ruleId(in)) : Optional.empty();
         return new RuleEntry(
                 pair,
-                Effect.read(in),
-                Effect.read(in),
-                in.optional("remaining", f -> f.i64("remaining")).map(Duration::ofMillis),
-                in.string("writer"),
-                in.time("when"),
-                in.hasMore() ? Optional.of(ruleId(in)) : Optional.empty());
+                lowToHigh.readLimit(in),
+                highToLow.readLimit(in),
+                remaining,
+                writer,
+                when,
+                rule);
     }
 
     private static void cable(FieldWriter out, CableEntry entry) {
@@ -152,7 +166,10 @@ final class CableCodec {
                 .i64(cable.age().toMillis())
                 .i64(cable.bytesToTarget())
                 .i64(cable.bytesToSource());
-        if (cable.resumable()) {
+        if (cable.treatment().hasLimit()) {
+            out.bool(cable.resumable()).u8(cable.notResumableReason().code());
+            Effect.writeLimits(out, cable.treatment().toTarget(), cable.treatment().toSource());
+        } else if (cable.resumable()) {
             out.bool(true);
         } else if (cable.notResumableReason() != NotResumableReason.UNKNOWN) {
             out.bool(false).u8(cable.notResumableReason().code());
@@ -163,16 +180,17 @@ final class CableCodec {
         return new CableEntry(
                 in.string("peer"),
                 new CableView(
-                        in.string("source"),
-                        in.string("target"),
-                        in.choice("state", STATES),
-                        new Treatment(Effect.read(in), Effect.read(in)),
-                        Duration.ofMillis(in.i64("age")),
-                        in.i64("bytesToTarget"),
-                        in.i64("bytesToSource"),
-                        in.hasMore() && in.bool("resumable"),
-                        in.hasMore()
-                                ? NotResumableReason.of(in.u8("obstacle"))
-                                : NotResumableReason.UNKNOWN));
+                                in.string("source"),
+                                in.string("target"),
+                                in.choice("state", STATES),
+                                new Treatment(Effect.read(in), Effect.read(in)),
+                                Duration.ofMillis(in.i64("age")),
+                                in.i64("bytesToTarget"),
+                                in.i64("bytesToSource"),
+                                in.hasMore() && in.bool("resumable"),
+                                in.hasMore()
+                                        ? NotResumableReason.of(in.u8("obstacle"))
+                                        : NotResumableReason.UNKNOWN)
+                        .with(effect -> effect.readLimit(in)));
     }
 }

@@ -129,6 +129,9 @@ public final class CableJson {
             json.writeNumberField("latencyMs", slow.latency().toMillis());
             json.writeNumberField("jitterMs", slow.jitter().toMillis());
         }
+        if (effect.bandwidth().isPresent()) {
+            json.writeNumberField("bytesPerSecond", effect.bandwidth().get().bytesPerSecond());
+        }
         json.writeEndObject();
     }
 }

@@ -1,6 +1,8 @@
 package io.epmesh.addon.relay.api;
 
+import io.epmesh.addon.relay.rules.Effect;
 import java.time.Duration;
+import java.util.function.UnaryOperator;
 
 /// A snapshot of one cable, which is a relayed connection between two nodes. Immutable.
 ///
@@ -22,6 +24,21 @@ public record CableView(
         long bytesToSource,
         boolean resumable,
         NotResumableReason notResumableReason) {
+    /// {@return a copy with changed effects} The one towards the target is changed first.
+    public CableView with(UnaryOperator<Effect> change) {
+        return new CableView(
+                source,
+                target,
+                state,
+                new Treatment(
+                        change.apply(treatment.toTarget()), change.apply(treatment.toSource())),
+                age,
+                bytesToTarget,
+                bytesToSource,
+                resumable,
+                notResumableReason);
+    }
+
     public enum State {
         /// The target is not connected: it is being dialled, or the direction to it is stalled.
         WAITING,

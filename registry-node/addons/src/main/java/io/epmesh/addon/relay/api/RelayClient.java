@@ -53,6 +53,13 @@ public record RelayClient(MeshClient session) {
                 long latency = effect.latency().toMillis();
                 long jitter = effect.jitter().toMillis();
                 var request = new RuleCalls.Slow(groups, rule.oneWay(), latency, jitter, lasts);
+                if (effect.bandwidth().isPresent()) {
+                    var limit =
+                            new RuleCalls.Limit(request, effect.bandwidth().get().bytesPerSecond());
+                    yield session.welcome().has(Welcome.BANDWIDTH)
+                            ? change(RuleCalls.LIMIT, limit)
+                            : TOO_OLD;
+                }
                 boolean isOneGroup = groups.left().equals(groups.right());
                 yield hasRuleIds() || !isOneGroup ? change(RuleCalls.SLOW, request) : TOO_OLD;
             }

@@ -28,6 +28,10 @@ public final class RuleCalls {
     /// Ends the rule with the given id.
     public static final Call<String, Changed> FIX_RULE = define(55, Codec.text("rule"));
 
+    /// Like [#SLOW], with a bandwidth limit. It is a separate call, because an older peer must not
+    /// ignore the limit.
+    public static final Call<Limit, Changed> LIMIT = define(56, Limit.CODEC);
+
     /// What happens to a cut cable.
     public enum Treatment {
         STALL,
@@ -75,22 +79,32 @@ public final class RuleCalls {
             long latencyMillis,
             long jitterMillis,
             Optional<Long> lastsMillis) {
-        static final Codec<Slow> CODEC =
+        static final Codec<Slow> CODEC = new Codec<>((out, it) -> it.write(out), Slow::read);
+
+        private FieldWriter write(FieldWriter out) {
+            return sides.write(out)
+                    .bool(oneWay)
+                    .u32(latencyMillis)
+                    .u32(jitterMillis)
+                    .optional(lastsMillis, FieldWriter::i64);
+        }
+
+        private static Slow read(FieldReader in) {
+            return new Slow(
+                    Groups.read(in),
+                    in.bool("oneWay"),
+                    in.u32("latency"),
+                    in.u32("jitter"),
+                    readLasts(in));
+        }
+    }
+
+    /// Slows the cables between two groups, and limits their bandwidth.
+    public record Limit(Slow slow, long bytesPerSecond) {
+        static final Codec<Limit> CODEC =
                 new Codec<>(
-                        (out, it) ->
-                                it.sides
-                                        .write(out)
-                                        .bool(it.oneWay)
-                                        .u32(it.latencyMillis)
-                                        .u32(it.jitterMillis)
-                                        .optional(it.lastsMillis, FieldWriter::i64),
-                        in ->
-                                new Slow(
-                                        Groups.read(in),
-                                        in.bool("oneWay"),
-                                        in.u32("latency"),
-                                        in.u32("jitter"),
-                                        readLasts(in)));
+                        (out, it) -> it.slow.write(out).u32(it.bytesPerSecond),
+                        in -> new Limit(Slow.read(in), in.u32("bandwidth")));
     }
 
     /// Cuts the cables between nodes that share no group.

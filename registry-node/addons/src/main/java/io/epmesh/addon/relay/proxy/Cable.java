@@ -341,6 +341,10 @@ final class Cable {
             if (!incoming.isEnded()) {
                 node.get().ask(result -> probed(incoming, result));
             }
+        } else if (!isStream && incoming.wasThrottled()) {
+            // A reset would drop the data that the bandwidth limit has kept back.
+            outgoing.discard();
+            incoming.ended(CloseReason.CLOSED);
         } else if (!incoming.isEnded() || !outgoing.isFinished()) {
             reset();
         }

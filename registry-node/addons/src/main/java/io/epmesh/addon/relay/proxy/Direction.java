@@ -7,6 +7,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.util.concurrent.Future;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
@@ -22,13 +23,17 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// Data is queued until the cable allows it and the receiver is connected, and while a rule (the
-/// [Effect]) delays or stalls it. Once it is allowed, the sender is read only while its data could
-/// be forwarded, so TCP slows it down, and the queue of an undelayed direction holds at most one
-/// read. Data counts towards [HeldBytes], the relay's memory, until the kernel has taken it.
+/// [Effect]) delays, limits or stalls it. Once it is allowed, the sender is read only while its
+/// data could be forwarded, so TCP slows it down. The queue of an open direction holds at most one
+/// read, and under a bandwidth limit one read more than the [Throttle] needs. Data counts towards
+/// [HeldBytes], the relay's memory, until the kernel has taken it.
 final class Direction {
     /// The maximum number of bytes queued in a delayed direction. With 50 ms of latency, this
     /// allows 80 MiB/s.
     private static final long MAX_DELAYED_BYTES = 4 << 20;
+
+    /// The same under a bandwidth limit. It allows 50 MB/s with 300 ms of latency.
+    private static final long MAX_THROTTLED_BYTES = 16 << 20;
 
     /// The maximum number of bytes queued during a stall. It is larger than the one read that may
     /// still arrive after reading has been switched off.
@@ -70,7 +75,10 @@ final class Direction {
     private final HeldBytes held;
     private final Runnable whenFinished;
     private @Nullable Channel to; // null until the target is connected
-    private Effect effect;
+    private Effect effect = Effect.open();
+    private @Nullable Throttle throttle; // null without a bandwidth limit
+    private boolean wasThrottled;
+    private long maxQueuedBytes = MAX_DELAYED_BYTES;
     private final Queue<Item> queue = new ArrayDeque<>();
     private long queuedBytes;
     private long heldBytes;
@@ -96,9 +104,8 @@ final class Direction {
     Direction(Channel from, Effect effect, HeldBytes held, Runnable whenFinished) {
         this.from = from;
         this.held = held;
-        this.effect = effect;
         this.whenFinished = whenFinished;
-        this.lastDue = now();
+        setEffect(effect);
     }
 
     /// Bytes forwarded so far.
@@ -157,7 +164,7 @@ final class Direction {
         return isEnded() || !from.isOpen() || IoThread.isClosedByOtherSide(from);
     }
 
-    /// Whether queued data waits for the end of its latency.
+    /// Whether queued data waits for the end of its latency, or for bandwidth.
     boolean isDelaying() {
         return timer != null;
     }
@@ -176,10 +183,32 @@ final class Direction {
 
     /// Changes how data passes, including queued data.
     void effect(Effect fresh) {
-        effect = fresh;
-        lastDue = now();
+        setEffect(fresh);
         updateEnd();
         pump();
+    }
+
+    private void setEffect(Effect fresh) {
+        lastDue = now();
+        if (!fresh.bandwidth().equals(effect.bandwidth())) {
+            throttle = fresh.bandwidth().map(it -> new Throttle(it, lastDue)).orElse(null);
+        }
+        effect = fresh;
+        maxQueuedBytes = MAX_DELAYED_BYTES;
+        if (throttle != null) {
+            Duration delay = fresh.latency().plus(fresh.jitter());
+            maxQueuedBytes = Math.min(throttle.readAhead(delay), MAX_THROTTLED_BYTES);
+            wasThrottled = true;
+            // A write to a sender that has stopped fails. Its socket must then stay open, because
+            // its last data may still wait there.
+            from.config().setAutoClose(false);
+        }
+    }
+
+    /// Whether a bandwidth limit has ever applied, so that data may be waiting long after the
+    /// sender has stopped.
+    boolean wasThrottled() {
+        return wasThrottled;
     }
 
     /// Chooses when the sender's close is detected. Normally detection is deferred, so that the
@@ -269,7 +298,7 @@ final class Direction {
 
     private void enqueue(Optional<ByteBuf> bytes) {
         long now = now();
-        if (effect instanceof Effect.Slow(var latency, var jitter)) {
+        if (effect instanceof Effect.Slow(var latency, var jitter, _)) {
             long random = jitter.isZero() ? 0 : nextLong(jitter.toNanos());
             lastDue = Math.max(lastDue, now + latency.toNanos() + random);
         } else {
@@ -307,16 +336,25 @@ final class Direction {
         long now = now();
         while (!queue.isEmpty() && takesMore(receiver)) {
             Item next = queue.element();
-            long wait = next.due() - now;
-            if (wait > 0 && effect instanceof Effect.Slow) {
-                timer = from.eventLoop().schedule(() -> pump(), wait, TimeUnit.NANOSECONDS);
+            ByteBuf bytes = next.bytes().orElse(null);
+            int piece = bytes == null ? 0 : bytes.readableBytes();
+            long due = next.due();
+            Throttle limit = discards ? null : throttle;
+            if (limit != null) {
+                piece = limit.piece(piece);
+                due = limit.due(piece, due, now);
+            }
+            if (due - now > 0 && effect instanceof Effect.Slow) {
+                timer = from.eventLoop().schedule(() -> pump(), due - now, TimeUnit.NANOSECONDS);
                 break;
             }
-            queue.remove();
-            if (next.bytes().isPresent()) {
-                queuedBytes -= next.bytes().get().readableBytes();
-                pass(receiver, next.bytes().get());
+            if (limit != null) {
+                limit.passed(due);
+            }
+            if (bytes != null) {
+                pass(receiver, dequeue(bytes, piece));
             } else {
+                queue.remove();
                 advance(Stage.FINISHED);
                 if (!discards) {
                     FrameWriter.finish(receiver, ending);
@@ -327,6 +365,18 @@ final class Direction {
         if (isFinished()) {
             whenFinished.run();
         }
+    }
+
+    /// Takes the first `piece` bytes out of the queue, whose first item is `bytes`.
+    private ByteBuf dequeue(ByteBuf bytes, int piece) {
+        queuedBytes -= piece;
+        if (piece == bytes.readableBytes()) {
+            queue.remove();
+            return bytes;
+        }
+        ByteBuf part = bytes.readRetainedSlice(piece);
+        hold(cost(part));
+        return part;
     }
 
     /// Writes a buffer to the receiver. Netty may fire a writability event during the write, even
@@ -387,7 +437,8 @@ final class Direction {
                         && !isStalled()
                         && to != null
                         && takesMore(to)
-                        && queuedBytes < MAX_DELAYED_BYTES
+                        && queuedBytes
+                                < (stage == Stage.WITHHELD ? MAX_DELAYED_BYTES : maxQueuedBytes)
                         && (heldBytes == 0 || stage == Stage.WITHHELD || !held.isFull());
         if (from.config().isAutoRead() != wanted) {
             from.config().setAutoRead(wanted);

@@ -4,6 +4,7 @@ import io.epmesh.addon.relay.api.CableListing;
 import io.epmesh.addon.relay.api.CableView;
 import io.epmesh.addon.relay.api.NotResumableReason;
 import io.epmesh.addon.relay.api.Treatment;
+import io.epmesh.addon.relay.rules.Bandwidth;
 import io.epmesh.addon.relay.rules.Effect;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.CorruptedFrameException;
@@ -18,7 +19,8 @@ import java.util.Optional;
 /// ```
 /// status:8=0 length:32 total:32 cable*             length of all that follows, at most 4 MiB
 /// cable    size:16 id:64 source target state:8 treatment age:64 toTarget:64 toSource:64
-///          resumable:8 obstacle:8, each left out if only zeros remain
+///          resumable:8 obstacle:8 limits, each left out if only zeros remain
+/// limits     toTarget:32 toSource:32, in bytes per second; 0 for none
 /// treatment  0:8 effect effect (to the target, to the source)   or   1:8 (reset)
 /// effect     0:8 (open)   or   1:8 latency:64 jitter:64   or   2:8 (stalled)
 /// ```
@@ -69,7 +71,12 @@ final class ListingCodec {
         out.writeLong(cable.age().toNanos())
                 .writeLong(cable.bytesToTarget())
                 .writeLong(cable.bytesToSource());
-        if (cable.resumable()) {
+        if (cable.treatment().hasLimit()) {
+            out.writeBoolean(cable.resumable())
+                    .writeByte(cable.notResumableReason().code())
+                    .writeInt((int) Bandwidth.encode(cable.treatment().toTarget().bandwidth()))
+                    .writeInt((int) Bandwidth.encode(cable.treatment().toSource().bandwidth()));
+        } else if (cable.resumable()) {
             out.writeBoolean(true);
         } else if (cable.notResumableReason() != NotResumableReason.UNKNOWN) {
             out.writeBoolean(false).writeByte(cable.notResumableReason().code());
@@ -80,7 +87,7 @@ final class ListingCodec {
     private static void encode(Effect effect, ByteBuf out) {
         switch (effect) {
             case Effect.Open() -> out.writeByte(0);
-            case Effect.Slow(Duration latency, Duration jitter) ->
+            case Effect.Slow(Duration latency, Duration jitter, _) ->
                     out.writeByte(1).writeLong(latency.toNanos()).writeLong(jitter.toNanos());
             case Effect.Stall() -> out.writeByte(2);
             case Effect.Reset() -> throw new IllegalStateException("a reset has its own code");
@@ -120,18 +127,21 @@ final class ListingCodec {
     private static CableView cable(ByteBuf in) {
         // Skip the cable's id, which is used only in the remote relay's log.
         in.skipBytes(Long.BYTES);
-        return new CableView(
-                TunnelCodec.readName(in),
-                TunnelCodec.readName(in),
-                STATES.get(in.readUnsignedByte()),
-                treatment(in),
-                Duration.ofNanos(in.readLong()),
-                in.readLong(),
-                in.readLong(),
-                in.isReadable() && in.readBoolean(),
-                in.isReadable()
-                        ? NotResumableReason.of(in.readUnsignedByte())
-                        : NotResumableReason.UNKNOWN);
+        CableView cable =
+                new CableView(
+                        TunnelCodec.readName(in),
+                        TunnelCodec.readName(in),
+                        STATES.get(in.readUnsignedByte()),
+                        treatment(in),
+                        Duration.ofNanos(in.readLong()),
+                        in.readLong(),
+                        in.readLong(),
+                        in.isReadable() && in.readBoolean(),
+                        in.isReadable()
+                                ? NotResumableReason.of(in.readUnsignedByte())
+                                : NotResumableReason.UNKNOWN);
+        return cable.with(effect ->
+                in.isReadable() ? effect.with(Bandwidth.decode(in.readUnsignedInt())) : effect);
     }
 
     private static Treatment treatment(ByteBuf in) {

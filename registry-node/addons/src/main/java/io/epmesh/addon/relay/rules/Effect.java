@@ -5,6 +5,9 @@ import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.base.bytes.MalformedException;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.stream.Stream;
 
 /// What happens to the data in one direction of a connection. Ordered by severity: if several
 /// effects apply, the most severe counts.
@@ -12,7 +15,10 @@ import java.util.Comparator;
 /// ```
 /// | code 8: 0 open, 1 slow, 2 stall, 3 reset | latency 32 | jitter 32, in ms |
 /// ```
-public sealed interface Effect extends Comparable<Effect>, FieldWriter.Fields {
+///
+/// That layout is fixed, so a record with effects has their bandwidth limits at its end: see
+/// [#writeLimits]. An older version ignores them, and sees only the delay.
+public sealed interface Effect extends FieldWriter.Fields {
     /// {@return the effect that lets data pass}
     static Effect open() {
         return new Open();
@@ -52,6 +58,22 @@ public sealed interface Effect extends Comparable<Effect>, FieldWriter.Fields {
         }
     }
 
+    /// Writes the bandwidth limits of two effects, as 32 bits each, with 0 for no limit.
+    static void writeLimits(FieldWriter out, Effect one, Effect other) {
+        out.u32(Bandwidth.encode(one.bandwidth())).u32(Bandwidth.encode(other.bandwidth()));
+    }
+
+    /// {@return this effect with the next limit that [#writeLimits] wrote, if the record has one}
+    ///
+    /// @throws MalformedException if the limit is out of range
+    default Effect readLimit(FieldReader in) {
+        try {
+            return in.hasMore() ? with(Bandwidth.decode(in.u32("bandwidth"))) : this;
+        } catch (IllegalArgumentException e) {
+            throw new MalformedException(String.valueOf(e.getMessage()));
+        }
+    }
+
     @Override
     default void writeTo(FieldWriter out) {
         out.u8(code()).u32(latency().toMillis()).u32(jitter().toMillis());
@@ -69,13 +91,25 @@ public sealed interface Effect extends Comparable<Effect>, FieldWriter.Fields {
     ///
     /// @param latency 0..[#MAX_DELAY]
     /// @param jitter the longest random addition, 0..[#MAX_DELAY]
-    record Slow(Duration latency, Duration jitter) implements Effect {
+    /// @param bandwidth empty for no limit
+    record Slow(Duration latency, Duration jitter, Optional<Bandwidth> bandwidth)
+            implements Effect {
         /// The upper limit for both the latency and the jitter.
         public static final Duration MAX_DELAY = Duration.ofSeconds(60);
 
         public Slow {
             check("latency", latency);
             check("jitter", jitter);
+        }
+
+        /// A delay without a bandwidth limit.
+        public Slow(Duration latency, Duration jitter) {
+            this(latency, jitter, Optional.empty());
+        }
+
+        /// {@return whether there is a latency or a jitter}
+        public boolean delays() {
+            return !latency.isZero() || !jitter.isZero();
         }
 
         private static void check(String what, Duration value) {
@@ -88,9 +122,15 @@ public sealed interface Effect extends Comparable<Effect>, FieldWriter.Fields {
 
         @Override
         public String toString() {
-            return jitter.isZero()
-                    ? "slow %d ms".formatted(latency.toMillis())
-                    : "slow %d ms, jitter %d ms".formatted(latency.toMillis(), jitter.toMillis());
+            StringJoiner text = new StringJoiner(", ");
+            if (delays() || bandwidth.isEmpty()) {
+                text.add("slow %d ms".formatted(latency.toMillis()));
+            }
+            if (!jitter.isZero()) {
+                text.add("jitter %d ms".formatted(jitter.toMillis()));
+            }
+            bandwidth.ifPresent(it -> text.add("limit " + it));
+            return text.toString();
         }
     }
 
@@ -110,17 +150,22 @@ public sealed interface Effect extends Comparable<Effect>, FieldWriter.Fields {
         }
     }
 
-    /// {@return the more severe of this effect and `other`}
+    /// {@return the more severe of this effect and `other`} Of two slow effects, the longer delay
+    /// and the lower bandwidth limit count.
     default Effect or(Effect other) {
-        return compareTo(other) >= 0 ? this : other;
+        Optional<Bandwidth> lowest =
+                Stream.concat(bandwidth().stream(), other.bandwidth().stream())
+                        .min(Comparator.comparingLong(Bandwidth::bytesPerSecond));
+        Comparator<Effect> severity =
+                Comparator.comparingInt(Effect::code)
+                        .thenComparing(Effect::latency)
+                        .thenComparing(Effect::jitter);
+        return (severity.compare(this, other) >= 0 ? this : other).with(lowest);
     }
 
-    @Override
-    default int compareTo(Effect other) {
-        return Comparator.comparingInt(Effect::code)
-                .thenComparing(Effect::latency)
-                .thenComparing(Effect::jitter)
-                .compare(this, other);
+    /// {@return this effect with another bandwidth limit, if it is slow}
+    default Effect with(Optional<Bandwidth> limit) {
+        return this instanceof Slow ? new Slow(latency(), jitter(), limit) : this;
     }
 
     /// The effect's code in the binary format. A more severe effect has a higher code.
@@ -141,5 +186,10 @@ public sealed interface Effect extends Comparable<Effect>, FieldWriter.Fields {
     /// {@return the jitter of a slow effect, otherwise zero}
     default Duration jitter() {
         return this instanceof Slow slow ? slow.jitter : Duration.ZERO;
+    }
+
+    /// {@return the bandwidth limit of a slow effect, if it has one}
+    default Optional<Bandwidth> bandwidth() {
+        return Optional.empty();
     }
 }

@@ -15,7 +15,8 @@ import java.util.Optional;
 /// ```
 /// | effect from low to high | from high to low | lasts 64, in ms; 0: no end | writer |
 /// | 1 | id 64 | optional holder |     the origin, if there is one
-/// | form 8: 1 group, 2 partition |    absent for two sides
+/// | form 8: 0 two sides, 1 group, 2 partition |    absent if 0 and last
+/// | limit from low to high 32 | from high to low 32 |    absent without a bandwidth limit
 /// ```
 ///
 /// [Effect] has its own layout. Text is a 16-bit length and UTF-8.
@@ -42,9 +43,9 @@ public record PairValue(
     /// @param holder for a rule that is bound to a client session, the peer that removes the rule
     ///   when the session closes
     public record Origin(RuleId id, Optional<PeerId> holder, Links.Form form) {
-        private void writeTo(FieldWriter out) {
+        private void writeTo(FieldWriter out, boolean isLast) {
             out.i64(id.value()).optional(holder, FieldWriter::put);
-            if (form != Links.Form.SIDES) {
+            if (form != Links.Form.SIDES || !isLast) {
                 out.choice(form, FORMS);
             }
         }
@@ -69,6 +70,9 @@ public record PairValue(
             throw new IllegalArgumentException(
                     "a reset cannot be one-way (expected: reset both ways, or stall)");
         }
+        if (origin.isEmpty() && lowToHigh.or(highToLow).bandwidth().isPresent()) {
+            throw new IllegalArgumentException("a bandwidth limit (expected: with an origin)");
+        }
     }
 
     /// {@return a fix, which leaves both directions open}
@@ -88,24 +92,32 @@ public record PairValue(
                         .put(highToLow)
                         .i64(lasts.map(Duration::toMillis).orElse(0L))
                         .string(writer);
-        origin.ifPresent(it -> it.writeTo(out.bool(true)));
+        boolean hasLimit = lowToHigh.or(highToLow).bandwidth().isPresent();
+        origin.ifPresent(it -> it.writeTo(out.bool(true), !hasLimit));
+        if (hasLimit) {
+            Effect.writeLimits(out, lowToHigh, highToLow);
+        }
         return out.toBytes();
     }
 
     /// {@return the value, if it is one that this version can read}
     public static Optional<PairValue> decode(Bytes value) {
-        return FieldReader.tryRead(
-                value,
-                in ->
-                        new PairValue(
-                                Effect.read(in),
-                                Effect.read(in),
-                                Optional.of(in.i64("duration"))
-                                        .filter(millis -> millis != 0)
-                                        .map(Duration::ofMillis),
-                                in.string("writer"),
-                                in.hasMore() && in.bool("origin")
-                                        ? Optional.of(Origin.read(in))
-                                        : Optional.empty()));
+        return FieldReader.tryRead(value, PairValue::read);
+    }
+
+    private static PairValue read(FieldReader in) {
+        Effect lowToHigh = Effect.read(in);
+        Effect highToLow = Effect.read(in);
+        Optional<Duration> lasts =
+                Optional.of(in.i64("duration"))
+                        .filter(millis -> millis != 0)
+                        .map(Duration::ofMillis);
+        String writer = in.string("writer");
+        if (!in.hasMore() || !in.bool("origin")) {
+            return new PairValue(lowToHigh, highToLow, lasts, writer);
+        }
+        Optional<Origin> origin = Optional.of(Origin.read(in));
+        return new PairValue(
+                lowToHigh.readLimit(in), highToLow.readLimit(in), lasts, writer, origin);
     }
 }

@@ -33,11 +33,11 @@ public record RuleRequest(Links links, Effect effect, boolean oneWay, Optional<D
 
     public RuleRequest {
         if (effect instanceof Effect.Open
-                || (effect.latency().isZero()
-                        && effect.jitter().isZero()
-                        && effect instanceof Effect.Slow)) {
+                || (effect instanceof Effect.Slow slow
+                        && !slow.delays()
+                        && slow.bandwidth().isEmpty())) {
             throw new IllegalArgumentException(
-                    "latency and jitter: 0 ms (expected: 1ms..60s for at least one)");
+                    "latency and jitter: 0 ms (expected: 1ms..60s for at least one, or a bandwidth)");
         }
         if (oneWay && effect.equals(Effect.reset())) {
             throw new IllegalArgumentException(

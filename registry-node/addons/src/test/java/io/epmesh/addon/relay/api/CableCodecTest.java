@@ -1,5 +1,6 @@
 package io.epmesh.addon.relay.api;
 
+import io.epmesh.addon.relay.rules.Bandwidth;
 import io.epmesh.addon.relay.rules.Effect;
 import io.epmesh.addon.relay.rules.NodePair;
 import io.epmesh.addon.relay.rules.RuleEntry;
@@ -13,6 +14,7 @@ import io.epmesh.api.session.Part;
 import io.epmesh.api.session.Request;
 import io.epmesh.names.NodePattern;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -142,6 +144,39 @@ class CableCodecTest extends CallTableTest {
                         Instant.EPOCH,
                         id);
         check("cables-rule", CableCalls.LIST, new Part<>(false, List.of(new CableRow.Cut(entry))));
+    }
+
+    @Test
+    void bandwidthLimit_golden_bothWays() throws IOException {
+        var slow = new RuleCalls.Slow(SIDES, true, 50, 5, Optional.of(600_000L));
+        assertGolden("limit", Request.of(RuleCalls.LIMIT, new RuleCalls.Limit(slow, 500_000)));
+
+        Effect limit =
+                new Effect.Slow(Duration.ZERO, Duration.ZERO, Optional.of(new Bandwidth(500_000)));
+        NodePair pair = NodePair.of(NodePattern.parse("a@h1"), NodePattern.parse("b@h2"));
+        var rule =
+                new RuleEntry(
+                        pair,
+                        limit,
+                        Effect.open(),
+                        Optional.empty(),
+                        "h1",
+                        Instant.EPOCH,
+                        Optional.of(CableSamples.RULE));
+        var cable =
+                new CableView(
+                        "b@h2",
+                        "a@h1",
+                        CableView.State.JOINED,
+                        new Treatment(Effect.open(), limit),
+                        Duration.ZERO,
+                        1,
+                        2,
+                        true,
+                        NotResumableReason.UNKNOWN);
+        List<CableRow> rows =
+                List.of(new CableRow.Cut(rule), new CableRow.Cable(new CableEntry("h1", cable)));
+        check("cables-limit", CableCalls.LIST, new Part<>(false, rows));
     }
 
     private static <A> void check(String name, Call<?, A> call, A answer) throws IOException {

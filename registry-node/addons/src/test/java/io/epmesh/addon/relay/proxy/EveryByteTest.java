@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.epmesh.addon.relay.api.Policy;
 import io.epmesh.addon.relay.api.Treatment;
+import io.epmesh.addon.relay.rules.Bandwidth;
 import io.epmesh.addon.relay.rules.Effect;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -109,7 +110,11 @@ class EveryByteTest {
             case 1, 2, 3 ->
                     new Effect.Slow(
                             Duration.ofMillis(random.nextInt(1, 15)),
-                            Duration.ofMillis(random.nextInt(60)));
+                            Duration.ofMillis(random.nextInt(60)),
+                            random.nextInt(3) == 0
+                                    ? Optional.of(
+                                            new Bandwidth(random.nextInt(2_000_000, 50_000_000)))
+                                    : Optional.empty());
             default -> Effect.stall();
         };
     }

@@ -7,6 +7,7 @@ import io.epmesh.addon.relay.api.CableListing;
 import io.epmesh.addon.relay.api.CableView;
 import io.epmesh.addon.relay.api.NotResumableReason;
 import io.epmesh.addon.relay.api.Treatment;
+import io.epmesh.addon.relay.rules.Bandwidth;
 import io.epmesh.addon.relay.rules.Effect;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -16,6 +17,7 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -60,10 +62,17 @@ class ListingCodecTest {
                                 new Treatment(
                                         Effect.stall(),
                                         new Effect.Slow(
+                                                Duration.ZERO,
+                                                Duration.ZERO,
+                                                Optional.of(new Bandwidth(1_000_000_000))))),
+                        treated(
+                                new Treatment(
+                                        Effect.stall(),
+                                        new Effect.Slow(
                                                 Duration.ofMillis(50), Duration.ofMillis(7)))));
         ByteBuf bytes = Unpooled.buffer();
         ListingCodec.encode(byId(cables), bytes);
-        assertThat(ListingCodec.decode(bytes)).contains(new CableListing(cables, 2));
+        assertThat(ListingCodec.decode(bytes)).contains(new CableListing(cables, 3));
     }
 
     @Test
