@@ -9,6 +9,7 @@ import io.epmesh.core.local.LocalNodes;
 import io.epmesh.core.local.NameWaits;
 import io.epmesh.core.mesh.DataDirectory;
 import io.epmesh.core.mesh.HostNamePropagation;
+import io.epmesh.core.mesh.IdentityRenewal;
 import io.epmesh.core.mesh.Replication;
 import io.epmesh.core.network.PeerNetwork;
 import io.epmesh.epmd.admission.EpmdLimits;
@@ -62,7 +63,7 @@ public record RegistryParts(
                         nodes,
                         network::create,
                         onBug,
-                        deadlines);
+                        IdentityRenewal.Threads.create(onBug, deadlines));
         RestartRecovery adoption = new RestartRecovery(configuration, onBug, deadlines);
         NodeEffects effects =
                 new NodeEffects(

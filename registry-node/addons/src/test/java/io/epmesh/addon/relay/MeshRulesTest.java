@@ -20,6 +20,7 @@ import io.epmesh.addon.relay.rules.RuleResult.RuleWarning.Kind;
 import io.epmesh.addon.relay.rules.Sides;
 import io.epmesh.core.local.LocalNodes;
 import io.epmesh.core.mesh.FakeNetwork;
+import io.epmesh.core.mesh.IdentityRenewal;
 import io.epmesh.core.mesh.Replication;
 import io.epmesh.gossip.Changes;
 import io.epmesh.gossip.Limits;
@@ -448,7 +449,7 @@ class MeshRulesTest {
                         nodes,
                         _ -> new FakeNetwork(),
                         MeshRulesTest::failOnBug,
-                        _ -> HANG);
+                        IdentityRenewal.Threads.create(MeshRulesTest::failOnBug, _ -> HANG));
         rules =
                 new MeshRules(
                         () -> mesh.table(1),

@@ -79,7 +79,7 @@ class ReplicatedMeshTest {
                         nodes,
                         _ -> new FakeNetwork(),
                         ReplicatedMeshTest::failOnBug,
-                        _ -> HANG);
+                        IdentityRenewal.Threads.create(ReplicatedMeshTest::failOnBug, _ -> HANG));
 
         view = view(List.of(), mesh.own(1));
     }

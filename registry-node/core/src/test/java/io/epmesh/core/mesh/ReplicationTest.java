@@ -16,15 +16,12 @@ import io.epmesh.names.NodeMapping;
 import io.epmesh.names.PeerDescription;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests replication in a mesh of one, over a network that reaches no peer.
 class ReplicationTest {
     private static final FullName MAPPED = FullName.parse("d@elsewhere");
-    private static final Duration SOON = Duration.ofMillis(20);
 
     private final LocalNodes nodes =
             new LocalNodes(new PeerDescription(4369, "1", "", List.of("h1"), List.of("10.0.0.1")));
@@ -107,22 +103,6 @@ class ReplicationTest {
     }
 
     @Test
-    void mapping_directoryBecomesUsable_isWrittenWithoutARestart() throws Exception {
-        Path directory = Files.writeString(temp.resolve("data"), "in the way");
-        Replication replication = open(directory);
-        nodes.put(Nodes.held(node(1, "a", 9001)));
-        replication.start();
-        List<Boolean> known = new CopyOnWriteArrayList<>();
-        replication.onPublished((_, _) -> known.add(isKnown(replication, "a@h1")));
-
-        Files.delete(directory);
-
-        await("writes").until(() -> write(replication) instanceof WriteOutcome.Done);
-        assertThat(Identity.storedPeer(directory)).hasValue(replication.identity().peer());
-        assertThat(known).containsOnly(true);
-    }
-
-    @Test
     void identityTaken_takesANewId_andKeepsNodesAndMappings() throws Exception {
         Replication replication = open(temp);
         replication.start();
@@ -174,56 +154,6 @@ class ReplicationTest {
         await("the new network").until(() -> network(replication).calls.contains("start"));
     }
 
-    /// The new identity must not open the journal while the old one may still be writing it.
-    @Test
-    void identityTaken_diskHangs_usesATemporaryIdUntilItRecovers() throws Exception {
-        CountDownLatch disk = new CountDownLatch(1);
-        AtomicBoolean hangs = new AtomicBoolean();
-        Replication replication =
-                new Replication(
-                        temp,
-                        "epmesh",
-                        nodes,
-                        this::network,
-                        bugs::add,
-                        new Replication.Disk(
-                                directory -> {
-                                    if (hangs.get()) {
-                                        awaitQuietly(disk);
-                                    }
-                                    return DataDirectory.open(directory, "epmesh");
-                                },
-                                SOON,
-                                SOON));
-        open = Optional.of(replication);
-        replication.start();
-        put(replication);
-        nodes.put(Nodes.held(node(1, "a", 9001)));
-        Identity first = replication.identity();
-        hangs.set(true);
-
-        replication.identityTaken(false);
-
-        await("a new identity").until(() -> !replication.identity().peer().equals(first.peer()));
-        await("its network").until(() -> network(replication).calls.contains("start"));
-        assertThat(replication.identity().persistent()).isFalse();
-        assertThat(isKnown(replication, "a@h1")).isTrue();
-        assertThat(write(replication)).isInstanceOf(WriteOutcome.Refused.class);
-
-        disk.countDown();
-        await("the directory").until(() -> replication.identity().persistent());
-        await("the mapping is back").until(() -> isKnown(replication, "d@elsewhere"));
-        await("writes").until(() -> write(replication) instanceof WriteOutcome.Done);
-    }
-
-    private static void awaitQuietly(CountDownLatch latch) {
-        try {
-            latch.await();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
     @Test
     void close_neverStarted_freesTheDirectory() throws Exception {
         open(temp).close();
@@ -239,7 +169,7 @@ class ReplicationTest {
                         nodes,
                         this::network,
                         bugs::add,
-                        new Replication.Disk(it -> DataDirectory.open(it, "epmesh"), HANG, SOON));
+                        IdentityRenewal.Threads.create(bugs::add, _ -> HANG));
         open = Optional.of(replication);
         return replication;
     }
@@ -254,15 +184,15 @@ class ReplicationTest {
         return made == null ? new FakeNetwork() : made;
     }
 
-    private static boolean isKnown(Replication replication, String node) {
+    static boolean isKnown(Replication replication, String node) {
         return replication.table().lookup(FullName.parse(node)).isPresent();
     }
 
-    private static void put(Replication replication) {
+    static void put(Replication replication) {
         assertThat(write(replication)).isEqualTo(new WriteOutcome.Done());
     }
 
-    private static WriteOutcome write(Replication replication) {
+    static WriteOutcome write(Replication replication) {
         NodeMapping mapping =
                 new NodeMapping(
                         MAPPED, 8001, "10.0.0.9", Optional.empty(), "h1", false, Optional.empty());
