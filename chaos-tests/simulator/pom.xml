@@ -13,7 +13,7 @@
 
   <artifactId>epmesh-simulator</artifactId>
   <name>epmesh simulator</name>
-  <description>The production core of many peers in one thread and in virtual time, under faults.</description>
+  <description>The production replicas of many peers in one thread and in virtual time, under faults.</description>
 
   <dependencies>
     <dependency>

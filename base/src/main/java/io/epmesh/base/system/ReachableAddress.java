@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 /// neither does a new temporary IPv6 address. One thread at a time may call [#find].
 public final class ReachableAddress {
     /// The kernel's interfaces and routes, which tests replace.
-    interface Routes {
+    interface RoutingTable {
         /// The interface that has an address of this host.
         Optional<String> interfaceOf(InetAddress address);
 
@@ -28,7 +28,7 @@ public final class ReachableAddress {
         List<InetAddress> own();
     }
 
-    private static final class SystemRoutes implements Routes {
+    private static final class SystemRoutingTable implements RoutingTable {
         @Override
         public Optional<String> interfaceOf(InetAddress address) {
             return OwnAddresses.interfaceOf(address);
@@ -48,19 +48,19 @@ public final class ReachableAddress {
     private static final int IPV6_NETWORK_BYTES = 8;
 
     private final Supplier<List<InetAddress>> seeds;
-    private final Routes routes;
+    private final RoutingTable table;
     private InetAddress current;
 
     /// @param initial the address until [#find] is called
     /// @param seeds the currently known addresses of the hosts to join; may include this host's
     public ReachableAddress(InetAddress initial, Supplier<List<InetAddress>> seeds) {
-        this(initial, seeds, new SystemRoutes());
+        this(initial, seeds, new SystemRoutingTable());
     }
 
-    ReachableAddress(InetAddress initial, Supplier<List<InetAddress>> seeds, Routes routes) {
+    ReachableAddress(InetAddress initial, Supplier<List<InetAddress>> seeds, RoutingTable table) {
         this.current = initial;
         this.seeds = seeds;
-        this.routes = routes;
+        this.table = table;
     }
 
     /// Finds the current address. Keeps the last one while no other host can be reached.
@@ -76,7 +76,7 @@ public final class ReachableAddress {
         } else if (!localSeeds.isEmpty()) {
             choose(localSeeds);
         } else if (current.isLoopbackAddress() || !isOwn(current)) {
-            choose(routes.own());
+            choose(table.own());
         }
         return current;
     }
@@ -91,7 +91,7 @@ public final class ReachableAddress {
             List<InetAddress> remoteSeeds, List<InetAddress> localSeeds) {
         List<InetAddress> sources =
                 remoteSeeds.stream()
-                        .flatMap(address -> routes.sourceTo(address).stream())
+                        .flatMap(address -> table.sourceTo(address).stream())
                         .filter(address -> !address.isLoopbackAddress())
                         .distinct()
                         .toList();
@@ -113,10 +113,10 @@ public final class ReachableAddress {
     }
 
     private boolean shareInterface(InetAddress one, InetAddress other) {
-        return one.equals(other) || routes.interfaceOf(one).equals(routes.interfaceOf(other));
+        return one.equals(other) || table.interfaceOf(one).equals(table.interfaceOf(other));
     }
 
     private boolean isOwn(InetAddress address) {
-        return routes.interfaceOf(address).isPresent();
+        return table.interfaceOf(address).isPresent();
     }
 }

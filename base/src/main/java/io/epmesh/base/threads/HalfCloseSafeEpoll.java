@@ -42,7 +42,7 @@ final class HalfCloseSafeEpoll implements IoHandler {
         Registration registration =
                 new Registration(epoll.register(staleEvents.filter((EpollIoHandle) handle)));
         if (handle instanceof Channel.Unsafe socket) {
-            // The void promise is the only route from a handle to its channel.
+            // The void promise is the only reference from a handle to its channel.
             Channel channel = socket.voidPromise().channel();
             if (channel.config() instanceof DuplexChannelConfig config
                     && config.isAllowHalfClosure()) {

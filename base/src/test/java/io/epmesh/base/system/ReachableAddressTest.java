@@ -27,7 +27,7 @@ class ReachableAddressTest {
             new ReachableAddress(
                     LOOPBACK,
                     () -> known,
-                    new ReachableAddress.Routes() {
+                    new ReachableAddress.RoutingTable() {
                         @Override
                         public Optional<String> interfaceOf(InetAddress own) {
                             return Optional.ofNullable(interfaces.get(own));

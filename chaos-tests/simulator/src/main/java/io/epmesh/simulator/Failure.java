@@ -37,7 +37,7 @@ final class Failure {
                 .isPresent();
     }
 
-    /// The violation's message, with the stack trace if the core threw an exception.
+    /// The violation's message, with the stack trace if the replica threw an exception.
     static String brief(Violation violation) {
         String message = String.valueOf(violation.getMessage());
         Throwable bug = violation.getCause();

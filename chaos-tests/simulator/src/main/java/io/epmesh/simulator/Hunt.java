@@ -5,7 +5,7 @@ import io.epmesh.simulator.SeedRun.Recipe;
 import java.util.Optional;
 
 /// Runs seeds until one fails, and prints that seed. `bin/mutants` uses this to check that
-/// deliberate bugs in the gossip core are found. Exit code 0: a seed failed; 1: all passed.
+/// deliberate bugs in the replication are found. Exit code 0: a seed failed; 1: all passed.
 final class Hunt {
     private Hunt() {}
 

@@ -41,11 +41,11 @@ enum Invariant {
     /// A cut with a time limit ends on time on every peer.
     CUTS_END,
     /// Peers that have converged no longer send each other state.
-    QUIET,
+    NO_STATE_AT_REST,
     /// Messages do not multiply, as they would in a loop whose links duplicate them.
     NO_STORM,
     /// Once answers are prompt again, every peer's timeout multiplier returns to 1.
     HEALTHY,
-    /// The core throws no exception, and runs of one seed are equal.
+    /// The replica throws no exception, and runs of one seed are equal.
     NO_BUG
 }

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 final class LivenessOracle {
     private static final long EVERY = 250 * MILLI;
 
-    /// The protocol's times, restated so that a change of the core does not move the bounds.
+    /// The protocol's times, restated so that a change of the replica does not move the bounds.
     static final long PERIOD = 1_500 * MILLI;
 
     private static final long TIMEOUT = 500 * MILLI;

@@ -46,15 +46,15 @@ final class Plot {
                 HEIGHT);
         add(out, "<rect width=\"%d\" height=\"%d\" fill=\"white\"/>", WIDTH, HEIGHT);
         add(out, "<text x=\"%d\" y=\"20\" font-size=\"15\">%s</text>", LEFT, title);
-        for (double tick : x.ticks()) {
-            double at = x.at(tick);
+        for (double mark : x.marks()) {
+            double at = x.at(mark);
             rule(out, at, TOP, at, HEIGHT - BOTTOM);
-            label(out, at, HEIGHT - BOTTOM + 18, "middle", number(tick));
+            label(out, at, HEIGHT - BOTTOM + 18, "middle", number(mark));
         }
-        for (double tick : y.ticks()) {
-            double at = y.at(tick);
+        for (double mark : y.marks()) {
+            double at = y.at(mark);
             rule(out, LEFT, at, WIDTH - RIGHT, at);
-            label(out, LEFT - 6, at + 4, "end", number(tick));
+            label(out, LEFT - 6, at + 4, "end", number(mark));
         }
         label(out, (LEFT + WIDTH - RIGHT) / 2.0, HEIGHT - BOTTOM + 36, "middle", across);
         add(
@@ -142,12 +142,12 @@ final class Plot {
             return from + (to - from) * (Math.log10(value) - low) / (high - low);
         }
 
-        List<Double> ticks() {
-            List<Double> ticks = new ArrayList<>();
+        List<Double> marks() {
+            List<Double> marks = new ArrayList<>();
             for (int exponent = low; exponent <= high; exponent++) {
-                ticks.add(Math.pow(10, exponent));
+                marks.add(Math.pow(10, exponent));
             }
-            return ticks;
+            return marks;
         }
     }
 }

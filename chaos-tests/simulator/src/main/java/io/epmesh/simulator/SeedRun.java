@@ -21,7 +21,7 @@ final class SeedRun {
 
     /// The time allowed in liveness mode. It is longer, because in a star topology most
     /// anti-entropy messages go to unreachable peers.
-    private static final long CORE_CONVERGED_WITHIN = 60 * SECOND;
+    private static final long SUBSET_CONVERGED_WITHIN = 60 * SECOND;
 
     /// Size of large values in bytes. With these, the entries of one owner, or the puts of several
     /// writers, do not fit into one message.
@@ -120,7 +120,7 @@ final class SeedRun {
         mesh.run(schedule.length());
         return switch (recipe.mode()) {
             case SAFETY -> settleAll();
-            case LIVENESS -> settleCore();
+            case LIVENESS -> settleSubset();
         };
     }
 
@@ -141,7 +141,7 @@ final class SeedRun {
         settlement.checkPromises();
         settlement.checkNames();
         settlement.checkRules();
-        settlement.checkQuiet();
+        settlement.checkNoStateIsSent();
         settlement.checkRulesEnded();
         settlement.checkDisks();
         settlement.checkHealthy();
@@ -154,16 +154,16 @@ final class SeedRun {
 
     /// Liveness mode: checks that a random subset of the peers converges. The subset forms a star:
     /// each peer reaches the hub, and some reach others too.
-    private long settleCore() {
+    private long settleSubset() {
         nemesis.endAll();
-        List<SimulatedPeer> core = new ArrayList<>(mesh.peers);
+        List<SimulatedPeer> subset = new ArrayList<>(mesh.peers);
         List<SimulatedPeer> rest = new ArrayList<>();
         int size = 2 + random.nextInt(mesh.peers.size() - 2);
-        while (core.size() > size) {
-            rest.add(core.remove(random.nextInt(core.size())));
+        while (subset.size() > size) {
+            rest.add(subset.remove(random.nextInt(subset.size())));
         }
         for (SimulatedPeer peer : rest) {
-            if (peer.isRunning() && core.stream().noneMatch(one -> one.id().equals(peer.id()))) {
+            if (peer.isRunning() && subset.stream().noneMatch(one -> one.id().equals(peer.id()))) {
                 peer.unplug();
                 mesh.connectionsEnd();
             } else {
@@ -173,9 +173,9 @@ final class SeedRun {
                 peer.end();
             }
         }
-        SimulatedPeer hub = core.getFirst();
-        for (SimulatedPeer one : core) {
-            for (SimulatedPeer other : core) {
+        SimulatedPeer hub = subset.getFirst();
+        for (SimulatedPeer one : subset) {
+            for (SimulatedPeer other : subset) {
                 if (one != hub
                         && other != hub
                         && one.number < other.number
@@ -185,11 +185,11 @@ final class SeedRun {
                 }
             }
         }
-        core.stream()
+        subset.stream()
                 .filter(peer -> !peer.isRunning())
                 .forEach(peer -> mesh.start(peer, Users.description(peer)));
-        Settlement settlement = new Settlement(mesh, core);
-        long settled = settlement.await(CORE_CONVERGED_WITHIN);
+        Settlement settlement = new Settlement(mesh, subset);
+        long settled = settlement.await(SUBSET_CONVERGED_WITHIN);
         settlement.checkNames();
         settlement.checkRules();
         return settled;

@@ -18,11 +18,11 @@ import java.util.Set;
 /// Checks what must hold soon after the last fault, among peers that can reach each other.
 final class Settlement {
     private static final long POLL = 50 * MILLI;
-    private static final long QUIET = 3 * SECOND;
+    private static final long OBSERVATION = 3 * SECOND;
 
     /// The time after which the last messages of a lost host have arrived and the host has timed
     /// out.
-    private static final long UNDER_WAY = 5 * SECOND + QUIET;
+    private static final long UNDER_WAY = 5 * SECOND + OBSERVATION;
 
     /// An answer that a fault has delayed arrives this long after the fault at the latest.
     private static final long LATE_ANSWERS = 2_500 * MILLI;
@@ -178,13 +178,14 @@ final class Settlement {
     }
 
     /// Checks that nothing is left to repair: peers send only heartbeats, probes and summaries.
-    void checkQuiet() {
+    void checkNoStateIsSent() {
         mesh.run(UNDER_WAY);
         long before = mesh.network.traffic.stateMessages();
-        mesh.run(QUIET);
+        mesh.run(OBSERVATION);
         long sent = mesh.network.traffic.stateMessages() - before;
         if (sent > 0) {
-            throw new Violation(Invariant.QUIET, "equal peers sent %d state messages", sent);
+            throw new Violation(
+                    Invariant.NO_STATE_AT_REST, "equal peers sent %d state messages", sent);
         }
         if (!isSettled()) {
             throw new Violation(Invariant.CONVERGED, "no longer equal:%s", difference());

@@ -105,14 +105,14 @@ final class SimulatedConnections {
                             0,
                             () -> {
                                 if (from.isRunning()) {
-                                    mesh.step(from.peer, core -> event.accept(core, id));
+                                    mesh.step(from.peer, replica -> event.accept(replica, id));
                                 }
                             }));
         }
 
         void reportLoss() {
             report(Replica::unreachable);
-            report((core, id) -> core.disconnected(id, from.peer.gossipClock(mesh.now())));
+            report((replica, id) -> replica.disconnected(id, from.peer.gossipClock(mesh.now())));
         }
     }
 
@@ -341,6 +341,7 @@ final class SimulatedConnections {
         if (failure == Failure.UNREACHABLE) {
             link.report(Replica::unreachable);
         }
-        link.report((core, id) -> core.disconnected(id, link.from.peer.gossipClock(mesh.now())));
+        link.report(
+                (replica, id) -> replica.disconnected(id, link.from.peer.gossipClock(mesh.now())));
     }
 }

@@ -32,7 +32,7 @@ import java.util.function.Consumer;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
-/// Runs many production cores in one thread and in virtual time. The network loses, duplicates,
+/// Runs many production replicas in one thread and in virtual time. The network loses, duplicates,
 /// reorders, delays and blocks messages ([SimulatedNetwork]); the disks forget what was not synced
 /// ([SimulatedDisk]). Everything follows from the seed, and the oracles check each step at once.
 final class SimulatedMesh {
@@ -60,7 +60,7 @@ final class SimulatedMesh {
     /// The processor that all peers share. If empty, work takes no virtual time.
     Optional<SharedProcessor> processor = Optional.empty();
 
-    private final SplittableRandom cores;
+    private final SplittableRandom replicaRandom;
     private final SplittableRandom disks;
     private final SplittableRandom hints;
 
@@ -83,7 +83,7 @@ final class SimulatedMesh {
         this.isWatched = isWatched;
         Streams streams = new Streams(seed);
         network = new SimulatedNetwork(time, streams.of("network"));
-        cores = streams.of("cores");
+        replicaRandom = streams.of("cores"); // another name would change the run of every seed
         disks = streams.of("disks");
         hints = streams.of("hints");
         transport = new SimulatedTransport(this, streams.of("transport"), hasBooks);
@@ -108,7 +108,10 @@ final class SimulatedMesh {
         MeshAtRest rest = new MeshAtRest(identities.values(), mesh.now());
         identities.forEach((peer, identity) -> {
             Replica replica =
-                    rest.replica(identity, mesh.cores.split(), mesh.cores.nextLong(AT_REST));
+                    rest.replica(
+                            identity,
+                            mesh.replicaRandom.split(),
+                            mesh.replicaRandom.nextLong(AT_REST));
             mesh.begin(peer, identity, replica, HashTreePMap.empty());
         });
         return mesh;
@@ -144,14 +147,14 @@ final class SimulatedMesh {
                         identity.peer(),
                         identity.incarnation(),
                         restored,
-                        cores.split(),
+                        replicaRandom.split(),
                         peer.gossipClock(now()));
         begin(peer, identity, replica, entries);
     }
 
     private Identity nextIncarnation(SimulatedPeer peer) {
         long micros = EPOCH_MICROS + now() / 1_000 + peer.wallSkewMillis * 1_000;
-        return peer.disk.nextIncarnation(cores, micros);
+        return peer.disk.nextIncarnation(replicaRandom, micros);
     }
 
     private void begin(
@@ -169,7 +172,7 @@ final class SimulatedMesh {
                         isWatched),
                 entries);
         transport.started(peer);
-        step(peer, core -> core.own(entries));
+        step(peer, it -> it.own(entries));
     }
 
     /// kill -9 and a power failure: only part of what was not synced survives.
@@ -218,7 +221,7 @@ final class SimulatedMesh {
         }
     }
 
-    /// Ticks when the core asks for it, as the gossip thread does.
+    /// Ticks when the replica asks for it, as the gossip thread does.
     private void setTimer(SimulatedPeer peer) {
         long at = peer.tickAt;
         long run = peer.run();
@@ -238,7 +241,7 @@ final class SimulatedMesh {
         if (peer.tickAt > now()) {
             setTimer(peer);
         } else {
-            step(peer, core -> core.tick(peer.gossipClock(peer.tickAt), peer.gossipClock(now())));
+            step(peer, it -> it.tick(peer.gossipClock(peer.tickAt), peer.gossipClock(now())));
         }
     }
 
@@ -251,7 +254,7 @@ final class SimulatedMesh {
     void own(SimulatedPeer peer, PMap<Key, Bytes> entries) {
         if (peer.awake().isPresent()) {
             peer.own = entries;
-            step(peer, replica -> replica.own(entries));
+            step(peer, it -> it.own(entries));
         }
     }
 
@@ -271,10 +274,10 @@ final class SimulatedMesh {
         var _ = result.thenAccept(warned -> afterStep.add(() -> then.accept(warned)));
         step(
                 peer,
-                core ->
-                        core.statusQueries()
+                it ->
+                        it.statusQueries()
                                 .barrier()
-                                .await(() -> !core.hasCaughtUp(), result, peer.gossipClock(now())));
+                                .await(() -> !it.hasCaughtUp(), result, peer.gossipClock(now())));
     }
 
     /// Milliseconds since 1970 on a peer's clock.

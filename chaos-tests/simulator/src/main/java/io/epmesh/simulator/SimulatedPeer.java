@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
-/// One host of a [SimulatedMesh]: its disk, its clocks, and the production core while it runs.
+/// One host of a [SimulatedMesh]: its disk, its clocks, and the production replica while it runs.
 final class SimulatedPeer {
     /// Counted from 1.
     final int number;
@@ -64,7 +64,7 @@ final class SimulatedPeer {
         List<byte[]> speak(byte[] message);
     }
 
-    /// Whether the core has ever reported that another process uses this peer's id.
+    /// Whether the replica has ever reported that another process uses this peer's id.
     boolean identityTaken;
 
     private @Nullable Replica replica;
@@ -96,12 +96,12 @@ final class SimulatedPeer {
         return frozen;
     }
 
-    /// The core, if it runs and is not frozen.
+    /// The replica, if it runs and is not frozen.
     Optional<Replica> awake() {
         return frozen ? Optional.empty() : Optional.ofNullable(replica);
     }
 
-    /// The core, frozen or not.
+    /// The replica, frozen or not.
     Optional<Replica> running() {
         return Optional.ofNullable(replica);
     }
@@ -151,10 +151,10 @@ final class SimulatedPeer {
         return observer().shown();
     }
 
-    void begin(Identity next, Replica core, Observer watching, PMap<Key, Bytes> entries) {
+    void begin(Identity next, Replica started, Observer watching, PMap<Key, Bytes> entries) {
         before = identity;
         identity = next;
-        replica = core;
+        replica = started;
         observer = watching;
         own = entries;
         isUnplugged = false;

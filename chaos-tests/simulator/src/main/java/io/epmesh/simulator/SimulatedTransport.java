@@ -124,10 +124,10 @@ final class SimulatedTransport {
                 Optional<SimulatedPeer> host =
                         book == null
                                 ? Optional.ofNullable(newest.get(to.peer()))
-                                : book.route(to.peer()).map(it -> host(it.listens()));
+                                : book.findForSending(to.peer()).map(it -> host(it.listens()));
                 send(from, to.peer(), host, bytes, transmit);
             }
-            case Packet.ToVacantAddresses _ ->
+            case Packet.ToUnoccupied _ ->
                     (book == null
                                     ? anyUnknownHost(from)
                                     : book.dueAddresses().stream().map(this::host))
@@ -146,7 +146,7 @@ final class SimulatedTransport {
         host.ifPresent(to -> {
             if (to == from) {
                 // The packet is addressed to an id that this host had earlier.
-                from.running().ifPresent(core -> core.unreachable(id));
+                from.running().ifPresent(replica -> replica.unreachable(id));
             } else {
                 mesh.connections.send(from, to, id, bytes, () -> transmit.accept(to));
             }

@@ -32,11 +32,11 @@ final class Verification {
 
     /// Verifies every second from now on.
     void start() {
-        mesh.peers.forEach(this::look);
+        mesh.peers.forEach(this::verifyOrphans);
         mesh.time.after(EVERY, this::start);
     }
 
-    private void look(SimulatedPeer peer) {
+    private void verifyOrphans(SimulatedPeer peer) {
         if (peer.awake().isEmpty()) {
             return;
         }

@@ -2,7 +2,7 @@ package io.epmesh.simulator;
 
 import org.jspecify.annotations.Nullable;
 
-/// Thrown when a core breaks an invariant.
+/// Thrown when a replica breaks an invariant.
 final class Violation extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

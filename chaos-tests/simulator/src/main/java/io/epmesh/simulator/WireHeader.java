@@ -6,7 +6,7 @@ import io.epmesh.gossip.StateVersion;
 import java.nio.ByteBuffer;
 
 /// The header of every gossip message, as drawn in `docs/internals/gossip-protocol.md`. It is read
-/// without the core's own codec.
+/// without the replica's own codec.
 ///
 /// @param sender the peer that sent the message
 /// @param heartbeat the sender's newest heartbeat

@@ -1,3 +1,3 @@
-/// Runs many peers of the production core in one thread and in virtual time, under faults.
+/// Runs the production replicas of many peers in one thread and in virtual time, under faults.
 @org.jspecify.annotations.NullMarked
 package io.epmesh.simulator;

@@ -117,7 +117,7 @@ class BusyMeshTest {
 
         assertThat(mesh.alarms.count()).isZero();
         assertThat(mesh.peers.stream().flatMap(peer -> peer.running().stream()))
-                .allMatch(core -> core.membershipStatistics().suspicions() == 0);
+                .allMatch(replica -> replica.membershipStatistics().suspicions() == 0);
         assertAllKnowAll(mesh);
     }
 

@@ -209,7 +209,7 @@ final class Scenario {
     private String status(SimulatedPeer peer) {
         var result = new CompletableFuture<Map<PeerId, Optional<PeerReport>>>();
         long start = peer.gossipClock(mesh.now());
-        mesh.step(peer, core -> core.statusQueries().start(Reach.MESH, result, start));
+        mesh.step(peer, replica -> replica.statusQueries().start(Reach.MESH, result, start));
         mesh.run(StatusQueryProtocol.TIMEOUT_NANOS);
         peer.running()
                 .orElseThrow()

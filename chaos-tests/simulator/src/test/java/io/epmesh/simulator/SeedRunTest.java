@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A handful of seeds; `bin/simulate` runs thousands, and `bin/mutants` shows that faults in the
-/// core are found.
+/// replica are found.
 class SeedRunTest {
     @Tag("integration")
     @Test

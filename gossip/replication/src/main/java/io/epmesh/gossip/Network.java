@@ -35,9 +35,9 @@ public interface Network extends AutoCloseable {
     /// of the [#view] listens. Does nothing if no address is due for another attempt.
     ///
     /// @param message owned by the network from now on, must not be changed
-    void sendToVacantAddresses(byte[] message);
+    void sendToUnoccupied(byte[] message);
 
-    /// Sets the peers that count as running. [#sendToVacantAddresses] skips their addresses.
+    /// Sets the peers that count as running. [#sendToUnoccupied] skips their addresses.
     ///
     /// @param living without this peer
     default void view(Set<PeerId> living) {}

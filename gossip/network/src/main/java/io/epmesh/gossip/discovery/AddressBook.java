@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// Records where peers listen, and decides at which addresses to look for more peers. It does no
 /// I/O, so the simulator runs it too. Thread-safe: its monitor guards all fields.
 ///
-/// An address is *vacant* while no living member listens there. Vacant addresses are retried
+/// An address is *unoccupied* while no living member listens there. Such addresses are retried
 /// periodically. That joins a mesh, heals a partition of any length, and finds a host that was
 /// reinstalled. Each source of addresses (a seed list, a DNS name and so on) has its own budget of
 /// attempts in each round, which is one call of [#dueAddresses]. So a source full of dead entries
@@ -50,8 +50,8 @@ public final class AddressBook {
     private static final long MAX_PAUSE = TimeUnit.SECONDS.toNanos(6);
     private static final long RARE_PAUSE = TimeUnit.SECONDS.toNanos(60);
 
-    /// The backoff between attempts is the time that the address has been vacant, divided by this
-    /// number.
+    /// The backoff between attempts is the time that the address has been unoccupied, divided by
+    /// this number.
     private static final int PAUSE_SHARE = 8;
 
     /// A whole mesh tries the address of a lost member about as often as this many peers would.
@@ -71,7 +71,7 @@ public final class AddressBook {
     /// attempt. Alternating between the ports would double the time that a partition needs to heal.
     private static final int ATTEMPTS_PER_ALTERNATIVE = 3;
 
-    /// This peer's relation to the member that listened at an address that is now vacant.
+    /// This peer's relation to the member that listened at an address that is now unoccupied.
     private enum Role {
         /// This peer was sending to the member when the member was lost. Only a few peers have this
         /// role.
@@ -83,10 +83,10 @@ public final class AddressBook {
 
         /// This peer did not see a member go down at the address. It cannot leave the search to the
         /// peers that did, since they may have stopped.
-        LATECOMER
+        UNRELATED
     }
 
-    private static final class Vacancy {
+    private static final class Search {
         final InetSocketAddress address;
         final Role role;
 
@@ -98,10 +98,10 @@ public final class AddressBook {
         long due;
         long attempts;
 
-        /// When the address was last tried, or became vacant.
+        /// When the address was last tried, or became unoccupied.
         long triedAt;
 
-        Vacancy(InetSocketAddress address, Role role, long bystanderPause, long since, long due) {
+        Search(InetSocketAddress address, Role role, long bystanderPause, long since, long due) {
             this.address = address;
             this.role = role;
             this.bystanderPause = bystanderPause;
@@ -139,7 +139,7 @@ public final class AddressBook {
     /// For each known peer that has left the mesh, the incarnation that left.
     private final Map<PeerId, Long> departed = new HashMap<>();
 
-    private Map<InetSocketAddress, Vacancy> vacancies = new HashMap<>();
+    private Map<InetSocketAddress, Search> searches = new HashMap<>();
     private final Map<InetSocketAddress, InetSocketAddress> alternatives = new HashMap<>();
     private final Map<InetSocketAddress, Long> sentAt = new HashMap<>();
     private Set<InetSocketAddress> occupiedLastRound = Set.of();
@@ -286,7 +286,7 @@ public final class AddressBook {
 
     /// Returns where a peer's current incarnation listens, and records that a message is being sent
     /// there. See `Role.NEIGHBOUR`.
-    public synchronized Optional<Destination> route(PeerId peer) {
+    public synchronized Optional<Destination> findForSending(PeerId peer) {
         Optional<Destination> destination = find(peer);
         destination.ifPresent(it -> sentAt.put(it.listens(), nanoTime.getAsLong()));
         return destination;
@@ -322,7 +322,7 @@ public final class AddressBook {
 
     /// Replaces the addresses of a source.
     ///
-    /// @param addresses the most promising first; only the first 256 vacant ones are tried
+    /// @param addresses the most promising first; only the first 256 unoccupied ones are tried
     public synchronized void offer(String source, List<InetSocketAddress> addresses) {
         sources.put(source, List.copyOf(addresses));
     }
@@ -357,20 +357,20 @@ public final class AddressBook {
         long now = nanoTime.getAsLong();
         sentAt.values().removeIf(at -> now - at > RECENT);
         Set<InetSocketAddress> occupied = occupied();
-        Map<InetSocketAddress, Vacancy> before = vacancies;
-        vacancies = new HashMap<>();
+        Map<InetSocketAddress, Search> before = searches;
+        searches = new HashMap<>();
         List<InetSocketAddress> chosen = new ArrayList<>();
         for (List<InetSocketAddress> source : sources.values()) {
-            List<Vacancy> vacant =
+            List<Search> candidates =
                     source.stream()
                             .filter(it -> !occupied.contains(it))
                             .filter(it -> !occupied.contains(alternatives.getOrDefault(it, it)))
                             .limit(MAX_PER_SOURCE)
                             .map(this::likelier)
-                            .map(it -> vacancy(it, before, now, minPause(it) - MIN_PAUSE))
+                            .map(it -> searchAt(it, before, now, minPause(it) - MIN_PAUSE))
                             .toList();
             for (InetSocketAddress seed :
-                    choose(vacant, MAX_ATTEMPTS, it -> seedPause(it, now), now)) {
+                    choose(candidates, MAX_ATTEMPTS, it -> seedPause(it, now), now)) {
                 chosen.add(seed);
                 dueAlternative(seed).ifPresent(chosen::add);
             }
@@ -388,13 +388,13 @@ public final class AddressBook {
     /// The seed's alternative address, if it is to be tried with this attempt. It is first tried
     /// with the second attempt, since the first attempt usually succeeds.
     private Optional<InetSocketAddress> dueAlternative(InetSocketAddress seed) {
-        return Optional.ofNullable(vacancies.get(seed))
+        return Optional.ofNullable(searches.get(seed))
                 .filter(it -> it.attempts % ATTEMPTS_PER_ALTERNATIVE == 2)
                 .map(_ -> alternatives.get(seed));
     }
 
-    private long seedPause(Vacancy vacancy, long now) {
-        return Math.max(minPause(vacancy.address), pause(vacancy, MAX_PAUSE, now));
+    private long seedPause(Search search, long now) {
+        return Math.max(minPause(search.address), pause(search, MAX_PAUSE, now));
     }
 
     /// The minimum pause between attempts at a seed. For a seed that was a member, the pause grows
@@ -418,21 +418,21 @@ public final class AddressBook {
     }
 
     private List<InetSocketAddress> formerMembers(
-            Set<InetSocketAddress> occupied, Map<InetSocketAddress, Vacancy> before, long now) {
+            Set<InetSocketAddress> occupied, Map<InetSocketAddress, Search> before, long now) {
         int share = share();
-        List<Vacancy> vacant =
+        List<Search> candidates =
                 met.stream()
-                        .filter(it -> !occupied.contains(it) && !vacancies.containsKey(it))
-                        .map(it -> vacancy(it, before, now, (share(role(it)) - 1) * MIN_PAUSE))
+                        .filter(it -> !occupied.contains(it) && !searches.containsKey(it))
+                        .map(it -> searchAt(it, before, now, (share(role(it)) - 1) * MIN_PAUSE))
                         .sorted(Comparator.comparingLong(it -> it.since - now))
                         .toList()
                         .reversed();
-        List<Vacancy> lasting =
-                vacant.stream()
+        List<Search> lasting =
+                candidates.stream()
                         .filter(it -> living.isEmpty() || !withOtherKey.contains(it.address))
                         .limit(RETRIED_FOREVER)
                         .toList();
-        List<Vacancy> older = vacant.stream().filter(it -> !lasting.contains(it)).toList();
+        List<Search> older = candidates.stream().filter(it -> !lasting.contains(it)).toList();
         older.stream()
                 .filter(it -> now - it.since > FORGET_AFTER)
                 .forEach(it -> met.remove(it.address));
@@ -447,23 +447,23 @@ public final class AddressBook {
     /// Filters out the addresses whose search this peer leaves to other peers for now. A bystander
     /// still tries each address occasionally, since its path to the member may recover before the
     /// neighbours' paths do. In a small mesh or partition, all peers search.
-    private List<Vacancy> ours(List<Vacancy> vacant, long now) {
+    private List<Search> ours(List<Search> candidates, long now) {
         int share = share();
-        return vacant.stream()
+        return candidates.stream()
                 .filter(it -> share == 1 || now - it.triedAt >= share * it.bystanderPause)
                 .toList();
     }
 
-    private long lastingPause(Vacancy vacancy, long now) {
-        return share(vacancy.role) * pause(vacancy, MAX_PAUSE, now);
+    private long lastingPause(Search search, long now) {
+        return share(search.role) * pause(search, MAX_PAUSE, now);
     }
 
     /// Chooses the addresses to try now, and schedules their next attempts. Untried addresses come
     /// first, in list order, then the most overdue.
     private List<InetSocketAddress> choose(
-            List<Vacancy> vacant, int maxAttempts, ToLongFunction<Vacancy> maxPause, long now) {
-        List<Vacancy> due =
-                vacant.stream()
+            List<Search> candidates, int maxAttempts, ToLongFunction<Search> maxPause, long now) {
+        List<Search> due =
+                candidates.stream()
                         .filter(it -> now - it.due >= 0)
                         .distinct()
                         .sorted(
@@ -471,9 +471,9 @@ public final class AddressBook {
                                         it -> it.attempts > 0 ? it.due - now : Long.MIN_VALUE))
                         .toList();
         long retries = due.stream().filter(it -> it.attempts > 0).count();
-        List<Vacancy> chosen =
+        List<Search> chosen =
                 due.stream().limit(Math.min(1 + retries / DUE_PER_ATTEMPT, maxAttempts)).toList();
-        for (Vacancy each : chosen) {
+        for (Search each : chosen) {
             long pause = maxPause.applyAsLong(each);
             each.due = now + random.nextLong(pause / 2, pause);
             each.triedAt = now;
@@ -482,34 +482,30 @@ public final class AddressBook {
         return chosen.stream().map(it -> it.address).toList();
     }
 
-    /// Returns the address's vacancy from the previous round, or creates a vacancy whose first
-    /// attempt is due within `delay`.
-    private Vacancy vacancy(
-            InetSocketAddress address,
-            Map<InetSocketAddress, Vacancy> before,
-            long now,
-            long delay) {
-        Vacancy vacancy = before.computeIfAbsent(address, _ -> vacate(address, now, delay));
-        vacancies.put(address, vacancy);
-        return vacancy;
+    /// Continues the search at an address, or begins one whose first attempt is within `delay`.
+    private Search searchAt(
+            InetSocketAddress address, Map<InetSocketAddress, Search> known, long now, long delay) {
+        Search search = known.computeIfAbsent(address, _ -> newSearch(address, now, delay));
+        searches.put(address, search);
+        return search;
     }
 
-    private Vacancy vacate(InetSocketAddress address, long now, long delay) {
+    private Search newSearch(InetSocketAddress address, long now, long delay) {
         Role role = role(address);
         long bystanderPause =
                 role == Role.BYSTANDER ? random.nextLong(RARE_PAUSE / 2, RARE_PAUSE) : 0;
-        return new Vacancy(address, role, bystanderPause, now, now + random.nextLong(delay + 1));
+        return new Search(address, role, bystanderPause, now, now + random.nextLong(delay + 1));
     }
 
     private Role role(InetSocketAddress address) {
         if (!occupiedLastRound.contains(address)) {
-            return Role.LATECOMER;
+            return Role.UNRELATED;
         }
         return sentAt.containsKey(address) ? Role.NEIGHBOUR : Role.BYSTANDER;
     }
 
-    private static long pause(Vacancy vacancy, long longest, long now) {
-        return Math.clamp((now - vacancy.since) / PAUSE_SHARE, MIN_PAUSE, longest);
+    private static long pause(Search search, long longest, long now) {
+        return Math.clamp((now - search.since) / PAUSE_SHARE, MIN_PAUSE, longest);
     }
 
     private Set<InetSocketAddress> occupied() {

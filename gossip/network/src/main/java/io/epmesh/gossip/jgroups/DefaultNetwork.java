@@ -222,7 +222,7 @@ public final class DefaultNetwork implements MeshNetwork {
 
     @Override
     public void send(PeerId to, byte[] message) {
-        book.route(to)
+        book.findForSending(to)
                 .ifPresentOrElse(it -> transmit(PeerAddress.of(it), message), dropped::increment);
     }
 
@@ -233,7 +233,7 @@ public final class DefaultNetwork implements MeshNetwork {
     }
 
     @Override
-    public void sendToVacantAddresses(byte[] message) {
+    public void sendToUnoccupied(byte[] message) {
         if (joined != null) {
             book.dueAddresses().forEach(address -> transmit(new IpAddress(address), message));
         }

@@ -111,9 +111,9 @@ final class JGroupsStackNetwork implements MeshNetwork {
     }
 
     @Override
-    public void sendToVacantAddresses(byte[] message) {
+    public void sendToUnoccupied(byte[] message) {
         channel.ifPresent(it -> {
-            it.sendToVacant(search.book().living(), message);
+            it.sendToUnoccupied(search.book().living(), message);
             if (it.plan().dialsByItself()) {
                 List<InetSocketAddress> due = search.book().dueAddresses();
                 due.stream()

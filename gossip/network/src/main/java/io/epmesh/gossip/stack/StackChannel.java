@@ -54,7 +54,7 @@ import org.jgroups.util.Util;
 final class StackChannel implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(StackChannel.class.getName());
 
-    /// The maximum number of addresses that one call of [#sendToVacant] sends to.
+    /// The maximum number of addresses that one call of [#sendToUnoccupied] sends to.
     private static final int MAX_ATTEMPTS = 3;
 
     private final StackPlan plan;
@@ -239,13 +239,13 @@ final class StackChannel implements AutoCloseable {
     /// Sends to a few JGroups addresses that belong to no peer in `living`. Candidates come from
     /// the view and from the transport's address cache, since discovery fills the cache long before
     /// views merge, and even if they never merge.
-    void sendToVacant(Set<PeerId> living, byte[] message) {
-        Set<Address> vacant = new HashSet<>(group.view());
-        vacant.addAll(transport.getLogicalAddressCache().contents(true).keySet());
-        vacant.remove(own);
-        vacant.removeIf(this::hasLeft);
-        living.forEach(peer -> group.find(peer).ifPresent(vacant::remove));
-        List<Address> shuffled = new ArrayList<>(vacant);
+    void sendToUnoccupied(Set<PeerId> living, byte[] message) {
+        Set<Address> unoccupied = new HashSet<>(group.view());
+        unoccupied.addAll(transport.getLogicalAddressCache().contents(true).keySet());
+        unoccupied.remove(own);
+        unoccupied.removeIf(this::hasLeft);
+        living.forEach(peer -> group.find(peer).ifPresent(unoccupied::remove));
+        List<Address> shuffled = new ArrayList<>(unoccupied);
         Collections.shuffle(shuffled);
         shuffled.stream().limit(MAX_ATTEMPTS).forEach(it -> senders.send(it, message));
     }

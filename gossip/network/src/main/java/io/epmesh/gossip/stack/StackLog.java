@@ -29,7 +29,7 @@ final class StackLog extends Handler implements AutoCloseable {
     /// How long a plug-in's warning is reported. A plug-in logs nothing when its server recovers,
     /// so recovery shows only as a lack of warnings. JGroups' usual stacks run discovery at least
     /// every 45 s.
-    private static final Duration QUIET = Duration.ofMinutes(1);
+    private static final Duration WARNING_LIFETIME = Duration.ofMinutes(1);
 
     /// Matches text that is removed from messages: a final period, and the request options that
     /// `KUBE_PING` logs, which would push the reason beyond the length limit of a reported problem.
@@ -52,7 +52,7 @@ final class StackLog extends Handler implements AutoCloseable {
     }
 
     Optional<JoinProblem> lastWarning() {
-        return ofPlugin.filter(it -> nanos.getAsLong() - it.nanos() < QUIET.toNanos())
+        return ofPlugin.filter(it -> nanos.getAsLong() - it.nanos() < WARNING_LIFETIME.toNanos())
                 .map(Heard::problem)
                 .or(() -> lastWarning);
     }

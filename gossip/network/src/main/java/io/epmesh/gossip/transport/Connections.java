@@ -54,7 +54,7 @@ final class Connections implements Connection.Owner {
     private final LongSupplier nanoTime;
     private final PendingHellos pendingHellos;
     private final PeerWarnings warnings = new PeerWarnings();
-    private final Routes routes = new Routes();
+    private final TwoWayConnections twoWay = new TwoWayConnections();
     private final AnswerTimeout answerTimeout = new AnswerTimeout();
     private final RandomGenerator random = new SplittableRandom();
     private final DialBudget budget;
@@ -96,32 +96,32 @@ final class Connections implements Connection.Owner {
 
     /// Sends to a peer. A connection with an outdated key serves until its successor is open.
     void send(Destination to, byte[] frame) {
-        Optional<Connection> route = routes.to(to);
-        if (route.isEmpty() || isOutdated(route.get())) {
+        Optional<Connection> chosen = twoWay.to(to);
+        if (chosen.isEmpty() || isOutdated(chosen.get())) {
             Link link = link(to.listens());
             if (link.open == null || isOutdated(link.open)) {
                 dial(to.listens(), to);
             }
-            route = route.or(link::connection);
+            chosen = chosen.or(link::connection);
         }
-        reportObstacle(to, route);
-        route.ifPresent(it -> it.addressee = to);
-        route.ifPresentOrElse(it -> it.send(frame), () -> backlog.drop(frame));
+        reportObstacle(to, chosen);
+        chosen.ifPresent(it -> it.addressee = to);
+        chosen.ifPresentOrElse(it -> it.send(frame), () -> backlog.drop(frame));
     }
 
     /// Tells the listener if a frame cannot arrive now, because the peer is unreachable or the
     /// connection is still opening. After a handshake has timed out, further handshakes are not
     /// reported, since a frozen peer would otherwise count as connecting forever.
-    private void reportObstacle(Destination to, Optional<Connection> route) {
+    private void reportObstacle(Destination to, Optional<Connection> chosen) {
         boolean leadsToAnother =
-                route.flatMap(Connection::other)
+                chosen.flatMap(Connection::other)
                         .filter(it -> !it.peer().equals(to.peer()))
                         .isPresent();
-        if (leadsToAnother || route.filter(Connection::isUnacknowledged).isPresent()) {
+        if (leadsToAnother || chosen.filter(Connection::isUnacknowledged).isPresent()) {
             listener.unreachable(to.peer());
-        } else if (route.filter(Connection::isOpen).isEmpty()) {
+        } else if (chosen.filter(Connection::isOpen).isEmpty()) {
             Link.Failure failure = link(to.listens()).failure;
-            if (route.isEmpty() && failure == Link.Failure.UNREACHABLE) {
+            if (chosen.isEmpty() && failure == Link.Failure.UNREACHABLE) {
                 listener.unreachable(to.peer());
             } else if (failure != Link.Failure.SLOW) {
                 listener.connecting(to.peer());
@@ -131,11 +131,11 @@ final class Connections implements Connection.Owner {
 
     /// Sends to a peer without dialling.
     void sendIfConnected(Destination to, byte[] frame) {
-        Optional<Connection> route = routes.to(to);
-        if (route.isEmpty() || route.get().isUnacknowledged()) {
+        Optional<Connection> chosen = twoWay.to(to);
+        if (chosen.isEmpty() || chosen.get().isUnacknowledged()) {
             listener.unreachable(to.peer());
         }
-        route.ifPresentOrElse(it -> it.send(frame), () -> backlog.drop(frame));
+        chosen.ifPresentOrElse(it -> it.send(frame), () -> backlog.drop(frame));
     }
 
     /// Sends to any peer at an address. A load balancer may lead each connection to another peer,
@@ -295,7 +295,7 @@ final class Connections implements Connection.Owner {
     @Override
     public void helloReceived(Connection connection) {
         pendingHellos.remove(connection.channel());
-        routes.receivedOn(connection);
+        twoWay.receivedOn(connection);
         if (connection.dialled != null) {
             listener.answered(connection.dialled);
         } else if (connection.other().filter(it -> !it.peer().equals(hello.peer())).isPresent()
@@ -303,7 +303,7 @@ final class Connections implements Connection.Owner {
                 && firstCalledAt.stream().noneMatch(local.getAddress().getClass()::isInstance)) {
             firstCalledAt.add(local.getAddress());
         }
-        for (Connection sibling : routes.siblings(connection)) {
+        for (Connection sibling : twoWay.siblings(connection)) {
             if (isOutdated(sibling)) {
                 sibling.retire();
             } else if (isRedundant(connection, sibling)) {
@@ -322,13 +322,13 @@ final class Connections implements Connection.Owner {
 
     @Override
     public void received(Connection connection, byte[] frame) {
-        routes.receivedOn(connection);
+        twoWay.receivedOn(connection);
         listener.received(frame);
     }
 
     @Override
     public void retired(Connection connection) {
-        routes.remove(connection);
+        twoWay.remove(connection);
         if (connection.dialled != null) {
             link(connection.dialled).remove(connection);
             dialling.remove(connection);
@@ -352,7 +352,7 @@ final class Connections implements Connection.Owner {
             }
         }
         Destination peer = connection.addressee;
-        if (peer != null && !isSlow && routes.to(peer).isEmpty()) {
+        if (peer != null && !isSlow && twoWay.to(peer).isEmpty()) {
             listener.unreachable(peer.peer());
         }
         if (connection.step() != DialFailure.Step.CONNECT && reject(connection, cause)) {
@@ -360,8 +360,8 @@ final class Connections implements Connection.Owner {
         }
         if (peer == null) {
             connection.other().ifPresent(other -> listener.disconnected(other.peer()));
-        } else if (routes.to(peer).isPresent()) {
-            routes.to(peer).get().addressee = peer; // report when the remaining connection closes
+        } else if (twoWay.to(peer).isPresent()) {
+            twoWay.to(peer).get().addressee = peer; // report when the remaining connection closes
         } else if (cause instanceof ConnectException
                 && !(cause instanceof ConnectTimeoutException)) {
             listener.connectionRefused(peer);
@@ -402,7 +402,7 @@ final class Connections implements Connection.Owner {
     private void reopen(Destination peer) {
         Runnable attempt =
                 () -> {
-                    if (link(peer.listens()).connection().isEmpty() && routes.to(peer).isEmpty()) {
+                    if (link(peer.listens()).connection().isEmpty() && twoWay.to(peer).isEmpty()) {
                         link(peer.listens()).backoff.reset();
                         dial(peer.listens(), peer);
                     }

@@ -277,7 +277,7 @@ class AddressBookTest {
     @Test
     void dueAddresses_lostNeighbourInALargeMesh_isTriedEveryTenSeconds() {
         meetAmong(800);
-        assertThat(book.route(ONE)).contains(new Destination(ONE, 1, A));
+        assertThat(book.findForSending(ONE)).contains(new Destination(ONE, 1, A));
         book.view(members(800));
         for (int i = 0; i < 100; i++) {
             assertThat(tried(10)).contains(A);
@@ -287,7 +287,7 @@ class AddressBookTest {
     @Test
     void dueAddresses_lostMemberThatWasNotANeighbourLately_isTriedLateAndRarely() {
         meetAmong(24);
-        assertThat(book.route(ONE)).isPresent();
+        assertThat(book.findForSending(ONE)).isPresent();
         tried(60);
         book.view(members(24));
         assertThat(tried(90)).isEmpty();

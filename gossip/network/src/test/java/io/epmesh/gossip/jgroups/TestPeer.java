@@ -87,7 +87,7 @@ final class TestPeer implements Network.Listener, AutoCloseable {
         met.values().forEach(it -> text.append(',').append(it.line()));
         byte[] hello = text.toString().getBytes(StandardCharsets.UTF_8);
         network.view(met.keySet());
-        network.sendToVacantAddresses(hello.clone());
+        network.sendToUnoccupied(hello.clone());
         known.forEach(each -> network.send(each, hello.clone()));
         Set<PeerId> now = new HashSet<>(met.keySet());
         now.add(id);

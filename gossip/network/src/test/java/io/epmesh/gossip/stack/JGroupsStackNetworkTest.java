@@ -237,7 +237,7 @@ class JGroupsStackNetworkTest {
         try (StackPeer peer = new StackPeer(stack, Optional.of(key), seed)) {
             Waits.await().until(peer.network::report, it -> it.stack().isPresent());
 
-            peer.network.sendToVacantAddresses(new byte[1]);
+            peer.network.sendToUnoccupied(new byte[1]);
             peer.network.send(new PeerId(9, 9), new byte[1]);
             assertThat(peer.network.report().stack().orElseThrow().protocols()).contains("Stuck");
             assertThat(peer.view()).isEmpty();

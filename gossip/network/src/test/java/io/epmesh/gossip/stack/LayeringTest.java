@@ -94,7 +94,7 @@ class LayeringTest {
     }
 
     @Test
-    void netty_inTheCore_isNotUsed() {
+    void netty_inReplication_isNotUsed() {
         noClasses()
                 .that()
                 .resideOutsideOfPackages(

@@ -154,7 +154,7 @@ class StackRecoveryTest {
     private static void awaitContact(StackPeer from, StackPeer to) {
         Waits.await()
                 .until(() -> {
-                    from.network.sendToVacantAddresses(new byte[1]);
+                    from.network.sendToUnoccupied(new byte[1]);
                     to.network.send(from.id, new byte[1]);
                     return from.received.get() > 0;
                 });

@@ -96,7 +96,7 @@ class ViewMergeTest {
     }
 
     private static void greet(StackPeer from, StackPeer to) {
-        from.network.sendToVacantAddresses(new byte[1]);
+        from.network.sendToUnoccupied(new byte[1]);
         from.network.send(to.id, new byte[1]);
     }
 

@@ -73,8 +73,8 @@ final class ProbeSchedule {
     /// When the next probe is due. Urgent probes shorten the interval only while this peer is
     /// healthy: if answers are late already, more probes would delay them further.
     long dueAt() {
-        boolean hurries = health.multiplier() == 1 && !urgent().isEmpty();
-        return probedAt + (hurries ? URGENT_NANOS : PERIOD_NANOS);
+        boolean isSooner = health.multiplier() == 1 && !urgent().isEmpty();
+        return probedAt + (isSooner ? URGENT_NANOS : PERIOD_NANOS);
     }
 
     private List<PeerId> urgent() {
@@ -92,8 +92,8 @@ final class ProbeSchedule {
             boolean isOurs = isAnyFailing || neighbours.choice().adjacent().contains(id);
             return (isOurs && last < lossAt) || (isAnyFailing && last < failingSince);
         }
-        boolean isQuiet = neighbours.hasDependents() && probedAt - last > 2 * PERIOD_NANOS;
-        return isQuiet || last < failingSince;
+        boolean isOverdue = neighbours.hasDependents() && probedAt - last > 2 * PERIOD_NANOS;
+        return isOverdue || last < failingSince;
     }
 
     private long exchangedAt(PeerId id) {

@@ -41,9 +41,9 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.pcollections.PMap;
 
-/// Runs the replication of one peer. The thread `gossip` owns the [Replica] (the core), feeds it
-/// events from one bounded queue, and performs the I/O that it asks for. Any thread may call any
-/// method; only [#close] and [#awaitJournal] wait for network or disk.
+/// Runs the replication of one peer. The thread `gossip` owns the [Replica], feeds it events from
+/// one bounded queue, and performs the I/O that it asks for. Any thread may call any method; only
+/// [#close] and [#awaitJournal] wait for network or disk.
 public final class Gossip implements AutoCloseable {
     /// Receives events, usually on the gossip thread. Must return quickly and never block.
     public interface Listener {
@@ -59,7 +59,7 @@ public final class Gossip implements AutoCloseable {
         /// @param wasForgotten whether the second reason applies
         void identityTaken(boolean wasForgotten);
 
-        /// A bug has stopped the core or the journal.
+        /// A bug has stopped the replica or the journal.
         void failed(Throwable bug);
     }
 
@@ -201,7 +201,8 @@ public final class Gossip implements AutoCloseable {
         BooleanSupplier expectsOthers =
                 () -> !(hasCaughtUp || isOnlySeed()) || missesMembers.getAsBoolean();
         inbox.request(
-                (core, now) -> core.statusQueries().barrier().await(expectsOthers, answer, now),
+                (replica, now) ->
+                        replica.statusQueries().barrier().await(expectsOthers, answer, now),
                 reason -> answer.completeExceptionally(new UnavailableException(reason)));
         return answer;
     }
@@ -239,9 +240,9 @@ public final class Gossip implements AutoCloseable {
                 new Writes.Request(tickets.incrementAndGet(), System.currentTimeMillis(), changes);
         offer(
                 answer,
-                (core, _) -> {
+                (replica, _) -> {
                     writes.put(request.ticket(), answer);
-                    core.write(request);
+                    replica.write(request);
                 });
         return answer;
     }
@@ -261,7 +262,7 @@ public final class Gossip implements AutoCloseable {
     /// @param peer the owner
     public CompletionStage<WriteOutcome> forget(PeerId peer) {
         CompletableFuture<WriteOutcome> answer = new CompletableFuture<>();
-        offer(answer, (core, now) -> answer.complete(core.forget(peer, now)));
+        offer(answer, (replica, now) -> answer.complete(replica.forget(peer, now)));
         return answer;
     }
 
@@ -275,7 +276,8 @@ public final class Gossip implements AutoCloseable {
         CompletableFuture<WriteOutcome> answer = new CompletableFuture<>();
         offer(
                 answer,
-                (core, now) -> answer.complete(core.forget(peer, incarnation, description, now)));
+                (replica, now) ->
+                        answer.complete(replica.forget(peer, incarnation, description, now)));
         return answer;
     }
 
@@ -283,7 +285,7 @@ public final class Gossip implements AutoCloseable {
     /// nothing.
     public CompletionStage<WriteOutcome> checkForget(PeerId peer) {
         CompletableFuture<WriteOutcome> answer = new CompletableFuture<>();
-        offer(answer, (core, _) -> answer.complete(core.checkForget(peer)));
+        offer(answer, (replica, _) -> answer.complete(replica.checkForget(peer)));
         return answer;
     }
 
@@ -292,8 +294,8 @@ public final class Gossip implements AutoCloseable {
         CompletableFuture<WriteOutcome> answer = new CompletableFuture<>();
         offer(
                 answer,
-                (core, _) -> {
-                    core.leave();
+                (replica, _) -> {
+                    replica.leave();
                     answer.complete(new WriteOutcome.Done());
                 });
         return answer;
@@ -306,8 +308,8 @@ public final class Gossip implements AutoCloseable {
     /// @param checkResults the result for each entry that was checked
     public void publishVerification(
             PeerId owner, Heartbeat seen, PMap<Key, EntryCheckResult> checkResults) {
-        inbox.offer((core, _) ->
-                core.publishVerification(owner, seen, checkResults)); // checks repeat, so may drop
+        // A full queue may drop the results, because checks are repeated.
+        inbox.offer((replica, _) -> replica.publishVerification(owner, seen, checkResults));
     }
 
     /// Asks other living peers for their status. Each call sends messages, so the caller must limit
@@ -319,7 +321,7 @@ public final class Gossip implements AutoCloseable {
     public CompletionStage<Map<PeerId, Optional<PeerReport>>> statuses(Reach reach) {
         CompletableFuture<Map<PeerId, Optional<PeerReport>>> answer = new CompletableFuture<>();
         inbox.request(
-                (core, now) -> core.statusQueries().start(reach, answer, now),
+                (replica, now) -> replica.statusQueries().start(reach, answer, now),
                 reason -> answer.completeExceptionally(new UnavailableException(reason)));
         return answer;
     }
@@ -425,8 +427,7 @@ public final class Gossip implements AutoCloseable {
                 case Packet.To to -> network.send(to.peer(), to.bytes().unsafeArray());
                 case Packet.ToIncarnation to ->
                         network.send(to.peer(), to.incarnation(), to.bytes().unsafeArray());
-                case Packet.ToVacantAddresses to ->
-                        network.sendToVacantAddresses(to.bytes().unsafeArray());
+                case Packet.ToUnoccupied to -> network.sendToUnoccupied(to.bytes().unsafeArray());
             }
         }
     }
@@ -458,17 +459,17 @@ public final class Gossip implements AutoCloseable {
     private final class Disk implements JournalWriter.Listener {
         @Override
         public void durable(long batch) {
-            inbox.put((core, _) -> core.durable(batch));
+            inbox.put((replica, _) -> replica.durable(batch));
         }
 
         @Override
         public void refused(long batch, String reason) {
-            inbox.put((core, _) -> core.refused(batch, reason));
+            inbox.put((replica, _) -> replica.refused(batch, reason));
         }
 
         @Override
         public void failed(long batch, String reason) {
-            inbox.put((core, _) -> core.failed(batch, reason));
+            inbox.put((replica, _) -> replica.failed(batch, reason));
         }
 
         @Override

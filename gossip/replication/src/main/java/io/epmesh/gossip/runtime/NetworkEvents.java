@@ -16,7 +16,7 @@ final class NetworkEvents implements Network.Listener {
 
     @Override
     public void listening() {
-        inbox.offer((core, _) -> core.listening());
+        inbox.offer((replica, _) -> replica.listening());
     }
 
     @Override
@@ -27,26 +27,26 @@ final class NetworkEvents implements Network.Listener {
 
     @Override
     public void discoveryRequested(PeerId peer) {
-        inbox.offer((core, now) -> core.discoveryRequested(peer, now));
+        inbox.offer((replica, now) -> replica.discoveryRequested(peer, now));
     }
 
     @Override
     public void connecting(PeerId peer) {
-        inbox.offer((core, _) -> core.connecting(peer));
+        inbox.offer((replica, _) -> replica.connecting(peer));
     }
 
     @Override
     public void unreachable(PeerId peer) {
-        inbox.offer((core, _) -> core.unreachable(peer));
+        inbox.offer((replica, _) -> replica.unreachable(peer));
     }
 
     @Override
     public void disconnected(PeerId peer) {
-        inbox.offer((core, now) -> core.disconnected(peer, now));
+        inbox.offer((replica, now) -> replica.disconnected(peer, now));
     }
 
     @Override
     public void connectionRefused(PeerId peer, long incarnation) {
-        inbox.offer((core, now) -> core.connectionRefused(peer, incarnation, now));
+        inbox.offer((replica, now) -> replica.connectionRefused(peer, incarnation, now));
     }
 }

@@ -22,7 +22,7 @@ public final class Outbox {
     private final Predicate<PeerId> acceptsBundles;
     private final Map<PeerId, List<Message>> pending = new LinkedHashMap<>();
     private final Map<Header, Message> replies = new LinkedHashMap<>();
-    private Optional<Message> toVacantAddresses = Optional.empty();
+    private Optional<Message> toUnoccupied = Optional.empty();
 
     /// @param acceptsBundles whether a peer is known to speak version 2
     public Outbox(Parts parts, Supplier<Header> header, Predicate<PeerId> acceptsBundles) {
@@ -43,7 +43,7 @@ public final class Outbox {
 
     /// Sends to an unknown peer, at an address that the network picks.
     public void seek(Message message) {
-        toVacantAddresses = Optional.of(message);
+        toUnoccupied = Optional.of(message);
     }
 
     public List<Packet> drain() {
@@ -57,8 +57,7 @@ public final class Outbox {
                 messages.forEach(message -> pack(message, from, address, packets));
             }
         });
-        toVacantAddresses.ifPresent(
-                message -> pack(message, from, Packet.ToVacantAddresses::new, packets));
+        toUnoccupied.ifPresent(message -> pack(message, from, Packet.ToUnoccupied::new, packets));
         replies.forEach((to, message) -> {
             long incarnation = to.heartbeat().incarnation();
             pack(
@@ -69,7 +68,7 @@ public final class Outbox {
         });
         replies.clear();
         pending.clear();
-        toVacantAddresses = Optional.empty();
+        toUnoccupied = Optional.empty();
         return packets;
     }
 

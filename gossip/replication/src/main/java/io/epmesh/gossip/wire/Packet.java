@@ -11,7 +11,7 @@ public sealed interface Packet {
     record To(PeerId peer, Bytes bytes) implements Packet {}
 
     /// A message to an address where an unknown peer may be, if the network has one.
-    record ToVacantAddresses(Bytes bytes) implements Packet {}
+    record ToUnoccupied(Bytes bytes) implements Packet {}
 
     /// A message to one incarnation of a peer, even if a later one is known.
     record ToIncarnation(PeerId peer, long incarnation, Bytes bytes) implements Packet {}

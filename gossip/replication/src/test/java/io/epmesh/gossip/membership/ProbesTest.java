@@ -52,7 +52,7 @@ class ProbesTest extends MembershipFixture {
     }
 
     @Test
-    void quietDependents_oneDueInEachPeriod_doNotDelayTheDeathOfANeighbour() {
+    void silentDependents_oneDueInEachPeriod_doNotDelayTheDeathOfANeighbour() {
         for (int i = 0; i < 3; i++) {
             PeerId dependent = new PeerId(1, i);
             meet(dependent);
@@ -87,7 +87,7 @@ class ProbesTest extends MembershipFixture {
     }
 
     @Test
-    void slowMember_causesNoIndirectProbeAndNoHurry_andIsSuspectedLate() {
+    void slowMember_causesNoIndirectProbeAndNoEarlierProbe_andIsSuspectedLate() {
         slow.add(A);
         membership.probe(A, now);
 

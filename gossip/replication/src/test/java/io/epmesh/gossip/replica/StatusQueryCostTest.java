@@ -198,7 +198,7 @@ class StatusQueryCostTest {
                 switch (packet) {
                     case Packet.To it -> deliver(from, it.peer(), it.bytes().toArray());
                     case Packet.ToIncarnation it -> deliver(from, it.peer(), it.bytes().toArray());
-                    case Packet.ToVacantAddresses _ -> {}
+                    case Packet.ToUnoccupied _ -> {}
                 }
             }
         }

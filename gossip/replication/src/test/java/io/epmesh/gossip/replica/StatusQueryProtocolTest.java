@@ -79,14 +79,14 @@ class StatusQueryProtocolTest {
     /// gossip thread.
     @Test
     void statusQuery_ofManyPeers_readsOwnVitalsOnce() {
-        AtomicInteger looks = new AtomicInteger();
+        AtomicInteger readings = new AtomicInteger();
         Replica asker =
                 new Replica(
                         new Owners(A, 1),
                         Mappings.EMPTY,
                         new SplittableRandom(1),
                         0,
-                        () -> new Vitals(1, looks.incrementAndGet(), 1));
+                        () -> new Vitals(1, readings.incrementAndGet(), 1));
         start(asker, Reach.MESH);
         for (int i = 2; i < 50; i++) {
             Summary answer =
@@ -99,7 +99,7 @@ class StatusQueryProtocolTest {
             asker.received(MessageCodec.encode(from, answer), now);
         }
         statuses(asker);
-        assertThat(looks).hasValue(1);
+        assertThat(readings).hasValue(1);
     }
 
     @Test

@@ -58,7 +58,7 @@ final class MemoryNetworks {
         }
 
         @Override
-        public void sendToVacantAddresses(byte[] message) {
+        public void sendToUnoccupied(byte[] message) {
             deliver(_ -> true, message);
         }
 

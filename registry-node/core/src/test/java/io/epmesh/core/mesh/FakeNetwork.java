@@ -20,8 +20,8 @@ public final class FakeNetwork implements Network {
     }
 
     @Override
-    public void sendToVacantAddresses(byte[] message) {
-        calls.add("sendToVacantAddresses");
+    public void sendToUnoccupied(byte[] message) {
+        calls.add("sendToUnoccupied");
     }
 
     @Override

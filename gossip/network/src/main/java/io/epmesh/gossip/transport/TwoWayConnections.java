@@ -13,31 +13,31 @@ import java.util.Optional;
 /// connection on which it last received, so both settle on one connection without negotiating, and
 /// the idle timeout closes the other. For the same reason a new connection replaces a connection
 /// that died unnoticed.
-final class Routes {
+final class TwoWayConnections {
     private record PeerIncarnation(PeerId peer, long incarnation) {}
 
     /// Invariant: no list is empty, and each ends with the connection on which data arrived most
     /// recently.
-    private final Map<PeerIncarnation, List<Connection>> routes = new HashMap<>();
+    private final Map<PeerIncarnation, List<Connection>> byPeer = new HashMap<>();
 
     /// The connection on which to send to a peer.
     Optional<Connection> to(Destination peer) {
-        return Optional.ofNullable(routes.get(new PeerIncarnation(peer.peer(), peer.incarnation())))
+        return Optional.ofNullable(byPeer.get(new PeerIncarnation(peer.peer(), peer.incarnation())))
                 .map(List::getLast);
     }
 
     /// The other connections to the same peer.
     List<Connection> siblings(Connection connection) {
-        return remote(connection).map(routes::get).orElse(List.of()).stream()
+        return remote(connection).map(byPeer::get).orElse(List.of()).stream()
                 .filter(each -> !each.equals(connection))
                 .toList();
     }
 
-    /// Makes a connection the preferred route to its peer, because data has arrived on it.
+    /// Makes a connection the preferred one to its peer, because data has arrived on it.
     void receivedOn(Connection connection) {
         if (connection.isTwoWay() && connection.isOpen()) {
             List<Connection> all =
-                    routes.computeIfAbsent(
+                    byPeer.computeIfAbsent(
                             remote(connection).orElseThrow(), _ -> new ArrayList<>(2));
             all.remove(connection);
             all.add(connection);
@@ -47,7 +47,7 @@ final class Routes {
     void remove(Connection connection) {
         remote(connection)
                 .ifPresent(remote ->
-                        routes.computeIfPresent(
+                        byPeer.computeIfPresent(
                                 remote,
                                 (_, all) -> {
                                     all.remove(connection);
