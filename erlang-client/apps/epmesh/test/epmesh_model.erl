@@ -551,7 +551,7 @@ decided(
     ],
     Results = #{timeout => 90000, nodes => maps:from_list(Missing), reset => []},
     later(rand:uniform(50), {reconnect, Node, {checked, Results}}, W);
-decided(hurry, _Node, W) ->
+decided(check_soon, _Node, W) ->
     W.
 
 dial(End, #world{cut = rule} = W) ->

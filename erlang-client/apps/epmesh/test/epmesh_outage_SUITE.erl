@@ -83,9 +83,9 @@ outages(Config, LookUp, Notice) ->
 %% Shortens the ping timeout until all nodes have noticed the stopped peer. It is then restored, so
 %% that a slow machine cannot cause further timeouts.
 notice_the_hang(Nodes) ->
-    Pings = #{ping => ?SHORT, hurried_ping => ?SHORT},
+    Pings = #{ping => ?SHORT, urgent_ping => ?SHORT},
     [epmesh_world:set_timeouts(Node, Pings) || Node <- Nodes],
-    [epmesh_world:call(Node, {epmesh_session, hurry, []}) || Node <- Nodes],
+    [epmesh_world:call(Node, {epmesh_session, check_soon, []}) || Node <- Nodes],
     [epmesh_world:until(fun() -> link_of(Node) =/= up end) || Node <- Nodes],
     [epmesh_world:set_timeouts(Node, #{}) || Node <- Nodes].
 

@@ -107,6 +107,6 @@ minute(Now, {[Effect | Others], State}, Answer) ->
         case Effect of
             {dial, Id} -> epmesh_redial_schedule:step({dialled, Id, Answer(Id)}, Now, State);
             {check_liveness, _} -> epmesh_redial_schedule:step({checked, nothing()}, Now, State);
-            hurry -> {[], State}
+            check_soon -> {[], State}
         end,
     [{Now, Effect} | minute(Now, {Others ++ More, Next}, Answer)].

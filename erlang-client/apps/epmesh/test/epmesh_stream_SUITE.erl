@@ -86,7 +86,7 @@ init_per_testcase(Case, Config) when
 %% Short ping timeouts are safe here: a spurious timeout only renews a session, as the case does
 %% anyway.
 init_per_testcase(network_resetOrSilent_isUnnoticed, Config) ->
-    [{deadlines, #{ping => 3000, hurried_ping => 3000}} | Config];
+    [{deadlines, #{ping => 3000, urgent_ping => 3000}} | Config];
 init_per_testcase(_Case, Config) ->
     [{deadlines, #{}} | Config].
 

@@ -49,13 +49,13 @@ default(connect) -> {limit, 1000};
 default(welcome) -> {limit, 2000};
 %% A peer that sends nothing from one ping to the next counts as hanging.
 default(ping) -> {limit, 5000};
-%% Replaces `ping` while a stream is silent. The first ping is then sent after hurried_retry.
-default(hurried_ping) -> {limit, 3000};
+%% Replaces `ping` while a stream is silent. The first ping is then sent after urgent_retry.
+default(urgent_ping) -> {limit, 3000};
 %% The interval between attempts to connect to the peer. It doubles from first to last.
 default(first_retry) -> {pause, 50};
 default(last_retry) -> {pause, 2000};
 %% The longest retry interval while a stream waits. Attempts on a closed port put no load on a peer.
-default(hurried_retry) -> {pause, 100};
+default(urgent_retry) -> {pause, 100};
 %% Timeout for a request to the peer during connection setup, which can continue without the answer.
 default(ask) -> {limit, 1000};
 %% Timeout for asking the other peers of a list, if the session's own is late or lacks a name.

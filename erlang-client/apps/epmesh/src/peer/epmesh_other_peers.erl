@@ -16,7 +16,7 @@ lookup(Node, {error, Late} = Answer) when Late =:= timeout; Late =:= closed ->
     %% connection can make `global` disconnect the node. So all peers are asked now.
     case epmesh_connector:peers() of
         {ok, [_, _ | _] = Peers} ->
-            ok = epmesh_session:hurry(),
+            ok = epmesh_session:check_soon(),
             Ask = fun(Peer) ->
                 epmesh_exchange:ask_at(Peer, {lookup, Node}, fun any_peer/1, ms(other_peers))
             end,

@@ -10,7 +10,7 @@
 -behaviour(gen_server).
 
 -export([start_link/0, request/2, request_async/2, announce/0, retry/0, reconnect/0, info/0]).
--export([subscribe/1, unsubscribe/1, has_joined/0, hurry/0, is_responsive/0]).
+-export([subscribe/1, unsubscribe/1, has_joined/0, check_soon/0, is_responsive/0]).
 -export([use_own/1, move_to/1]).
 -export([init/1, handle_continue/2, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
@@ -110,9 +110,9 @@ retry() ->
 
 %% Shortens the ping and retry timers. Called while a node-to-node connection waits for the peer, so
 %% that the session quickly notices that the peer is gone or back.
--spec hurry() -> ok.
-hurry() ->
-    gen_server:cast(?MODULE, hurry).
+-spec check_soon() -> ok.
+check_soon() ->
+    gen_server:cast(?MODULE, check_soon).
 
 %% Closes the session and opens a new one. Pending requests fail, and the node registers again.
 -spec reconnect() -> ok.
@@ -211,15 +211,15 @@ handle_cast(announce, State) ->
     {noreply, announce(State)};
 handle_cast(retry, #state{link = {down, _}} = State) ->
     {noreply, connect(State#state{retry_ms = ms(first_retry)})};
-handle_cast(hurry, #state{link = {down, _}} = State) ->
-    {noreply, shorten_timer(ms(hurried_retry), connect, State)};
-handle_cast(hurry, #state{link = {up, _}, heard = true} = State) ->
-    {noreply, shorten_timer(ms(hurried_retry), ping, State)};
-handle_cast(hurry, #state{link = {up, _}} = State) ->
-    {noreply, shorten_timer(ms(hurried_ping), ping, State)};
+handle_cast(check_soon, #state{link = {down, _}} = State) ->
+    {noreply, shorten_timer(ms(urgent_retry), connect, State)};
+handle_cast(check_soon, #state{link = {up, _}, heard = true} = State) ->
+    {noreply, shorten_timer(ms(urgent_retry), ping, State)};
+handle_cast(check_soon, #state{link = {up, _}} = State) ->
+    {noreply, shorten_timer(ms(urgent_ping), ping, State)};
 handle_cast(reconnect, #state{link = {up, _}} = State) ->
     {noreply, fail(closed, State)};
-handle_cast(Cast, State) when Cast =:= retry; Cast =:= hurry; Cast =:= reconnect ->
+handle_cast(Cast, State) when Cast =:= retry; Cast =:= check_soon; Cast =:= reconnect ->
     {noreply, State}.
 
 handle_info({tcp, Socket, Data}, #state{link = {_, Socket}, received = Before} = State) ->
@@ -415,7 +415,7 @@ fail(Cause, #state{link = {Was, Socket}, requests = Requests, retry_ms = Ms} = S
     },
     announce(case Reason of
         plain_epmd -> start_timer(ms(plain_retry), probe_epmd, forget_later(Down));
-        _ -> start_timer(hurried(Ms), connect, Down#state{retry_ms = min(2 * Ms, ms(last_retry))})
+        _ -> start_timer(retry_in(Ms), connect, Down#state{retry_ms = min(2 * Ms, ms(last_retry))})
     end).
 
 %% A refusal is a missing permission, which would otherwise show only when the other peers fail.
@@ -432,9 +432,9 @@ report_skipped({not_allowed, Text}) ->
 report_skipped(_Outage) ->
     ok.
 
-hurried(RetryMs) ->
+retry_in(RetryMs) ->
     case epmesh_streams_api:are_waiting() of
-        true -> min(RetryMs, ms(hurried_retry));
+        true -> min(RetryMs, ms(urgent_retry));
         false -> RetryMs
     end.
 

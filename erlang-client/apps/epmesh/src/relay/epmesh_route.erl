@@ -53,7 +53,7 @@ choose({outage, Whose, Route}, Node, Family, Take, HasTime) ->
     Peer = peer(Whose, Node),
     case HasTime andalso epmesh_streams_api:awaits(Peer) of
         true ->
-            _ = Whose =:= own andalso epmesh_session:hurry(),
+            _ = Whose =:= own andalso epmesh_session:check_soon(),
             again;
         false ->
             ok = epmesh_streams_api:give_up(Peer),

@@ -191,8 +191,8 @@ wake_at(Ms) -> erlang:start_timer(Ms, self(), wake, [{abs, true}]).
 execute({check_liveness, Request}, State) ->
     {_, Monitor} = spawn_opt(epmesh_liveness, run, [Request], [monitor, {priority, max}]),
     State#state{liveness_check = Monitor};
-execute(hurry, State) ->
-    ok = epmesh_session:hurry(),
+execute(check_soon, State) ->
+    ok = epmesh_session:check_soon(),
     State;
 execute({Decision, Carrier}, State) ->
     ok = epmesh_carrier:tell(Carrier, Decision),

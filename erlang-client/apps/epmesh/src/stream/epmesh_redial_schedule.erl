@@ -45,7 +45,7 @@
     {dial | give_up, id()}
     | {check_liveness, epmesh_liveness:request()}
     %% Makes epmesh_session check sooner whether the local peer hangs or is back.
-    | hurry.
+    | check_soon.
 
 -record(stream, {
     ends :: epmesh_liveness:ends(),
@@ -105,7 +105,7 @@ handle({Cause, Id, Ends}, Now, #state{streams = Streams} = S) when
     Known = maps:get(Id, Streams, New),
     Waits = put_stream(Id, Known#stream{cause = Cause}, S),
     %% Reset the route's backoff, so that a newly interrupted stream does not inherit a long delay.
-    {[hurry || Cause =:= silent], reset_backoff(Id, Now, Now + ms(first_redial), Waits)};
+    {[check_soon || Cause =:= silent], reset_backoff(Id, Now, Now + ms(first_redial), Waits)};
 handle({done, Id}, _Now, S) ->
     {[], remove([Id], S)};
 %% The attempt no longer loads the peers, so on a slow link the next stream need not wait for it.
@@ -254,7 +254,7 @@ ask(#state{streams = Streams, is_linked = IsLinked} = S) ->
         nodes => [Ends || #stream{ends = #{peer := _} = Ends} <- maps:values(Broken)],
         rules => [{Id, Ends} || {_, Id, #stream{ends = Ends}} <- Targets]
     },
-    Effects = [hurry || map_size(Broken) < map_size(Streams)] ++ [{check_liveness, Request}],
+    Effects = [check_soon || map_size(Broken) < map_size(Streams)] ++ [{check_liveness, Request}],
     case Targets of
         [{_, Id, First} | _] -> {Effects, take_turn(Id, First, S)};
         [] -> {Effects, S}
