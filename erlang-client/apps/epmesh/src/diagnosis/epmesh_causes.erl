@@ -205,8 +205,8 @@ family(inet6) -> "IPv6".
 posix(timeout) -> "no answer";
 posix(Reason) -> inet:format_error(Reason).
 
-fix_arguments(#{order := #{rule := Id}}) -> ["--rule ", Id];
-fix_arguments(#{order := #{low := Low, high := High}}) -> [$", Low, "\" \"", High, $"];
+fix_arguments(#{rule := #{rule := Id}}) -> ["--rule ", Id];
+fix_arguments(#{rule := #{low := Low, high := High}}) -> [$", Low, "\" \"", High, $"];
 fix_arguments(_) -> "--all".
 
 mesh_hint(#{in_mesh := true}) ->

@@ -367,7 +367,7 @@ check_cable(Node) ->
     end.
 
 first_cut(Node) ->
-    hd([#{order => Rule} || Rule <- cuts(Node)] ++ [#{}]).
+    hd([#{rule => Rule} || Rule <- cuts(Node)] ++ [#{}]).
 
 %% Looks for a rule that cuts the two nodes. The test handshake would miss it, because it uses
 %% another node name. Cuts apply only to relayed connections, so not if Port is the node's own.
@@ -376,7 +376,7 @@ check_cuts(Node, Port) ->
         {ok, #{port := Registered} = Entry} ->
             IsRelayed = Port =/= Registered orelse epmesh_caller:carries(Entry),
             case IsRelayed andalso cuts(Node) of
-                [Rule | _] -> pang(cut, #{order => Rule});
+                [Rule | _] -> pang(cut, #{rule => Rule});
                 _DirectOrUncut -> ok
             end;
         {error, not_found} ->
