@@ -27,7 +27,7 @@ cutPairs_doNotDelayTheOthers_test() ->
     Effects = minute([{broken, Id, ends(caller, Id)} || Id <- [free | lists:seq(1, 9)]], Answer),
     ?assertEqual(10, length([At || {At, {dial, free}} <- Effects, At > 50000])).
 
-openRoute_allowsFourConcurrentAttempts_test() ->
+openPath_allowsFourConcurrentAttempts_test() ->
     {[{dial, 1}], Waiting} = steps([{broken, N, ends(caller, N)} || N <- lists:seq(1, 9)], 0),
     {Effects, Open} = epmesh_redial_schedule:step({dialled, 1, cable}, 1, Waiting),
     ?assertEqual([{dial, N} || N <- [2, 3, 4, 5]], Effects),

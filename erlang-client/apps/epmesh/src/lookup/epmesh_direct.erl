@@ -29,11 +29,11 @@ address(Record, Listed, Port, Family) ->
     end.
 
 prefer_loopback(Entry, Listed, Port, Family) ->
-    Route = route(Entry, Listed, Family),
-    MayUseLoopback = Route =/= remote andalso not is_bound_to_device(),
-    case MayUseLoopback andalso named(Entry, Route, Port, Family) of
+    Locality = locality(Entry, Listed, Family),
+    MayUseLoopback = Locality =/= remote andalso not is_bound_to_device(),
+    case MayUseLoopback andalso named(Entry, Locality, Port, Family) of
         {ok, Named} ->
-            case is_loopback(Named) andalso listens(Entry, Route, Named, Port, ms(probe)) of
+            case is_loopback(Named) andalso listens(Entry, Locality, Named, Port, ms(probe)) of
                 true -> Named;
                 false -> Listed
             end;
@@ -44,11 +44,11 @@ prefer_loopback(Entry, Listed, Port, Family) ->
 %% The address of the host in the node's name. If DNS does not know this host's own name, Erlang
 %% resolves it to loopback, so a node that listens on all addresses is dialled there at once. That
 %% is tested at 127.0.1.1, because another program may have the node's port at 127.0.0.1.
-named(#{node := Node} = Entry, Route, Port, Family) ->
+named(#{node := Node} = Entry, Locality, Port, Family) ->
     [_Name, Host] = binary:split(Node, <<"@">>),
     Loopback = {127, 0, 1, 1},
     IsOwnName = Family =:= inet andalso is_linux() andalso is_own_name_without_address(Host),
-    case IsOwnName andalso listens(Entry, Route, Loopback, Port, ms(probe_guess)) of
+    case IsOwnName andalso listens(Entry, Locality, Loopback, Port, ms(probe_guess)) of
         true -> {ok, Loopback};
         false -> by_resolver(Host, Family)
     end.
@@ -70,19 +70,19 @@ is_bound_to_device() ->
 %% Whether the node's address is `local`, `remote`, or has no route (`none`). Two cases count as
 %% remote so that they are never changed to loopback: a mapping with an explicit host, and any
 %% lookup from a container, whose loopback is not the host's.
-route(#{explicit_host := true}, _Address, _Family) ->
+locality(#{explicit_host := true}, _Address, _Family) ->
     remote;
-route(#{source := Source, peer := Peer}, Address, Family) ->
+locality(#{source := Source, peer := Peer}, Address, Family) ->
     MayBeHere = Source =:= mapping orelse Peer =:= epmesh_shared_state:peer_id(),
     case MayBeHere andalso epmesh_situation:peer() =/= remote of
-        true -> system_route(Address, Family);
+        true -> kernel_locality(Address, Family);
         false -> remote
     end.
 
 %% Connecting a UDP socket sends nothing, but makes the kernel choose a source address. If that
 %% equals Address, the address is local. `none` means that there is no route, as when this host has
 %% just lost the address.
-system_route(Address, Family) ->
+kernel_locality(Address, Family) ->
     case gen_udp:open(0, [Family, {active, false}]) of
         {ok, Socket} ->
             Source = gen_udp:connect(Socket, Address, 9) =:= ok andalso inet:sockname(Socket),
@@ -99,10 +99,10 @@ system_route(Address, Family) ->
 %% Whether to assume that the node listens on loopback. A C node may not tolerate a test connection
 %% that sends nothing, so it is dialled at loopback only if its listed address has no route. A
 %% mapped node may be a C node too, so it is probed only on Linux, where it does not notice.
-listens(#{may_ask := MayAsk, source := Source}, Route, Address, Port, Timeout) ->
+listens(#{may_ask := MayAsk, source := Source}, Locality, Address, Port, Timeout) ->
     case MayAsk andalso (Source =/= mapping orelse is_linux()) of
         true -> probe(Address, Port, Timeout) =:= open;
-        false -> Route =:= none
+        false -> Locality =:= none
     end.
 
 is_linux() -> os:type() =:= {unix, linux}.

@@ -1,4 +1,4 @@
-%% Routes this node's connections through its peer (the epmesh daemon). That applies in three cases:
+%% Sends this node's connections through its peer (the epmesh daemon). That applies in three cases:
 %% with EPMESH_VIA, which is usually a forwarded port; in a container whose peer has a relay; and on
 %% a host whose relay supports streams (resumable connections).
 %%

@@ -72,7 +72,7 @@
     is_shared = true :: boolean(),
     %% Earlier cables that the target may still use. Invariant: [] if is_shared.
     replaced = [] :: [cable()],
-    quiet_ticks = 0 :: non_neg_integer(),
+    missed_ticks = 0 :: non_neg_integer(),
     %% When the status last became `silent`.
     silent_since = 0 :: integer(),
     round_trip = epmesh_round_trip:new() :: epmesh_round_trip:round_trip(),
@@ -126,17 +126,17 @@ step(_Event, _Now, #choice{status = ended} = S) ->
 step({tick, _IsHeard}, _Now, #choice{status = broken} = S) ->
     {[], S};
 step({tick, true}, _Now, S) ->
-    become(flows, [], S#choice{quiet_ticks = 0});
+    become(flows, [], S#choice{missed_ticks = 0});
 step({tick, false}, _Now, #choice{status = silent} = S) ->
     {[], S};
-step({tick, false}, Now, #choice{quiet_ticks = Quiet, round_trip = RoundTrip} = S) ->
+step({tick, false}, Now, #choice{missed_ticks = Missed, round_trip = RoundTrip} = S) ->
     %% Count ticks instead of elapsed time: if this node was paused, bytes may be waiting unread.
-    case (Quiet + 1) * ms(tick) >= epmesh_round_trip:silence_ms(RoundTrip) of
+    case (Missed + 1) * ms(tick) >= epmesh_round_trip:silence_ms(RoundTrip) of
         true -> become(silent, [], S#choice{silent_since = Now});
-        false -> {[], S#choice{quiet_ticks = Quiet + 1}}
+        false -> {[], S#choice{missed_ticks = Missed + 1}}
     end;
 step(heard, _Now, #choice{status = silent} = S) ->
-    become(flows, [], S#choice{quiet_ticks = 0});
+    become(flows, [], S#choice{missed_ticks = 0});
 step(heard, _Now, S) ->
     {[], S};
 step(ping_sent, Now, #choice{status = flows, round_trip = RoundTrip} = S) ->
@@ -146,8 +146,8 @@ step(ping_sent, _Now, S) ->
 step(ping_answered, Now, #choice{round_trip = RoundTrip} = S) ->
     {[], S#choice{round_trip = epmesh_round_trip:stop(Now, RoundTrip)}};
 %% A ping is answered at once, and may have waited a second for its turn. So it gets one tick less.
-step({pinged, IsHeard}, _Now, #choice{status = flows, quiet_ticks = Quiet} = S) ->
-    {[], S#choice{quiet_ticks = lists:max([1 | [Quiet || not IsHeard]])}};
+step({pinged, IsHeard}, _Now, #choice{status = flows, missed_ticks = Missed} = S) ->
+    {[], S#choice{missed_ticks = lists:max([1 | [Missed || not IsHeard]])}};
 step({pinged, _IsHeard}, _Now, S) ->
     {[], S};
 step(continued, _Now, #choice{replaced = Replaced} = S) ->
@@ -195,7 +195,7 @@ use(Before, Cable, Number, Opening, S) ->
         cable = Cable,
         number = Number,
         is_shared = false,
-        quiet_ticks = 0,
+        missed_ticks = 0,
         round_trip = epmesh_round_trip:cancel(S#choice.round_trip),
         grace_ends = never
     },

@@ -4,11 +4,11 @@
 %% the target. The functions are pure: an event and the time go in, and effects for epmesh_streams
 %% come out.
 %%
-%% Streams share a *route* if they wait for the same peer: the local peer, or that of their remote
-%% nodes. While a route is closed, its streams take turns to probe it, one at a time:
+%% Streams share a *path* if they wait for the same peer: the local peer, or that of their remote
+%% nodes. While a path is closed, its streams take turns to probe it, one at a time:
 %%
-%%    a ──x                 ──ok                  x: an attempt has failed, so the route is closed
-%%    b      ──x                ──ok              ok: the route is open, and the others follow,
+%%    a ──x                 ──ok                  x: an attempt has failed, so the path is closed
+%%    b      ──x                ──ok              ok: the path is open, and the others follow,
 %%    c            ──x          ──ok                  four at a time
 %%    d                         ──ok
 %%         100 ms … 1 s apart
@@ -22,7 +22,7 @@
 
 -import(epmesh_times, [ms/1]).
 
-%% The limit for concurrent attempts on an open route. More would queue at the peers and time out.
+%% The limit for concurrent attempts on an open path. More would queue at the peers and time out.
 -define(MAX_ATTEMPTS, 4).
 
 %% Identifies a stream. In production this is the pid of its epmesh_carrier.
@@ -61,16 +61,16 @@
     missing :: integer() | undefined
 }).
 
-%% next: when a stream may next dial on this route. since: when the backoff was last reset.
--record(route, {is_open = false :: boolean(), since :: integer(), next :: integer()}).
+%% next: when a stream may next dial on this path. since: when the backoff was last reset.
+-record(path, {is_open = false :: boolean(), since :: integer(), next :: integer()}).
 
 -type key() :: own | {silent | broken, PeerOrNode :: binary()} | {cut, id()}.
 
 -record(state, {
     is_linked = true :: boolean(),
     streams = #{} :: #{id() => #stream{}},
-    %% Invariant: holds exactly the routes on which a caller is waiting.
-    routes = #{} :: #{key() => #route{}},
+    %% Invariant: holds exactly the paths on which a caller is waiting.
+    paths = #{} :: #{key() => #path{}},
     turns = 0 :: non_neg_integer(),
     liveness_check = idle :: idle | running | {due, integer()}
 }).
@@ -89,8 +89,8 @@ step(Event, Now, Before) ->
 
 %% When the event `wake` is due.
 -spec deadline(state()) -> integer() | infinity.
-deadline(#state{routes = Routes, liveness_check = Check}) ->
-    Dials = [Next || #route{next = Next} <- maps:values(Routes)],
+deadline(#state{paths = Paths, liveness_check = Check}) ->
+    Dials = [Next || #path{next = Next} <- maps:values(Paths)],
     lists:min([infinity | Dials] ++ [At || {due, At} <- [Check]]).
 
 %% The nodes at the other ends of the waiting streams.
@@ -104,7 +104,7 @@ handle({Cause, Id, Ends}, Now, #state{streams = Streams} = S) when
     New = #stream{ends = Ends, cause = Cause, since = Now, busy_until = Now},
     Known = maps:get(Id, Streams, New),
     Waits = put_stream(Id, Known#stream{cause = Cause}, S),
-    %% Reset the route's backoff, so that a newly interrupted stream does not inherit a long delay.
+    %% Reset the path's backoff, so that a newly interrupted stream does not inherit a long delay.
     {[check_soon || Cause =:= silent], reset_backoff(Id, Now, Now + ms(first_redial), Waits)};
 handle({done, Id}, _Now, S) ->
     {[], remove([Id], S)};
@@ -125,7 +125,7 @@ handle({dialled, Id, Result}, Now, #state{streams = Streams} = S) ->
 handle({link, IsUp}, _Now, #state{is_linked = IsUp} = S) ->
     {[], S};
 handle({link, IsUp}, _Now, S) ->
-    {[], S#state{is_linked = IsUp, routes = #{}}};
+    {[], S#state{is_linked = IsUp, paths = #{}}};
 handle({listed, Nodes}, Now, #state{streams = Streams} = S) ->
     Update = fun(Id, #stream{ends = #{other := Other}} = Stream, Acc) ->
         case lists:member(Other, Nodes) of
@@ -146,42 +146,42 @@ put_stream(Id, Stream, #state{streams = Streams} = S) -> S#state{streams = Strea
 
 remove(Ids, #state{streams = Streams} = S) -> S#state{streams = maps:without(Ids, Streams)}.
 
-%% Routes and their backoff.
+%% Paths and their backoff.
 
 key(_Id, _Stream, #state{is_linked = false}) -> own;
 key(Id, #stream{cause = cut}, _S) -> {cut, Id};
 key(_Id, #stream{cause = Cause, ends = #{peer := Peer}}, _S) -> {Cause, Peer};
 key(_Id, #stream{cause = Cause, ends = #{other := Other}}, _S) -> {Cause, Other}.
 
-%% Resets the backoff of a stream's closed route, and schedules a probe for Latest or earlier.
-reset_backoff(Id, Now, Latest, #state{streams = Streams, routes = Routes} = S) ->
+%% Resets the backoff of a stream's closed path, and schedules a probe for Latest or earlier.
+reset_backoff(Id, Now, Latest, #state{streams = Streams, paths = Paths} = S) ->
     Key = key(Id, map_get(Id, Streams), S),
-    case Routes of
-        #{Key := #route{is_open = false, next = Next}} ->
-            S#state{routes = Routes#{Key := #route{since = Now, next = min(Next, Latest)}}};
+    case Paths of
+        #{Key := #path{is_open = false, next = Next}} ->
+            S#state{paths = Paths#{Key := #path{since = Now, next = min(Next, Latest)}}};
         _ ->
             S
     end.
 
-dialled(cable, Id, Stream, Now, #state{routes = Routes} = S) ->
-    Open = #route{is_open = true, since = Now, next = Now},
-    remove([Id], S#state{routes = Routes#{key(Id, Stream, S) => Open}});
-dialled(Refusal, Id, #stream{cause = Before} = Stream, Now, #state{routes = Routes} = S) ->
-    %% A cut affects only this pair of nodes, so the stream gets a separate route. A silent stream
+dialled(cable, Id, Stream, Now, #state{paths = Paths} = S) ->
+    Open = #path{is_open = true, since = Now, next = Now},
+    remove([Id], S#state{paths = Paths#{key(Id, Stream, S) => Open}});
+dialled(Refusal, Id, #stream{cause = Before} = Stream, Now, #state{paths = Paths} = S) ->
+    %% A cut affects only this pair of nodes, so the stream gets a separate path. A silent stream
     %% stays `silent`, because its cable continues by itself when the cut ends.
     Refused = Stream#stream{
         cause = cause(Before, Refusal), is_dialling = false, busy_until = Now + ms(first_redial)
     },
     Key = key(Id, Refused, S),
-    #route{since = Since} = maps:get(Key, Routes, #route{since = Now, next = Now}),
-    Closed = #route{since = Since, next = Now + pause(Key, Now - Since)},
-    put_stream(Id, Refused, S#state{routes = Routes#{Key => Closed}}).
+    #path{since = Since} = maps:get(Key, Paths, #path{since = Now, next = Now}),
+    Closed = #path{since = Since, next = Now + pause(Key, Now - Since)},
+    put_stream(Id, Refused, S#state{paths = Paths#{Key => Closed}}).
 
 cause(silent, _Refusal) -> silent;
 cause(_Before, cut) -> cut;
 cause(_Before, failed) -> broken.
 
-%% The delay until the next probe. The session already reconnects to the local peer, so that route
+%% The delay until the next probe. The session already reconnects to the local peer, so that path
 %% is probed slowly, only in case the session cannot connect.
 pause(own, _WaitedMs) -> ms(last_redial);
 pause({silent, _}, WaitedMs) -> between(ms(first_redial), WaitedMs, ms(last_silent_redial));
@@ -189,35 +189,35 @@ pause(_Key, WaitedMs) -> between(ms(first_redial), WaitedMs div 8, ms(last_redia
 
 between(Min, Value, Max) -> max(Min, min(Value, Max)).
 
-dial(Now, #state{streams = Streams, routes = Before} = S) ->
+dial(Now, #state{streams = Streams, paths = Before} = S) ->
     Group = fun({_Turn, Id, Stream}, Groups) ->
         Key = key(Id, Stream, S),
         Groups#{Key => [{Id, Stream} | maps:get(Key, Groups, [])]}
     end,
-    Advance = fun(Key, Members, {Earlier, Routes}) ->
-        Route = maps:get(Key, Before, #route{since = Now, next = Now}),
+    Advance = fun(Key, Members, {Earlier, Paths}) ->
+        Path = maps:get(Key, Before, #path{since = Now, next = Now}),
         {Free, Busy} = lists:partition(fun({_, It}) -> It#stream.busy_until =< Now end, Members),
-        {Due, Next} = due(Key, Route, Free, [Stream || {_, Stream} <- Busy], Now),
-        {Earlier ++ Due, Routes#{Key => Route#route{next = Next}}}
+        {Due, Next} = due(Key, Path, Free, [Stream || {_, Stream} <- Busy], Now),
+        {Earlier ++ Due, Paths#{Key => Path#path{next = Next}}}
     end,
     Groups = lists:foldr(Group, #{}, in_turn(caller, Streams)),
-    {Dials, Routes} = maps:fold(Advance, {[], #{}}, Groups),
+    {Dials, Paths} = maps:fold(Advance, {[], #{}}, Groups),
     Begin = fun({Id, Stream}, Acc) -> take_turn(Id, Stream#stream{is_dialling = true}, Acc) end,
-    {[{dial, Id} || {Id, _} <- Dials], lists:foldl(Begin, S#state{routes = Routes}, Dials)}.
+    {[{dial, Id} || {Id, _} <- Dials], lists:foldl(Begin, S#state{paths = Paths}, Dials)}.
 
 %% Returns the streams that dial now, and when the next may. A probe may hang at a peer's old
-%% address, so it soon counts as failed. Attempts on an open route may only be queued, so they get
+%% address, so it soon counts as failed. Attempts on an open path may only be queued, so they get
 %% the full timeout.
-due(_Key, #route{is_open = true}, Free, Busy, Now) ->
+due(_Key, #path{is_open = true}, Free, Busy, Now) ->
     Room = max(0, ?MAX_ATTEMPTS - length([It || #stream{is_dialling = true} = It <- Busy])),
     Due = [{Id, It#stream{busy_until = Now + ms(join)}} || {Id, It} <- lists:sublist(Free, Room)],
     {Due, first_free(Busy ++ [It || {_, It} <- Due])};
-due(_Key, #route{next = Next}, _Free, _Busy, Now) when Now < Next ->
+due(_Key, #path{next = Next}, _Free, _Busy, Now) when Now < Next ->
     {[], Next};
-due(Key, #route{since = Since}, [{Id, Probe} | _], _Busy, Now) ->
+due(Key, #path{since = Since}, [{Id, Probe} | _], _Busy, Now) ->
     Next = Now + max(ms(overlap), pause(Key, Now - Since)),
     {[{Id, Probe#stream{busy_until = Now + ms(overlap)}}], Next};
-due(_Key, _Route, [], Busy, _Now) ->
+due(_Key, _Path, [], Busy, _Now) ->
     {[], first_free(Busy)}.
 
 first_free(Streams) -> lists:min([Until || #stream{busy_until = Until} <- Streams]).
