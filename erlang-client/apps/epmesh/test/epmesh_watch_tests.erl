@@ -22,7 +22,7 @@ watch_test_() ->
     {foreach,
         fun() -> [Table:create() || Table <- [epmesh_names, epmesh_shared_state]] end,
         fun(_) -> [Table:delete() || Table <- [epmesh_names, epmesh_shared_state]] end,
-        [{Title, Case} || {Title, Case} <- Cases]}.
+        Cases}.
 
 fills() ->
     {[], Watch} = epmesh_watch:watched(?WATCH, snapshot(false, {1, 5}, [<<"a@h">>]), begun()),
