@@ -46,6 +46,9 @@ import java.util.random.RandomGenerator;
 ///
 /// Mappings are compared the same way, by writer. This is push-pull anti-entropy, after Demers et
 /// al., "Epidemic algorithms for replicated database maintenance" (1987).
+///
+/// A difference that appears within 200 ms of a pull is compared again after that time. Otherwise a
+/// new peer would get the whole state from every peer that contacts it.
 final class AntiEntropy {
     /// The delay before a pending sync or pull.
     static final long SOON_NANOS = 50_000_000L;
