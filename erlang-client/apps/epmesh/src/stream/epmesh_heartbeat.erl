@@ -4,6 +4,11 @@
 %% On a *quiet* stream, an end expects bytes only after it has sent data or a ping. The node finds a
 %% broken cable among its idle streams with probes; see epmesh_probes. On other streams, both ends
 %% send an ack each second, and always expect one.
+%%
+%% On a slow link, an end sends a ping after its data, and a late probe does not make its group
+%% ping. A quiet stream pings again at once while its estimate of the round trip seems too high.
+%% Other streams measure only with their data, because a heartbeat would look like an answer. If
+%% they are idle, their estimate takes minutes to fall.
 -module(epmesh_heartbeat).
 
 -export([new/2, heard/3, events/2, sent/2, tick/2, probe/4, is_ping_due/3, is_idle/2]).
