@@ -24,6 +24,11 @@ import java.util.stream.Collectors;
 ///
 /// Best effort: the first failure is logged, and the peer continues without. Confined to the thread
 /// `gossip-join`, except for [#failure].
+///
+/// The file has no address of a peer that has left. A forgotten peer may run behind a partition, so
+/// its address stays for the week in which it is listed, unless it has another key. Any other
+/// address with another key is tried rarely for a week, because half of a mesh may have restarted
+/// with a wrong key.
 public final class RememberedPeers {
     static final int MAX = 256;
 

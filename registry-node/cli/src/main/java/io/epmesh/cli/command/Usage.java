@@ -18,6 +18,9 @@ import java.util.stream.Collectors;
 ///
 /// A library that finds options by reflection takes longer to start than a command takes to run;
 /// see `docs/internals/decisions/0009-command-line.md`.
+///
+/// The parser accepts `--option value`, `--option=value`, short flags, and `--` before operands. A
+/// value that begins with `--` needs the form with `=`.
 public final class Usage {
     private static final String END_OF_OPTIONS = "--";
 

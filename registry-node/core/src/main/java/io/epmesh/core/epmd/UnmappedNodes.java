@@ -37,6 +37,8 @@ import java.util.stream.Gatherers;
 /// the epmd is trusted only while it lists a mapped node at the mapped port. Otherwise each node
 /// must confirm its full name in a handshake, and a node that may not be probed or withholds its
 /// name is not found.
+///
+/// The search runs only if all the host's mappings lead to one address without a peer.
 public final class UnmappedNodes {
     /// The timeout of one request to the remote epmd. Two requests and a handshake must fit into
     /// the 7 s that Erlang allows for setting up a connection.
