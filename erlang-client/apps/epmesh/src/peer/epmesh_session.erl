@@ -20,7 +20,8 @@
 
 %% Erlang's C epmd logs every attempt to open a session. So while it holds the peer's port, the port
 %% is only probed with lookups of this node's name. After this many probes that do not find the
-%% name, a session is tried anyway.
+%% name, a session is tried anyway. So if a peer replaces the epmd before any probe has found the
+%% name, and the node registers only once, the client takes up to five minutes to notice.
 -define(MAX_EPMD_PROBES, 30).
 %% The maximum number of requests that may wait for answers.
 -define(MAX_REQUESTS, 1000).
