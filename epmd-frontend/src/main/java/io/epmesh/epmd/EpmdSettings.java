@@ -24,9 +24,6 @@ public record EpmdSettings(
         Access access,
         Duration replyDelay,
         EpmdLimits limits) {
-    /// EPMD's port.
-    public static final int DEFAULT_PORT = 4369;
-
     /// @throws IllegalArgumentException if a number is out of its range
     public EpmdSettings {
         Unsigned.u16("port", port);

@@ -12,7 +12,7 @@ public record Settings(EpmdSettings value) {
     public static final Settings DEFAULTS =
             new Settings(
                     new EpmdSettings(
-                            EpmdSettings.DEFAULT_PORT,
+                            4369,
                             List.of(),
                             false,
                             Access.AS_EPMD,

@@ -141,12 +141,9 @@ public final class Core implements ReplicatedMesh.ThisPeer {
         Replication replication = registry.replication();
         PendingNames pending =
                 new PendingNames(
-                        replication.published(),
-                        registry.nodes(),
-                        registry.waits(),
-                        registry.deadlines());
+                        replication, registry.nodes(), registry.waits(), registry.deadlines());
         return new ReplicatedMesh(
-                replication.published(),
+                replication,
                 lookups.resolver(),
                 replication,
                 new Convergence(

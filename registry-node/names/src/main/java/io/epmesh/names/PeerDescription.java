@@ -67,30 +67,6 @@ public record PeerDescription(
         }
     }
 
-    /// Creates a description with only the fields that version 0.5.0 publishes.
-    public PeerDescription(
-            int epmdPort,
-            String version,
-            String gossipAddress,
-            List<String> hosts,
-            List<String> advertise,
-            int relayPort,
-            boolean asksNodes,
-            boolean combinesRules) {
-        this(
-                epmdPort,
-                version,
-                gossipAddress,
-                hosts,
-                advertise,
-                relayPort,
-                asksNodes,
-                combinesRules,
-                false,
-                List.of(),
-                List.of());
-    }
-
     /// Describes a peer without a relay.
     public PeerDescription(
             int epmdPort,
@@ -98,7 +74,18 @@ public record PeerDescription(
             String gossipAddress,
             List<String> hosts,
             List<String> advertise) {
-        this(epmdPort, version, gossipAddress, hosts, advertise, 0, true, false);
+        this(
+                epmdPort,
+                version,
+                gossipAddress,
+                hosts,
+                advertise,
+                0,
+                true,
+                false,
+                false,
+                List.of(),
+                List.of());
     }
 
     /// {@return a builder that starts with the values of this description}

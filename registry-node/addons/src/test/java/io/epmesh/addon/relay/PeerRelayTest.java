@@ -292,14 +292,16 @@ class PeerRelayTest {
         mesh.describe(
                 number,
                 new PeerDescription(
-                        4369,
-                        "1",
-                        "127.0.0.1:4370",
-                        List.of("h" + number),
-                        List.of("127.0.0.1"),
-                        relay.address().map(InetSocketAddress::getPort).orElse(0),
-                        true,
-                        true));
+                                4369,
+                                "1",
+                                "127.0.0.1:4370",
+                                List.of("h" + number),
+                                List.of("127.0.0.1"))
+                        .toBuilder()
+                                .relayPort(
+                                        relay.address().map(InetSocketAddress::getPort).orElse(0))
+                                .combinesRules(true)
+                                .build());
         return relay;
     }
 

@@ -32,14 +32,8 @@ class StreamEligibilityTest {
         mesh.describe(
                 2,
                 new PeerDescription(
-                        4369,
-                        "1",
-                        "127.0.0.2:4370",
-                        List.of("h2"),
-                        List.of("127.0.0.2"),
-                        4372,
-                        true,
-                        true));
+                                4369, "1", "127.0.0.2:4370", List.of("h2"), List.of("127.0.0.2"))
+                        .toBuilder().relayPort(4372).combinesRules(true).build());
     }
 
     @Test

@@ -115,7 +115,7 @@ public final class PendingNames {
     /// same short name.
     private boolean isHostOfAPeer(String host) {
         return table().peerOfHost(host).isPresent()
-                || published.absent().get().stream()
+                || published.absentMembers().stream()
                         .anyMatch(peer -> peer.description().hosts().contains(host));
     }
 
@@ -143,7 +143,7 @@ public final class PendingNames {
                         answered.complete(null);
                     }
                 };
-        var _ = answered.thenRun(published.onChange().apply(check));
+        var _ = answered.thenRun(published.onChange(check));
         check.run();
         table().description(node.owner()).ifPresent(owner -> prompt(owner, wanted));
         return answered;
@@ -170,6 +170,6 @@ public final class PendingNames {
     }
 
     private NameTable table() {
-        return published.names().get().table();
+        return published.history().table();
     }
 }

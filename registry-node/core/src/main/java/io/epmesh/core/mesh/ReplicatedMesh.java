@@ -50,7 +50,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -77,16 +76,15 @@ public final class ReplicatedMesh implements Mesh {
             Caffeine.newBuilder().weakKeys().executor(Runnable::run).build();
 
     /// Read access to the state that [Replication] publishes.
-    ///
-    /// @param names the current names, see [Mesh#history]
-    /// @param absent the peers that are only remembered from before a restart
-    /// @param events the recent events, see [Mesh#events]
-    /// @param onChange adds a listener, see [Mesh#onChange]
-    record Published(
-            Supplier<NameHistory> names,
-            Supplier<List<RememberedMember>> absent,
-            Supplier<EventHistory> events,
-            UnaryOperator<Runnable> onChange) {}
+    public interface Published {
+        NameHistory history();
+
+        /// The peers that are only remembered from before a restart.
+        List<RememberedMember> absentMembers();
+
+        /// See [Mesh#onChange].
+        Runnable onChange(Runnable changed);
+    }
 
     /// The peer as a whole, which this package cannot refer to.
     public interface ThisPeer {
@@ -129,17 +127,17 @@ public final class ReplicatedMesh implements Mesh {
 
     @Override
     public NameHistory history() {
-        return published.names().get();
+        return published.history();
     }
 
     @Override
     public EventHistory events() {
-        return published.events().get();
+        return replication.events().history();
     }
 
     @Override
     public Runnable onChange(Runnable changed) {
-        return published.onChange().apply(changed);
+        return published.onChange(changed);
     }
 
     @Override
@@ -175,7 +173,7 @@ public final class ReplicatedMesh implements Mesh {
         }
         return replication
                 .running()
-                .catchUp(() -> !published.absent().get().isEmpty())
+                .catchUp(() -> !published.absentMembers().isEmpty())
                 // Catching up fails if gossip is overloaded or restarts under a new identity. All
                 // other living peers then count as unconfirmed.
                 .exceptionally(_ -> table().snapshot().livingOthers())
@@ -186,7 +184,7 @@ public final class ReplicatedMesh implements Mesh {
         List<String> hosts =
                 Stream.concat(
                                 hosts(unconfirmed),
-                                published.absent().get().stream()
+                                published.absentMembers().stream()
                                         .map(it -> it.description().hosts().getFirst()))
                         .distinct()
                         .sorted(NaturalOrder.TEXTS)
@@ -230,12 +228,12 @@ public final class ReplicatedMesh implements Mesh {
     /// seconds even if it has reached nobody.
     private boolean hasCaughtUp() {
         Gossip now = replication.running();
-        return now.hasCaughtUp() || (now.isOnlySeed() && published.absent().get().isEmpty());
+        return now.hasCaughtUp() || (now.isOnlySeed() && published.absentMembers().isEmpty());
     }
 
     private boolean isAlone() {
         return table().snapshot().owners().size() == 1
-                && published.absent().get().isEmpty()
+                && published.absentMembers().isEmpty()
                 && hasCaughtUp();
     }
 
@@ -244,8 +242,8 @@ public final class ReplicatedMesh implements Mesh {
         // The absent peers are read lazily, after the table, so that a peer that reappears during
         // the iteration is not listed twice.
         Stream<PeerEntry> absent =
-                Stream.of(published.absent())
-                        .flatMap(members -> members.get().stream())
+                Stream.of(published)
+                        .flatMap(it -> it.absentMembers().stream())
                         .map(RememberedMember::entry);
         return Stream.concat(
                         StreamSupport.stream(
@@ -385,7 +383,7 @@ public final class ReplicatedMesh implements Mesh {
     }
 
     private Optional<RememberedMember> remembered(PeerId peer) {
-        return published.absent().get().stream().filter(it -> it.id().equals(peer)).findFirst();
+        return published.absentMembers().stream().filter(it -> it.id().equals(peer)).findFirst();
     }
 
     private CompletionStage<WriteOutcome> forget(PeerId peer) {

@@ -37,7 +37,8 @@ import org.pcollections.PMap;
 
 /// This peer's part in the mesh: its gossip, and the table published from it. The gossip thread
 /// writes the table; any thread may read it.
-public final class Replication implements Gossip.Listener, MeshView, AutoCloseable {
+public final class Replication
+        implements Gossip.Listener, MeshView, ReplicatedMesh.Published, AutoCloseable {
     private final Path directory;
     private final IdentityRenewal renewal;
     private final LocalNodes nodes;
@@ -146,7 +147,8 @@ public final class Replication implements Gossip.Listener, MeshView, AutoCloseab
         }
     }
 
-    private List<RememberedMember> absentMembers() {
+    @Override
+    public List<RememberedMember> absentMembers() {
         return members.absentAt(Instant.now());
     }
 
@@ -160,12 +162,8 @@ public final class Replication implements Gossip.Listener, MeshView, AutoCloseab
         return events;
     }
 
-    public ReplicatedMesh.Published published() {
-        return new ReplicatedMesh.Published(
-                () -> history, this::absentMembers, events::history, this::onChange);
-    }
-
-    private Runnable onChange(Runnable changed) {
+    @Override
+    public Runnable onChange(Runnable changed) {
         nameListeners.add(changed);
         Runnable endEvents = events.onChange(changed);
         return () -> {

@@ -52,15 +52,8 @@ class ResolverTest {
         mesh.describe(1, "10.0.0.1", "h1");
         mesh.describe(
                 2,
-                new PeerDescription(
-                        4369,
-                        "1",
-                        "10.0.0.2:4370",
-                        List.of("h2"),
-                        List.of("10.0.0.2"),
-                        4371,
-                        true,
-                        true));
+                new PeerDescription(4369, "1", "10.0.0.2:4370", List.of("h2"), List.of("10.0.0.2"))
+                        .toBuilder().relayPort(4371).combinesRules(true).build());
         mesh.describe(3, "10.0.0.3", "h3");
         REGISTERED.forEach((name, port) -> mesh.register(1, verified(name + "@h1", port)));
         mesh.register(2, verified("b@h2", 9002));

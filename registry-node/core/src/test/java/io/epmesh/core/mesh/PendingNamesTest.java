@@ -3,8 +3,6 @@ package io.epmesh.core.mesh;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.names.MeshState;
-import io.epmesh.names.events.EventHistory;
-import io.epmesh.names.watch.NameHistory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,14 +18,7 @@ class PendingNamesTest {
     private final CompletableFuture<Void> localAnswer = new CompletableFuture<>();
     private final PendingNames pending =
             new PendingNames(
-                    new ReplicatedMesh.Published(
-                            () -> NameHistory.begin(1, mesh.table(1)),
-                            () -> absent,
-                            () -> EventHistory.begin(1),
-                            listener -> {
-                                listeners.add(listener);
-                                return () -> listeners.remove(listener);
-                            }),
+                    new FakePublished(mesh, absent, listeners),
                     mesh.own(1),
                     name ->
                             name.equals("local")

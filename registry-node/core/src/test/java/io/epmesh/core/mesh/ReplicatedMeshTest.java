@@ -28,10 +28,8 @@ import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.Scope;
-import io.epmesh.names.events.EventHistory;
 import io.epmesh.names.table.NameLookup;
 import io.epmesh.names.table.NameTable;
-import io.epmesh.names.watch.NameHistory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -284,10 +282,7 @@ class ReplicatedMeshTest {
         assertDone(view.addMapping(request("c@10.0.0.7", Optional.empty(), 8003)));
 
         ReplicatedMesh written =
-                view(
-                        replication.published(),
-                        resolver(List.of(), nodes::entry),
-                        replication::table);
+                view(replication, resolver(List.of(), nodes::entry), replication::table);
         assertThat(list(written.mappings()))
                 .extracting(entry -> entry.node() + " " + entry.address() + " " + entry.host())
                 .containsExactly(
@@ -328,11 +323,7 @@ class ReplicatedMeshTest {
 
     private ReplicatedMesh view(List<StaticPort> rules, NameLookup.Own own) {
         return view(
-                new ReplicatedMesh.Published(
-                        () -> NameHistory.begin(1, mesh.table(1)),
-                        List::of,
-                        () -> EventHistory.begin(1),
-                        replication.published().onChange()),
+                new FakePublished(mesh, List.of(), new ArrayList<>()),
                 resolver(rules, own),
                 () -> mesh.table(1));
     }

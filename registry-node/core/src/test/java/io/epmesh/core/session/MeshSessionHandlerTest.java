@@ -39,7 +39,8 @@ class MeshSessionHandlerTest extends SessionFixture {
         open(SessionHello.of(""));
 
         assertThat(MeshCodec.decodeWelcome(read()))
-                .isEqualTo(new Welcome(1, Samples.ID_1, "epmesh", "0.1.0", 8 | 32 | 64 | 128 | 256));
+                .isEqualTo(
+                        new Welcome(1, Samples.ID_1, "epmesh", "0.1.0", 8 | 32 | 64 | 128 | 256));
         assertThat(channel.isOpen()).isTrue();
     }
 
