@@ -9,10 +9,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
-import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
@@ -199,7 +196,7 @@ final class CableListeners {
         /// Asks which node opened the connection, and stops reading until the answer.
         private void find(Channel channel, ByteBuf bytes) {
             channel.config().setAutoRead(false);
-            channel.pipeline().addLast(new Waiting());
+            channel.pipeline().addLast(new BeforeCable());
             source(
                             (InetSocketAddress) channel.remoteAddress(),
                             (InetSocketAddress) channel.localAddress())
@@ -207,7 +204,7 @@ final class CableListeners {
                     .thenAcceptAsync(
                             found -> {
                                 if (channel.isActive()) {
-                                    channel.pipeline().remove(Waiting.class);
+                                    channel.pipeline().remove(BeforeCable.class);
                                     addRead(
                                             channel,
                                             found.filter(TunnelCodec::isName)
@@ -244,21 +241,6 @@ final class CableListeners {
                                 cable.connectTarget();
                             },
                             bytes::release);
-        }
-    }
-
-    /// Closes a connection that fails or ends while its node is looked up.
-    private static final class Waiting extends ChannelInboundHandlerAdapter {
-        @Override
-        public void userEventTriggered(ChannelHandlerContext context, Object event) {
-            if (event instanceof ChannelInputShutdownEvent) {
-                var _ = context.close();
-            }
-        }
-
-        @Override
-        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            var _ = context.close();
         }
     }
 

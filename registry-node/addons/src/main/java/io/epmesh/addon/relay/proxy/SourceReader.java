@@ -3,15 +3,13 @@ package io.epmesh.addon.relay.proxy;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /// Reads the name of a connecting node from its [first message][SendName]. Owned by the event loop.
 /// It passes on all bytes that it read, and leaves the pipeline.
-final class SourceReader extends ChannelInboundHandlerAdapter {
+final class SourceReader extends BeforeCable {
     private final BiConsumer<Optional<String>, ByteBuf> done;
     private ByteBuf read = Unpooled.EMPTY_BUFFER;
 
@@ -56,17 +54,5 @@ final class SourceReader extends ChannelInboundHandlerAdapter {
         String name = bytes.toString(StandardCharsets.UTF_8);
         boolean plain = name.chars().noneMatch(c -> Character.isISOControl(c) || c == '\ufffd');
         return plain ? Optional.of(name) : Optional.empty();
-    }
-
-    @Override
-    public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        if (event instanceof ChannelInputShutdownEvent) {
-            var _ = context.close();
-        }
-    }
-
-    @Override
-    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        var _ = context.close();
     }
 }
