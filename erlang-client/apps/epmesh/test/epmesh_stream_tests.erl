@@ -44,6 +44,19 @@ read_beyondTheWindowOrThePositions_isMalformed_test() ->
     [?assertEqual(malformed, Status(Bytes, New)) || Bytes <- [<<2, 1:64>>, <<3, 0:64>>, <<9>>]],
     [?assertEqual(malformed, Status(Bytes, Resuming)) || Bytes <- [<<3, 1:64>>, <<1, 1:32>>]].
 
+%% Under a bandwidth limit, the resent data can take minutes, while the other end's window is full.
+resume_afterALostAck_repeatsItBeforeTheData_test() ->
+    {Data, Other} = epmesh_stream:send(<<"question">>, epmesh_stream:new()),
+    {more, _, [], Received} = epmesh_stream:read([iolist_to_binary(Data)], epmesh_stream:new()),
+    {_LostData, Sent} = epmesh_stream:send(<<"answer">>, Received),
+    {_LostAck, Acknowledged} = epmesh_stream:heartbeat(0, Sent),
+    {Own, Resuming} = epmesh_stream:resume(Acknowledged),
+    {Continue, OtherResuming} = epmesh_stream:resume(Other),
+    {more, [], Reply, _} = epmesh_stream:read([iolist_to_binary(Continue)], Resuming),
+    [Before, _] = binary:split(iolist_to_binary([Own, Reply]), <<"answer">>),
+    {more, [], _, Freed} = epmesh_stream:read([Before], OtherResuming),
+    ?assertEqual(0, epmesh_stream:unacknowledged(Freed)).
+
 chunks_byteByByte_endAtTheNotice_test() ->
     Read = fun(Byte, {Before, Reader}) ->
         {Pieces, Next} = epmesh_chunks:read(<<Byte>>, Reader),

@@ -193,7 +193,7 @@ read([Piece | Pieces], Data, Reply, #stream{partial = Start} = S) ->
 frame(<<?CONTINUE, From:64, Rest/bits>>, #stream{phase = resuming, acked = Acked} = S) when
     From >= Acked, From =< S#stream.sent
 ->
-    Again = data(queue:to_list(drop(From - Acked, S#stream.kept))),
+    Again = resend(queue:to_list(drop(From - Acked, S#stream.kept)), S),
     case S#stream.is_complete of
         true -> {Rest, [Again, ?END], S#stream{phase = finished}};
         false -> {Rest, Again, S#stream{phase = open}}
@@ -231,7 +231,11 @@ note_answer(S) ->
 left(0) -> <<>>;
 left(Bytes) -> Bytes.
 
-data([]) -> [];
+%% The last ack may have been lost with the old cable. It goes first, because the data can take long
+%% on a slow link, and the other end cannot send while its window is full.
+resend([], _S) -> [];
+resend(Binaries, #stream{reported = Reported}) -> [<<?ACK, Reported:64>> | data(Binaries)].
+
 data(Binaries) -> [<<?DATA, (iolist_size(Binaries)):32>> | Binaries].
 
 if_open(Bytes, #stream{phase = open}) -> Bytes;
