@@ -1,22 +1,25 @@
 package io.epmesh.bench;
 
+import io.epmesh.bench.CostMeter.Cost;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Measures what a peer costs at rest and how soon all know of a change, in meshes of several
 /// sizes, next to as many Serf agents or peers on a JGroups stack. `bin/bench mesh` runs it in its
 /// own namespaces.
+///
+/// Each program runs in its own network namespace and encrypts its traffic. A peer's client lives
+/// in the same namespace, so no fault of the network separates the two. A change has arrived when
+/// the last client has read its event; nothing polls.
 public final class MeshBenchmark {
     /// The interval between two starts, if the benchmark does not wait for an idle processor.
     private static final Duration APART = Duration.ofMillis(300);
@@ -30,33 +33,17 @@ public final class MeshBenchmark {
 
     private final Lab lab;
     private final List<String> parts;
-    private final Duration rest;
+    private final RestPhase early;
+    private final RestPhase late;
     private final Duration window;
 
-    MeshBenchmark(Lab lab, List<String> parts, Duration rest, Duration window) {
+    /// @param early its window is also the time for which names are registered
+    MeshBenchmark(Lab lab, List<String> parts, RestPhase early, RestPhase late) {
         this.lab = lab;
         this.parts = parts;
-        this.rest = rest;
-        this.window = window;
-    }
-
-    /// What each program costs at rest. The packets and bytes are those that it sends in a second.
-    record Cost(
-            double corePercent,
-            double residentMib,
-            double privateMib,
-            double packets,
-            double bytes) {
-        String cells() {
-            return String.format(
-                    Locale.ROOT,
-                    "%.2f | %.1f | %.1f | %.1f | %,.0f ",
-                    corePercent,
-                    residentMib,
-                    privateMib,
-                    packets,
-                    bytes);
-        }
+        this.early = early;
+        this.late = late;
+        this.window = early.window();
     }
 
     /// Prepares a mesh with its files in a directory.
@@ -76,36 +63,37 @@ public final class MeshBenchmark {
 
     /// Measures, and prints a table in Markdown.
     ///
-    /// @param args path of `epmesh`, parts separated by commas, seconds of rest before the
-    ///   measurement, seconds of a measurement, how many names stay on the first host, `serf` or a
-    ///   `gossip-stack` to compare with, and one or more numbers of peers
+    /// @param args path of `epmesh`, parts separated by commas, seconds of rest before the early
+    ///   measurement, seconds of a measurement, seconds of rest before the late measurement, how
+    ///   many names stay on the first host, `serf` or a `gossip-stack` to compare with, and one or
+    ///   more numbers of peers
     /// @throws IOException if a program cannot be started
     /// @throws InterruptedException if the thread is interrupted
     public static void main(String[] args) throws IOException, InterruptedException {
-        if (args.length < 7) {
+        if (args.length < 8) {
             throw new IllegalArgumentException(
-                    "%d arguments (expected: EPMESH PARTS REST WINDOW NAMES AGAINST PEERS...)"
+                    "%d arguments (expected: EPMESH PARTS REST WINDOW LATE NAMES AGAINST PEERS...)"
                             .formatted(args.length));
         }
         Path directory = Files.createTempDirectory("epmesh-bench");
         try {
-            int[] sizes = Stream.of(args).skip(6).mapToInt(Integer::parseInt).toArray();
+            int[] sizes = Stream.of(args).skip(7).mapToInt(Integer::parseInt).toArray();
             Lab lab = new Lab(IntStream.of(sizes).max().orElseThrow());
             MeshBenchmark benchmark =
                     new MeshBenchmark(
                             lab,
                             List.of(args[1].split(",")),
-                            Duration.ofSeconds(Long.parseLong(args[2])),
-                            Duration.ofSeconds(Long.parseLong(args[3])));
+                            new RestPhase(seconds(args[2]), seconds(args[3])),
+                            RestPhase.late(seconds(args[4])));
             benchmark.head();
             for (int size : sizes) {
                 Path own = directory.resolve("" + size);
-                int names = Integer.parseInt(args[4]);
+                int names = Integer.parseInt(args[5]);
                 benchmark.row(
                         "epmesh, " + size,
                         own,
                         in -> new Peers(lab, size, Path.of(args[0]), in, names, List.of()));
-                String against = args[5];
+                String against = args[6];
                 if (against.equals("serf")) {
                     benchmark.row(
                             "Serf, " + size, own.resolve(against), in -> new Serf(lab, size, in));
@@ -122,20 +110,31 @@ public final class MeshBenchmark {
         }
     }
 
+    static Duration seconds(String argument) {
+        return Duration.ofSeconds(Long.parseLong(argument));
+    }
+
     private void head() throws IOException {
         System.out.printf(
-                "All met: s after the last start (and after the first). At rest: per peer, from %d"
-                        + " s after all have met, over %d s. Known everywhere: ms, median and worst"
+                "All met: s after the last start (and after the first). At rest: per peer, in s"
+                        + " after all have met. Known everywhere: ms, median and worst"
                         + " (number of changes), with %d s of rest before each fault. Load average"
                         + " before: %s.%n%n",
-                rest.toSeconds(), window.toSeconds(), SETTLE.toSeconds(), Machine.loadAverage());
+                SETTLE.toSeconds(), Machine.loadAverage());
         System.out.printf(
                 "| | all met: started %d ms apart | each started when a processor is idle"
-                        + " | at rest: percent of a core | resident MiB | private MiB"
-                        + " | packets/s sent | bytes/s sent | known everywhere: first names"
-                        + " | new name | dead node | killed peer | unplugged host |%n",
-                APART.toMillis());
-        System.out.println("|---|" + "--:|".repeat(12));
+                        + " | %s | known everywhere: first names"
+                        + " | new name | dead node | killed peer | unplugged host | %s |%n",
+                APART.toMillis(), costHead(early), costHead(late));
+        System.out.println("|---|" + "--:|".repeat(17));
+    }
+
+    /// The headings of [Cost#cells].
+    static String costHead(RestPhase phase) {
+        return "at rest, "
+                + phase.label()
+                + ": percent of a core | resident MiB | private MiB | packets/s sent"
+                + " | bytes/s sent";
     }
 
     private void row(String name, Path directory, Kind kind)
@@ -145,8 +144,15 @@ public final class MeshBenchmark {
                 parts.contains("burst")
                         ? cells(kind.in(directory.resolve("burst")), MeshBenchmark::burst)
                         : "";
-        String paced = parts.equals(List.of("burst")) ? "" : cells(kind.in(directory), this::paced);
-        System.out.printf("| %s | %s | %s |%n", name, burst, paced);
+        String paced =
+                parts.equals(List.of("burst"))
+                        ? " |".repeat(10)
+                        : cells(kind.in(directory), this::paced);
+        String rested =
+                parts.contains("rest")
+                        ? cells(kind.in(directory.resolve("late")), this::lateCost)
+                        : "";
+        System.out.printf("| %s | %s | %s | %s |%n", name, burst, paced, rested);
     }
 
     /// Measures one mesh and ends it. If it fails, the others still run.
@@ -169,30 +175,23 @@ public final class MeshBenchmark {
     private String paced(Cluster cluster)
             throws IOException, InterruptedException, TimeoutException {
         String met = cluster.start(SpareTime::await).cell();
-        String cost = parts.contains("rest") ? cost(cluster).cells() : "| | | | ";
+        String cost = parts.contains("rest") ? cost(cluster, early).cells() : "| | | | ";
         return met + " | " + cost + "| " + changes(cluster);
     }
 
-    Cost cost(Cluster cluster) throws IOException, InterruptedException {
-        int size = cluster.hosts().size();
-        TimeUnit.NANOSECONDS.sleep(rest.toNanos());
-        Lab.Sent sentBefore = lab.sent(size);
-        long cpu = -sum(cluster, ProcessFigures::cpuNanos);
-        long from = System.nanoTime();
-        TimeUnit.NANOSECONDS.sleep(window.toNanos());
-        Lab.Sent sent = lab.sent(size);
-        cpu += sum(cluster, ProcessFigures::cpuNanos);
-        double nanos = (double) (System.nanoTime() - from) * size;
-        return new Cost(
-                100 * cpu / nanos,
-                sum(cluster, ProcessFigures::residentKib) / 1024.0 / size,
-                sum(cluster, ProcessFigures::privateKib) / 1024.0 / size,
-                (sent.packets() - sentBefore.packets()) * 1e9 / nanos,
-                (sent.bytes() - sentBefore.bytes()) * 1e9 / nanos);
+    /// Needs a new mesh, because the other parts make the peers work, and restart some of them.
+    private String lateCost(Cluster cluster)
+            throws IOException, InterruptedException, TimeoutException {
+        cluster.start(SpareTime::await);
+        return cost(cluster, late).cells();
     }
 
-    private static long sum(Cluster cluster, ToLongFunction<ProcessFigures> figure) {
-        return cluster.hosts().stream().map(LabHost::figures).mapToLong(figure).sum();
+    /// Measures a cluster whose programs have just met.
+    Cost cost(Cluster cluster, RestPhase phase) throws IOException, InterruptedException {
+        Thread.sleep(phase.delay());
+        CostMeter meter = new CostMeter(lab, cluster);
+        Thread.sleep(phase.window());
+        return meter.read();
     }
 
     private String changes(Cluster cluster) throws IOException, InterruptedException {
