@@ -175,8 +175,8 @@ final class Cable {
         toSource.connect(sourceEnd);
         toTarget.connect(channel);
         if (isStream) {
-            toSource.allow();
-            toTarget.allow();
+            toSource.allowStream();
+            toTarget.allowStream();
         } else {
             askAboutTls();
         }

@@ -78,6 +78,7 @@ final class Direction {
     private Effect effect = Effect.open();
     private @Nullable Throttle throttle; // null without a bandwidth limit
     private boolean wasThrottled;
+    private boolean isStream;
     private long maxQueuedBytes = MAX_DELAYED_BYTES;
     private final Queue<Item> queue = new ArrayDeque<>();
     private long queuedBytes;
@@ -122,6 +123,14 @@ final class Direction {
     void allow() {
         advance(Stage.FLOWING);
         pump();
+    }
+
+    /// Like [#allow], for a stream. Its sender blocks when 4 MiB are unacknowledged, wherever they
+    /// wait, so it feels a bandwidth limit even if they are read. In its own kernel they would be
+    /// lost if it halts, because the next ack resets the connection.
+    void allowStream() {
+        isStream = true;
+        allow();
     }
 
     private void advance(Stage next) {
@@ -438,7 +447,9 @@ final class Direction {
                         && to != null
                         && takesMore(to)
                         && queuedBytes
-                                < (stage == Stage.WITHHELD ? MAX_DELAYED_BYTES : maxQueuedBytes)
+                                < (isStream || stage == Stage.WITHHELD
+                                        ? MAX_DELAYED_BYTES
+                                        : maxQueuedBytes)
                         && (heldBytes == 0 || stage == Stage.WITHHELD || !held.isFull());
         if (from.config().isAutoRead() != wanted) {
             from.config().setAutoRead(wanted);

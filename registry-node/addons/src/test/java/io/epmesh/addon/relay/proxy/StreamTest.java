@@ -7,12 +7,14 @@ import static io.epmesh.addon.relay.proxy.Nodes.get;
 import static io.epmesh.addon.relay.proxy.Nodes.read;
 import static io.epmesh.addon.relay.proxy.Nodes.send;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.epmesh.addon.relay.api.CableView;
 import io.epmesh.addon.relay.api.NotResumableReason;
 import io.epmesh.addon.relay.api.Policy;
 import io.epmesh.addon.relay.api.SourceFinder;
 import io.epmesh.addon.relay.api.Treatment;
+import io.epmesh.addon.relay.rules.Bandwidth;
 import io.epmesh.addon.relay.rules.Effect;
 import io.epmesh.base.ManualIoThread;
 import io.epmesh.core.lookup.StreamPort;
@@ -34,6 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -93,6 +96,26 @@ class StreamTest {
         for (Socket socket : sockets) {
             socket.close();
         }
+    }
+
+    /// If a node halts, the other node's next ack makes its kernel drop all that it has not sent.
+    @Test
+    void bandwidthLimit_leavesNoDataInTheSendersSocket() throws Exception {
+        Relays.Ends ends = stream();
+        var limit =
+                new Effect.Slow(Duration.ZERO, Duration.ZERO, Optional.of(new Bandwidth(1_000)));
+        applyPolicy(first, new Treatment(limit, Effect.open()));
+        String data = "x".repeat(3 << 20);
+
+        // The clock stands still, and with this buffer the write returns only if the relay reads.
+        ends.source().setSendBufferSize(4 << 10);
+        get(
+                CompletableFuture.runAsync(
+                        () -> assertThatNoException().isThrownBy(() -> send(ends.source(), data))));
+        ends.source().close();
+        applyPolicy(first, Treatment.OPEN);
+
+        assertThat(rest(ends.target())).isEqualTo(data + " CLOSED");
     }
 
     @Test
