@@ -216,7 +216,7 @@ final class PagesTest {
                 """);
         Workplace here = Workplace.of(hosts.host(1));
         List<String> commands = commands("docs/partitions.md", "Cuts");
-        assertThat(commands).hasSize(9);
+        assertThat(commands).hasSize(10);
         for (String command : commands) {
             Finished done = Commands.run(here.shell(command));
             boolean isOrder = command.matches("epmesh (cut|slow|partition) .*");
