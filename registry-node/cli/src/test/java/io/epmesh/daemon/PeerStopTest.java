@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// OTP's `global` then disconnected the nodes of other hosts from each other.
 class PeerStopTest {
     private static final byte[] SEND_NAME = HexFormat.of().parseHex("000a6e000500000004614068");
+    private static final byte[] STATUS_OK = {0, 3, 's', 'o', 'k'};
 
     @Test
     void stop_onceACableHasEnded_noOtherCarriesAByte(@TempDir Path data) throws Exception {
@@ -38,12 +39,13 @@ class PeerStopTest {
             try (Socket first = node.accept();
                     Socket source = CableRequests.connectTo(owner, "b@here");
                     Socket second = node.accept()) {
+                pass(SEND_NAME, source, second);
+                pass(STATUS_OK, second, source);
                 assertThat(peer.epmd().kill()).isEqualTo(new EpmdResult.Killed());
                 assertReset(first);
                 assertThatThrownBy(
                                 () -> {
-                                    source.getOutputStream().write(SEND_NAME);
-                                    second.setSoTimeout(HANG_MILLIS);
+                                    source.getOutputStream().write(1);
                                     var _ = second.getInputStream().read();
                                 })
                         .isInstanceOf(SocketException.class);
@@ -51,6 +53,12 @@ class PeerStopTest {
             }
         }
         peer.awaitEnd();
+    }
+
+    private static void pass(byte[] bytes, Socket from, Socket to) throws IOException {
+        from.getOutputStream().write(bytes);
+        to.setSoTimeout(HANG_MILLIS);
+        assertThat(to.getInputStream().readNBytes(bytes.length)).isEqualTo(bytes);
     }
 
     private static void assertReset(Socket socket) throws IOException {
