@@ -74,7 +74,7 @@
     <gson-fire.version>1.9.0</gson-fire.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <jazzer.version>0.30.0</jazzer.version>
-    <jgroups.version>5.5.7.Final</jgroups.version>
+    <jgroups.version>5.5.9.Final</jgroups.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.5</junit.version>
     <netty.version>4.2.22.Final</netty.version>
