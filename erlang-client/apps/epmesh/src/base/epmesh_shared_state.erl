@@ -129,7 +129,9 @@ set_has_remote_peer(Has) -> set(has_remote_peer, Has).
 set_on_host() -> set(on_host, true).
 
 -spec has_remote_peer() -> boolean() | unknown.
-has_remote_peer() -> get(on_host, false) =:= false andalso get(has_remote_peer, unknown).
+has_remote_peer() ->
+    Has = get(has_remote_peer, unknown),
+    Has =/= false andalso not get(on_host, false) andalso Has.
 
 %% Whether the last peer that answered lets this node register. Written by epmesh_registration.
 

@@ -3,7 +3,8 @@
 %% function here calls a server of the client or asks DNS, which may hang while the peer is down.
 -module(epmesh_situation).
 
--export([peer/0, relay/0, detect_remote_peer/0, needs_peer/0, is_tool/0, is_users_escript/0]).
+-export([peer/0, direct_peer/0, relay/0, detect_remote_peer/0, needs_peer/0]).
+-export([is_tool/0, is_users_escript/0]).
 
 %% Where the peer is. A remote peer is on another host, as for a container or a host without a peer.
 %% Both have their own epmd, and do not share their loopback with the peer. A forwarded peer is
@@ -12,8 +13,12 @@
 peer() ->
     case epmesh_self:is_forwarded() of
         true -> forwarded;
-        false -> place(epmesh_shared_state:has_remote_peer())
+        false -> direct_peer()
     end.
+
+%% Like peer/0, but faster, because it does not look for EPMESH_VIA. A forwarded peer is `local`.
+-spec direct_peer() -> local | remote.
+direct_peer() -> place(epmesh_shared_state:has_remote_peer()).
 
 place(unknown) -> place(detect_remote_peer());
 place(true) -> remote;

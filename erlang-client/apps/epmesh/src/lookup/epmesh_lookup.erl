@@ -334,7 +334,7 @@ port_please(Name, Host, Timeout) when is_tuple(Host) ->
 port_please(Name, Host, Timeout) ->
     case epmesh_text:full_name(Name, Host) of
         {ok, Node} ->
-            case on_this_host(Node, epmesh_situation:peer()) of
+            case on_this_host(Node, epmesh_situation:direct_peer()) of
                 tunnel -> plain_port(Name, Host, Timeout);
                 {neighbour, {_, Port, Version}} -> {port, Port, Version};
                 not_running -> noport;
