@@ -341,10 +341,10 @@ final class Cable {
             if (!incoming.isEnded()) {
                 node.get().ask(result -> probed(incoming, result));
             }
-        } else if (!isStream && incoming.wasThrottled()) {
-            // A reset would drop the data that the bandwidth limit has kept back.
+        } else if (!isStream && incoming.hasBacklog()) {
+            // A reset now would drop the data that the bandwidth limit has kept back.
             outgoing.discard();
-            incoming.ended(CloseReason.CLOSED);
+            incoming.afterBacklog(() -> closed(end));
         } else if (!incoming.isEnded() || !outgoing.isFinished()) {
             reset();
         }

@@ -78,6 +78,7 @@ final class Direction {
     private Effect effect = Effect.open();
     private @Nullable Throttle throttle; // null without a bandwidth limit
     private boolean wasThrottled;
+    private @Nullable Runnable afterBacklog;
     private boolean isStream;
     private long maxQueuedBytes = MAX_DELAYED_BYTES;
     private final Queue<Item> queue = new ArrayDeque<>();
@@ -214,10 +215,14 @@ final class Direction {
         }
     }
 
-    /// Whether a bandwidth limit has ever applied, so that data may be waiting long after the
-    /// sender has stopped.
-    boolean wasThrottled() {
-        return wasThrottled;
+    /// Whether data is still on its way that a bandwidth limit may have kept back.
+    boolean hasBacklog() {
+        return wasThrottled && stage != Stage.WITHHELD && heldBytes > 0;
+    }
+
+    /// Runs `action` once, when the kernel has taken the [backlog][#hasBacklog].
+    void afterBacklog(Runnable action) {
+        afterBacklog = action;
     }
 
     /// Chooses when the sender's close is detected. Normally detection is deferred, so that the
@@ -433,6 +438,11 @@ final class Direction {
             updateReading();
             if (isFinished()) {
                 whenFinished.run();
+            }
+            Runnable action = afterBacklog;
+            if (action != null) {
+                afterBacklog = null;
+                action.run();
             }
         }
     }

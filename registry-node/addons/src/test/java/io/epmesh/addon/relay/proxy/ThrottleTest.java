@@ -122,10 +122,29 @@ class ThrottleTest {
             await("the first tick is sent").until(() -> bytesToSource(relays) != before);
             Nodes.send(ends.target(), "tick");
 
-            assertThat(relays.advanceDuring(ends.target().getInputStream()::readAllBytes))
+            assertThat(
+                            relays.advanceDuring(
+                                    () -> ends.target().getInputStream().readNBytes(data.length)))
                     .isEqualTo(data);
-            ends.target().close();
             await("no cable").until(() -> get(relays.here.cables()).isEmpty());
+        }
+    }
+
+    /// A normal close would claim that nothing is missing.
+    @Test
+    void senderResets_theReceiverGetsTheBacklog_andThenAReset() throws Exception {
+        RelayLimits longTimeouts = RelayLimits.of(_ -> Duration.ofDays(1));
+        try (Relays relays = new Relays(Optional.empty(), longTimeouts, Nodes.ANY_TLS)) {
+            Relays.Ends ends = relays.join(Policy.Span.WHOLE);
+            get(relays.here.applyPolicy((_, _, _) -> new Treatment(limit(0, 100), Effect.open())));
+
+            Nodes.send(ends.source(), "last words");
+            ends.source().setSoLinger(true, 0);
+            ends.source().close();
+
+            assertThat(relays.advanceDuring(() -> Nodes.read(ends.target(), 10)))
+                    .isEqualTo("last words");
+            Nodes.assertReset(ends.target());
         }
     }
 
