@@ -154,13 +154,13 @@ rule_fields(Bytes) ->
     {Id, Rest} = string_field(Bytes),
     (limits(Rest, bandwidth_low_to_high, bandwidth_high_to_low))#{rule => Id}.
 
-cable_limits(<<_Resumable, _Obstacle, Rest/binary>>) ->
+cable_limits(<<_Resumable, _Obstacle, Rest/bits>>) ->
     limits(Rest, bandwidth_to_target, bandwidth_to_source);
 cable_limits(_) ->
     #{}.
 
 %% A direction without a bandwidth limit has no key.
-limits(<<One:32, Other:32, _/binary>>, OneKey, OtherKey) ->
+limits(<<One:32, Other:32, _/bits>>, OneKey, OtherKey) ->
     maps:filter(fun(_, Limit) -> Limit > 0 end, #{OneKey => One, OtherKey => Other});
 limits(_, _OneKey, _OtherKey) ->
     #{}.
