@@ -6,6 +6,7 @@ import io.epmesh.addon.relay.api.Treatment;
 import io.epmesh.addon.relay.rules.Effect;
 import io.epmesh.addon.relay.rules.RuleTable;
 import io.epmesh.names.FullName;
+import io.epmesh.names.NodeEntry;
 import io.epmesh.names.table.NameTable;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -43,8 +44,23 @@ record RulePolicy(
 
     private Effect effect(FullName sender, FullName receiver, Span span) {
         Effect effect = table.effect(sender, receiver, names.get());
-        return effect instanceof Effect.Slow && span == Span.HALF && slowedElsewhere.test(sender)
+        return effect instanceof Effect.Slow
+                        && span == Span.HALF
+                        && isSlowedByOtherRelay(sender, receiver)
                 ? Effect.open()
                 : effect;
+    }
+
+    /// The sender may be missing from the table, as a remote shell is. If only the receiver is
+    /// registered here, the data has still passed the other relay first.
+    private boolean isSlowedByOtherRelay(FullName sender, FullName receiver) {
+        return slowedElsewhere.test(sender)
+                || (isRegisteredHere(receiver) && !isRegisteredHere(sender));
+    }
+
+    private boolean isRegisteredHere(FullName node) {
+        NameTable now = names.get();
+        String here = now.snapshot().self().toString();
+        return now.lookup(node).flatMap(NodeEntry::peer).filter(here::equals).isPresent();
     }
 }

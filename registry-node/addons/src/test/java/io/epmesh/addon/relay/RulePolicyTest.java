@@ -46,6 +46,29 @@ class RulePolicyTest {
                 .isEqualTo(new Treatment(OPEN, DELAYED));
     }
 
+    /// A remote shell does not register, and a restarted peer may not know the caller yet.
+    @Test
+    void cableThroughATunnel_callerIsNotListed_isSlowedOnceEachWay() {
+        MeshState mesh = new MeshState();
+        mesh.describe(1, "10.0.0.1", "h1");
+        mesh.describe(2, "10.0.0.2", "h2");
+        mesh.register(2, MeshState.verified("b@h2", 9000));
+        RuleTable slow = table("a@h1", "b@h2", SLOW);
+        RulePolicy atCaller =
+                new RulePolicy(
+                        slow,
+                        sender -> sender.name().equals("b"),
+                        () -> mesh.table(1),
+                        CompletableFuture::new);
+        RulePolicy atTarget =
+                new RulePolicy(slow, _ -> false, () -> mesh.table(2), CompletableFuture::new);
+
+        assertThat(atCaller.between("a@h1", "b@h2", Span.HALF))
+                .isEqualTo(new Treatment(DELAYED, OPEN));
+        assertThat(atTarget.between("a@h1", "b@h2", Span.HALF))
+                .isEqualTo(new Treatment(OPEN, DELAYED));
+    }
+
     @Test
     void cableThroughOneRelay_isSlowedThereInBothDirections() {
         assertThat(policy.between("a@h1", "b@h2", Span.WHOLE))
