@@ -67,6 +67,11 @@ public final class SystemInspector implements Inspector, AutoCloseable {
 
     private final Optional<SslContext> nodeTls;
     private final DistributionHandshake handshake;
+
+    /// The extra time for a node's answer. The probe for TLS comes first, and on a slow link it
+    /// uses up most of the handshake's time.
+    private final Duration grace;
+
     private final Duration timeout;
     private final Duration sessionTimeout;
     private Optional<PeerAccess> peer = Optional.empty();
@@ -77,10 +82,19 @@ public final class SystemInspector implements Inspector, AutoCloseable {
     }
 
     private SystemInspector(Optional<SslContext> nodeTls, Deadlines deadlines) {
+        this(
+                nodeTls,
+                deadlines,
+                new DistributionHandshake(deadlines.of(HANDSHAKE_TIMEOUT), () -> nodeTls));
+    }
+
+    SystemInspector(
+            Optional<SslContext> nodeTls, Deadlines deadlines, DistributionHandshake handshake) {
         timeout = deadlines.of(TIMEOUT);
         sessionTimeout = deadlines.of("session", MeshClient.TIMEOUT);
         this.nodeTls = nodeTls;
-        handshake = new DistributionHandshake(deadlines.of(HANDSHAKE_TIMEOUT), () -> nodeTls);
+        this.handshake = handshake;
+        grace = deadlines.of(HANDSHAKE_TIMEOUT);
     }
 
     /// An inspector that uses the node certificate in a data directory, if this user can read one.
@@ -382,7 +396,7 @@ public final class SystemInspector implements Inspector, AutoCloseable {
 
     @Override
     public HandshakeResult identify(InetSocketAddress node) {
-        var answer = handshake.ask(node, DISTRIBUTION_VERSION).toCompletableFuture().join();
+        var answer = handshake.ask(node, DISTRIBUTION_VERSION, grace).toCompletableFuture().join();
         Optional<String> failure =
                 answer instanceof HandshakeResult.Refused(String reason)
                         ? Optional.of(withoutAddress(reason))

@@ -12,11 +12,14 @@ import io.epmesh.cli.doctor.inspection.Inspector.KeyResult;
 import io.epmesh.daemon.RunningPeer;
 import io.epmesh.epmd.client.AliveConnection;
 import io.epmesh.epmd.client.EpmdResult;
+import io.epmesh.epmd.handshake.DistributionHandshake;
 import io.epmesh.epmd.handshake.HandshakeResult;
+import io.epmesh.epmd.handshake.Handshakes;
 import io.epmesh.epmd.protocol.NodeName;
 import io.epmesh.epmd.protocol.PortInfo;
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.names.PeerEntry;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -25,6 +28,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -116,6 +120,39 @@ class SystemInspectorTest {
                     .isInstanceOf(PortOccupant.OtherProgram.class);
             assertThat(inspector.connect(address)).isEmpty();
             assertThat(inspector.identify(address)).isInstanceOf(HandshakeResult.Accepts.class);
+        }
+    }
+
+    @Test
+    void identify_probeForTlsHasUsedUpTheTime_stillWaitsForTheAnswer() throws Exception {
+        CompletableFuture<Void> deadline = new CompletableFuture<>();
+        CompletableFuture<Void> graceBegun = new CompletableFuture<>();
+        DistributionHandshake handshake =
+                Handshakes.timedBy(_ -> {
+                    if (!deadline.isDone()) {
+                        return deadline;
+                    }
+                    graceBegun.complete(null);
+                    return new CompletableFuture<>();
+                });
+        try (SystemInspector timed = new SystemInspector(Optional.empty(), _ -> HANG, handshake);
+                ServerSocket node = new ServerSocket(0, 50, LOOPBACK)) {
+            InetSocketAddress address = new InetSocketAddress(LOOPBACK, node.getLocalPort());
+            CompletableFuture<HandshakeResult> result =
+                    CompletableFuture.supplyAsync(() -> timed.identify(address));
+            node.accept().close();
+            try (Socket clearText = node.accept()) {
+                assertThat(clearText.getInputStream().read()).isNotNegative();
+                deadline.complete(null);
+                assertThat(CompletableFuture.anyOf(graceBegun, result)).succeedsWithin(HANG);
+                assertThat(result).isNotDone();
+
+                new DataOutputStream(clearText.getOutputStream()).writeUTF("snot_allowed");
+
+                assertThat(result)
+                        .succeedsWithin(HANG)
+                        .isEqualTo(new HandshakeResult.NotAllowed(false));
+            }
         }
     }
 
