@@ -188,9 +188,9 @@ public final class MeshBenchmark {
 
     /// Measures a cluster whose programs have just met.
     Cost cost(Cluster cluster, RestPhase phase) throws IOException, InterruptedException {
-        Thread.sleep(phase.delay());
+        TimeUnit.NANOSECONDS.sleep(phase.delay().toNanos());
         CostMeter meter = new CostMeter(lab, cluster);
-        Thread.sleep(phase.window());
+        TimeUnit.NANOSECONDS.sleep(phase.window().toNanos());
         return meter.read();
     }
 

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.ToDoubleFunction;
 
@@ -98,10 +99,10 @@ public final class MeshPairs {
                 Cluster theirs = newAgents()) {
             ours.start(SpareTime::await);
             theirs.start(SpareTime::await);
-            Thread.sleep(late.delay());
+            TimeUnit.NANOSECONDS.sleep(late.delay().toNanos());
             CostMeter ourMeter = new CostMeter(lab, ours);
             CostMeter theirMeter = new CostMeter(lab, theirs);
-            Thread.sleep(late.window());
+            TimeUnit.NANOSECONDS.sleep(late.window().toNanos());
             Cost peer = ourMeter.read();
             Cost agent = theirMeter.read();
             System.out.printf(
