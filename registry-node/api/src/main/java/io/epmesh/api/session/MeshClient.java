@@ -31,6 +31,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /// A session with a peer: one thread, one request at a time, and one deadline from [#connect] on.
+/// Each request moves the deadline by one round trip, so that a slow link does not use it up.
 public final class MeshClient implements AutoCloseable {
     /// The command line's limit for connecting and all requests together.
     public static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -41,6 +42,10 @@ public final class MeshClient implements AutoCloseable {
     private final LongSupplier nanoTime;
     private Optional<Long> deadline;
     private final Welcome welcome;
+
+    /// How long the handshake took, in nanoseconds.
+    private final long roundTrip;
+
     private long lastRequest;
     private Optional<Staleness> warning = Optional.empty();
 
@@ -52,7 +57,9 @@ public final class MeshClient implements AutoCloseable {
         this.nanoTime = nanoTime;
         this.deadline = Optional.of(deadline);
         this.in = new DataInputStream(new DeadlineStream(socket, () -> this.deadline, nanoTime));
+        long start = nanoTime.getAsLong();
         this.welcome = handshake(isOnThisHost() ? token : "");
+        this.roundTrip = nanoTime.getAsLong() - start;
     }
 
     /// Opens a session without the operator's token.
@@ -337,6 +344,7 @@ public final class MeshClient implements AutoCloseable {
     private <Q, A> Optional<Failure> exchange(Call<Q, A> call, Q request, Predicate<A> more)
             throws IOException {
         long number = ++lastRequest;
+        deadline = deadline.map(it -> it + roundTrip);
         socket.getOutputStream().write(call.encodeRequest(number, request).encode());
         while (true) {
             Frame frame = read();

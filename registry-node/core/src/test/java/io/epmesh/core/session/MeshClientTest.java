@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class MeshClientTest {
@@ -36,7 +37,7 @@ class MeshClientTest {
     private final FakeMesh mesh = new FakeMesh();
 
     /// The client's clock. Unless a test advances it, each read gets the full timeout.
-    private long nanos;
+    private final AtomicLong nanos = new AtomicLong();
 
     @Test
     void session_overRealSockets_carriesEveryRequest() throws Exception {
@@ -88,12 +89,24 @@ class MeshClientTest {
         mesh.result = new CompletableFuture<>();
         try (SessionServer server = new SessionServer(mesh, List.of(SETTING));
                 MeshClient client = connect(server.port())) {
-            nanos += HANG.minus(SHORT).toNanos();
+            nanos.addAndGet(HANG.minus(SHORT).toNanos());
             assertThat(client.removeMapping("b@h2"))
                     .isEqualTo(
                             new WriteOutcome.Unknown(
                                     "no answer from 127.0.0.1:%d: timed out"
                                             .formatted(server.port())));
+        }
+    }
+
+    @Test
+    void requests_onASlowLink_doNotUseUpTheTimeout() throws Exception {
+        try (SessionServer server = new SessionServer(mesh, List.of(SETTING));
+                ServerSocket link = listen();
+                AutoCloseable _ = serve(link, it -> forward(it, server.port(), HANG.dividedBy(4)));
+                MeshClient client = connect(link.getLocalPort())) {
+            for (int i = 0; i < 10; i++) {
+                assertThat(client.settings()).containsExactly(SETTING);
+            }
         }
     }
 
@@ -149,7 +162,26 @@ class MeshClientTest {
     }
 
     private MeshClient connect(int port, Duration timeout) throws MeshClientException {
-        return MeshClient.connect(LOOPBACK, port, timeout, "", () -> nanos);
+        return MeshClient.connect(LOOPBACK, port, timeout, "", nanos::get);
+    }
+
+    /// Forwards a session, and advances the client's clock by a round trip for each request.
+    private void forward(Socket client, int port, Duration roundTrip) throws IOException {
+        try (Socket peer = new Socket(LOOPBACK, port)) {
+            Thread.ofVirtual()
+                    .start(() -> {
+                        try {
+                            peer.getInputStream().transferTo(client.getOutputStream());
+                        } catch (IOException _) {
+                            // The session has ended.
+                        }
+                    });
+            byte[] request = new byte[1_024];
+            for (int length; (length = client.getInputStream().read(request)) > 0; ) {
+                nanos.addAndGet(roundTrip.toNanos());
+                peer.getOutputStream().write(request, 0, length);
+            }
+        }
     }
 
     private static ServerSocket listen() throws IOException {
