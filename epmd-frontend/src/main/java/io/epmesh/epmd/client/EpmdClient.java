@@ -32,9 +32,14 @@ import java.util.concurrent.TimeUnit;
 ///
 /// @param server the server's address
 /// @param timeout positive; limits each whole request, from connecting to the end of the reply
-public record EpmdClient(InetSocketAddress server, Duration timeout) {
+/// @param connectTimeout positive; limits connecting
+public record EpmdClient(InetSocketAddress server, Duration timeout, Duration connectTimeout) {
     /// Longest reply to read. NAMES of 65,536 nodes with the longest names takes 70 MB.
     private static final int MAX_REPLY = 128 << 20;
+
+    public EpmdClient(InetSocketAddress server, Duration timeout) {
+        this(server, timeout, timeout);
+    }
 
     /// Sends a request and reads the whole reply. Callers report an empty reply as
     /// [EpmdResult.Ignored].
@@ -50,7 +55,7 @@ public record EpmdClient(InetSocketAddress server, Duration timeout) {
         RequestCodec.encode(request, bytes);
         Socket socket = new Socket();
         try {
-            socket.connect(server, Math.toIntExact(Math.max(1, timeout.toMillis())));
+            socket.connect(server, Math.toIntExact(Math.max(1, connectTimeout.toMillis())));
             socket.getOutputStream().write(bytes.array(), 0, bytes.readableBytes());
             return socket;
         } catch (IOException e) {

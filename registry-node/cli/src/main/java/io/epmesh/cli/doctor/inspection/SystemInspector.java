@@ -67,11 +67,7 @@ public final class SystemInspector implements Inspector, AutoCloseable {
 
     private final Optional<SslContext> nodeTls;
     private final DistributionHandshake handshake;
-
-    /// The extra time for a node's answer. The probe for TLS comes first, and on a slow link it
-    /// uses up most of the handshake's time.
-    private final Duration grace;
-
+    private final Duration nodeTimeout;
     private final Duration timeout;
     private final Duration sessionTimeout;
     private Optional<PeerAccess> peer = Optional.empty();
@@ -94,7 +90,7 @@ public final class SystemInspector implements Inspector, AutoCloseable {
         sessionTimeout = deadlines.of("session", MeshClient.TIMEOUT);
         this.nodeTls = nodeTls;
         this.handshake = handshake;
-        grace = deadlines.of(HANDSHAKE_TIMEOUT);
+        nodeTimeout = deadlines.of(HANDSHAKE_TIMEOUT);
     }
 
     /// An inspector that uses the node certificate in a data directory, if this user can read one.
@@ -362,7 +358,7 @@ public final class SystemInspector implements Inspector, AutoCloseable {
 
     @Override
     public EpmdResult.OfNames names(InetSocketAddress epmd) {
-        EpmdResult.OfNames result = new EpmdClient(epmd, timeout).names();
+        EpmdResult.OfNames result = clientOf(epmd).names();
         return result instanceof EpmdResult.Unavailable(String reason)
                 ? new EpmdResult.Unavailable(withoutAddress(reason))
                 : result;
@@ -370,12 +366,18 @@ public final class SystemInspector implements Inspector, AutoCloseable {
 
     @Override
     public EpmdResult.OfLookup port(InetSocketAddress epmd, String name) {
-        return switch (new EpmdClient(epmd, timeout)
-                .lookup(new io.epmesh.epmd.protocol.NodeName(name))) {
+        return switch (clientOf(epmd).lookup(new io.epmesh.epmd.protocol.NodeName(name))) {
             case EpmdResult.Unavailable(String reason) ->
                     new EpmdResult.Unavailable(withoutAddress(reason));
             case EpmdResult.OfLookup answer -> answer;
         };
+    }
+
+    /// A request takes two round trips. So another host that has accepted the connection gets as
+    /// long to answer as a node would give it.
+    private EpmdClient clientOf(InetSocketAddress epmd) {
+        return new EpmdClient(
+                epmd, LOOPBACK.equals(epmd.getAddress()) ? timeout : nodeTimeout, timeout);
     }
 
     @Override
@@ -396,7 +398,10 @@ public final class SystemInspector implements Inspector, AutoCloseable {
 
     @Override
     public HandshakeResult identify(InetSocketAddress node) {
-        var answer = handshake.ask(node, DISTRIBUTION_VERSION, grace).toCompletableFuture().join();
+        // The node gets extra time to answer. The probe for TLS comes first, and on a slow link it
+        // uses up most of the handshake's time.
+        var answer =
+                handshake.ask(node, DISTRIBUTION_VERSION, nodeTimeout).toCompletableFuture().join();
         Optional<String> failure =
                 answer instanceof HandshakeResult.Refused(String reason)
                         ? Optional.of(withoutAddress(reason))

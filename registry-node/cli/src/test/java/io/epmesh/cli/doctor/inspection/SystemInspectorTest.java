@@ -26,6 +26,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +34,8 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class SystemInspectorTest {
@@ -153,6 +156,25 @@ class SystemInspectorTest {
                         .succeedsWithin(HANG)
                         .isEqualTo(new HandshakeResult.NotAllowed(false));
             }
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX) // for a second loopback address
+    void port_otherHostHasAccepted_waitsAsLongAsANodeDoes() throws Exception {
+        Duration netSetupTime = Duration.ofSeconds(7);
+        InetAddress other = InetAddress.ofLiteral("127.0.0.2");
+        try (SystemInspector timed =
+                        new SystemInspector(usual ->
+                                usual.equals(netSetupTime)
+                                        ? Duration.ofMillis(1)
+                                        : HANG.multipliedBy(2));
+                ServerSocket silent = new ServerSocket(0, 50, other)) {
+            InetSocketAddress epmd = new InetSocketAddress(other, silent.getLocalPort());
+
+            assertThat(CompletableFuture.supplyAsync(() -> timed.port(epmd, "a")))
+                    .succeedsWithin(HANG)
+                    .isInstanceOf(EpmdResult.Unavailable.class);
         }
     }
 
