@@ -186,10 +186,14 @@ final class StackPlan {
     }
 
     StackException lacksAddress(Exception cause) {
+        boolean isChosen =
+                written.containsKey("bind_addr") || stack.given().contains("gossip-address");
         return new StackException(
                 "%s finds no address to bind (%s)"
                         .formatted(stack.name(), StackException.messages(cause)),
-                "correct or remove " + origin("bind_addr", "gossip-address"));
+                isChosen
+                        ? "correct or remove " + origin("bind_addr", "gossip-address")
+                        : "connect the interface that has this address, or set gossip-address");
     }
 
     private String origin(String attribute, String setting) {

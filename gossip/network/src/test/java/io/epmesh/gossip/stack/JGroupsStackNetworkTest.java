@@ -8,6 +8,8 @@ import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.discovery.AddressBook;
 import io.epmesh.gossip.discovery.NetworkReport;
+import io.epmesh.gossip.discovery.NetworkSettings;
+import io.epmesh.gossip.transport.KeySource;
 import io.epmesh.gossip.transport.MeshKey;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -201,6 +203,35 @@ class JGroupsStackNetworkTest {
         try (StackPeer peer = new StackPeer(secure("tcp"), Optional.empty(), seed)) {
             peer.awaitProblem("without a key");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "gossip-port, 'connect the interface that has this address, or set gossip-address'",
+        "gossip-address, correct or remove gossip-address"
+    })
+    void address_onNoConnectedInterface_blamesGossipAddressOnlyIfItIsSet(
+            String given, String advice) throws Exception {
+        var place =
+                new NetworkSettings.Place(
+                        InetAddress.ofLiteral("192.0.2.1"), seed, Optional.empty());
+
+        StackRehearsal result =
+                StackRehearsal.of(
+                        new StackSettings("tcp", Optional.empty(), false, Set.of(given)),
+                        new NetworkSettings(
+                                "test",
+                                new PeerId(1, 1),
+                                1,
+                                () -> place,
+                                new NetworkSettings.Join(List.of(), Optional.empty()),
+                                Optional.of(KeySource.of(key))),
+                        Waits.HANG);
+
+        assertThat(result)
+                .isInstanceOfSatisfying(
+                        StackRehearsal.Failed.class,
+                        it -> assertThat(it.problem().sentence()).contains(advice));
     }
 
     @Test
