@@ -21,9 +21,9 @@ record ErlangRuntime(Optional<String> program, Optional<String> bootFlags, boole
         Optional<Path> onPath = onPath(name, path);
         Optional<Path> erl = onPath("erl", path);
         boolean isOld = erl.isPresent() && hasOldErts(erl.get().toRealPath());
-        Optional<Path> known = onPath.or(() -> erl);
-        Optional<Path> root =
-                known.isPresent() ? releaseOf(known.get().toRealPath()) : Optional.empty();
+        Optional<Path> ownRelease = releaseOf(onPath);
+        // An installed iex runs the erl on the PATH, which may be that of a release.
+        Optional<Path> root = ownRelease.isPresent() ? ownRelease : releaseOf(erl);
         if (root.isEmpty()) {
             return new ErlangRuntime(onPath.map(_ -> name), Optional.empty(), isOld);
         }
@@ -31,7 +31,7 @@ record ErlangRuntime(Optional<String> program, Optional<String> bootFlags, boole
         Optional<String> ofRelease =
                 Optional.of(version.resolve(name)).filter(Files::isExecutable).map(Path::toString);
         return new ErlangRuntime(
-                onPath.map(_ -> name).or(() -> ofRelease),
+                ownRelease.map(_ -> name).or(() -> ofRelease).or(() -> onPath.map(_ -> name)),
                 Optional.of(
                         "-boot %s -boot_var RELEASE_LIB %2$s -boot_var SYSTEM_LIB_DIR %2$s"
                                 .formatted(
@@ -67,7 +67,11 @@ record ErlangRuntime(Optional<String> program, Optional<String> bootFlags, boole
 
     /// The release that has this program as `erts-VERSION/bin/erl` or `releases/VERSION/iex`. An
     /// installation of Erlang has the same directories, and `bin/start.boot` in addition.
-    private static Optional<Path> releaseOf(Path program) {
+    private static Optional<Path> releaseOf(Optional<Path> onPath) throws IOException {
+        if (onPath.isEmpty()) {
+            return Optional.empty();
+        }
+        Path program = onPath.get().toRealPath();
         return Optional.ofNullable(program.getParent())
                 .map(Path::getParent)
                 .map(Path::getParent)

@@ -251,6 +251,16 @@ final class ShellCommandTest {
                     .contains("-boot_var RELEASE_LIB " + root + "/lib ")
                     .contains(" " + root + "/releases/0.2.0/iex --sname ");
 
+            // An installed iex would run the release's erl with libraries of another version.
+            Path installed = Files.createDirectory(directory.resolve("installed"));
+            assertThat(Files.createFile(installed.resolve("iex")).toFile().setExecutable(true))
+                    .isTrue();
+            environment.put("PATH", root + "/erts-13/bin:" + installed);
+            assertThat(run("shell", "a@localhost", "--print", "--iex")).isZero();
+            assertThat(text())
+                    .contains("-boot " + root + "/releases/0.2.0/start_clean ")
+                    .contains(" " + root + "/releases/0.2.0/iex --sname ");
+
             Files.createFile(Files.createDirectory(root.resolve("bin")).resolve("start.boot"));
             assertThat(run("shell", "a@localhost", "--print")).isZero();
             assertThat(text()).doesNotContain("-boot");
