@@ -226,6 +226,41 @@ final class MemberTest {
     }
 
     @Test
+    void doctor_whoseFirstPeerIsCutOff_asksTheSecond() throws Exception {
+        Host h2 = hosts.host(2);
+        Peer.start(h1, "gossip-address = " + h1.address()).awaitHttp();
+        Peer.start(h2, "gossip-address = " + h2.address()).awaitHttp();
+        ErlangNode _ = member(h1, "a", "");
+        eventually().until(() -> h1.epmesh("names").out().contains("a@h1"));
+        String doctor = "EPMESH_PEER=%s,%s epmesh doctor a@h1 || true";
+
+        assertThat(shell(h3, doctor.formatted(h2.address(), h1.address())))
+                .contains("a@h1 answers")
+                .doesNotContain("no peer knows");
+    }
+
+    @Test
+    void commands_withAShortName_meanThisHostsNode_andNotThePeers() throws Exception {
+        Peer.first(h1).awaitHttp();
+        ErlangNode _ = member(h1, "db", "");
+        eventually().until(() -> h1.epmesh("names").out().contains("db@h1"));
+        String command = "EPMESH_PEER=" + h1.address() + " epmesh %s db 2>&1 || true";
+        assertThat(shell(h3, command.formatted("doctor")))
+                .contains("no peer knows db@h3")
+                .doesNotContain("db@h1 answers");
+        assertThat(shell(h3, command.formatted("lookup"))).contains("db@h1");
+
+        map("db@h3", h3.address());
+        ErlangNode _ = member(h3, "db", FIXED_PORT);
+
+        for (String each : List.of("doctor", "lookup", "shell --print")) {
+            assertThat(shell(h3, command.formatted(each)))
+                    .contains("db@h3")
+                    .doesNotContain("db@h1");
+        }
+    }
+
+    @Test
     void registeredNode_whoseFirstPeerIsCutOff_doesNotMoveToOneThatRefusesIt() throws Exception {
         Host h2 = hosts.host(2);
         String allowed = "\nregister-allow = " + h3.address();

@@ -23,6 +23,7 @@ import io.epmesh.cli.doctor.Doctor;
 import io.epmesh.cli.doctor.report.CheckResult;
 import io.epmesh.cli.doctor.report.CheckResultJson;
 import io.epmesh.cli.doctor.report.Report;
+import io.epmesh.cli.session.NodeFinder;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Table;
 import io.epmesh.cli.terminal.Terminal;
@@ -103,7 +104,7 @@ public final class DoctorCommand implements Command {
         Optional<PeerAccess> access = Optional.empty();
         boolean isForwarded = peer.isForwarded();
         if (isForwarded || isSet("EPMESH_PEER")) {
-            try (MeshClient client = connect()) {
+            try (MeshClient client = peer.connectAsNode(name.toString())) {
                 access = Optional.of(new PeerAccess(client, isForwarded, peer.timing().session()));
             } catch (MeshClientException e) {
                 String advice =
@@ -114,11 +115,6 @@ public final class DoctorCommand implements Command {
             }
         }
         return peer.doctor().node(name, peer.port(), access, dataDir, cookie);
-    }
-
-    /// Opens a session with the peer that a node with this environment would ask.
-    private MeshClient connect() throws ConfigurationException, MeshClientException {
-        return peer.isForwarded() ? peer.connect() : peer.connect(peer.timing().session());
     }
 
     private boolean isSet(String variable) {
@@ -155,8 +151,8 @@ public final class DoctorCommand implements Command {
         if (name.contains("@")) {
             return name;
         }
-        try (MeshClient client = connect()) {
-            Optional<NodeEntry> known = client.lookup(name);
+        try (MeshClient client = peer.connectAsNode(name)) {
+            Optional<NodeEntry> known = NodeFinder.findOnThisHost(client, name);
             if (known.isPresent()) {
                 return known.get().node().toString();
             }

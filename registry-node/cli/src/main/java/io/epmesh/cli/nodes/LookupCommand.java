@@ -8,6 +8,7 @@ import io.epmesh.cli.command.Arguments;
 import io.epmesh.cli.command.Command;
 import io.epmesh.cli.command.ExitCode;
 import io.epmesh.cli.command.Usage;
+import io.epmesh.cli.session.NodeFinder;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.names.NaturalOrder;
@@ -45,7 +46,7 @@ public final class LookupCommand implements Command {
         return peer.queryAbout(
                 node,
                 client -> {
-                    Optional<NodeEntry> found = client.lookup(node);
+                    Optional<NodeEntry> found = NodeFinder.find(client, node);
                     if (found.isEmpty()) {
                         peer.terminal().error(notFound(client));
                         return ExitCode.NO;

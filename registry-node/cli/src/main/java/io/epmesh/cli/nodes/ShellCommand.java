@@ -16,6 +16,7 @@ import io.epmesh.cli.command.Usage;
 import io.epmesh.cli.command.UsageException;
 import io.epmesh.cli.doctor.NodeRoute;
 import io.epmesh.cli.doctor.inspection.SystemInspector;
+import io.epmesh.cli.session.NodeFinder;
 import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Format;
 import io.epmesh.cli.terminal.Terminal;
@@ -145,7 +146,7 @@ public final class ShellCommand implements Command {
                         ? client.names(Scope.MESH, Optional.of(pattern)).stream()
                                 .filter(NodeEntry::winner)
                                 .toList()
-                        : client.lookup(pattern).stream().toList();
+                        : NodeFinder.find(client, pattern).stream().toList();
         if (found.isEmpty() && (isPattern() || !pattern.contains("@"))) {
             throw new NoShellException(
                     "no node matches '%s'. 'epmesh names' lists the nodes".formatted(pattern));

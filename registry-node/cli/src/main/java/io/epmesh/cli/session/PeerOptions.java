@@ -135,10 +135,28 @@ public final class PeerOptions {
             return connect();
         }
         PeerList peers = peers(sources());
-        boolean hasChoice = node.contains("@") && peers.ownOrAll().size() > 1;
-        return hasChoice
-                ? connect(bestInformed(peers.ownOrAll(), node), timing().session(), "")
-                : connect(peers.ownFirst(), timing().session(), "");
+        return connectAbout(node, peers.ownOrAll(), peers.ownFirst());
+    }
+
+    /// Opens a read-only session with the peer that a node with this environment would ask about
+    /// `node`. If this host's peer is listed, no other is tried.
+    public MeshClient connectAsNode(String node)
+            throws ConfigurationException, MeshClientException {
+        if (isForwarded()) {
+            return connect();
+        }
+        List<EndpointArgument> peers = peers(sources(), _ -> true).ownOrAll();
+        return connectAbout(node, peers, peers);
+    }
+
+    /// @param choices the peers of which the best informed is taken, if there are several
+    /// @param inTurn the peers of which the first that answers is taken otherwise
+    private MeshClient connectAbout(
+            String node, List<EndpointArgument> choices, List<EndpointArgument> inTurn)
+            throws MeshClientException {
+        return node.contains("@") && choices.size() > 1
+                ? connect(bestInformed(choices, node), timing().session(), "")
+                : connect(inTurn, timing().session(), "");
     }
 
     /// The first of the peers that know most about a node. Fails if none answers.
