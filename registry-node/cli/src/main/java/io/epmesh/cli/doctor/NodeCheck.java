@@ -69,6 +69,13 @@ final class NodeCheck {
                         && prober.isBeam()
                         && byEpmd.flatMap(at -> prober.dial(at).identity()).isPresent();
         new MeshLookup(node, prober.epmdPort, inspector, results).report(known, isOutsideMesh);
+        if (isOutsideMesh && inspector.isForwarded()) {
+            results.wrong(
+                    PortCheck.ROUTE,
+                    "EPMESH_VIA leads only to nodes that the mesh knows",
+                    "unset the variable, or run 'epmesh add-node %s HOST:PORT' on a peer's host"
+                            .formatted(node));
+        }
         addOrdinary(host.result());
         EpmdLookup epmd = new EpmdLookup(prober, known, inspector);
         host.address().map(epmd::at).ifPresent(this::addOrdinary);

@@ -79,6 +79,16 @@ class NodeCheckTest {
     }
 
     @Test
+    void run_nodeOfAHostWithoutAPeer_throughAForwardedPort_isWrong() {
+        inspector.nodes.clear();
+        inspector.hasRemotePeer = true;
+        inspector.isForwarded = true;
+        assertThat(wrong())
+                .containsExactly(
+                        "route through the peers: EPMESH_VIA leads only to nodes that the mesh knows");
+    }
+
+    @Test
     void run_nodeOfThisHostThatListensOnLoopback_isNotWrong() {
         InetSocketAddress epmd = FakeInspector.at("127.0.0.1", 4369);
         NodeEntry listed = entry(9100, NodeEntry.State.UP, Optional.of(self().id()));

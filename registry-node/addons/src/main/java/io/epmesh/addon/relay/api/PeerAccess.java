@@ -36,6 +36,10 @@ public final class PeerAccess implements AutoCloseable {
         return isForwarded || isContainer || !OwnAddresses.contains(address.getAddress());
     }
 
+    public boolean isForwarded() {
+        return isForwarded;
+    }
+
     public MeshClient connect() throws MeshClientException {
         String host = address.getAddress().getHostAddress();
         return MeshClient.connect(host, address.getPort(), timeout);

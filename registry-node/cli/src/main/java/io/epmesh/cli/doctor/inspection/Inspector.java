@@ -33,6 +33,9 @@ public interface Inspector extends EpmdResolution.Probes {
     /// Whether requests go to a peer in a container or on another host, instead of a local port.
     boolean hasRemotePeer();
 
+    /// Whether requests go to the forwarded port of `EPMESH_VIA`.
+    boolean isForwarded();
+
     /// Asks the peer at a port of this host whether it has joined; empty if it is too old to say.
     Optional<Readiness> readiness(int port);
 

@@ -158,6 +158,11 @@ public final class SystemInspector implements Inspector, AutoCloseable {
     }
 
     @Override
+    public boolean isForwarded() {
+        return peer.filter(PeerAccess::isForwarded).isPresent();
+    }
+
+    @Override
     public Optional<Readiness> readiness(int port) {
         return query(port, client -> client.readiness(Optional.empty()));
     }

@@ -53,6 +53,7 @@ public final class FakeInspector implements Inspector {
     public boolean shellHasClient;
     public boolean isSlow;
     public boolean hasRemotePeer;
+    public boolean isForwarded;
 
     /// The peer's routes that do not lead to the address in the node's entry.
     public final Map<String, InetSocketAddress> routes = new HashMap<>();
@@ -84,6 +85,11 @@ public final class FakeInspector implements Inspector {
     @Override
     public boolean hasRemotePeer() {
         return hasRemotePeer;
+    }
+
+    @Override
+    public boolean isForwarded() {
+        return isForwarded;
     }
 
     @Override
