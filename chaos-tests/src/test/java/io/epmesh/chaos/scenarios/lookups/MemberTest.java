@@ -232,9 +232,9 @@ final class MemberTest {
         Peer.start(h2, "gossip-address = " + h2.address()).awaitHttp();
         ErlangNode _ = member(h1, "a", "");
         eventually().until(() -> h1.epmesh("names").out().contains("a@h1"));
-        String doctor = "EPMESH_PEER=%s,%s epmesh doctor a@h1 || true";
+        String peers = h2.address() + "," + h1.address();
 
-        assertThat(shell(h3, doctor.formatted(h2.address(), h1.address())))
+        assertThat(shell(h3, "EPMESH_PEER=" + peers + " epmesh doctor a@h1 || true"))
                 .contains("a@h1 answers")
                 .doesNotContain("no peer knows");
     }

@@ -167,7 +167,7 @@ class MeshClientTest {
 
     /// Forwards a session, and advances the client's clock by a round trip for each request.
     private void forward(Socket client, int port, Duration roundTrip) throws IOException {
-        try (Socket peer = new Socket(LOOPBACK, port)) {
+        try (Socket peer = new Socket(InetAddress.ofLiteral(LOOPBACK), port)) {
             Thread.ofVirtual()
                     .start(() -> {
                         try {
