@@ -41,9 +41,10 @@ final class ImportWriter {
 
     /// Why the import stopped.
     record Failure(int exitCode, String text) {
-        /// Whether the peer has refused a write for lack of room, in the words of 0.8.0 and older.
-        private boolean isLackOfRoom() {
-            return exitCode == ExitCode.NO && text.contains(": refused: mappings: ");
+        /// Whether the peer has refused a write for the number of mappings, in the words of 0.8.0
+        /// and older.
+        private boolean isTooMany() {
+            return exitCode == ExitCode.NO && text.matches(".*: refused: mappings: (?!.*bytes).*");
         }
     }
 
@@ -54,11 +55,11 @@ final class ImportWriter {
     /// Writes until all changes are written, or one fails.
     Optional<Failure> run(List<ImportChange> changes, Welcome welcome) {
         Optional<Failure> failure = write(changes, welcome);
-        if (welcome.has(Welcome.DRY_RUNS) || failure.filter(Failure::isLackOfRoom).isEmpty()) {
+        if (welcome.has(Welcome.DRY_RUNS) || failure.filter(Failure::isTooMany).isEmpty()) {
             return failure;
         }
-        // An older peer cannot measure the changes, so only now is it known that they need the room
-        // of the removals.
+        // The plan has checked that the number fits after the removals. An older peer cannot
+        // measure bytes, so a lack of those removes nothing: the rest might still be refused.
         Map<Boolean, List<ImportChange>> byIsRemoval =
                 changes.stream()
                         .filter(it -> !written.contains(it.node()))

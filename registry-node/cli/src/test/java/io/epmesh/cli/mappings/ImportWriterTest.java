@@ -68,7 +68,8 @@ class ImportWriterTest {
                         return writes.contains("remove b@h2")
                                 ? super.addMapping(request)
                                 : CompletableFuture.completedStage(
-                                        new WriteOutcome.Refused("mappings: 30 new bytes"));
+                                        new WriteOutcome.Refused(
+                                                "mappings: 1 new, 100000 already in the mesh"));
                     }
                 };
         try (SessionServer older = new SessionServer(full, List.of())) {
@@ -78,6 +79,27 @@ class ImportWriterTest {
         }
 
         assertThat(full.writes).hasSize(51).startsWith("remove b@h2");
+    }
+
+    /// Such a peer cannot say whether the file would fit after the removals.
+    @Test
+    void olderPeer_lacksBytes_nothingIsRemoved() throws IOException {
+        FakeMesh full =
+                new FakeMesh() {
+                    @Override
+                    public CompletionStage<WriteOutcome> addMapping(MappingRequest request) {
+                        return CompletableFuture.completedStage(
+                                new WriteOutcome.Refused(
+                                        "mappings: 30 new bytes, 16777200 already"));
+                    }
+                };
+        try (SessionServer older = new SessionServer(full, List.of())) {
+            older.welcome = new Welcome(1, Samples.ID_1, "epmesh", "0.7.0", Welcome.RULE_IDS);
+            Path file = Files.writeString(directory.resolve("list"), lines(50));
+            Invocation.at(older.port(), "mappings", "import", "--prune=*", "" + file).exits(1);
+        }
+
+        assertThat(full.writes).isEmpty();
     }
 
     @Test
