@@ -17,6 +17,9 @@ import java.util.stream.Gatherers;
 record UnreachableHosts(int epmdPort, Inspector inspector, CheckResults results) {
     private static final int MAX_PARALLEL = 256;
 
+    /// One node is not enough, because a single one may listen only on loopback.
+    private static final int MAX_NODES_PER_HOST = 8;
+
     void check(List<PeerEntry> peers, List<ClosedRelayPort> closed) {
         List<PeerEntry> closedRelays = closed.stream().map(ClosedRelayPort::peer).toList();
         List<NodeEntry> nodes =
@@ -36,14 +39,23 @@ record UnreachableHosts(int epmdPort, Inspector inspector, CheckResults results)
         }
     }
 
-    /// The name of a peer's host, if neither its EPMD port nor one of its nodes can be reached.
+    /// The name of a peer's host, if neither its EPMD port nor any of its nodes can be reached.
     private Optional<String> ifClosed(PeerEntry peer, List<NodeEntry> nodes) {
-        return nodes.stream()
-                .filter(it -> it.peer().equals(Optional.of(peer.id())))
-                .filter(it -> it.mayProbe() && it.port() != 0)
-                .findFirst()
-                .filter(it -> isClosed(it, peer.epmdPort()) && isClosed(it, it.port()))
-                .map(_ -> peer.name());
+        List<NodeEntry> own =
+                nodes.stream()
+                        .filter(it -> it.peer().equals(Optional.of(peer.id())))
+                        .filter(it -> it.mayProbe() && it.port() != 0)
+                        .limit(MAX_NODES_PER_HOST)
+                        .toList();
+        boolean isClosed =
+                !own.isEmpty()
+                        && isClosed(own.getFirst(), peer.epmdPort())
+                        && own.stream()
+                                .gather(
+                                        Gatherers.mapConcurrent(
+                                                own.size(), it -> isClosed(it, it.port())))
+                                .allMatch(Boolean::booleanValue);
+        return isClosed ? Optional.of(peer.name()) : Optional.empty();
     }
 
     private boolean isClosed(NodeEntry node, int port) {

@@ -43,6 +43,17 @@ final class UnreachableHostsTest {
     }
 
     @Test
+    void hostWhoseSecondNodeIsReached_isNotNamed() {
+        inspector.listed.put(
+                Scope.MESH,
+                List.of(
+                        Entries.entry(9100, NodeEntry.State.UP, Optional.of(ID)),
+                        Entries.entry(9101, NodeEntry.State.UP, Optional.of(ID))));
+        inspector.open.add(at("192.0.2.2", 9101));
+        assertThat(check(PeerEntry.State.UP, 0)).isEmpty();
+    }
+
+    @Test
     void hostThatIsDownOrHasNoNodes_isNotNamed() {
         assertThat(check(PeerEntry.State.ORPHANED, 0)).isEmpty();
         inspector.listed.clear();
