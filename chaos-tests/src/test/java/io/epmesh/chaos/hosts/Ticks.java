@@ -16,6 +16,12 @@ public final class Ticks {
     /// The `net_ticktime` of nodes that must notice a cut, with the help of [#passWhereStalled].
     public static final String SHORT = Timing.DECIDES ? "4" : NEVER;
 
+    /// The `net_setuptime` that goes with [#SHORT]. Ticks pile up while a cut holds a handshake. If
+    /// it were held for a whole `net_ticktime`, the connection would time out as soon as it is up,
+    /// and the `global` servers of both nodes could then restart their exchange for ever. Plain
+    /// Erlang does the same behind a firewall that drops packets.
+    public static final String SHORT_SETUP = Timing.DECIDES ? "3" : "" + Polling.HANG.toSeconds();
+
     private Ticks() {}
 
     /// An expression that sends five of `net_kernel`'s tick messages to the connection to `node`.

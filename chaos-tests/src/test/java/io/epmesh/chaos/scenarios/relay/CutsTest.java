@@ -39,6 +39,10 @@ final class CutsTest {
     /// Long enough for a message to get through a cable that is not cut.
     private static final Duration WITHHELD = Duration.ofSeconds(2);
 
+    private static final String[] SHORT_TICK_FLAGS = {
+        "net_ticktime", Ticks.SHORT, "net_setuptime", Ticks.SHORT_SETUP
+    };
+
     private static final String[] NO_TICK_FLAGS = {
         "net_ticktime", Ticks.NEVER, "net_setuptime", "" + HANG.toSeconds(), "-hidden"
     };
@@ -75,7 +79,7 @@ final class CutsTest {
         }
         PEERS.forEach(Peer::awaitEpmd);
         for (int i = 1; i <= 5; i++) {
-            NODES.add(node("n" + i, (i - 1) % 3 + 1, 9100 + i, "net_ticktime", Ticks.SHORT));
+            NODES.add(node("n" + i, (i - 1) % 3 + 1, 9100 + i, SHORT_TICK_FLAGS));
         }
         ErlangNode tickless1 = node("p1", 1, 9111, NO_TICK_FLAGS);
         ErlangNode tickless2 = node("p2", 2, 9112, NO_TICK_FLAGS);
