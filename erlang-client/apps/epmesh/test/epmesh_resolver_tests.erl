@@ -38,6 +38,36 @@ connect_serverIgnoresTheOtherFamily_usesTheShortTimeout_test() ->
         {'DOWN', Monitor, process, Server, Reason} -> ?assertEqual(normal, Reason)
     end.
 
+%% The name server never answers, so waiting for the later name would outlast the test.
+listedPeers_ownOneResolves_laterNamesAreNotAwaited_test() ->
+    {ok, Socket} = gen_udp:open(0, [{active, false}, {ip, {127, 0, 0, 1}}]),
+    {ok, DnsPort} = inet:port(Socket),
+    Port = epmesh_world:listener(fun(Client) ->
+        {ok, _Hello} = gen_tcp:recv(Client, 0),
+        ok = gen_tcp:send(Client, <<"welcome">>)
+    end),
+    Options = [
+        {resolv_conf, ""},
+        {nameservers, [{{127, 0, 0, 1}, DnsPort}]},
+        {timeout, 2 * ?HANG},
+        {lookup, [file, dns]}
+    ],
+    Before = [{Key, inet_db:res_option(Key)} || {Key, _} <- Options],
+    Hosts = [{{192, 0, 2, 1}, "far.test"}, {{127, 0, 1, 1}, "here.test"}],
+    Peers = [{[Name], Port} || Name <- ["far.test", "here.test", "backup.test"]],
+    try
+        set_resolver(Options),
+        _ = [ok = inet_db:add_host(Address, [Name]) || {Address, Name} <- Hosts],
+        ok = epmesh_world:set_timeouts(#{resolve => 2 * ?HANG, all => ?HANG}),
+        Find = fun() -> epmesh_exchange:running_on_this_host(Peers) end,
+        ?assertEqual([{["here.test"], Port}], epmesh_resolver:within(?HANG, Find))
+    after
+        ok = epmesh_world:set_timeouts(#{all => ?HANG}),
+        _ = [ok = inet_db:del_host(Address) || {Address, _} <- Hosts],
+        set_resolver(lists:reverse(Before)),
+        ok = gen_udp:close(Socket)
+    end.
+
 set_resolver(Options) ->
     lists:foreach(fun({Key, Value}) -> ok = inet_db:res_option(Key, Value) end, Options).
 

@@ -3,7 +3,7 @@
 -module(epmesh_connector).
 
 -export([start/1, start/2, dialled/1, peers/0, is_on_this_host/1, describe/0, describe/1]).
--export([unresolved/0, resolving_to_this_host/1]).
+-export([unresolved/0, resolving_to_this_host/1, first_resolving_to_this_host/1]).
 -export([check_setting/0, parse_list/2, parse/2, epmd_port/0]).
 
 -export_type([peer/0, result/0]).
@@ -136,9 +136,19 @@ unresolved() ->
 %% start waits for this.
 -spec resolving_to_this_host([peer()]) -> [peer()].
 resolving_to_this_host(Peers) ->
+    [Peer || {Peer, Monitor} <- start_queries(Peers), exit_reason(Monitor) =:= true].
+
+%% Like resolving_to_this_host/1, but returns at most one peer, and does not wait for later names.
+-spec first_resolving_to_this_host([peer()]) -> [peer()].
+first_resolving_to_this_host(Peers) ->
+    Queries = start_queries(Peers),
+    FromOwn = lists:dropwhile(fun({_, Monitor}) -> exit_reason(Monitor) =/= true end, Queries),
+    lists:foreach(fun({_, Monitor}) -> erlang:demonitor(Monitor, [flush]) end, FromOwn),
+    [Peer || {Peer, _} <- lists:sublist(FromOwn, 1)].
+
+start_queries(Peers) ->
     Ask = fun(Peer) -> spawn_monitor(fun() -> exit(resolves_to_this_host(Peer)) end) end,
-    Queries = [{Peer, Ask(Peer)} || Peer <- Peers],
-    [Peer || {Peer, {_, Monitor}} <- Queries, exit_reason(Monitor) =:= true].
+    [{Peer, element(2, Ask(Peer))} || Peer <- Peers].
 
 exit_reason(Monitor) ->
     receive

@@ -76,11 +76,15 @@ ask_at(Peer, Request, Check, Timeout) ->
     end.
 
 %% Those of the listed peers that run on this host. DNS may be silent, so it is asked only if a peer
-%% does.
+%% does, and only until that peer's name is found.
 -spec running_on_this_host([epmesh_connector:peer()]) -> [epmesh_connector:peer()].
 running_on_this_host(Peers) ->
     Ports = lists:filter(fun has_peer_at/1, lists:usort([Port || {_, Port} <- Peers])),
-    epmesh_connector:resolving_to_this_host([It || {_, At} = It <- Peers, lists:member(At, Ports)]).
+    OwnAt = fun(Port) ->
+        epmesh_connector:first_resolving_to_this_host([It || {_, At} = It <- Peers, At =:= Port])
+    end,
+    Own = lists:flatmap(OwnAt, Ports),
+    [Peer || Peer <- Peers, lists:member(Peer, Own)].
 
 %% Whether a peer listens at this port of loopback. A plain epmd does not answer the hello.
 -spec has_peer_at(inet:port_number()) -> boolean().
