@@ -1,10 +1,13 @@
 package io.epmesh.cli.session;
 
 import io.epmesh.api.config.HostFacts;
+import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.cli.command.EndpointArgument;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -14,26 +17,49 @@ import java.util.stream.Stream;
 /// @param own the peers on this host, in the order of the list
 /// @param all all peers, in the order of the list
 record PeerList(List<EndpointArgument> own, List<EndpointArgument> all) {
-    /// Finds this host's peers. Names are resolved only if the choice depends on that.
+    /// Finds this host's peers, whether they run or not. Names are resolved only if the choice
+    /// depends on that.
     ///
     /// @param resolver returns the address of a host name
-    /// @param mayBeOwn whether a peer's name is worth resolving
-    static PeerList of(
+    static PeerList of(List<EndpointArgument> all, Function<String, Optional<String>> resolver) {
+        return find(all, (peer, _) -> resolvesToOwn(host(peer), resolver));
+    }
+
+    /// Like [#of], but resolves a name only if a peer of this host runs at its port, and only until
+    /// that peer's name is found. DNS may be silent.
+    ///
+    /// @param runsHere whether a peer of this host runs at a listed peer's port
+    static PeerList ofRunning(
             List<EndpointArgument> all,
             Function<String, Optional<String>> resolver,
-            Predicate<EndpointArgument> mayBeOwn) {
+            Predicate<EndpointArgument> runsHere) {
+        return find(
+                all,
+                (peer, found) ->
+                        found.stream().noneMatch(it -> it.port().equals(peer.port()))
+                                && Addresses.parseLenient(host(peer)).isEmpty()
+                                && runsHere.test(peer)
+                                && resolvesToOwn(host(peer), resolver));
+    }
+
+    /// @param isOwn whether a peer is on this host, given those that were found before it
+    private static PeerList find(
+            List<EndpointArgument> all,
+            BiPredicate<EndpointArgument, List<EndpointArgument>> isOwn) {
         if (all.size() == 1) {
             return new PeerList(List.of(), all);
         }
-        List<EndpointArgument> own = all.stream().filter(it -> isKnownAsOwn(host(it))).toList();
-        if (own.isEmpty()) {
-            own =
-                    all.stream()
-                            .filter(mayBeOwn)
-                            .filter(it -> resolvesToOwn(host(it), resolver))
-                            .toList();
+        List<EndpointArgument> known = all.stream().filter(it -> isKnownAsOwn(host(it))).toList();
+        if (!known.isEmpty()) {
+            return new PeerList(known, all);
         }
-        return new PeerList(own, all);
+        List<EndpointArgument> found = new ArrayList<>();
+        for (EndpointArgument peer : all) {
+            if (isOwn.test(peer, found)) {
+                found.add(peer);
+            }
+        }
+        return new PeerList(List.copyOf(found), all);
     }
 
     /// The peers that a node of this host would use.

@@ -13,7 +13,6 @@ import io.epmesh.api.json.MeshJson;
 import io.epmesh.api.report.Staleness;
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshClientException;
-import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.base.system.SystemResolver;
 import io.epmesh.cli.command.Arguments;
@@ -41,7 +40,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The options of all commands that contact a peer: which peer, and the output format.
@@ -145,7 +143,7 @@ public final class PeerOptions {
         if (isForwarded()) {
             return connect();
         }
-        List<EndpointArgument> peers = peers(sources(), _ -> true).ownOrAll();
+        List<EndpointArgument> peers = peersRunningOrNot().ownOrAll();
         return connectAbout(node, peers, peers);
     }
 
@@ -322,7 +320,7 @@ public final class PeerOptions {
     ///
     /// @param timeout for the whole session
     public MeshClient connect(Duration timeout) throws ConfigurationException, MeshClientException {
-        return connect(peers(sources(), _ -> true).ownOrAll(), timeout, "");
+        return connect(peersRunningOrNot().ownOrAll(), timeout, "");
     }
 
     /// Opens a session with the token, if there is one. A package's launcher names the service's
@@ -426,10 +424,11 @@ public final class PeerOptions {
         }
     }
 
-    /// DNS may be silent, so it is asked only about names that can be those of a running peer here.
     private PeerList peers(Sources sources) throws ConfigurationException {
-        return peers(
-                sources, it -> Addresses.parseLenient(PeerList.host(it)).isEmpty() && runsHere(it));
+        return PeerList.ofRunning(
+                EndpointArgument.ofPeers(sources, terminal.environment()),
+                resolver(),
+                this::runsHere);
     }
 
     private boolean runsHere(EndpointArgument peer) {
@@ -441,12 +440,12 @@ public final class PeerOptions {
         }
     }
 
-    private PeerList peers(Sources sources, Predicate<EndpointArgument> mayBeOwn)
-            throws ConfigurationException {
-        return PeerList.of(
-                EndpointArgument.ofPeers(sources, terminal.environment()),
-                SystemResolver.within(timing().limit(RESOLVE_TIMEOUT), SystemResolver::resolve),
-                mayBeOwn);
+    private PeerList peersRunningOrNot() throws ConfigurationException {
+        return PeerList.of(EndpointArgument.ofPeers(sources(), terminal.environment()), resolver());
+    }
+
+    private Function<String, Optional<String>> resolver() {
+        return SystemResolver.within(timing().limit(RESOLVE_TIMEOUT), SystemResolver::resolve);
     }
 
     /// Opens a session with the first peer that grants one, or reports why the last has not.

@@ -3,6 +3,7 @@ package io.epmesh.cli.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.cli.command.EndpointArgument;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,8 +36,7 @@ final class PeerListTest {
                         List.of(FAR, peer("127.0.0.1")),
                         host -> {
                             throw new AssertionError("resolved " + host);
-                        },
-                        _ -> true);
+                        });
 
         assertThat(peers.ownOrAll()).containsExactly(peer("127.0.0.1"));
     }
@@ -44,7 +44,7 @@ final class PeerListTest {
     @Test
     void name_thatCannotBeARunningPeerOfThisHost_isNotResolved() {
         PeerList peers =
-                PeerList.of(
+                PeerList.ofRunning(
                         List.of(FAR, HERE),
                         host -> {
                             throw new AssertionError("resolved " + host);
@@ -54,8 +54,26 @@ final class PeerListTest {
         assertThat(peers.ownFirst()).containsExactly(FAR, HERE);
     }
 
+    @Test
+    void names_afterThatOfTheRunningPeer_areResolvedOnlyForOtherPorts() {
+        var second = new EndpointArgument(Optional.of("here.test"), Optional.of(14369));
+        List<String> asked = new ArrayList<>();
+
+        PeerList peers =
+                PeerList.ofRunning(
+                        List.of(FAR, HERE, UNKNOWN, second),
+                        host -> {
+                            asked.add(host);
+                            return Optional.ofNullable(DNS.get(host));
+                        },
+                        _ -> true);
+
+        assertThat(asked).containsExactly("far.test", "here.test", "here.test");
+        assertThat(peers.ownFirst()).containsExactly(HERE, second, FAR, UNKNOWN);
+    }
+
     private static PeerList resolved(EndpointArgument... peers) {
-        return PeerList.of(List.of(peers), host -> Optional.ofNullable(DNS.get(host)), _ -> true);
+        return PeerList.of(List.of(peers), host -> Optional.ofNullable(DNS.get(host)));
     }
 
     private static EndpointArgument peer(String host) {
