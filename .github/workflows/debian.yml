@@ -34,7 +34,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-          fetch-depth: 0 # a test builds the Erlang client of earlier releases
+          fetch-depth: 0 # a test builds the Erlang client of the previous release
       - uses: actions/setup-java@v5
         with:
           distribution: temurin

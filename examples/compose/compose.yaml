@@ -44,6 +44,7 @@ services:
     build: {context: ., dockerfile: app.Dockerfile}
     deploy:
       replicas: 3
+    stop_grace_period: 45s # a stopping node waits up to 30 s for a peer
     volumes: [client:/epmesh:ro]
     environment:
       ERL_AFLAGS: -args_file /epmesh/vm.args

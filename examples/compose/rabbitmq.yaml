@@ -6,6 +6,7 @@ x-broker: &broker
   image: rabbitmq:4
   # Otherwise "exec" runs rabbitmqctl as root, which can leave a cookie file that only root reads.
   user: rabbitmq
+  stop_grace_period: 45s # a stopping node waits up to 30 s for a peer
   environment:
     ERL_AFLAGS: -args_file /epmesh/vm.args
     EPMESH_PEER: peer

@@ -16,6 +16,7 @@ spec:
       labels: {app.kubernetes.io/name: app}
     spec:
       automountServiceAccountToken: false
+      terminationGracePeriodSeconds: 45 # with a relay, a stopping node waits up to 30 s for a peer
       securityContext:
         runAsNonRoot: true
         runAsUser: 1000

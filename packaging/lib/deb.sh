@@ -23,13 +23,11 @@ deb_libraries() {
 
 # Writes the control files, and the documents that Debian's policy asks for, into the directory $1.
 deb_prepare() {
-    local script
+    local script=packaging/service/epmd.sh
     : "${root:?}" "${tree:?}" "${version:?}"
     install -D -t "$1/control" "$root"/packaging/debian/{control,conffiles,pre*,post*}
     # These may run while the package's files are not there.
-    for script in packaging/service/{epmd,client}.sh; do
-        sed -i -e "\,^\. $script,{r $root/$script" -e 'd}' "$1"/control/{preinst,prerm,postrm}
-    done
+    sed -i -e "\,^\. $script,{r $root/$script" -e 'd}' "$1"/control/{preinst,postrm}
     install -D -t "$1/doc" "$tree/share/doc/copyright"
     printf '\nSee also %s and\n%s.\n' /usr/share/common-licenses/{Apache-2.0,GPL-2} >>"$1/doc/copyright"
     gzip -n9 >"$1/doc/changelog.gz" <<EOF

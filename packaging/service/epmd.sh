@@ -1,12 +1,25 @@
 # shellcheck shell=sh
-# Checks that Erlang's epmd can be replaced, and starts it again. Sourced; POSIX sh. It needs no
-# other file of epmesh, because it is also used before they are unpacked and after they are removed.
+# Checks that Erlang's epmd or an installed epmesh can be replaced, and starts epmd again. Sourced;
+# POSIX sh. It needs no other file of epmesh, because it is also used before they are unpacked and
+# after they are removed.
 
 has_systemd() { [ -d /run/systemd/system ]; }
 
 refuse() {
     echo "epmesh: not installed, since $*, and install again." >&2
     exit 1
+}
+
+# The previous release. SoftwareVersion.java has the same number.
+oldest_version=0.9.0
+
+# Refuses to replace the installed version $1 if that would skip a release. Its peer and its running
+# nodes may not work with this one.
+check_upgrade_from() {
+    printf '%s\n' "$oldest_version" "$1" | sort -CV ||
+        refuse "version $1 is installed, and an upgrade must not skip a release. Upgrade all hosts" \
+            "to $oldest_version and restart their nodes, or stop this host's nodes and remove epmesh," \
+            "which keeps its data"
 }
 
 # The package keeps epmd's units inactive. systemd would stop a unit that is bound to them, and

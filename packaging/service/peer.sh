@@ -11,7 +11,7 @@ previous_version=
 # Other users may read the files for the nodes' resolver, and nothing else.
 close_state() {
     find /var/lib/epmesh -mindepth 1 -maxdepth 1 ! -name inetrc ! -name hosts ! -name hosts.system \
-        ! -name port-base ! -type l -exec chmod o= {} +
+        ! -name hosts.client ! -name port-base ! -type l -exec chmod o= {} +
 }
 
 # Gives the peer what root has written. Its own files keep their group, which tls needs.
@@ -20,7 +20,7 @@ own_state() { find /var/lib/epmesh ! -user epmesh -exec chown -h epmesh:epmesh {
 state() {
     install -d -m 751 -o epmesh -g epmesh /var/lib/epmesh
     close_state
-    # The nodes' key has its own group, because the group epmesh can read the mesh's key and the token.
+    # The nodes' key has its own group, because the group epmesh can read the token.
     [ -e /var/lib/epmesh/tls ] || [ -L /var/lib/epmesh/tls ] ||
         install -d -m 2750 -o epmesh -g epmesh-tls /var/lib/epmesh/tls
     install -d -m 750 -o root -g epmesh /etc/epmesh
@@ -38,9 +38,6 @@ defaults() {
     [ -z "$previous_version" ] && [ ! -e /etc/epmesh.conf.defaults ] || return 0
     cat >/etc/epmesh.conf.defaults.new <<END
 # Written when epmesh was first installed. A key in /etc/epmesh.conf takes precedence.
-
-# Other hosts that may read the whole mesh. The rest see this host's nodes only, as with epmd.
-mesh-read-allow = peers
 
 # Whether the peer connects clients of a forwarded port (EPMESH_VIA) to nodes.
 remote-access = false

@@ -3,8 +3,9 @@
 %% The original epmdless library connects to the address that a node's host name resolves to, at the
 %% port from add_node or otherwise at a fallback port. This module does the same wherever that
 %% works. The mesh adds the nodes, ports and addresses that the original would not know. If the
-%% resolver and the mesh disagree, the host has either moved or is in two networks, and only a test
-%% connection tells which.
+%% name resolves to another address of the node's host, that network is used, whether or not it is
+%% up. If the mesh does not know the resolved address, the host may have moved, and only a test
+%% connection tells.
 -module(epmdless_lookup).
 
 -export([address_please/4, plain_address/4, port_please/4]).
@@ -84,6 +85,14 @@ by_name(Name, Host, Family, Fallback, {ok, _, _, _} = InMesh) ->
         _ ->
             InMesh
     end;
+%% The mesh has only an IPv6 address, but the name may have an IPv4 address.
+by_name(Name, Host, Family, _Fallback, {error, eafnosupport} = Error) ->
+    {ok, Node} = epmesh_text:full_name(Name, Host),
+    case epmesh_directory:lookup(Node) of
+        {ok, #{explicit_host := true}} -> Error;
+        {ok, #{port := Port}} -> named(Host, Port, Family);
+        {error, _} -> Error
+    end;
 by_name(_Name, _Host, _Family, _Fallback, NotInMesh) ->
     NotInMesh.
 
@@ -91,7 +100,7 @@ by_name(_Name, _Host, _Family, _Fallback, NotInMesh) ->
 %% listeners are on loopback. Their ports can equal the registered port only by chance, and only for
 %% a node of another host.
 is_relay({ok, Address, Port, _}, #{port := Listed, address := At}) ->
-    epmdless_compat:is_loopback(Address) andalso
+    epmesh_direct:is_loopback(Address) andalso
         (Port =/= Listed orelse is_tuple(At) andalso not epmesh_container:is_own_address(At)).
 
 against_name(#{source := mapping}, _Host, _Family, none, InMesh) ->
@@ -108,18 +117,24 @@ against_name(#{source := mapping, port := Port} = Entry, Host, Family, {_, Commo
         open -> InMesh;
         _ -> fall_back(Host, InMesh, if_open(named(Host, Common, Family), InMesh))
     end;
-against_name(_Entry, Host, Family, _Fallback, {ok, _, Port, Version} = InMesh) ->
+against_name(Entry, Host, Family, _Fallback, {ok, _, Port, Version} = InMesh) ->
     case at_port(resolve_or_use(Host, Family, InMesh), Port, Version) of
         {error, _} ->
             InMesh;
         InMesh ->
             InMesh;
-        Named ->
-            case should_fall_back(Named, InMesh) of
+        {ok, Address, _, _} = Named ->
+            case not is_among_networks(Address, Entry) andalso should_fall_back(Named, InMesh) of
                 true -> fall_back(Host, Named, InMesh);
                 false -> Named
             end
     end.
+
+%% Whether the node is on another host that is in several networks, and has this address in one.
+is_among_networks(Address, #{address := Listed, other_addresses := Others}) ->
+    lists:member(Address, [Listed | Others]) andalso not epmesh_container:is_own_address(Listed);
+is_among_networks(_Address, _Entry) ->
+    false.
 
 %% Returns the second endpoint. Warns if its address differs from that of the first, preferred
 %% endpoint, because it may be in another network.
@@ -154,7 +169,7 @@ await(Query, Timeout) ->
 %% Waits for the slow name server, and warns if the name resolves to an address other than the one
 %% that was used, because that may be in another network.
 check_late_answer(Host, Family, {ok, Dialled, _, _}) ->
-    case epmdless_compat:resolve(Host, Family) of
+    case epmesh_resolver:address(Host, Family, ms(resolve_required)) of
         {ok, Named} when Named =/= Dialled ->
             warn(Host, ["the name server was too slow to answer with ", inet:ntoa(Named)], Dialled);
         _SameOrNone ->
@@ -165,7 +180,7 @@ check_late_answer(Host, Family, {ok, Dialled, _, _}) ->
 warn(Host, Why, Address) ->
     IsRemote = not epmesh_container:is_own_address(Address),
     _ =
-        IsRemote andalso epmdless_compat:is_first_warning({fall_back, Host, Address}) andalso
+        IsRemote andalso epmesh_shared_state:is_first_warning({fall_back, Host, Address}) andalso
             logger:warning(
                 "epmesh: using ~s for a node on ~0tp, because ~s. That may be another network. "
                 "If a node must be reached in one network only, let it listen only there.",
@@ -292,7 +307,11 @@ decide(#{to := #{address := undefined}}, _Entry, _Host, _Family) ->
 decide(#{to := #{port := Port} = To} = Change, Entry, Host, Family) ->
     Address = address(To, Host, Family),
     Own = epmesh_lookup:reach({Address, Port, 6}, Family),
+    ChoosesNetwork =
+        is_among_networks(Address, Entry) andalso not epmesh_shared_state:asks_for_routes(),
     case Entry of
+        #{port := Port} when ChoosesNetwork ->
+            Own;
         #{port := Port, address := Address} ->
             mesh;
         #{port := Port, address := Other} ->
@@ -319,7 +338,7 @@ means_the_same(#{before := Before}, Entry) -> Entry =/= Before.
 %% If the peer has a relay, the mesh's address is preferred, so that cuts and delays apply. The
 %% relay may also reach an address that this node cannot.
 either(Host, Own, InMesh) ->
-    HasRelay = epmesh_kept:asks_for_routes(),
+    HasRelay = epmesh_shared_state:asks_for_routes(),
     TakesMesh =
         case HasRelay of
             true -> probe(InMesh) =:= open orelse probe(Own) =/= open;
@@ -341,7 +360,7 @@ should_fall_back(Preferred, Other) ->
         silent -> probe(Other) =:= open
     end.
 
-probe({ok, Address, Port, _Version}) -> epmdless_compat:probe(Address, Port);
+probe({ok, Address, Port, _Version}) -> epmesh_direct:probe(Address, Port);
 probe({error, _}) -> closed.
 
 %% Without an explicit host, resolve the node's host name again for each connection, as epmdless

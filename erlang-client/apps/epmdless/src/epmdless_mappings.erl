@@ -167,7 +167,7 @@ resolve(Host) ->
 resolve(_Name, []) ->
     undefined;
 resolve(Name, [Family | Others]) ->
-    case epmdless_compat:resolve(Name, Family) of
+    case epmesh_resolver:address(Name, Family, epmesh_times:ms(resolve_required)) of
         {ok, Address} -> Address;
         {error, _} -> resolve(Name, Others)
     end.

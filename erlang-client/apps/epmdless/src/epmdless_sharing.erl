@@ -332,18 +332,33 @@ log(Node, Reason) ->
     case is_new_failure(Node, Reason) of
         true ->
             #{to := To, logged := Logged} = Change = epmdless_changes:get(Node),
-            logger:warning("epmesh: the ~s of ~ts holds only on this node: ~ts", [
-                noun(To), Node, advice(remedy(Reason), Reason, command(Node, To))
-            ]),
+            ok = warn(remedy(Reason), Reason, Node, To),
             epmdless_changes:put(Node, Change#{logged := [remedy(Reason) | Logged]});
         false ->
             ok
     end.
 
+%% A missing permission concerns all of this node's changes, so it is logged only once.
+warn(permission, {not_allowed, Text}, _Node, _To) ->
+    case epmesh_shared_state:is_first_warning({?MODULE, Text}) of
+        true ->
+            logger:warning(
+                "epmesh: this node's mappings are not shared, because the peer refuses them: ~ts",
+                [Text]
+            );
+        false ->
+            ok
+    end;
+warn(Remedy, Reason, Node, To) ->
+    logger:warning("epmesh: the ~s of ~ts holds only on this node: ~ts", [
+        noun(To), Node, advice(Remedy, Reason, command(Node, To))
+    ]).
+
 remedy(new_peer) -> history;
-remedy({not_allowed, _}) -> token;
+remedy({not_allowed, <<"not allowed without the operator's token.", _/bits>>}) -> token;
+remedy({not_allowed, <<"not allowed from another host", _/bits>>}) -> token;
+remedy({not_allowed, _}) -> permission;
 remedy({operator_file, _, _}) -> file;
-remedy({unknown_type, _}) -> upgrade;
 remedy({Code, _}) when Code =:= refused; Code =:= bad_argument -> mapping;
 remedy(_) -> peer.
 
@@ -358,12 +373,12 @@ advice(peer, _Reason, _Command) ->
 advice(history, _Reason, Command) ->
     [
         "the peer is new, and has not caught up with the peers that would know of a removal. ",
-        ["Start those, or if they are gone for good, run \"", Command, "\"."]
+        ["Start those, or if they are gone for good, run ", Command, "."]
     ];
 advice(token, _Reason, Command) ->
     [
         "the peer takes changes only from its operator. On the peer's host, give the node the ",
-        ["token's file in EPMESH_OPERATOR_FILE, or run \"", Command, "\"."]
+        ["token's file in EPMESH_OPERATOR_FILE, or run ", Command, "."]
     ];
 advice(file, {_, File, Reason}, _Command) ->
     io_lib:format(
@@ -371,15 +386,13 @@ advice(file, {_, File, Reason}, _Command) ->
         "node will share the change.",
         [File, Reason]
     );
-advice(upgrade, _Reason, Command) ->
-    ["the peer is too old to take it late. Upgrade the peer, or run \"", Command, "\"."];
 advice(mapping, {_, Text}, _Command) ->
     ["the peer refuses it (", Text, "). The node keeps trying."].
 
 command(Node, removed) ->
-    ["epmesh remove-node ", Node];
+    epmdless_compat:advice("epmesh remove-node", [Node]);
 command(Node, #{host := Host, port := Port}) ->
-    ["epmesh add-node ", Node, " ", before_port(Host), integer_to_list(Port)].
+    epmdless_compat:advice("epmesh add-node", [Node, [before_port(Host), integer_to_list(Port)]]).
 
 before_port(undefined) ->
     "";

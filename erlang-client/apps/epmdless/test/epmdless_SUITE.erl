@@ -25,7 +25,6 @@ all() ->
         withoutToken_mappingsApplyOnlyLocally,
         peerAppears_mappingsAreShared_andRemovalsAreNotUndone,
         lateChanges_replaceOnlyOlderMappings,
-        olderPeer_getsNoLateChange,
         twoAddresses_localMappingWinsWhileItsPortIsOpen,
         twoAddresses_registeredNode_localMappingWins,
         twoAddresses_noLocalMapping_resolvedAddressWins,
@@ -318,8 +317,8 @@ withoutToken_mappingsApplyOnlyLocally(Config) ->
     ?assertEqual([8002, 8002, unknown], [port(A, Name) || Name <- ["old", "x", "gone"]]),
     ?assertEqual([{"old", 8002}, {"x", 8002}, {"y", 8002}], ports(A)),
     ?assertEqual([{"gone", 8001}, {"old", 8001}], ports(Operator)),
-    logged_once(A, "or run \"epmesh add-node x@localhost 8002\""),
-    logged_once(A, "or run \"epmesh remove-node gone@localhost\""),
+    logged_once(A, "or run 'epmesh add-node x@localhost 8002'"),
+    logged_once(A, "or run 'epmesh remove-node gone@localhost'"),
 
     %% The operator's later changes override the node's unshared mapping.
     ok = mesh(Operator, add_node, [x@localhost, 8003]),
@@ -331,11 +330,11 @@ withoutToken_mappingsApplyOnlyLocally(Config) ->
     logged_once(A, "mapping of y@localhost holds only on this node: the operator token cannot"),
     ok = file:rename(Token, Copy),
     lists_ports(Operator, [{"old", 8002}, {"y", 8002}]),
-    logged_once(A, "or run \"epmesh add-node y@localhost 8002\"").
+    logged_once(A, "or run 'epmesh add-node y@localhost 8002'").
 
 peerAppears_mappingsAreShared_andRemovalsAreNotUndone(Config) ->
     Port = epmesh_world:free_port(),
-    Proxy = epmdless_proxy:new(Port, current),
+    Proxy = epmdless_proxy:new(Port),
     A = start(Config, maps:get(port, Proxy), a, epmdless_client, []),
     [ok = dist(A, add_node, [Node, 8002]) || Node <- [x@localhost, y@localhost]],
     _ = epmesh_world:peer(?config(dir, Config), Port),
@@ -360,7 +359,7 @@ lateChanges_replaceOnlyOlderMappings(Config) ->
     Port = epmesh_world:free_port(),
     _ = epmesh_world:peer(?config(dir, Config), Port),
     Operator = start(Config, Port, op, epmesh_epmd, []),
-    [AProxy, BProxy] = [epmdless_proxy:new(Port, current) || _ <- [a, b]],
+    [AProxy, BProxy] = [epmdless_proxy:new(Port) || _ <- [a, b]],
     lists:foreach(fun reconnect/1, [AProxy, BProxy]),
     A = start(Config, maps:get(port, AProxy), a, epmdless_client, []),
     B = start(Config, maps:get(port, BProxy), b, epmdless_client, []),
@@ -383,20 +382,6 @@ lateChanges_replaceOnlyOlderMappings(Config) ->
     reconnect(BProxy),
     lists_ports(Operator, [{"both", 8002} | tl(AfterA)]),
     await_port(A, "both", 8002).
-
-olderPeer_getsNoLateChange(Config) ->
-    Port = epmesh_world:free_port(),
-    Proxy = epmdless_proxy:new(Port, older),
-    A = start(Config, maps:get(port, Proxy), a, epmdless_client, []),
-    ok = dist(A, add_node, [x@localhost, 8001]),
-    _ = epmesh_world:peer(?config(dir, Config), Port),
-    Operator = start(Config, Port, op, epmesh_epmd, []),
-    reconnect(Proxy),
-    logged_once(A, "the peer is too old"),
-    ?assertEqual([], ports(Operator)),
-    ?assertEqual(8001, port(A, "x")),
-    ok = dist(A, add_node, [x@localhost, 8001]),
-    lists_ports(Operator, [{"x", 8001}]).
 
 %% The node resolves the host to 127.0.0.2, and the peer to another address.
 twoAddresses_localMappingWinsWhileItsPortIsOpen(Config) ->

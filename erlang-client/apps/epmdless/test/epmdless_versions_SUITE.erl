@@ -1,5 +1,5 @@
 %% A release can bundle the library and be started with the client of a package, which may be older
-%% or newer. So each version of the library must work with each version of the client.
+%% or newer. So the library and the client must each work with the other's previous release.
 -module(epmdless_versions_SUITE).
 
 -include_lib("common_test/include/ct.hrl").
@@ -10,21 +10,18 @@
 
 -import(epmesh_world, [call/2]).
 
-%% The first version that the library supports.
--define(FIRST_VERSION, "0.6.0").
-
 all() ->
-    [library_onOlderClients_works, olderLibraries_onThisClient_work].
+    [library_onPreviousClient_works, previousLibrary_onThisClient_works].
 
 suite() ->
     [{timetrap, {seconds, ?CASE_SECONDS}}].
 
 init_per_suite(Config) ->
     Dir = ?config(priv_dir, Config),
-    case epmesh_releases:since(?FIRST_VERSION, Dir) of
-        {ok, Older} ->
+    case epmesh_releases:previous(Dir) of
+        {ok, Previous} ->
             Current = epmesh_releases:compile(epmesh_tree:root(), Dir ++ "lib"),
-            epmesh_world:suite_peer([], [{older, Older}, {current, Current} | Config]);
+            epmesh_world:suite_peer([], [{previous, Previous}, {current, Current} | Config]);
         {skip, _} = Skip ->
             Skip
     end.
@@ -35,11 +32,11 @@ end_per_suite(Config) ->
 end_per_testcase(_Case, _Config) ->
     epmesh_world:stop_all().
 
-library_onOlderClients_works(Config) ->
-    [works(?config(current, Config), Client, Config) || Client <- ?config(older, Config)].
+library_onPreviousClient_works(Config) ->
+    works(?config(current, Config), ?config(previous, Config), Config).
 
-olderLibraries_onThisClient_work(Config) ->
-    [works(Library, ?config(current, Config), Config) || Library <- ?config(older, Config)].
+previousLibrary_onThisClient_works(Config) ->
+    works(?config(previous, Config), ?config(current, Config), Config).
 
 works(Library, Client, Config) ->
     Path = [filename:join(Client, "epmesh/ebin"), filename:join(Library, "epmdless/ebin")],
@@ -72,11 +69,10 @@ works(Library, Client, Config) ->
     ),
     ?assertMatch([{{Short, _}, _}], call(A, {epmdless_client, list_nodes, []})),
     ?assertEqual(ok, call(A, {epmdless_client, remove_node, [Name]})),
-    ?assertEqual([], epmesh_world:crashes(A) ++ epmesh_world:crashes(B)),
-    epmesh_world:stop_all().
+    ?assertEqual([], epmesh_world:crashes(A) ++ epmesh_world:crashes(B)).
 
-%% The functions that the library calls and the client lacks. epmdless_compat checks the client's
-%% version before it calls one.
+%% The functions that the library calls and the client lacks. epmdless_compat checks that a function
+%% exists before it calls it.
 missing_functions([Client, Library]) ->
     Exported = [
         {Module, Function, Arity}

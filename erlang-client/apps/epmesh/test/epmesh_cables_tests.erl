@@ -42,34 +42,6 @@ partition_invalidArguments_areRefused_test() ->
 fixRule_invalidId_isRefused_test_() ->
     [?_assertEqual({error, {bad_rule, Bad}}, epmesh:fix_rule(Bad)) || Bad <- [undefined, 7, {x}]].
 
-%% The fake peer announces no features and answers no request. So `refused` shows that the client
-%% did not send the request, and `outcome_unknown` that it did.
-olderPeer_unsupportedRequest_isNotSent_test_() ->
-    Cut = fun(Options) -> fun() -> epmesh:cut_cables(a@h1, b@h1, Options) end end,
-    [
-        ?_assertMatch({error, {Code, _}}, with_welcome(Version, Call))
-     || {Version, Call, Code} <- [
-            {<<"0.2.0">>, Cut(#{for => caller}), refused},
-            {<<"0.3.0">>, Cut(#{for => caller}), outcome_unknown},
-            {<<"0.3.0">>, Cut(#{for => 999}), refused},
-            {<<"0.3.0">>, Cut([with_id]), refused},
-            {<<"0.3.0">>, fun() -> epmesh:partition([a@h1, b@h1]) end, refused},
-            {<<"0.3.0">>, fun() -> epmesh:slow_cables("*", #{latency => 1}) end, refused},
-            {<<"0.8.0">>, fun() -> epmesh:slow_cables(a@h, b@h, #{bandwidth => 100}) end, refused},
-            {<<"0.3.0">>, fun() -> epmesh:fix_rule("0123456789abcdef") end, refused}
-        ]
-    ].
-
-with_welcome(Version, Call) ->
-    Welcome = <<128, 0:32, 1:16, 0:16, 0:16, (byte_size(Version)):16, Version/binary, 0:32>>,
-    Port = epmesh_world:listener(fun(Socket) ->
-        {ok, _Hello} = gen_tcp:recv(Socket, 0),
-        ok = gen_tcp:send(Socket, <<(byte_size(Welcome)):32, Welcome/binary>>),
-        _ = gen_tcp:recv(Socket, 0),
-        gen_tcp:close(Socket)
-    end),
-    with_peer_at(Port, Call).
-
 with_peer_at(Port, Call) ->
     os:putenv("EPMESH_PEER", "127.0.0.1:" ++ integer_to_list(Port)),
     try

@@ -24,6 +24,8 @@ requests() ->
         {"names", names},
         {"lookup", {lookup, <<"a@h1">>}},
         {"reservation", {reservation, <<"a@h1">>}},
+        {"resolved-host", {resolved_host, <<"h2">>}},
+        {"names-local-match", {names_here, <<"räbbit*"/utf8>>}},
         {"peers", peers},
         {"mappings", mappings},
         {"add-mapping", {add_mapping, <<"b@h2">>, <<"db">>, 8002}},
@@ -45,6 +47,7 @@ requests() ->
         {"fix-all", {fix, undefined}},
         {"cables", cables},
         {"connect", {connect, <<"b@h2">>}},
+        {"listen", {listen, <<"b@h2">>, <<"a@h1">>}},
         {"route", {route, <<"b@h2">>, inet6}},
         {"register", {register, Registration}}
     ].
@@ -93,6 +96,9 @@ stopQuery_andItsAnswer_areGolden_test() ->
 left_isRead_test() ->
     ?assertEqual(left, decoded("left")).
 
+shutdown_isRead_test() ->
+    ?assertEqual(shutdown, decoded("shutdown")).
+
 checkMapping_andItsAnswer_areGolden_test() ->
     Request = {check_mapping, <<"a@b">>, 16#80000001},
     ?assertEqual(golden("request-check-mapping"), epmesh_codec:request(?NUMBER, Request)),
@@ -110,11 +116,7 @@ welcome_isRead_test() ->
             mesh => <<"epmesh">>,
             software => <<"0.1.0">>,
             ask_for_routes => false,
-            through_peer => false,
-            rules => false,
-            bandwidth => false,
-            streams => false,
-            replaces_plain => false
+            through_peer => false
         }},
         decoded("welcome")
     ).
@@ -154,6 +156,31 @@ lookup_isRead_test() ->
             may_ask => true
         },
         epmesh_entry_codec:node_info(Record)
+    ).
+
+otherAddresses_areRead_test() ->
+    {answer, ?ANSWERED, {found, {_, _, Record}}} = decoded("answer-lookup-other-addresses"),
+    ?assertMatch(
+        #{address := {10, 0, 0, 2}, other_addresses := [{10, 8, 0, 2}]},
+        epmesh_entry_codec:node_info(Record)
+    ).
+
+hasOtherAddresses_agreesWithTheDecodedRecord_test() ->
+    {_, _, {found, WithOthers}} = decoded("answer-lookup-other-addresses"),
+    {_, _, {part, _, Names}} = decoded("answer-names"),
+    {_, _, {part, _, Previous}} = decoded("previous/answer-names"),
+    [
+        ?assertEqual(
+            is_map_key(other_addresses, epmesh_entry_codec:node_info(Record)),
+            epmesh_entry_codec:has_other_addresses(Record)
+        )
+     || {_, _, Record} <- [WithOthers | Names ++ Previous]
+    ].
+
+resolvedHost_isRead_test() ->
+    ?assertEqual(
+        {answer, ?ANSWERED, {resolved_host, [{10, 8, 0, 2}], answers}},
+        decoded("answer-resolved-host")
     ).
 
 lookupOfNothing_isRead_test() ->
@@ -205,7 +232,7 @@ rules_areRead_test() ->
     ?assertEqual(
         {answer, ?ANSWERED,
             {part, false, [
-                {old_relay, <<"h3">>}, {rule, ?RULE}, {remains, ?RULE, <<"*@h1 | *@h2: stall">>}
+                {silent, <<"h3">>}, {rule, ?RULE}, {remains, ?RULE, <<"*@h1 | *@h2: stall">>}
             ]}},
         decoded("answer-rule")
     ),
@@ -221,6 +248,7 @@ cables_areRead_test() ->
     {answer, ?ANSWERED, {part, true, [Cut, Cable, Silent]}} = decoded("answer-cables"),
     ?assertEqual(
         {cut, #{
+            rule => ?RULE,
             low => <<"*@h2">>,
             high => <<"a@h1">>,
             low_to_high => {slow, 50, 5},
@@ -310,10 +338,10 @@ shortBody_isMalformed_test_() ->
                 ?assertMatch({malformed, _}, epmesh_codec:decode(binary:part(Frame, 0, Length)))
              || Frame <- [frame(File)],
                 Length <- lists:seq(5, byte_size(Frame) - 1),
-                Length =/= older_end(Frame)
+                Length < required_bytes(Frame)
             ])}
      || File <- files("answer-") ++ files("welcome"),
-        %% Truncating this answer's only field gives the valid answer of an older peer.
+        %% This client does not read the only field of this answer.
         File =/= "answer-removed",
         %% This client skips these answers, or all but their first field.
         not lists:any(
@@ -330,22 +358,26 @@ longerBody_isRead_test_() ->
     [
         {File, ?_assertEqual(decoded(File), epmesh_codec:decode(<<(frame(File))/binary, 1, 2, 3>>))}
      || File <- files("answer-") ++ files("welcome"),
-        byte_size(frame(File)) =/= older_end(frame(File))
+        File =/= "answer-connect"
     ].
 
-%% The length at which an older peer's answer to a rule change, a route or a connect request ends. A
-%% frame cut there is valid, and bytes appended there would be read as the newer fields.
-older_end(<<Type, _Number:32, _More, Warnings/binary>> = Frame) when
-    Type >= 176, Type =< 178; Type =:= 182; Type =:= 183
-->
-    {_, Rest} = epmesh_fields:list(Warnings, fun epmesh_fields:record/1),
-    byte_size(Frame) - byte_size(Rest);
-older_end(<<180, _Number:32, 1, Size:16, _/binary>>) ->
-    10 + Size;
-older_end(<<181, _/binary>>) ->
-    5;
-older_end(_Frame) ->
-    none.
+%% A route may end after its port, and the answer to a connect request before its outcome.
+required_bytes(<<180, _Number:32, 1, Size:16, _/binary>>) -> 10 + Size;
+required_bytes(<<181, _/binary>>) -> 5;
+required_bytes(Frame) -> byte_size(Frame).
+
+answerOfThePreviousRelease_isReadAsOurs_test_() ->
+    [
+        {Name, ?_assertEqual(decoded(Name), decoded("previous/" ++ Name))}
+     || Name <- ["answer-" ++ It || It <- ["peers", "route", "cables"]]
+    ].
+
+namesOfThePreviousRelease_areReadAsOurs_test() ->
+    Entries = fun(File) ->
+        {_, _, {part, _, [_, _] = Records}} = decoded(File),
+        [epmesh_entry_codec:node_info(Record) || {_, _, Record} <- Records]
+    end,
+    ?assertEqual(Entries("answer-names"), Entries("previous/answer-names")).
 
 value_outOfRange_isMalformed_test() ->
     <<Before:9/binary, _Present, Rest/binary>> = golden("answer-lookup"),

@@ -14,6 +14,9 @@ all() ->
     [
         allWell_leavesNoConnectionAndNoNodeup,
         connected_keepsTheConnection,
+        otherCaller_usesTheSameNames,
+        namesInUse_disturbsNoHandshake,
+        manyAtOnce_allSucceed,
         badInput,
         unknownName,
         unresolvedHost,
@@ -82,6 +85,64 @@ connected_keepsTheConnection(Config) ->
     ?assertEqual(ok, diagnose(A, client@localhost)),
     ?assertEqual(Owner, call(B, {net_kernel, node_info, [client@localhost, owner]})),
     true = call(A, {erlang, disconnect_node, [plain@localhost]}).
+
+%% The node logs the name of each caller that has a wrong cookie.
+otherCaller_usesTheSameNames(Config) ->
+    B = start(Config, watched, #{}),
+    true = call(B, {erlang, set_cookie, [watched@localhost, s3cret]}),
+    lists:foreach(
+        fun(A) ->
+            ?assertMatch({pang, #{cause := cookie}}, diagnose(A, watched@localhost)),
+            until(fun() -> call(B, {ets, info, [sys_dist, size]}) =:= 0 end)
+        end,
+        both(Config) ++ both(Config)
+    ),
+    {match, Names} = re:run(synced_log(B), "epmesh-[^']*", [global, {capture, all, list}]),
+    ?assertEqual([["epmesh-diagnose-0@localhost"]], lists:usort(Names)).
+
+%% A node refuses a name in three ways: with nok during another handshake, with alive if the name is
+%% connected, and by disconnecting if it has already sent alive to someone else.
+namesInUse_disturbsNoHandshake(Config) ->
+    B = start(Config, busy, #{args => ["-kernel", "net_setuptime", "120"]}),
+    {ok, #{port := Port}} = call(B, {epmesh, lookup, [busy@localhost]}),
+    Cookie = call(B, {erlang, get_cookie, []}),
+    Names = ["probe-0", "diagnose-0", "diagnose-1", "diagnose-2"],
+    [Probe, Pending | Connected] = [begin_handshake(Port, Name, <<"sok">>) || Name <- Names],
+    [end_handshake(Socket, Cookie) || Socket <- Connected],
+    until(fun() -> length(call(B, {erlang, nodes, [hidden]})) =:= 2 end),
+    _ = begin_handshake(Port, "diagnose-2", <<"salive">>),
+    Via = "127.0.0.1:" ++ integer_to_list(?config(port, Config)),
+    Laptop = start(Config, far, #{env => [{"EPMESH_VIA", Via}]}),
+    [?assertEqual(ok, diagnose(A, busy@localhost)) || A <- [Laptop | both(Config)]],
+    [end_handshake(Socket, Cookie) || Socket <- [Probe, Pending]],
+    Expected = [list_to_atom(probe_name(Name)) || Name <- Names],
+    until(fun() -> lists:sort(call(B, {erlang, nodes, [hidden]})) =:= lists:sort(Expected) end),
+    ?assertEqual(<<>>, synced_log(B)).
+
+%% Sends send_name under one of the names of a diagnosis, and expects Status.
+begin_handshake(Port, Name, Status) ->
+    {ok, Socket} = gen_tcp:connect({127, 0, 0, 1}, Port, [binary, {active, false}, {packet, 2}]),
+    Text = probe_name(Name),
+    ok = gen_tcp:send(Socket, [<<$N, 16#407070f94:64, 0:32, (length(Text)):16>>, Text]),
+    ?assertEqual({ok, Status}, gen_tcp:recv(Socket, 0)),
+    Socket.
+
+end_handshake(Socket, Cookie) ->
+    {ok, <<$N, _:64, Challenge:32, _/bits>>} = gen_tcp:recv(Socket, 0),
+    Digest = erlang:md5([atom_to_list(Cookie), integer_to_list(Challenge)]),
+    ok = gen_tcp:send(Socket, <<$r, 1:32, Digest/binary>>),
+    ?assertMatch({ok, <<$a, _/bits>>}, gen_tcp:recv(Socket, 0)).
+
+probe_name(Name) ->
+    "-epmesh-" ++ Name ++ "@localhost".
+
+%% With TLS, each handshake stays connected for a moment.
+manyAtOnce_allSucceed(Config) ->
+    Tls = #{args => ["-proto_dist", "inet_tls" | epmesh_world:tls(?config(priv_dir, Config))]},
+    [A, B] = [start(Config, Name, Tls) || Name <- [crowd1, crowd2]],
+    Nodes = lists:duplicate(10, crowd2@localhost),
+    ?assertEqual([ok || _ <- Nodes], call(A, {rpc, pmap, [{epmesh, diagnose}, [], Nodes]})),
+    ?assertEqual(<<>>, synced_log(B)).
 
 badInput(Config) ->
     A = ?config(client, Config),

@@ -99,6 +99,7 @@ peer(Prefix, Dir, N) ->
         "--gossip-address", address(N),
         "--epmd-address", epmd_address(N),
         "--register-allow", register_allow(N),
+        "--mesh-read-allow", "peers,10.213.80.0/24",
         "--insecure-gossip", "true",
         "--join", lists:flatten(lists:join(",", Gossip)),
         "--host-name", host(N) ++ "," ++ address(N)
@@ -251,11 +252,11 @@ operatorToken_staysOnItsHost(Config) ->
         epmesh_world:call(Server, {epmesh_eavesdropper, heard, [Pid]})
     end,
     %% The hello ends with its features, of which 8 says that the client did not dial loopback.
-    ?assertEqual(<<77, 1:16, 1:16, 0:16, 0:16, (3 + 8):32>>, Hears(Elsewhere, address(1))),
+    ?assertEqual(<<77, 1:16, 1:16, 0:16, 0:16, (19 + 8):32>>, Hears(Elsewhere, address(1))),
     Here = node(Config, 2, here, Stock, ?EPMD_PORT, []),
     WithToken = <<77, 1:16, 1:16, 0:16, 16:16, "0123456789abcdef">>,
-    ?assertEqual(<<WithToken/binary, 3:32>>, Hears(Here, "127.0.0.1")),
-    ?assertEqual(<<WithToken/binary, (3 + 8):32>>, Hears(Here, address(2))).
+    ?assertEqual(<<WithToken/binary, 19:32>>, Hears(Here, "127.0.0.1")),
+    ?assertEqual(<<WithToken/binary, (19 + 8):32>>, Hears(Here, address(2))).
 
 %% b does not use the client, so its peer assumes the name b@nowhere2, and a must guess the real
 %% one.

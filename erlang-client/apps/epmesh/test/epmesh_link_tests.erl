@@ -25,8 +25,8 @@ mutants_areCaught_test_() ->
         {epmesh_round_trip, "2 * Backoff", "Backoff", fun link_becomes_slow/0},
         {epmesh_round_trip, "Last < Mean / 2", "Last < -Mean", fun break_on_fast_link/0},
         {epmesh_cable_choice, "StartedAt < S", "StartedAt + 60000 < S", fun latency_begins/0},
-        {epmesh_redial_schedule, "Stream#stream{is_dialling = false, busy_until = Busy}",
-            "Stream#stream{busy_until = Busy}", fun restart_on_slow_link/0},
+        {epmesh_late_acks, "Ticks + 1", "Ticks", fun unequal_floods/0},
+        {epmesh_late_acks, "min(Outgoing", "max(Outgoing", fun flood_in_one_direction/0},
         {epmesh_flush_wait, "epmesh_probes:longest_wait_ms()", "0", fun stop_after_drop/0},
         {epmesh_flush_wait, "W#wait{other = cut}", "W", fun stop_during_cut/0}
     ],
@@ -42,6 +42,8 @@ scenes() ->
         {"a steady latency changes no cable", fun latency_begins/0},
         {"a stream resumes over a slow link", fun restart_on_slow_link/0},
         {"a fast link notices a break in time", fun break_on_fast_link/0},
+        {"a flooded direction does not hold up the other one", fun unequal_floods/0},
+        {"a flood in one direction needs no second cable", fun flood_in_one_direction/0},
         {"a stopping node delivers its last message", fun stop_after_drop/0},
         {"a stop during a cut is quick", fun stop_during_cut/0},
         {"a stop during a rule's cut of a slow link is quick", fun stop_during_cut_of_slow_link/0}
@@ -114,6 +116,39 @@ break_on_fast_link() ->
     Noticed = [It || {At, {silent, {It, caller}}} <- epmesh_model:log(After), At >= Since],
     ?assertEqual([], Dropped -- Noticed),
     check_delivery(run(length(Streams) * ?FAST_RESUMPTION_MS, After)).
+
+%% Both ends send more than the link takes. The slow direction needs over a minute for a window of
+%% data, and the acks for the fast direction are behind that data. The limit may begin at any time,
+%% and a peer may restart.
+unequal_floods() ->
+    [Slow, Fast] = pick([[caller, target], [target, caller]]),
+    Rates = #{Slow => 2000, Fast => 100000},
+    Flood = #{pause => 400, bytes => 4000, delay => pick([0, 500])},
+    Unlimited = run(pick([3000, 10000]), start([?STREAM], Flood)),
+    Limited = run(30000, fault({set, #{rate => Rates}}, Unlimited)),
+    Before =
+        case pick([nothing, nothing, restart]) of
+            nothing -> Limited;
+            restart -> fault({start, 1, true}, run(500, fault({stop, 1}, Limited)))
+        end,
+    World = run(70000, Before),
+    [?assertMatch(Ms when Ms < 10000, pause(Role, World)) || Role <- [Slow, Fast]],
+    ?assert(messages(Slow, Before, World) > 3 * messages(Fast, Before, World)),
+    ?assertMatch(N when N =< 1, changes(?STREAM, World)),
+    check_delivery(run(20000, fault(stop_sending, World))).
+
+flood_in_one_direction() ->
+    Idle = run(3000, start([?STREAM], #{pause => ?NEVER, rate => 2000})),
+    Sender = pick([caller, target]),
+    World = run(90000, fault({burst, {?STREAM, Sender}, 100000}, Idle)),
+    ?assertEqual([], [At || {At, ack_cable} <- history(?STREAM, World)]),
+    check_delivery(World).
+
+pause(Receiver, World) -> epmesh_model:longest_pause({?STREAM, Receiver}, World).
+
+messages(Receiver, Before, After) ->
+    End = {?STREAM, Receiver},
+    epmesh_model:delivered(End, After) - epmesh_model:delivered(End, Before).
 
 stop_after_drop() ->
     Streams = streams(pick([1, 5, 20])),

@@ -1,7 +1,8 @@
 %% Simulates nodes on two hosts in virtual time. Their streams (resumable connections) run the real
-%% epmesh_stream, epmesh_heartbeat, epmesh_cable_choice, epmesh_probes, epmesh_redial_schedule and
-%% epmesh_flush_wait. This module and epmesh_model_carrier simulate the rest: the proxy processes
-%% (carriers), the TCP connections (cables), the sessions and the daemons (peers).
+%% epmesh_stream, epmesh_heartbeat, epmesh_cable_choice, epmesh_probes, epmesh_redial_schedule,
+%% epmesh_late_acks and epmesh_flush_wait. This module and epmesh_model_carrier simulate the rest:
+%% the proxy processes (carriers), the TCP connections (cables), the sessions and the daemons
+%% (peers).
 %%
 %% A node is {Host, N}, a stream is {Caller, Target}, and an end is {Stream, caller | target}. A
 %% stream begins with two round trips, like distribution's handshake. After that, each end sends the
@@ -9,6 +10,7 @@
 -module(epmesh_model).
 
 -export([new/2, run/2, fault/2, statuses/1, attempts/1, undelivered/1, log/1, now/1]).
+-export([longest_pause/2, delivered/2]).
 
 %% How long a connection attempt takes to fail if a peer hangs, or the network drops it.
 -define(HUNG_MS, 6500).
@@ -19,7 +21,17 @@
 -define(PIECE_BYTES, 1400).
 
 %% input: the start of a message that has not fully arrived.
--record(side, {carrier, is_ticking = false, sent = 0, got = 0, input = <<>>, flush}).
+%% got_at, longest_pause: when the last message arrived, and the longest time between two.
+-record(side, {
+    carrier,
+    is_ticking = false,
+    sent = 0,
+    got = 0,
+    got_at = 0,
+    longest_pause = 0,
+    input = <<>>,
+    flush
+}).
 %% mute: the listed events are held back, because a peer hangs or the link is cut. lost: the cable
 %% drops everything. free and arrives hold, for each sending role, when the link has taken the last
 %% bytes, and when they arrive.
@@ -53,15 +65,16 @@
 -type name() :: {Host :: 1..2, pos_integer()}.
 -type stream() :: {Caller :: name(), Target :: name()}.
 %% - delay, jitter: each write takes `delay` ms, and up to `jitter` ms more.
-%% - rate: the bytes per second of each cable and direction.
-%% - pause, bytes: the most time between two messages of an end, and their greatest size.
+%% - rate: the bytes per second of each cable and direction, or by the role of the sender.
+%% - pause, bytes: the most time between two messages of an end, and their greatest size. An end
+%%   sends nothing while its window is full.
 %% - heartbeats: the streams that are not quiet, as with an older client or a forwarded caller.
 %% - calls_back: whether a target can open a cable to its caller.
 %% - has_hiccups: one step in ten of a resumption takes seconds, or fails.
 -type settings() :: #{
     delay => non_neg_integer(),
     jitter => pos_integer(),
-    rate => pos_integer(),
+    rate => pos_integer() | #{caller | target => pos_integer()},
     pause => pos_integer(),
     bytes => pos_integer(),
     heartbeats => [stream()],
@@ -78,13 +91,15 @@
     | {cut, rule | network}
     | heal
     | {set, settings()}
+    %% One end sends a message of this size.
+    | {burst, {stream(), caller | target}, Bytes :: pos_integer()}
     | {kill, name()}
     %% The node sends a last message on each stream, and stops as with init:stop().
     | {stop_node, name()}
     | stop_sending.
-%% changed: the caller has begun to use another cable.
+%% changed: the caller has begun to use another cable. ack_cable: it has dialled one for acks.
 -type entry() ::
-    {connected | changed, stream()}
+    {connected | changed | ack_cable, stream()}
     | {flows | silent | broken, {stream(), caller | target}}
     | {stopped, name()}.
 
@@ -159,6 +174,16 @@ undelivered(#world{sides = Sides} = W) ->
         (side(other(End), W))#side.got =/= Sent
     ].
 
+%% The longest time in which this end has got no message, including the time since the last one.
+-spec longest_pause({stream(), caller | target}, world()) -> non_neg_integer().
+longest_pause(End, #world{now = Now} = W) ->
+    #side{got_at = At, longest_pause = Longest} = side(End, W),
+    max(Longest, Now - At).
+
+%% How many messages this end has got.
+-spec delivered({stream(), caller | target}, world()) -> non_neg_integer().
+delivered(End, W) -> (side(End, W))#side.got.
+
 %% What has happened, oldest first.
 -spec log(world()) -> [{Ms :: integer(), entry()}].
 log(#world{log = Log}) -> lists:reverse(Log).
@@ -194,6 +219,8 @@ fault(heal, #world{cables = Cables} = W) ->
     lists:foldl(fun unmute/2, W#world{cut = none}, maps:keys(Cables));
 fault({set, Changes}, #world{settings = Settings} = W) ->
     W#world{settings = maps:merge(Settings, Changes)};
+fault({burst, End, Bytes}, W) ->
+    send(End, Bytes, W);
 fault({kill, Node}, #world{nodes = Nodes} = W) ->
     lists:foldl(fun close/2, W#world{nodes = Nodes#{Node := ended}}, ends_of(Node, W));
 fault({stop_node, Node}, W) ->
@@ -253,10 +280,13 @@ pass(Id, From, {bytes, <<Piece:?PIECE_BYTES/binary, Rest/bits>>}, W) when Rest =
 pass(Id, {_, Role} = From, What, #world{now = Now, cables = Cables, settings = Settings} = W) ->
     #{Id := #cable{free = Free, arrives = Arrives} = Cable} = Cables,
     Size = lists:sum([byte_size(Bytes) || {bytes, Bytes} <- [What]]),
-    Taken = max(Now, map_get(Role, Free)) + Size * 1000 div map_get(rate, Settings),
+    Taken = max(Now, map_get(Role, Free)) + Size * 1000 div rate(Role, Settings),
     At = max(map_get(Role, Arrives), Taken + delay(W)),
     Passing = Cable#cable{free = Free#{Role := Taken}, arrives = Arrives#{Role := At}},
     later(At - Now, {arrive, Id, other(From), What}, W#world{cables = Cables#{Id := Passing}}).
+
+rate(Sender, #{rate := #{} = Rates}) -> map_get(Sender, Rates);
+rate(_Sender, #{rate := Rate}) -> Rate.
 
 delay(#world{settings = #{delay := Delay, jitter := Jitter}}) -> Delay + rand:uniform(Jitter).
 
@@ -287,12 +317,14 @@ handle({send, End}, W) ->
     if_running(End, fun() -> keep_sending(End, W) end, W);
 handle({distribution_tick, End} = Event, W) ->
     Again = later(?DISTRIBUTION_TICK_MS, Event, W),
-    if_running(End, fun() -> tell(End, {send, <<0:32>>}, Again) end, W);
+    if_running(End, fun() -> if_room(End, fun send_tick/2, Again) end, W);
 handle({round, Node} = Event, #world{probes = Probes} = W) ->
     Again = later(epmesh_times:ms(heartbeat), Event, W),
     probe(turn, Node, epmesh_probes:next_round(map_get(Node, Probes)), Again);
 handle({carrier, End, Event}, W) ->
     if_running(End, fun() -> tell(End, Event, W) end, W);
+handle({ack_cable, Id, End, Ack}, W) ->
+    exchange_acks(Id, End, Ack, W);
 handle({flush, End}, W) ->
     poll_flush(End, W);
 handle({flush_answer, End, Answer}, #world{now = Now} = W) ->
@@ -331,17 +363,26 @@ link(_Down, Node, #world{nodes = Nodes} = W) ->
 
 keep_sending(End, #world{settings = #{pause := Pause}} = W) ->
     case W#world.is_sending andalso (side(End, W))#side.flush =:= undefined of
-        true -> later(rand:uniform(Pause), {send, End}, send(End, W));
+        true -> later(rand:uniform(Pause), {send, End}, if_room(End, fun send/2, W));
         false -> W
     end.
 
+if_room(End, Send, W) ->
+    case epmesh_model_carrier:has_room(carrier(End, W)) of
+        true -> Send(End, W);
+        false -> W
+    end.
+
+send_tick(End, W) -> tell(End, {send, <<0:32>>}, W).
+
 send(End, #world{settings = #{bytes := Bytes}} = W) ->
+    case (side(End, W))#side.sent < ?HANDSHAKE of
+        true -> send(End, 0, W);
+        false -> send(End, rand:uniform(Bytes), W)
+    end.
+
+send(End, Padding, W) ->
     #side{sent = Number} = Side = side(End, W),
-    Padding =
-        case Number < ?HANDSHAKE of
-            true -> 0;
-            false -> rand:uniform(Bytes)
-        end,
     Message = <<(4 + Padding):32, Number:32, 0:Padding/unit:8>>,
     case status(End, W) of
         ended -> W;
@@ -353,8 +394,10 @@ deliver(End, <<0:32, Rest/bits>>, W) ->
 deliver(End, <<Size:32, Message:Size/binary, Rest/bits>>, W) ->
     #side{got = Expected} = Side = side(End, W),
     <<Expected:32, _/bits>> = Message,
-    Counted = put_side(End, Side#side{got = Expected + 1}, W),
-    deliver(End, Rest, received(End, Expected + 1, Counted));
+    Counted = Side#side{
+        got = Expected + 1, got_at = W#world.now, longest_pause = longest_pause(End, W)
+    },
+    deliver(End, Rest, received(End, Expected + 1, put_side(End, Counted, W)));
 deliver(End, Start, W) ->
     put_side(End, (side(End, W))#side{input = Start}, W).
 
@@ -458,6 +501,9 @@ execute({report, flows}, End, W) ->
 execute({report, Status}, End, W) ->
     Suspected = suspect(End, leave_probes(End, note({Status, End}, W))),
     reconnect(node_of(End), {Status, End, ends(End)}, Suspected);
+execute(open_ack_cable, {Stream, caller} = End, Before) ->
+    {Id, W} = new_cable(Stream, note({ack_cable, Stream}, Before)),
+    later(delay(W) + delay(W), {ack_cable, Id, End, 0}, W);
 execute(late, End, W) ->
     suspect(End, W);
 execute(probe_later, End, W) ->
@@ -466,6 +512,21 @@ execute({wake_after, Ms}, End, W) ->
     later(Ms, {carrier, End, {resume, wake}}, W);
 execute(finish, End, W) ->
     reconnect(node_of(End), {done, End}, leave_probes(End, W)).
+
+%% The simulation of epmesh_ack_cable. An end has got Ack, and answers with its own.
+
+exchange_acks(Id, {Stream, Role} = End, Ack, #world{cables = Cables, peers = Peers} = W) ->
+    IsUp =
+        (map_get(Id, Cables))#cable.state =:= open andalso W#world.cut =:= none andalso
+            maps:values(Peers) =:= [up, up] andalso is_running(End, W),
+    case IsUp andalso epmesh_model_carrier:last_ack(carrier(End, W)) of
+        {Own, IsBusy} when IsBusy; Role =:= target ->
+            Pause = lists:sum([epmesh_times:ms(tick) || Role =:= caller]),
+            Next = later(Pause + delay(W), {ack_cable, Id, other(End), Own}, W),
+            tell(End, {early_ack, Ack}, Next);
+        _ ->
+            later(0, {carrier, {Stream, caller}, ack_cable_ended}, W)
+    end.
 
 %% The simulation of epmesh_flush. A node ends when all its streams are done.
 

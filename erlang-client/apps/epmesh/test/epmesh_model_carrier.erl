@@ -1,9 +1,10 @@
 %% One end of a stream in epmesh_model. It connects the real epmesh_stream, epmesh_heartbeat and
-%% epmesh_cable_choice as epmesh_carrier does, but has no sockets, timers or flow control. Each
-%% function returns what the carrier would do outside of its process.
+%% epmesh_cable_choice as epmesh_carrier does, but has no sockets or timers, and always the
+%% smallest window. Each function returns what the carrier would do outside of its process.
 -module(epmesh_model_carrier).
 
--export([new/3, handle/3, progress/2, status/1, cable/1, is_idle/1, round_trip/1]).
+-export([new/3, handle/3, progress/2, status/1, cable/1, is_idle/1, round_trip/1, has_room/1]).
+-export([last_ack/1]).
 
 -export_type([carrier/0, event/0, output/0]).
 
@@ -14,6 +15,8 @@
     heartbeat :: epmesh_heartbeat:heartbeat(),
     choice :: epmesh_cable_choice:choice(),
     is_probed = false :: boolean(),
+    late_acks = epmesh_late_acks:new() :: epmesh_late_acks:state(),
+    has_ack_cable = false :: boolean(),
     now :: integer(),
     %% Newest first.
     outputs = [] :: [output()]
@@ -24,6 +27,8 @@
     tick
     | ping
     | accept_quiet
+    | {early_ack, Position :: non_neg_integer()}
+    | ack_cable_ended
     | {send | read, binary()}
     | {probe, epmesh_probes:kind()}
     | {resume, epmesh_cable_choice:event()}.
@@ -33,6 +38,7 @@
     | {use, Cable :: term(), Number :: pos_integer()}
     | late
     | probe_later
+    | open_ack_cable
     | epmesh_cable_choice:effect().
 
 -spec new(caller | target, Cable :: term(), Now :: integer()) -> carrier().
@@ -53,6 +59,14 @@ cable(#carrier{cable = Cable}) -> Cable.
 
 -spec round_trip(carrier()) -> epmesh_round_trip:round_trip().
 round_trip(#carrier{choice = Choice}) -> epmesh_cable_choice:round_trip(Choice).
+
+-spec last_ack(carrier()) -> {Position :: non_neg_integer(), IsBusy :: boolean()}.
+last_ack(#carrier{stream = Stream, late_acks = Acks}) ->
+    {epmesh_stream:last_ack(Stream), epmesh_late_acks:is_busy(Stream, Acks)}.
+
+-spec has_room(carrier()) -> boolean().
+has_room(#carrier{stream = Stream}) ->
+    epmesh_stream:unacknowledged(Stream) < epmesh_budget:min_window().
 
 -spec is_idle(carrier()) -> boolean().
 is_idle(#carrier{stream = Stream, heartbeat = Heartbeat} = C) ->
@@ -96,7 +110,12 @@ event({read, Bytes}, #carrier{stream = Before, heartbeat = Heartbeat, now = Now}
     Next = lists:foldl(fun heard/2, Read, epmesh_heartbeat:events(Before, Stream)),
     write(epmesh_stream:acknowledge(0, Next#carrier.stream), Next);
 event(tick, #carrier{stream = Stream, heartbeat = Heartbeat} = C) ->
-    join_probes(act(epmesh_heartbeat:tick(Stream, Heartbeat), C));
+    join_probes(act(epmesh_heartbeat:tick(Stream, Heartbeat), check_acks(C)));
+event({early_ack, Position}, #carrier{stream = Before} = C) ->
+    {ok, Stream} = epmesh_stream:early_ack(Position, Before),
+    C#carrier{stream = Stream};
+event(ack_cable_ended, #carrier{late_acks = Acks} = C) ->
+    C#carrier{has_ack_cable = false, late_acks = epmesh_late_acks:restart(Acks)};
 event({probe, Kind}, #carrier{stream = Stream, heartbeat = Heartbeat, now = Now} = C) ->
     act(epmesh_heartbeat:probe(Kind, Now, Stream, Heartbeat), C);
 event(ping, C) ->
@@ -106,6 +125,14 @@ event({resume, Event}, C) ->
 
 heard(continued, C) -> ping(step(continued, C));
 heard(Event, C) -> step(Event, C).
+
+check_acks(#carrier{role = caller, stream = Stream, has_ack_cable = HasCable} = C) ->
+    Acks = epmesh_late_acks:tick(Stream, C#carrier.late_acks),
+    Open = fun(It) -> output(open_ack_cable, It#carrier{has_ack_cable = true}) end,
+    IsDue = not HasCable andalso epmesh_late_acks:are_late(Stream, Acks),
+    only_if(IsDue, Open, C#carrier{late_acks = Acks});
+check_acks(Target) ->
+    Target.
 
 join_probes(#carrier{is_probed = IsProbed, stream = Stream} = C) ->
     case not IsProbed andalso epmesh_stream:is_quiet(Stream) andalso status(C) =:= flows of

@@ -33,6 +33,28 @@ openPath_allowsFourConcurrentAttempts_test() ->
     ?assertEqual([{dial, N} || N <- [2, 3, 4, 5]], Effects),
     ?assertMatch({[{dial, 6}], _}, epmesh_redial_schedule:step({dialled, 3, cable}, 2, Open)).
 
+openPath_slowLink_allowsMoreAttemptsAndGivesThemLonger_test() ->
+    Open = fun(RoundTripMs) ->
+        Broken = [{broken, N, ends(caller, N)} || N <- lists:seq(1, 100)],
+        {[{dial, 1} | Dials], State} =
+            steps(Broken ++ [{connected, 1, RoundTripMs}, {dialled, 1, cable}], 0),
+        {Later, _} = epmesh_redial_schedule:step(wake, epmesh_times:ms(join), State),
+        {length(Dials), length([Id || {dial, Id} <- Later])}
+    end,
+    ?assertEqual([{4, 4}, {31, 0}, {64, 0}], lists:map(Open, [100, 1000, 6000])).
+
+%% A rule delays the challenge, but not the relays.
+openPath_attemptThatTheRelaysHaveConnected_makesRoom_test() ->
+    Room = fun() ->
+        Broken = [{broken, N, ends(caller, N)} || N <- lists:seq(1, 9)],
+        {_, Full} = steps(Broken ++ [{dialled, 1, cable}], 0),
+        element(1, epmesh_redial_schedule:step({connected, 2, 5000}, 1, Full))
+    end,
+    ?assertEqual([{dial, 6}], Room()),
+    Old = "Stream#stream{is_dialling = false, busy_until = Busy}",
+    New = "Stream#stream{busy_until = Busy}",
+    ?assertEqual([], epmesh_mutant:with(epmesh_redial_schedule, Old, New, Room)).
+
 targets_takeTurnsToAskForARule_test() ->
     Effects = minute([{broken, Id, ends(target, Id)} || Id <- [a, b]], none),
     ?assertMatch(

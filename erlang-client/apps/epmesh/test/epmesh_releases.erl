@@ -1,15 +1,14 @@
-%% Compiles the clients of earlier releases from Git, for tests of mixed versions.
+%% Compiles the client of the previous release from Git, for tests of mixed versions.
 -module(epmesh_releases).
 
--export([since/2, compile/2]).
+-export([previous/1, compile/2]).
 
-%% Returns a directory like lib/erlang of a package, for Version and for each later release.
--spec since(Version :: string(), Dir :: file:filename()) ->
-    {ok, [file:filename()]} | {skip, string()}.
-since(Version, Dir) ->
-    Commits = commits(Version),
-    case os:find_executable("git") =/= false andalso lists:all(fun is_in_git/1, Commits) of
-        true -> {ok, [compile(checkout(It, Dir), Dir ++ It ++ "-lib") || It <- Commits]};
+%% Returns a directory like lib/erlang of a package, for the last row of releases.tsv.
+-spec previous(Dir :: file:filename()) -> {ok, file:filename()} | {skip, string()}.
+previous(Dir) ->
+    Commit = last_commit(),
+    case os:find_executable("git") =/= false andalso is_in_git(Commit) of
+        true -> {ok, compile(checkout(Commit, Dir), filename:join(Dir, "previous"))};
         false -> {skip, "needs git, and a clone with the history of the releases"}
     end.
 
@@ -18,11 +17,9 @@ compile(Tree, Lib) ->
     {0, _} = epmesh_project:run("sh", ["erlang-client/compile", Lib], Tree, []),
     Lib.
 
-commits(First) ->
+last_commit() ->
     {ok, Text} = file:read_file(filename:join(epmesh_tree:root(), "packaging/releases.tsv")),
-    Rows = [string:lexemes(Line, "\t") || Line <- string:lexemes(binary_to_list(Text), "\n")],
-    [_ | _] = Since = lists:dropwhile(fun([Version | _]) -> Version =/= First end, Rows),
-    [Commit || [_Version, Commit] <- Since].
+    lists:last(string:lexemes(binary_to_list(Text), "\t\n")).
 
 is_in_git(Commit) ->
     element(1, epmesh_project:run("git", ["cat-file", "-e", Commit], epmesh_tree:root(), [])) =:= 0.

@@ -17,7 +17,6 @@ all() ->
         reconnect_resumesTheWatch,
         registration_isRenewedWithCreationAndSecret,
         registration_taken_isRefusedAtBootAndRetriedLater,
-        registration_ofAnOlderPeer_goesOverEpmd,
         garbage_endsTheSession_notTheNode,
         frameTooLong_endsTheSession,
         busyPeer_isReportedAsLinkDownReason,
@@ -163,20 +162,6 @@ registration_taken_isRefusedAtBootAndRetriedLater(_Config) ->
     answer(Again, Third, 255, <<11:16, 1, 5:16, "taken">>),
     %% The client retries the registration two seconds later.
     {_, <<1:16, "x", _/binary>>} = request(Again, 40).
-
-registration_ofAnOlderPeer_goesOverEpmd(_Config) ->
-    Peer = welcomed(),
-    Self = self(),
-    spawn_link(fun() -> Self ! {created, epmesh_epmd:register_node(x, 4711, inet)} end),
-    {Number, _} = request(Peer, 40),
-    answer(Peer, Number, 255, <<2:16, 1, 7:16, "unknown">>),
-    Epmd = accepted(),
-    <<$x, 4711:16, _/binary>> = received(Epmd, 2),
-    Epmd ! {send, <<$v, 0, 99:32>>},
-    receive
-        {created, Created} -> ?assertEqual({ok, 99}, Created)
-    end,
-    ?assertMatch(#{link := up, registration := #{registered := epmd}}, epmesh:info()).
 
 garbage_endsTheSession_notTheNode(_Config) ->
     Session = whereis(epmesh_session),

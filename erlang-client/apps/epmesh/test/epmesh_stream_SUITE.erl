@@ -30,7 +30,7 @@ long() ->
 quick() ->
     [
         idleStreams_areQuiet_andNoticeASilentBreak,
-        olderClients_getHeartbeats_andResume,
+        previousClient_asCallerAndTarget_resumes,
         unregisteredCaller_keepsItsHeartbeats,
         nodeStopsOrDisconnects_streamEnds,
         resetRule_fixedAtOnce_streamDoesNotResume,
@@ -42,6 +42,7 @@ quick() ->
         carrier_survivesBusyNodeAndNewCode,
         stop_onASlowLink_deliversAll,
         stop_underABandwidthLimit_deliversAll,
+        backlog_inOneDirection_doesNotStopTheOther,
         stop_whileAPeerIsDown_deliversAll,
         stop_afterASilentBreakThatTheCallerMisses_deliversAll,
         connect_toANodeThatHasJustEnded_awaitsNoPeer,
@@ -155,26 +156,25 @@ quiet_caller(Proxy, Config) ->
     until(fun() -> call(Caller, {epmesh_traffic, carriers, []}) =:= [] end),
     Caller.
 
-olderClients_getHeartbeats_andResume(Config) ->
-    case epmesh_releases:since("0.6.0", ?config(priv_dir, Config)) of
-        {ok, [Oldest, Newest | _]} -> mixed_versions([Oldest, Newest], Config);
+previousClient_asCallerAndTarget_resumes(Config) ->
+    case epmesh_releases:previous(?config(priv_dir, Config)) of
+        {ok, Lib} -> mixed_versions(Lib, Config);
         {skip, _} = Skip -> Skip
     end.
 
-%% The current node calls one node of each older release, and is called by another.
-mixed_versions(Libs, Config) ->
+%% The current node calls one node of the previous release, and is called by another.
+mixed_versions(Lib, Config) ->
     Proxy = epmesh_proxy:start(port(h1, Config)),
     Own = node(h1, maps:with([port], Proxy), Config),
-    Older = fun(Lib) ->
+    Previous = fun() ->
         Flags = (epmesh_world:flags() -- [epmesh_world:ebin()]) ++ [Lib ++ "/epmesh/ebin"],
         Node = node(h1, #{port => map_get(port, Proxy), flags => Flags}, Config),
         ?assert(lists:prefix(Lib, call(Node, {code, which, [epmesh_carrier]}))),
         Node
     end,
-    Callers = [{Older(Lib), Own} || Lib <- Libs],
-    Pairs = Callers ++ [{Own, Older(Lib)} || Lib <- Libs],
+    Pairs = [{Previous(), Own}, {Own, Previous()}],
     [connect(A, B) || {A, B} <- Pairs],
-    await_heartbeats(Own),
+    until(fun() -> maps:get(streams, info(Own)) =:= length(Pairs) end),
     lists:foreach(fun traffic/1, Pairs),
     ok = epmesh_proxy:tell(Proxy, reset),
     until(fun() -> maps:get(resumptions, info(Own)) >= length(Pairs) end),
@@ -393,6 +393,26 @@ bandwidthLimit_isNoBreak(Config) ->
     until(fun() -> call(B, {epmesh_traffic, count, []}) =:= 10 end),
     [?assertMatch(#{streams := 1, resumptions := 0}, info(It)) || It <- [A, B]],
     ok = call(B, {epmesh, fix_cables, []}).
+
+%% The slow direction would need longer for its backlog than the test waits, and the fast one sends
+%% more than a window. Each end has its turn as the slow one.
+backlog_inOneDirection_doesNotStopTheOther(Config) ->
+    [A, B, C, D] = [node(Host, Config) || Host <- [h1, h2, h1, h2]],
+    connect(A, B),
+    flood_both_ways(A, B),
+    connect(C, D),
+    flood_both_ways(D, C).
+
+flood_both_ways(Slow, Fast) ->
+    [true = call(It, {epmesh_traffic, sink, []}) || It <- [Slow, Fast]],
+    Count = fun(Node) -> call(Node, {epmesh_traffic, count, []}) end,
+    Limit = #{bandwidth => 10000, one_way => true},
+    {ok, _} = call(Slow, {epmesh, slow_cables, [name(Slow), name(Fast), Limit]}),
+    ok = call(Slow, {epmesh_traffic, send, [name(Fast), 300]}),
+    _ = call(Fast, {erlang, spawn, [epmesh_traffic, send, [name(Slow), 900]]}),
+    until(fun() -> Count(Slow) =:= 900 end),
+    ok = call(Slow, {epmesh, fix_cables, []}),
+    until(fun() -> Count(Fast) =:= 300 end).
 
 limited_pair(Bandwidth, Config) ->
     [A, B] = [node(Host, Config) || Host <- [h1, h2]],

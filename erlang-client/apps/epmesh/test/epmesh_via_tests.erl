@@ -6,14 +6,6 @@
 
 -define(NODE, <<"b@h2">>).
 
-connect_olderPeer_saysSo_test() ->
-    Text = <<"request type: 53">>,
-    Refuse = fun(Socket) ->
-        await_connect(Socket),
-        ok = gen_tcp:send(Socket, frame(255, 1, <<2:16, 1, (byte_size(Text)):16, Text/binary>>))
-    end,
-    ?assertMatch("that peer is too old" ++ _, with_peer(Refuse, fun reason/0)).
-
 connect_forwardThatLeadsNowhere_saysSo_test() ->
     ?assertMatch("the port is forwarded, but no" ++ _, with_peer(fun read_hello/1, fun reason/0)).
 
@@ -36,6 +28,24 @@ listen_bytesThatCameWithTheAnswer_areNotLost_test() ->
         ?assertEqual({ok, <<"late">>}, gen_tcp:recv(Socket, 4, ?HANG)),
         ?assertEqual({error, closed}, gen_tcp:recv(Socket, 0, ?HANG))
     end).
+
+listen_peerAnnouncesADelay_restartsDistributionsTimer_test() ->
+    Delay = fun(Socket) ->
+        await_connect(Socket),
+        ok = gen_tcp:send(Socket, [frame(250, 1, <<?HANG:32>>), frame(181, 1, <<>>), "joined"])
+    end,
+    Timer = dist_util:start_timer(?HANG),
+    1 = erlang:trace(Timer, true, ['receive']),
+    with_peer(Delay, fun() ->
+        {ok, Address, Port} = epmesh_caller:listen(?NODE, inet),
+        {ok, Socket} = gen_tcp:connect(Address, Port, [binary, {active, false}]),
+        ?assertEqual({ok, <<"joined">>}, gen_tcp:recv(Socket, 6, ?HANG))
+    end),
+    receive
+        {trace, Timer, 'receive', Message} -> ?assertEqual({self(), reset}, Message)
+    after ?HANG -> error(not_restarted)
+    end,
+    dist_util:cancel_timer(Timer).
 
 %% Without EPMESH_VIA, a close after the hello would indicate a C epmd, and delay the retry by 10 s.
 session_closedByTheForward_triesAgainSoon_test() ->

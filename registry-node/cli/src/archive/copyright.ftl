@@ -3,9 +3,13 @@
 <#assign credits = {
   "bcprov-jdk18on": "The Legion of the Bouncy Castle Inc.",
   "caffeine": "Ben Manes",
+  "commons-codec": "the Apache Software Foundation",
+  "commons-csv": "the Apache Software Foundation",
+  "commons-io": "the Apache Software Foundation",
   "error_prone_annotations": "the Error Prone authors",
   "io.netty": "the Netty project; see netty/NOTICE.txt for parts by others",
   "jackson-core": "the Jackson project; parts are MIT and BSD-2-Clause",
+  "jackson-jr-objects": "the Jackson project",
   "jgroups": "the JGroups project",
   "netty-common": "the Netty project; contains JCTools, Apache-2.0",
   "netty-tcnative-boringssl-static": "the Netty project; contains BoringSSL and APR",

@@ -50,8 +50,10 @@ dial(Entry, Names, #{connect := {Module, Function, Args}}) ->
 %% Whether the entry's node is already connected under another host name. Dialling it by a wrongly
 %% guessed name would make it conclude that this node has restarted, and drop the connection.
 is_connected_by_alias(#{node := Listed, address := Address} = Entry) ->
+    Addresses = [Address | maps:get(other_addresses, Entry, [])],
     IsAlias = fun(Node) ->
-        short(atom_to_binary(Node, utf8)) =:= short(Listed) andalso address(Node) =:= Address
+        short(atom_to_binary(Node, utf8)) =:= short(Listed) andalso
+            lists:member(address(Node), Addresses)
     end,
     epmesh_candidates:is_assumed(Entry) andalso lists:any(IsAlias, nodes(connected)).
 
@@ -69,7 +71,10 @@ is_open(#{node := Node} = Entry) ->
         false -> accepts(Entry)
     end.
 
-accepts(#{address := Address, port := Port}) ->
+%% Tries the address that distribution has dialled, so that a VPN that is down is not a refusal.
+accepts(#{address := Listed, port := Port} = Entry) ->
+    {_, Family} = epmesh_shared_state:registration(),
+    Address = epmesh_network:address(Entry, Listed, Family),
     case epmesh_resolver:connect(Address, Port, [], ms(refusal)) of
         {ok, Socket} -> gen_tcp:close(Socket) =:= ok;
         {error, _} -> false

@@ -1,5 +1,5 @@
-%% The epmdless library calls epmesh_shared_state by this name, which every version of the client
-%% has. A release that bundles the library may be started with another version on its code path.
+%% COMPAT(0.9.0): its epmdless library calls epmesh_shared_state by this name. A release that
+%% bundles that library may be started with this client on its code path.
 -module(epmesh_kept).
 
 -export([asks_for_routes/0]).

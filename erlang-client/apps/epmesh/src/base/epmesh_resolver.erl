@@ -2,7 +2,7 @@
 %% inet:getaddr/3 and gen_tcp:connect/4, so the client passes no host name to those functions.
 -module(epmesh_resolver).
 
--export([address/3, connect/4, within/2, unless_slow/3]).
+-export([address/3, addresses/3, connect/4, within/2, unless_slow/3]).
 
 -import(epmesh_times, [ms/1]).
 
@@ -15,6 +15,7 @@ address(Host, Family, Timeout) ->
         {error, _} = Error -> Error
     end.
 
+-spec addresses(host(), inet | inet6, timeout()) -> {ok, [inet:ip_address()]} | {error, term()}.
 addresses(Host, Family, Timeout) when is_binary(Host) ->
     addresses(binary_to_list(Host), Family, Timeout);
 addresses(Host, Family, Timeout) ->

@@ -4,13 +4,14 @@
 -module(epmesh_shared_state).
 
 -export([create/0, delete/0]).
--export([set_peer/1, peer_features/0, asks_for_routes/0, replaces_plain/0, stream_address/0]).
+-export([set_peer/1, peer_features/0, asks_for_routes/0, stream_address/0]).
 -export([peer_id/0, set_outage/1, outage/0, is_first_warning/1]).
 -export([set_current_generation/1, current_generation/0]).
--export([set_left/0, has_peer_left/0, skip_peer/0, skipped_peers/0]).
+-export([set_stop_reason/1, stop_reason/0, peer_address/0, skip_peer/0, skipped_peers/0]).
 -export([set_has_remote_peer/1, set_on_host/0, has_remote_peer/0]).
 -export([set_peers_on_host/1, peers_on_host/0, has_other_peers/0]).
 -export([set_may_register/1, may_register/0, set_timed_out/2, has_timed_out/2]).
+-export([set_host_addresses/3, host_addresses/2]).
 -export([set_host/2, host/1, set_registration/1, registration/0]).
 -export([set_name_status/1, name_status/0, set_problems/1, problems/0]).
 -export([count_resumption/0, resumptions/0, add_subscriber/2, remove_subscriber/1, subscribers/0]).
@@ -19,11 +20,13 @@
     peer := binary(),
     ask_for_routes := boolean(),
     through_peer := boolean(),
-    replaces_plain := boolean(),
     stream_address := inet:ip_address() | undefined,
     has_other_peers := boolean(),
-    has_left => true
+    address := inet:ip_address() | undefined,
+    stop_reason => stop_reason()
 }.
+%% left: the peer has left the mesh. shutdown: its host shuts down.
+-type stop_reason() :: left | shutdown.
 -type registration() :: {epmesh_codec:registration() | undefined, inet | inet6}.
 -type name_status() :: {epmesh_self:listener(), epmesh_name_status:status()}.
 -type problems() :: [{Owner :: pid(), [epmesh_problems:problem()]}].
@@ -53,9 +56,6 @@ peer_id() -> of_peer(peer, none).
 -spec asks_for_routes() -> boolean().
 asks_for_routes() -> of_peer(ask_for_routes, false).
 
--spec replaces_plain() -> boolean().
-replaces_plain() -> of_peer(replaces_plain, false).
-
 -spec stream_address() -> inet:ip_address() | undefined.
 stream_address() -> of_peer(stream_address, undefined).
 
@@ -63,12 +63,16 @@ stream_address() -> of_peer(stream_address, undefined).
 -spec has_other_peers() -> boolean().
 has_other_peers() -> of_peer(has_other_peers, false).
 
-%% The peer has said that it leaves the mesh. The next set_peer/1 clears this.
--spec set_left() -> ok.
-set_left() -> set(peer, (peer_features())#{has_left => true}).
+%% The address at which the session has reached the peer.
+-spec peer_address() -> inet:ip_address() | undefined.
+peer_address() -> of_peer(address, undefined).
 
--spec has_peer_left() -> boolean().
-has_peer_left() -> of_peer(has_left, false).
+%% The peer has said why it will not be back soon. The next set_peer/1 clears this.
+-spec set_stop_reason(stop_reason()) -> ok.
+set_stop_reason(Why) -> set(peer, (peer_features())#{stop_reason => Why}).
+
+-spec stop_reason() -> stop_reason() | none.
+stop_reason() -> of_peer(stop_reason, none).
 
 of_peer(Key, Default) -> maps:get(Key, peer_features(), Default).
 
@@ -101,6 +105,20 @@ set_timed_out(Host, HasTimedOut) ->
 has_timed_out(Host, WithinMs) ->
     At = get({timed_out, Host}, false),
     is_integer(At) andalso erlang:monotonic_time(millisecond) - At < WithinMs.
+
+%% The addresses to which a host name last resolved. Written by epmesh_network, which also runs in
+%% VMs that have not started the client.
+
+-spec set_host_addresses(Host :: binary(), inet | inet6, [inet:ip_address()]) -> ok.
+set_host_addresses(Host, Family, Addresses) ->
+    try
+        set({addresses, binary:copy(Host), Family}, Addresses)
+    catch
+        error:badarg -> ok
+    end.
+
+-spec host_addresses(Host :: binary(), inet | inet6) -> [inet:ip_address()].
+host_addresses(Host, Family) -> get({addresses, Host, Family}, []).
 
 %% How often the session has moved on to the next peer in EPMESH_PEER. Written by epmesh_session.
 

@@ -4,7 +4,7 @@
 -module(epmesh_situation).
 
 -export([peer/0, direct_peer/0, relay/0, detect_remote_peer/0, needs_peer/0]).
--export([is_tool/0, is_users_escript/0]).
+-export([is_tool/0, is_escript/0, is_users_escript/0]).
 
 %% Where the peer is. A remote peer is on another host, as for a container or a host without a peer.
 %% Both have their own epmd, and do not share their loopback with the peer. A forwarded peer is
@@ -53,8 +53,10 @@ needs_peer() ->
 %% their output.
 -spec is_tool() -> boolean().
 is_tool() ->
-    has_flags_of_a_tool() orelse escript() =/= none orelse
-        is_helper_of_rabbitmq(epmesh_self:listener()).
+    has_flags_of_a_tool() orelse is_escript() orelse is_helper_of_rabbitmq(epmesh_self:listener()).
+
+-spec is_escript() -> boolean().
+is_escript() -> escript() =/= none.
 
 %% Whether this VM counts as a tool only because it runs an escript, which may be meant as a node.
 -spec is_users_escript() -> boolean().

@@ -8,6 +8,7 @@
 %% A *stream* is a relayed connection that can resume on a new TCP connection (a *cable*).
 -module(epmesh_times).
 
+%% COMPAT(0.9.0): its epmdless library recognizes this client by the export of default/1.
 -export([ms/1, default/1, next/1]).
 
 -spec ms(Name :: atom()) -> pos_integer().
@@ -140,7 +141,11 @@ default(probe_guess) -> {limit, 50};
 %% How long a local proxy port waits for distribution to connect. Distribution connects at once,
 %% unless it only wanted to know the address.
 default(accept) -> {limit, 10000};
-%% Timeout for the peer to connect a cable to another node. The peer itself tries for 6 s.
+%% Timeout for a container's test connection to a listener of the relay. The kernel answers it, so
+%% the peer's load does not matter. Behind a firewall, each escript loses this much time.
+default(listener) -> {limit, 200};
+%% Timeout for the peer to connect a cable to another node. The peer itself tries for 6 s. On a slow
+%% link it tries longer, and announces that.
 default(join) -> {limit, 6500};
 %% How long a new connection waits for a restarting peer: half of distribution's setup time.
 default(outage) -> {limit, 3500};

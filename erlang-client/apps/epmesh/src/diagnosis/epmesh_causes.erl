@@ -87,7 +87,8 @@ text(address_family, Node, #{own := Own}) ->
         [Node, family(Other), family(Own)]
     };
 text(no_route, Node, _) ->
-    {"The peer's relay has no route to ~ts. Run 'epmesh doctor ~ts'.", [Node, Node]};
+    Doctor = epmesh_shell_line:advice("epmesh doctor", [Node]),
+    {"The peer's relay has no route to ~ts. Run ~ts.", [Node, Doctor]};
 text(via, Node, #{reason := Reason}) ->
     {"~ts", [epmesh_caller:explain(Node, Reason)]};
 text(no_epmd, Node, #{reason := Reason} = Facts) ->
@@ -109,8 +110,8 @@ text(unknown_name, Node, Facts) ->
 text(cut, Node, Facts) ->
     {
         "A cut is in force between this node and ~ts. 'epmesh cables' shows when it ends, and"
-        " 'epmesh fix ~ts' ends it now.",
-        [Node, fix_arguments(Facts)]
+        " ~ts ends it now.",
+        [Node, fix_command(Facts)]
     };
 text(port_closed, Node, Facts) ->
     {
@@ -205,9 +206,12 @@ family(inet6) -> "IPv6".
 posix(timeout) -> "no answer";
 posix(Reason) -> inet:format_error(Reason).
 
-fix_arguments(#{rule := #{rule := Id}}) -> ["--rule ", Id];
-fix_arguments(#{rule := #{low := Low, high := High}}) -> [$", Low, "\" \"", High, $"];
-fix_arguments(_) -> "--all".
+fix_command(#{rule := #{rule := Id}}) ->
+    epmesh_shell_line:advice("epmesh fix --rule", [Id]);
+fix_command(#{rule := #{low := Low, high := High}}) ->
+    epmesh_shell_line:advice("epmesh fix", [Low, High]);
+fix_command(_) ->
+    "'epmesh fix --all'".
 
 mesh_hint(#{in_mesh := true}) ->
     " The mesh knows the node, so start this one after: eval \"$(epmesh env --client)\"";

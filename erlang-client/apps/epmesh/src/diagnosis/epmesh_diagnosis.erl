@@ -84,15 +84,14 @@ check_connecting(Node) ->
     check_name_kind(Host),
     {Family, Transport} = protocol(Host),
     check_ipv6_address(Host, Family),
-    {_, Port} = Endpoint = find(Node, Name, Host, Family),
+    Find = fun() -> find(Node, Name, Host, Family) end,
+    {_, Port} = Endpoint = Find(),
     check_cuts(Node, Port),
     check_may_ask(Node),
     check_via(Node),
-    case epmesh_handshake:check(Node, Endpoint, Transport) of
+    case epmesh_handshake:check(Node, Endpoint, Find, Transport) of
         accepted -> check_auto_connect(Node);
-        %% Look the node up again: an endpoint that leads through the peer accepts only one
-        %% connection.
-        no_answer when Transport =/= tcp -> try_clear_text(Node, find(Node, Name, Host, Family));
+        no_answer when Transport =/= tcp -> try_clear_text(Node, Find);
         Failure -> explain(Failure, Node, Endpoint)
     end.
 
@@ -270,10 +269,11 @@ is_carried(Node) ->
 
 %% Checks whether a node that did not answer TLS speaks clear text. The handshake expects an empty
 %% node name, which never matches, so it stops before the cookie is used.
--spec try_clear_text(binary(), epmesh_handshake:endpoint()) -> no_return().
-try_clear_text(Node, {Address, Port} = Endpoint) ->
+-spec try_clear_text(binary(), fun(() -> epmesh_handshake:endpoint())) -> no_return().
+try_clear_text(Node, Find) ->
+    {Address, Port} = Endpoint = Find(),
     At = #{address => Address, port => Port},
-    case epmesh_handshake:check(<<>>, Endpoint, tcp) of
+    case epmesh_handshake:check(<<>>, Endpoint, Find, tcp) of
         {other_node, _} -> pang(tls_mismatch, At#{own => tls});
         not_allowed -> pang(tls_mismatch, At#{own => tls});
         _ -> explain_silence(Node, At)

@@ -5,9 +5,13 @@
 %% So the handshake runs as a hidden node under a name of its own, and disconnects at once: only
 %% monitors of hidden nodes see it. Under this node's name, even half a handshake would make a
 %% simultaneous attempt of distribution fail, and a whole one would replace a connection.
+%%
+%% A node keeps every name that it receives as an atom until it stops, so all nodes of a host share
+%% one small set of names. A handshake starts with the first name, and takes the next one only if
+%% another handshake is using it. The peer's class ProbeName explains the leading - of the names.
 -module(epmesh_handshake).
 
--export([check/3]).
+-export([check/4]).
 
 -export_type([endpoint/0, transport/0, result/0]).
 
@@ -16,8 +20,8 @@
 %% The flags that OTP 25 to 29 require. Without PUBLISHED (1) this is a hidden node.
 -define(FLAGS, 16#407070f94).
 -define(TLS_ALERT, 21).
-%% Limits the number of different probe names, since the other node keeps each as an atom forever.
--define(NAME_POOL_SIZE, 256).
+%% How many handshakes for one purpose a node can have with one host at the same time.
+-define(NAME_LIMIT, 32).
 
 -type endpoint() :: {inet:ip_address(), inet:port_number()}.
 %% With TLS: the host name that the certificate must have.
@@ -36,39 +40,70 @@
 %% The module that sends and receives, its socket, and the size of a message's length field.
 -type link() :: {module(), Socket :: term(), LengthBits :: 16 | 32}.
 
+%% A probe ends at the node's challenge, and a diagnose handshake goes on to prove the cookie.
+-type name() :: {Purpose :: probe | diagnose, Number :: non_neg_integer()}.
+
 %% Checks that Node accepts the cookie that this node has for it. The cookie is not used if a node
 %% with another name answers.
--spec check(Node :: binary(), endpoint(), transport()) -> result().
-check(Node, Endpoint, Transport) ->
-    with_link(Endpoint, Transport, fun(Link) ->
-        Name = probe_name(),
-        case exchange(Link, <<$N, ?FLAGS:64, 0:32, (byte_size(Name)):16, Name/binary>>) of
-            {ok, <<"sok">>} -> answer_challenge(Link, Node, recv(Link));
-            {ok, <<"snot_allowed">>} -> not_allowed;
-            {ok, _} -> no_answer;
-            {error, Result} -> Result
-        end
-    end).
+%%
+%% The first connection goes to Endpoint. FindAgain gives the endpoint for each further one, because
+%% an endpoint that leads through the peer accepts only one connection.
+%%
+%% The node is identified first, so that a later disconnect cannot mean that another program or an
+%% allow list is at the port.
+-spec check(Node :: binary(), endpoint(), FindAgain :: fun(() -> endpoint()), transport()) ->
+    result().
+check(Node, Endpoint, FindAgain, Transport) ->
+    case try_names({probe, 0}, Node, Endpoint, FindAgain, Transport) of
+        accepted -> try_names({diagnose, 0}, Node, FindAgain(), FindAgain, Transport);
+        Failure -> Failure
+    end.
 
-%% The probe's name has this node's host part, because the other node's allow list may name hosts.
-probe_name() ->
+-spec try_names(name(), binary(), endpoint(), fun(() -> endpoint()), transport()) -> result().
+try_names({Purpose, Number} = Name, Node, Endpoint, FindAgain, Transport) ->
+    case with_link(Endpoint, Transport, fun(Link) -> handshake(Link, Name, Node) end) of
+        in_use when Number + 1 < ?NAME_LIMIT ->
+            try_names({Purpose, Number + 1}, Node, FindAgain(), FindAgain, Transport);
+        in_use ->
+            no_answer;
+        Result ->
+            Result
+    end.
+
+-spec handshake(link(), name(), Node :: binary()) -> result() | in_use.
+handshake({Module, _Socket, _Bits} = Link, {Purpose, _} = Name, Node) ->
+    Text = text(Name),
+    case exchange(Link, <<$N, ?FLAGS:64, 0:32, (byte_size(Text)):16, Text/binary>>) of
+        {ok, <<"sok", _OrSimultaneous/bits>>} -> answer_challenge(Link, Purpose, Node, recv(Link));
+        {ok, Status} when Status =:= <<"snok">>; Status =:= <<"salive">> -> in_use;
+        {ok, <<"snot_allowed">>} -> not_allowed;
+        {ok, _} -> no_answer;
+        %% A node sends no status if the name is connected and a third handshake has asked for it.
+        {error, closed} when Purpose =:= diagnose -> in_use;
+        %% A TLS node closes silently if our certificate names no host on its allow list.
+        {error, closed} when Module =/= gen_tcp -> not_allowed;
+        {error, closed} -> no_answer;
+        {error, Result} -> Result
+    end.
+
+%% The name has this node's host part, because the other node's allow list may name hosts.
+-spec text(name()) -> binary().
+text({Purpose, Number}) ->
     Host = lists:last(binary:split(atom_to_binary(node(), utf8), <<"@">>)),
-    Number = erlang:unique_integer([positive, monotonic]) rem ?NAME_POOL_SIZE,
-    iolist_to_binary(
-        io_lib:format("epmesh-diagnose-~b-~b@~s", [erlang:phash2(node()), Number, Host])
-    ).
+    iolist_to_binary(io_lib:format("-epmesh-~s-~b@~s", [Purpose, Number, Host])).
 
-answer_challenge(Link, Node, {ok, <<$N, _:64, Theirs:32, _:32, Size:16, Rest/bits>>}) ->
+answer_challenge(Link, Purpose, Node, {ok, <<$N, _:64, Theirs:32, _:32, Size:16, Rest/bits>>}) ->
     case Rest of
         <<Name:Size/binary, _/bits>> ->
             case to_utf8(Name) of
+                Node when Purpose =:= probe -> accepted;
                 Node -> prove_cookie(Link, Node, Theirs);
                 Other -> {other_node, Other}
             end;
         _ ->
             no_answer
     end;
-answer_challenge(_Link, _Node, _NoChallenge) ->
+answer_challenge(_Link, _Purpose, _Node, _NoChallenge) ->
     no_answer.
 
 %% Nodes write their names in Latin-1.
@@ -114,7 +149,7 @@ exchange(Link, Message) ->
 send({Module, Socket, Bits}, Message) ->
     Module:send(Socket, <<(byte_size(Message)):Bits, Message/binary>>).
 
--spec recv(link()) -> {ok, binary()} | {error, result()}.
+-spec recv(link()) -> {ok, binary()} | {error, result() | closed}.
 recv({Module, Socket, Bits}) ->
     case Module:recv(Socket, Bits div 8, ms(handshake)) of
         {ok, <<?TLS_ALERT, 3>>} ->
@@ -127,9 +162,8 @@ recv({Module, Socket, Bits}) ->
         %% With TLS 1.3 a server rejects a certificate after the client's handshake has ended.
         {error, {tls_alert, _} = Alert} ->
             {error, tls_failed(Alert)};
-        %% A TLS node closes silently if our certificate names no host on its allow list.
-        {error, closed} when Module =/= gen_tcp ->
-            {error, not_allowed};
+        {error, closed} ->
+            {error, closed};
         _ ->
             {error, no_answer}
     end.

@@ -37,8 +37,8 @@ resolver() ->
 %% them later is unsafe: an upgrade may have replaced their files, and Mix may have pruned the path.
 %%
 %% This function calls no other module of the client, because a release built with an older client
-%% has loaded only the modules that it knew. Keep the function's name: the package scripts search
-%% for it to tell this client from older ones that load lazily.
+%% has loaded only the modules that it knew. Keep the function's name: epmesh_epmd of the previous
+%% release calls it.
 -spec load_whole() -> ok | {error, [{module(), term()}]}.
 load_whole() ->
     Files = [File || Module <- [?MODULE, epmdless_sharing], [_ | _] = File <- [code:which(Module)]],

@@ -10,7 +10,7 @@
 %% does not list, if only mappings say where its host is.
 -module(epmesh_direct).
 
--export([address/4, port/3, beside_mappings/1, probe/2, is_loopback/1]).
+-export([address/4, port/3, beside_mappings/1, probe/2, is_loopback/1, locality/3]).
 
 -import(epmesh_resolver, [unless_slow/3]).
 -import(epmesh_times, [ms/1]).
@@ -70,6 +70,7 @@ is_bound_to_device() ->
 %% Whether the node's address is `local`, `remote`, or has no route (`none`). Two cases count as
 %% remote so that they are never changed to loopback: a mapping with an explicit host, and any
 %% lookup from a container, whose loopback is not the host's.
+-spec locality(epmesh_codec:node_info(), inet:ip_address(), inet | inet6) -> local | remote | none.
 locality(#{explicit_host := true}, _Address, _Family) ->
     remote;
 locality(#{source := Source, peer := Peer}, Address, Family) ->

@@ -13,11 +13,40 @@ names(Host, Timeout) ->
             {ok, Peers} -> peer_of(Host, Peers);
             {error, _} -> undefined
         end,
-    case {[N || N <- nodes_known(), is_of(Host, Peer, N)], Peer} of
+    case {Peer, epmesh_situation:peer()} of
+        {#{self := true}, local} -> registered_here(Timeout);
+        _ -> in_mesh(Host, Peer)
+    end.
+
+%% Lists what the peer's EPMD port does. That includes a node whose name belongs to another host,
+%% which the cache lacks.
+registered_here(Timeout) ->
+    case epmesh_session:request({names_here, undefined}, Timeout) of
+        {ok, Records} ->
+            Nodes = [epmesh_entry_codec:node_info(Record) || {_, _, Record} <- Records],
+            {ok, shorts([Node || #{source := Source} = Node <- Nodes, Source =/= mapping])};
+        {error, _} ->
+            unknown
+    end.
+
+in_mesh(Host, Peer) ->
+    case {[N || N <- nodes_known(), is_of(Host, Peer, N), not is_mapping_here(N)], Peer} of
         {[], undefined} -> unknown;
         {Nodes, undefined} -> without_peer(Nodes);
         {Nodes, _} -> {ok, shorts(Nodes)}
     end.
+
+%% A mapping stays when its node stops, and a starting node such as RabbitMQ's would conclude that
+%% it is running already. So mappings are left out for this host, as on the peer's EPMD port.
+is_mapping_here(#{source := mapping, node := Node, address := Address}) ->
+    epmesh_this_host:is_own_name(host_part(Node)) orelse leads_here(Address);
+is_mapping_here(_Registration) ->
+    false.
+
+%% A loopback address in a mapping is usually a tunnel to another host.
+leads_here(Address) ->
+    is_tuple(Address) andalso not epmesh_direct:is_loopback(Address) andalso
+        epmesh_this_host:is_own_address(Address).
 
 %% For a host without a peer that has mappings, lists only the nodes at the mapped addresses. The
 %% host part of a name proves nothing, since any user can start a node with it elsewhere.

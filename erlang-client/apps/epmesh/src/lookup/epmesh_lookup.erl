@@ -24,8 +24,9 @@
     behind_peer | tunnel | not_running | unlisted
     | {neighbour, epmesh_names:endpoint()}
     | {listed, epmesh_codec:node_record()}.
-%% proxy: through epmesh_caller. stream: the same, or else at the relay's own listener.
--type way() :: {dial, found()} | proxy | {stream, Relay :: found()}.
+%% proxy: through epmesh_caller. stream: the same, or else at the relay's own listener. relay: like
+%% stream, but the peer has not opened a listener yet.
+-type way() :: {dial, found()} | proxy | relay | {stream, Relay :: found()}.
 %% The node's peer or this one's is restarting. Direct is the address that needs neither.
 -type outage() :: {outage, epmesh_route:answer(), Direct :: found()}.
 
@@ -65,10 +66,17 @@ for_net_kernel(Node, Family) ->
             case {is_loopback(ByName), epmesh_situation:relay()} of
                 {true, _} -> ByName;
                 {false, required} -> {ok, any(Family)};
-                {false, _} -> reach(Endpoint, Family)
+                {false, _} -> listed_or_any(Endpoint, Family)
             end;
         _ ->
             {ok, any(Family)}
+    end.
+
+%% If the listed address is of the other family, the node's host may still have a usable one.
+listed_or_any(Endpoint, Family) ->
+    case reach(Endpoint, Family) of
+        {error, eafnosupport} -> {ok, any(Family)};
+        Found -> Found
     end.
 
 %% Step 1: where the node is.
@@ -136,12 +144,12 @@ way(not_running, _Lookup) ->
     {dial, {error, not_running}};
 way(unlisted, #lookup{node = Node, host = Host, family = Family}) ->
     {dial, resolve_unlisted(Node, Host, Family)};
-way({listed, {_, Endpoint, _}}, #lookup{node = Node, family = Family} = Lookup) ->
+way({listed, {_, Endpoint, _} = Listed}, #lookup{node = Node, family = Family} = Lookup) ->
     case ask_route(by_loopback_name(Node, Endpoint, Family), Lookup) of
         {dial, Found} = Way ->
             case is_loopback(Found) of
                 true -> Way;
-                false -> by_entry(Endpoint, Lookup)
+                false -> by_entry(Listed, Lookup)
             end;
         StreamOrOutage ->
             StreamOrOutage
@@ -165,12 +173,26 @@ is_loopback({ok, Address, _Port, _Version}) -> is_loopback(Address);
 is_loopback({127, _, _, _}) -> true;
 is_loopback(Other) -> Other =:= {0, 0, 0, 0, 0, 0, 0, 1}.
 
-by_entry(Endpoint, #lookup{node = Node, family = Family} = Lookup) ->
+by_entry(Listed, #lookup{node = Node, family = Family} = Lookup) ->
     Relay = epmesh_situation:relay(),
     case Relay =:= required andalso is_carried(Node) of
-        true -> proxy;
-        false when Relay =:= none -> {dial, reach(Endpoint, Family)};
-        false -> ask_route(reach(Endpoint, Family), Lookup)
+        true -> relay;
+        false when Relay =:= none -> {dial, direct(Listed, Family)};
+        false -> by_peers_route(Listed, Lookup)
+    end.
+
+direct(Listed, Family) -> reach(epmesh_network:endpoint(Listed, Family), Family).
+
+%% A route to one of the node's own addresses means a direct connection. This node chooses the
+%% network for that, because it may resolve names differently from its peer.
+by_peers_route({_, {Address, Port, Version}, Record} = Listed, #lookup{family = Family} = Lookup) ->
+    Direct = direct(Listed, Family),
+    Way = ask_route(Direct, Lookup),
+    Others = maps:get(other_addresses, epmesh_entry_codec:node_info(Record), []),
+    Own = [{dial, reach({It, Port, Version}, Family)} || It <- [Address | Others], is_tuple(It)],
+    case lists:member(Way, Own) of
+        true -> {dial, Direct};
+        false -> Way
     end.
 
 %% Whether a container's connection to Node goes through the peer. It does if the lookup fails.
@@ -264,11 +286,27 @@ open({stream, Relay}, Location, #lookup{purpose = Purpose} = Lookup) ->
         true -> open(proxy, Location, Lookup);
         false -> Relay
     end;
+open(relay, Location, #lookup{node = Node, family = Family} = Lookup) ->
+    case not epmesh_streams_api:is_on() andalso relay_listener(Node, Family) of
+        {ok, _, _, _} = Listener -> Listener;
+        _StreamOrNoListener -> open(proxy, Location, Lookup)
+    end;
 open(proxy, _Location, #lookup{node = Node, family = Family}) ->
-    case {epmesh_caller:listen(Node, Family), epmesh_names:endpoint(Node)} of
-        {{ok, Address, Port}, {_, _, Version}} -> {ok, Address, Port, Version};
-        {{ok, Address, Port}, undefined} -> {ok, Address, Port, 6};
-        {Error, _} -> Error
+    case epmesh_caller:listen(Node, Family) of
+        {ok, Address, Port} -> {ok, Address, Port, version(Node)};
+        Error -> Error
+    end.
+
+relay_listener(Node, Family) ->
+    case epmesh_relay_listener:find(Node) of
+        {ok, Address, Port} -> reach({Address, Port, version(Node)}, Family);
+        error -> error
+    end.
+
+version(Node) ->
+    case epmesh_names:endpoint(Node) of
+        {_, _, Version} -> Version;
+        undefined -> 6
     end.
 
 %% Addresses, and the other callbacks of an epmd module.

@@ -1,10 +1,10 @@
 %% Sends one request to the peer over a separate connection, and waits for the answer. Used for
 %% requests with a token, for connections to nodes, and in VMs without a session, which are not
-%% nodes, or not yet.
+%% nodes, or not yet. A timeout grows if the peer announces a delay, which it does on slow links.
 -module(epmesh_exchange).
 
 -export([ask/3, ask_with_lag/3, ask_as_node/2, ask_over/3, ask_at/4]).
--export([hold/4, connect/2, stream/4, running_on_this_host/1, has_peer_at/1]).
+-export([hold/3, connect/2, stream/4, running_on_this_host/1, has_peer_at/1]).
 
 -export_type([check/0]).
 
@@ -16,7 +16,7 @@
 -spec ask(Token :: binary(), epmesh_codec:request(), Timeout :: pos_integer()) ->
     {ok, term()} | {error, epmesh_session:failure()}.
 ask(Token, Request, Timeout) ->
-    closed(exchange(<<>>, Token, Request, fun any_peer/1, Timeout)).
+    closed(exchange(<<>>, Token, Request, Timeout)).
 
 %% Like ask/3 without a token, but returns how stale the answer may be instead of logging a warning.
 -spec ask_with_lag(epmesh_codec:request(), check(), Timeout :: pos_integer()) ->
@@ -36,7 +36,7 @@ ask_with_lag(Request, Check, Timeout) ->
 -spec ask_as_node(epmesh_codec:request(), Timeout :: pos_integer()) ->
     {ok, term()} | {error, epmesh_session:failure()}.
 ask_as_node(Request, Timeout) ->
-    closed(exchange(epmesh_self:name(), <<>>, Request, fun any_peer/1, Timeout)).
+    closed(exchange(epmesh_self:name(), <<>>, Request, Timeout)).
 
 closed({ok, Socket, Answer, _Rest}) ->
     ok = gen_tcp:close(Socket),
@@ -100,10 +100,10 @@ has_peer_at(Port) ->
     end.
 
 %% Like ask/3, but the connection stays open, and belongs to the caller.
--spec hold(Token :: binary(), epmesh_codec:request(), check(), Timeout :: pos_integer()) ->
+-spec hold(Token :: binary(), epmesh_codec:request(), Timeout :: pos_integer()) ->
     {ok, gen_tcp:socket(), term()} | {error, epmesh_session:failure()}.
-hold(Token, Request, Check, Timeout) ->
-    case exchange(<<>>, Token, Request, Check, Timeout) of
+hold(Token, Request, Timeout) ->
+    case exchange(<<>>, Token, Request, Timeout) of
         {ok, Socket, Answer, _Rest} -> {ok, Socket, Answer};
         Error -> Error
     end.
@@ -113,22 +113,17 @@ hold(Token, Request, Check, Timeout) ->
 -spec connect(Node :: binary(), Timeout :: pos_integer()) ->
     {ok, gen_tcp:socket(), Early :: binary()} | {error, epmesh_session:failure()}.
 connect(Node, Timeout) ->
-    case exchange(epmesh_self:name(), <<>>, {connect, Node}, fun any_peer/1, Timeout) of
+    case exchange(epmesh_self:name(), <<>>, {connect, Node}, Timeout) of
         {ok, Socket, _Done, Early} -> {ok, Socket, Early};
         Error -> Error
     end.
 
-%% Like connect/2, for a resumable connection (a stream). An older peer ignores the mode, and makes
-%% a plain connection.
+%% Like connect/2, for a resumable connection (a stream).
 -spec stream(Own :: binary(), Node :: binary(), epmesh_codec:mode(), Timeout :: pos_integer()) ->
     {epmesh_codec:outcome(), gen_tcp:socket(), Early :: binary()}
     | {error, epmesh_session:failure()}.
 stream(Own, Node, Mode, Timeout) ->
-    Check = fun
-        (#{streams := Knows}) when Knows; Mode =:= open -> ok;
-        (_) -> {error, {unknown_type, <<"the peer is too old for streams">>}}
-    end,
-    case exchange(Own, <<>>, {connect, Node, Mode, ticket()}, Check, Timeout) of
+    case exchange(Own, <<>>, {connect, Node, Mode, ticket()}, Timeout) of
         {ok, Socket, {cable, Outcome}, Early} -> {Outcome, Socket, Early};
         {ok, Socket, _Done, Early} -> {plain, Socket, Early};
         Error -> Error
@@ -144,8 +139,8 @@ ticket() ->
 
 any_peer(_Welcome) -> ok.
 
-exchange(Own, Token, Request, Check, Timeout) ->
-    {Result, Warnings} = open(Own, Token, Request, Check, Timeout),
+exchange(Own, Token, Request, Timeout) ->
+    {Result, Warnings} = open(Own, Token, Request, fun any_peer/1, Timeout),
     lists:foreach(fun({warning, Text, _Lag}) -> epmesh_answer:warn(Text) end, Warnings),
     Result.
 
@@ -224,7 +219,8 @@ greet(Socket, Own, Token, Deadline) ->
             true -> Token;
             false -> <<>>
         end,
-    case send(Socket, epmesh_codec:hello(Own, Shown, epmesh_connector:dialled(Socket))) of
+    Hello = epmesh_codec:hello_with_delays(Own, Shown, epmesh_connector:dialled(Socket)),
+    case send(Socket, Hello) of
         ok ->
             case frame(Socket, <<>>, Deadline) of
                 {{welcome, It}, Rest} -> {ok, It, Rest};
@@ -256,6 +252,9 @@ answer(Socket, Received, Parts, Deadline) ->
     case frame(Socket, Received, Deadline) of
         {{answer, 1, {part, true, Part}}, Rest} ->
             answer(Socket, Rest, [Part | Parts], Deadline);
+        {{delay, Ms}, Rest} ->
+            ok = epmesh_setup_timer:restart(),
+            answer(Socket, Rest, Parts, max(Deadline, erlang:monotonic_time(millisecond) + Ms));
         {{warning, _, _} = Warning, Rest} ->
             {Result, Later} = answer(Socket, Rest, Parts, Deadline),
             {Result, [Warning | Later]};

@@ -5,7 +5,7 @@
 %% the node's session, with its registration, stays. Runs in the caller's process.
 -module(epmesh_operator).
 
--export([write/2, hold/3]).
+-export([write/2, hold/2]).
 
 -export_type([failure/0]).
 
@@ -28,10 +28,10 @@ write(Request, Timeout) ->
     end.
 
 %% Like write/2, but the session stays open, and belongs to the caller.
--spec hold(epmesh_codec:request(), epmesh_exchange:check(), pos_integer()) ->
+-spec hold(epmesh_codec:request(), pos_integer()) ->
     {ok, gen_tcp:socket(), term()} | {error, epmesh_session:failure() | failure()}.
-hold(Request, Check, Timeout) ->
-    Hold = fun(Token) -> epmesh_exchange:hold(Token, Request, Check, Timeout) end,
+hold(Request, Timeout) ->
+    Hold = fun(Token) -> epmesh_exchange:hold(Token, Request, Timeout) end,
     case file() of
         none -> Hold(<<>>);
         {ok, File} -> with_token(File, Hold)

@@ -51,19 +51,14 @@ fix_all() ->
 
 add(Kind, Nodes, Effect, #{one_way := OneWay, for := For, with_id := WithId}) ->
     Request = {Kind, Nodes, OneWay, Effect, millis(For)},
-    Needs =
-        needs(Request) ++
-            [{rules, "'with_id'"} || WithId] ++
-            [{rules, "a time under 1 s"} || is_integer(For), For >= 100, For < 1000] ++
-            [{held, "'for => caller'"} || For =:= caller],
-    case send(Request, Needs) of
+    case send(Request, For) of
         {ok, Outcome} when WithId -> {ok, id(Outcome), warnings(Outcome)};
         {ok, Outcome} -> {ok, warnings(Outcome)};
         {error, _} = Error -> Error
     end.
 
 remove(Request) ->
-    case send(Request, needs(Request)) of
+    case send(Request, none) of
         {ok, Outcome} -> log_remaining([[Id, " ", Text] || {remains, Id, Text} <- Outcome]);
         {error, _} = Error -> Error
     end.
@@ -77,49 +72,24 @@ id(Outcome) -> proplists:get_value(rule, Outcome, none).
 
 warnings(Outcome) -> [It || It <- Outcome, not lists:member(element(1, It), [rule, remains])].
 
-%% A request that needs newer features gets its own session, so that the peer's feature list can be
-%% checked before the request is sent.
-send(Request, []) ->
+%% A rule that ends with the caller needs a session of its own.
+send(Request, _For = caller) ->
+    case epmesh_operator:hold(Request, ms(request)) of
+        {ok, Socket, Outcome} ->
+            ok = release(Request),
+            ok = keep(Socket, Request, id(Outcome)),
+            {ok, Outcome};
+        {error, _} = Error ->
+            Error
+    end;
+send(Request, _For) ->
     case epmesh_operator:write(Request, ms(request)) of
         {ok, Outcome} ->
             ok = release(Request),
             {ok, Outcome};
         {error, _} = Error ->
             Error
-    end;
-send(Request, Needs) ->
-    case epmesh_operator:hold(Request, fun(Welcome) -> check(Needs, Welcome) end, ms(request)) of
-        {ok, Socket, Outcome} ->
-            ok = release(Request),
-            case lists:keymember(held, 1, Needs) of
-                true -> ok = keep(Socket, Request, id(Outcome));
-                false -> ok = gen_tcp:close(Socket)
-            end,
-            {ok, Outcome};
-        {error, _} = Error ->
-            Error
     end.
-
-needs({partition, _, _, _, _}) -> [{rules, "partitions"}];
-needs({cut, {Group, Group}, _, {slow, _, _}, _}) -> [{rules, "a delay within a group"}];
-needs({cut, _, _, {limit, _, _, _}, _}) -> [{bandwidth, "a bandwidth limit"}];
-needs({fix_rule, _}) -> [{rules, "ids of rules"}];
-needs(_) -> [].
-
-check(Needs, Welcome) ->
-    case [What || {Feature, What} <- Needs, not has(Feature, Welcome)] of
-        [] ->
-            ok;
-        [What | _] ->
-            Text = ["the peer is too old for ", What, ". Upgrade it"],
-            {error, {refused, iolist_to_binary(Text)}}
-    end.
-
-has(bandwidth, #{bandwidth := Has}) -> Has;
-has(_Feature, #{rules := true}) -> true;
-%% Version 0.3 supports rules that end with their session, but has no feature bit for them.
-has(held, #{software := <<"0.3.", _/bits>>}) -> true;
-has(_Feature, _Welcome) -> false.
 
 with_options(Options, Defaults, Do) ->
     case options(Options, Defaults#{one_way => false, for => 600000, with_id => false}) of

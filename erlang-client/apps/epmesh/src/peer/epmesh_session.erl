@@ -139,13 +139,11 @@ info() ->
         Info -> Info
     end.
 
-%% Whether the peer answers and has joined the mesh. A peer too old for this request counts as
-%% joined.
+%% Whether the peer answers and has joined the mesh.
 -spec has_joined() -> boolean().
 has_joined() ->
     case request(readiness, ms(ask)) of
         {ok, {joined, Joined}} -> Joined;
-        {error, {unknown_type, _}} -> true;
         {error, _} -> false
     end.
 
@@ -363,10 +361,12 @@ plain(_, State) ->
 
 welcome(Welcome, #state{link = {greeting, Socket}, forget = Forget} = State) ->
     _ = is_reference(Forget) andalso erlang:cancel_timer(Forget),
-    Features = maps:with([peer, ask_for_routes, through_peer, replaces_plain], Welcome),
+    Features = maps:with([peer, ask_for_routes, through_peer], Welcome),
     StreamAddress = epmesh_streams_api:address(Welcome, Socket),
     ok = epmesh_shared_state:set_peer(Features#{
-        stream_address => StreamAddress, has_other_peers => other_peers() > 0
+        address => remote_address(inet:peername(Socket)),
+        stream_address => StreamAddress,
+        has_other_peers => other_peers() > 0
     }),
     Up = State#state{
         link = {up, Socket},
@@ -448,6 +448,9 @@ forget_later(#state{forget = undefined} = State) ->
     State#state{forget = erlang:start_timer(ms(plain_keep), self(), forget)};
 forget_later(State) ->
     State.
+
+remote_address({ok, {Address, _Port}}) -> Address;
+remote_address({error, _Closed}) -> undefined.
 
 link_of(#state{link = {up, _}}) -> up;
 link_of(#state{link = {down, Reason}}) -> {down, Reason};
@@ -577,8 +580,8 @@ message({warning, Text, _Lag}, State) ->
     State;
 message(stop_query, State) ->
     tell({stopping, epmesh_self:is_stopping() orelse epmesh_signal:is_told_to_stop()}, State);
-message(left, State) ->
-    ok = epmesh_shared_state:set_left(),
+message(Reason, State) when Reason =:= left; Reason =:= shutdown ->
+    ok = epmesh_shared_state:set_stop_reason(Reason),
     State;
 message(_Unknown, State) ->
     %% A message from a newer peer. The protocol allows clients to ignore unknown types.

@@ -15,8 +15,9 @@
 -define(SERVER, epmesh_streams).
 
 %% Whether streams are enabled. By default they are off in a command-line tool, which ends with
-%% halt() and so would lose the data that a carrier has buffered. A tool that can only connect
-%% through the peer needs a carrier anyway, and so keeps them.
+%% halt() and so would lose the data that a carrier has buffered. A tool behind a forwarded port
+%% needs a carrier anyway, and so keeps them. In a container, only an escript has none, because a
+%% hidden node or a remote shell there may have to outlast a restart of the peer.
 -spec setting() -> true | {false, 'EPMESH_RESUME' | tool}.
 setting() ->
     case variable() of
@@ -25,11 +26,15 @@ setting() ->
         "false" ->
             {false, 'EPMESH_RESUME'};
         _ ->
-            case epmesh_situation:needs_peer() orelse not epmesh_situation:is_tool() of
-                true -> true;
-                false -> {false, tool}
+            case is_off_by_default(epmesh_situation:peer(), epmesh_situation:relay()) of
+                true -> {false, tool};
+                false -> true
             end
     end.
+
+is_off_by_default(forwarded, _Relay) -> false;
+is_off_by_default(_Peer, required) -> epmesh_situation:is_escript();
+is_off_by_default(_Peer, _Relay) -> epmesh_situation:is_tool().
 
 -spec is_on() -> boolean().
 is_on() -> setting() =:= true.
@@ -49,8 +54,8 @@ variable() -> os:getenv("EPMESH_RESUME", "").
 %% is used only if the peer relays this node's connections. Otherwise only EPMESH_VIA clients would
 %% open streams, which does not justify a port that the network can reach.
 -spec address(epmesh_codec:welcome(), gen_tcp:socket()) -> inet:ip_address() | undefined.
-address(#{streams := KnowsStreams, through_peer := IsRelayed}, Session) ->
-    case KnowsStreams andalso inet:sockname(Session) of
+address(#{through_peer := IsRelayed}, Session) ->
+    case inet:sockname(Session) of
         {ok, {Address, _}} when IsRelayed -> Address;
         {ok, {{127, _, _, _} = Loopback, _}} -> Loopback;
         {ok, {{0, 0, 0, 0, 0, 0, 0, 1} = Loopback, _}} -> Loopback;

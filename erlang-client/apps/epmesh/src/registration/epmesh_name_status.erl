@@ -16,10 +16,10 @@
 
 %% - member: this node holds its name.
 %% - taken: another node holds the name at this node's peer.
-%% - lost: a node at another peer holds the name, as last seen at that monotonic time.
+%% - lost: another host, or a node there, holds the name, as last seen at that monotonic time.
 %% - doubtful: this node held the name, but since that time has had to regain it.
-%% - published: this node is not registered, and its mapping leads here through a forwarded port.
-%% - mapped: this node is not registered, and its mapping leads elsewhere, as checked at that time.
+%% - published: lookups return this node's mapping, which leads here through a forwarded port.
+%% - mapped: lookups return this node's mapping, which leads elsewhere, as checked at that time.
 -type status() ::
     unknown
     | member
@@ -108,11 +108,14 @@ next_status(mesh, #{peer := Peer}, Node, {doubtful, Since} = Before) ->
     IsInformed = epmesh_session:has_joined() orelse now_ms() - Since >= ms(doubt),
     case IsInformed andalso epmesh_session:request({lookup, Node}, ms(name_check)) of
         {ok, {_, _, Record}} -> by_winner({ok, epmesh_entry_codec:node_info(Record)}, Peer, Before);
-        {ok, undefined} -> member;
+        {ok, undefined} -> without_winner(Node, Before);
         _ -> Before
     end;
 next_status(mesh, #{peer := Peer}, Node, Before) ->
-    by_winner(epmesh_directory:lookup_at_peer(Node), Peer, Before);
+    case epmesh_directory:lookup_at_peer(Node) of
+        {error, not_found} -> without_winner(Node, Before);
+        Found -> by_winner(Found, Peer, Before)
+    end;
 next_status(epmd, _, _, _) -> member;
 next_status(_, #{outage := {not_allowed, Text}}, _, _) -> {refused, not_allowed, Text};
 next_status({no, duplicate_name}, _, _, Before) -> taken(Before, now_ms());
@@ -121,6 +124,19 @@ next_status({no, {not_allowed, Text}}, #{link := up}, Node, Before) ->
 next_status({no, {Code, Text}}, #{link := up}, _, _) when is_binary(Text) -> {refused, Code, Text};
 next_status(_, #{link := up}, _, Before) -> Before;
 next_status(_, _, _, Before) -> without_peer(epmesh_situation:relay() =:= required, Before).
+
+%% Lookups do not return a registered node if its name belongs to another host. The peer lists it as
+%% conflicting then, though only a moment after it has registered.
+without_winner(Node, Before) ->
+    case epmesh_session:request({names_here, Node}, ms(name_check)) of
+        {ok, Records} ->
+            case [epmesh_entry_codec:node_info(It) || {Name, _, It} <- Records, Name =:= Node] of
+                [#{conflicting := true} | _] -> {lost, now_ms()};
+                _ -> Before
+            end;
+        {error, _} ->
+            Before
+    end.
 
 %% A tool rarely has a mapping, so it would ask the other listed peers at every check.
 own_entry(Node) ->
@@ -181,8 +197,14 @@ by_winner({ok, #{peer := Peer, conflicting := true}}, Peer, {lost, At} = Before)
         true -> Before;
         false -> member
     end;
-by_winner({ok, #{peer := Other, state := up, source := live} = Entry}, Peer, Before) when
-    Other =/= Peer
+by_winner({ok, #{source := mapping, conflicting := true} = Entry}, _Peer, Before) ->
+    #{address := Address, port := Port} = Entry,
+    case is_tuple(Address) of
+        true -> by_peers_check({Address, Port}, Before);
+        false -> {lost, now_ms()}
+    end;
+by_winner({ok, #{peer := Other, state := State, source := Source} = Entry}, Peer, Before) when
+    Other =/= Peer, State =:= up, Source =:= live; Other =/= Peer, map_get(conflicting, Entry)
 ->
     Creation = erlang:system_info(creation),
     case {Entry, epmesh_self:listener()} of
@@ -192,7 +214,7 @@ by_winner({ok, #{peer := Other, state := up, source := live} = Entry}, Peer, Bef
         %% No conflict is listed, so the cache does not have this node's registration yet.
         _ -> Before
     end;
-by_winner({error, Reason}, _Peer, Before) when Reason =/= not_found ->
+by_winner({error, _}, _Peer, Before) ->
     Before;
 by_winner(_, _Peer, {lost, _} = Before) ->
     %% A restarted peer does not know of a duplicate name on another host until it has joined.
@@ -216,7 +238,7 @@ report(_, member, Node) ->
 report({lost, _}, {lost, _}, _Node) ->
     ok;
 report(_, {lost, _}, Node) ->
-    report_taken(Node, "a node on another host");
+    report_taken(Node, "a node on another host, or belongs to that host");
 report(_, taken, Node) ->
     report_taken(Node, ["another node at the peer (", epmesh_connector:describe(), ")"]);
 report({mapped, Endpoint, _}, {mapped, Endpoint, _}, _Node) ->
@@ -225,7 +247,7 @@ report(_, {mapped, {Address, Port}, _}, Node) ->
     logger:notice(
         "epmesh: the mapping of ~ts leads to port ~b of ~s, where the peer does not find this "
         "node, so auto_connect does not apply to it. Correct the mapping with "
-        "\"epmesh add-node\". If that port is forwarded here, the peer must be newer than 0.7.0.",
+        "\"epmesh add-node\".",
         [Node, Port, inet:ntoa(Address)]
     );
 report(_, {refused, Code, Text}, _Node) ->
@@ -250,7 +272,7 @@ is_loopback(Interface) -> Interface =:= loopback orelse Interface =:= {0, 0, 0, 
 
 remedy(not_allowed) ->
     "Add this node's network to the peer's setting register-allow. A node with a fixed port needs "
-    "only mesh-read-allow, and a mapping from \"epmesh add-node\".";
+    "only a mapping from \"epmesh add-node\", if mesh-read-allow has \"mapped\", as by default.";
 remedy(_) ->
     "Run \"epmesh doctor\" at the peer.".
 

@@ -195,8 +195,7 @@ try_now(#state{link = {down, {unreachable, _} = Reason}} = State) ->
     %% Nothing listens, so let the node start. The next change of the session triggers a retry.
     answer({ok, -1}, State#state{refusal = Reason});
 try_now(#state{link = {down, _}, family = Family} = State) ->
-    %% A node with open streams waits for a session: a plain registration has no port for streams,
-    %% and an older peer cannot move it into a session later.
+    %% A node with open streams waits for a session: a plain registration has no port for streams.
     case epmesh_streams_api:exist() of
         true ->
             State;
@@ -206,15 +205,12 @@ try_now(#state{link = {down, _}, family = Family} = State) ->
     end.
 
 replace(#state{phase = {epmd, Socket}, own = Own, secret = Secret} = State) ->
-    case can_replace(State) andalso is_binary(Secret) of
+    case State#state.link =:= up andalso is_binary(Secret) of
         true -> State#state{phase = {replacing, ask(Own#{resume := Secret}), Socket}};
         false -> State
     end;
 replace(State) ->
     State.
-
-can_replace(#state{link = Link}) ->
-    Link =:= up andalso epmesh_shared_state:replaces_plain().
 
 ask(Own) ->
     Streams = epmesh_streams_api:listen(epmesh_shared_state:stream_address()),
@@ -235,9 +231,6 @@ asked({ok, {registered, Creation, Resume}}, #state{own = Own} = State) ->
 asked({error, {taken, _}}, State) ->
     ok = epmesh_shared_state:set_may_register(true),
     taken(State#state{is_duplicate = true});
-asked({error, {unknown_type, _}}, #state{family = Family} = State) ->
-    {_, Mon} = epmesh_connector:start(Family),
-    State#state{phase = {connecting, Mon}};
 asked({error, {not_allowed, _} = Reason}, State) ->
     ok = epmesh_shared_state:set_may_register(false),
     retry_later(Reason, answer({ok, -1}, State));
@@ -269,7 +262,7 @@ epmd_reply({ok, Creation}, Socket, _, Timer, State) ->
 epmd_reply(Refusal, Socket, _, Timer, State) ->
     _ = erlang:cancel_timer(Timer),
     ok = gen_tcp:close(Socket),
-    case {Refusal, can_replace(State)} of
+    case {Refusal, State#state.link =:= up} of
         %% The conflict may be with another container's short name. A session uses full names, so
         %% try again there.
         {taken, true} -> try_now(State#state{phase = none});

@@ -1,6 +1,6 @@
 %% Sends this node's connections through its peer (the epmesh daemon). That applies in three cases:
-%% with EPMESH_VIA, which is usually a forwarded port; in a container whose peer has a relay; and on
-%% a host whose relay supports streams (resumable connections).
+%% with EPMESH_VIA, which is usually a forwarded port; for streams (resumable connections); and in a
+%% container that cannot use epmesh_relay_listener.
 %%
 %% An epmd module can only give distribution an address and a port, but the peer must first be told
 %% which node to connect to. So each connection gets a listener on loopback, and a proxy process
@@ -40,7 +40,7 @@ listen(Node, Family) ->
             {ok, Port} = inet:port(Listener),
             Acceptor = epmesh_carrier:spawn(fun ?MODULE:accept/2, [Listener, Node]),
             ok = gen_tcp:controlling_process(Listener, Acceptor),
-            Acceptor ! owned,
+            Acceptor ! {owned, epmesh_setup_timer:find()},
             {ok, Address, Port};
         {error, Reason} ->
             report(Node, {listen, Reason}),
@@ -53,7 +53,7 @@ loopback(inet6) -> {0, 0, 0, 0, 0, 0, 0, 1}.
 -spec accept(gen_tcp:socket(), Node :: binary()) -> ok.
 accept(Listener, Node) ->
     receive
-        owned -> ok
+        {owned, SetupTimer} -> ok = epmesh_setup_timer:adopt(SetupTimer)
     after ms(accept) -> exit(normal)
     end,
     Accepted = gen_tcp:accept(Listener, ms(accept)),
@@ -202,8 +202,6 @@ reason(no_peer) ->
     "nothing answers there. Start the port forwarding, for example with ssh -L.";
 reason(plain_epmd) ->
     "the port is forwarded, but no peer is at its other end. Forward it to a peer's EPMD port.";
-reason({unknown_type, _}) ->
-    "that peer is too old to connect clients to nodes. Upgrade it, or use another host.";
 reason(timeout) ->
     "no answer came in time. Check the port forwarding, and look for a cut with 'epmesh cables'.";
 reason(closed) ->

@@ -70,6 +70,9 @@
     registry :: pid() | undefined,
     %% The ends by which that process has assigned this stream to a group of epmesh_probes.
     probed_as :: epmesh_liveness:ends() | undefined,
+    late_acks = epmesh_late_acks:new() :: epmesh_late_acks:state(),
+    %% The caller's process of epmesh_ack_cable, while it runs.
+    ack_cable :: pid() | undefined,
     window = epmesh_budget:min_window() :: pos_integer(),
     %% The demand for memory since the last tick. asked: a larger window was requested, but not
     %% granted yet. grown: a larger window was granted.
@@ -154,6 +157,11 @@ handle_call(progress, _From, #state{mode = streaming, stream = Stream} = State) 
     {reply, progress(epmesh_stream:sent(Stream), Held, State), keep_ticking(ping(State))};
 handle_call(progress, _From, #state{copied = Copied, far = Far} = State) ->
     {reply, progress(Copied, epmesh_socket:queued(Far), State), State};
+handle_call(last_ack, _From, #state{mode = streaming, stream = Stream} = State) ->
+    IsBusy = epmesh_late_acks:is_busy(Stream, State#state.late_acks),
+    {reply, {epmesh_stream:last_ack(Stream), IsBusy}, State};
+handle_call(last_ack, _From, State) ->
+    {reply, ended, State};
 handle_call(abandon, _From, State) ->
     {stop, normal, ended, State}.
 
@@ -190,6 +198,13 @@ handle_cast({probe, Kind}, #state{mode = streaming, stream = Stream} = State) ->
     end;
 handle_cast({probe, _Kind}, State) ->
     {noreply, State};
+handle_cast({early_ack, Position}, #state{mode = streaming, stream = Before} = State) ->
+    case epmesh_stream:early_ack(Position, Before) of
+        {ok, Stream} -> next(State#state{stream = Stream});
+        malformed -> next(malformed(State))
+    end;
+handle_cast({early_ack, _Position}, State) ->
+    {noreply, State};
 handle_cast(give_up, State) ->
     next(step(give_up, State)).
 
@@ -225,6 +240,8 @@ handle_info(drained, State) ->
     {stop, normal, State};
 handle_info({'DOWN', _, process, Registry, _}, #state{registry = Registry} = State) ->
     next(State#state{registry = undefined});
+handle_info({'DOWN', _, process, Pid, _}, #state{ack_cable = Pid, late_acks = Acks} = State) ->
+    {noreply, State#state{ack_cable = undefined, late_acks = epmesh_late_acks:restart(Acks)}};
 handle_info({'DOWN', _, process, _, {redialled, StartedAt, Result}}, State) ->
     next(redialled(Result, StartedAt, State));
 handle_info({'DOWN', _, process, _, _Crash}, State) ->
@@ -429,10 +446,23 @@ is_idle(_State) ->
     true.
 
 tick(#state{mode = streaming, stream = Stream, heartbeat = Heartbeat} = State) ->
-    Ticked = act(epmesh_heartbeat:tick(Stream, Heartbeat), State),
+    Ticked = act(epmesh_heartbeat:tick(Stream, Heartbeat), check_acks(State)),
     join_probes(reregister(whereis(epmesh_streams), locate(Ticked)));
 tick(State) ->
     State.
+
+check_acks(#state{ends = #{role := caller} = Ends, stream = Stream, ack_cable = Cable} = State) ->
+    Acks = epmesh_late_acks:tick(Stream, State#state.late_acks),
+    case Cable =:= undefined andalso epmesh_late_acks:are_late(Stream, Acks) of
+        true ->
+            Args = [Ends, State#state.key, self()],
+            {Pid, _} = spawn_opt(epmesh_ack_cable, open, Args, [monitor, {priority, max}]),
+            State#state{late_acks = Acks, ack_cable = Pid};
+        false ->
+            State#state{late_acks = Acks}
+    end;
+check_acks(Target) ->
+    Target.
 
 act({Actions, Heartbeat}, State) ->
     lists:foldl(fun take_action/2, State#state{heartbeat = Heartbeat}, Actions).

@@ -165,7 +165,7 @@ run({check_peer, Ends}) ->
 awaits_restart(Peer, WaitedMs) ->
     not is_host_shutting_down() andalso
         (WaitedMs < ms(flush_left) orelse
-            not (epmesh_shared_state:has_peer_left() orelse has_left(Peer))).
+            not (epmesh_shared_state:stop_reason() =:= left orelse has_left(Peer))).
 
 %% Whether the other node's peer has left the mesh.
 has_left(Peer) ->
@@ -175,14 +175,11 @@ has_left(Peer) ->
     end.
 
 %% During a shutdown of the host, the relay will not come back. systemd and sysvinit create
-%% /run/nologin when a shutdown begins. A container cannot see that file, so there the signs are a
-%% SIGTERM and a lost session with the peer.
+%% /run/nologin when a shutdown begins. A container cannot see that file, and relies on its peer.
 is_host_shutting_down() ->
     case epmesh_situation:peer() of
-        remote ->
-            epmesh_signal:is_told_to_stop() andalso epmesh_shared_state:outage() =/= undefined;
-        _ ->
-            element(1, file:read_file_info("/run/nologin", [raw])) =:= ok
+        remote -> epmesh_shared_state:stop_reason() =:= shutdown;
+        _ -> element(1, file:read_file_info("/run/nologin", [raw])) =:= ok
     end.
 
 now_ms() -> erlang:monotonic_time(millisecond).

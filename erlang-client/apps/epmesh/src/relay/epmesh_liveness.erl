@@ -90,7 +90,6 @@ timeout_ms() ->
 is_reset(#{own := Own, other := Other}) ->
     case epmesh_exchange:stream(Own, Other, ask, ms(ask)) of
         {Outcome, Socket, _} -> gen_tcp:close(Socket) =:= ok andalso Outcome =:= ended;
-        {error, {unknown_type, _}} -> true;
         {error, _} -> false
     end.
 
@@ -148,7 +147,6 @@ reservation(Node) ->
     case epmesh_session:request({reservation, Node}, ms(ask)) of
         {ok, {reserved, true}} -> reserved;
         {ok, {reserved, false}} -> missing;
-        {error, {unknown_type, _PeerIsOlder}} -> missing;
         {error, _} -> unknown
     end.
 

@@ -12,8 +12,7 @@
 %% - cable: a socket to the stream's remote node, now owned by the Carrier process.
 %% - cut: a rule stalls traffic between the two nodes.
 %% - failed: a later attempt may succeed.
-%% - ended: a rule resets the connection, a peer is too old for streams, or the remote node no
-%%   longer knows the stream.
+%% - ended: a rule resets the connection, or the remote node no longer knows the stream.
 -type result() ::
     {cable, gen_tcp:socket(), Nonces :: binary(), epmesh_chunks:input()} | cut | failed | ended.
 
@@ -27,13 +26,13 @@ run(Ends, Key, Carrier, RoundTripMs) ->
 
 -spec dial(epmesh_liveness:ends(), epmesh_stream_auth:key(), pid(), non_neg_integer()) -> result().
 dial(#{own := Own, other := Other}, Key, Carrier, RoundTripMs) ->
-    case epmesh_exchange:stream(Own, Other, resume, ms(join)) of
+    Timeout = ms(join) + epmesh_round_trip:dial_ms(RoundTripMs),
+    case epmesh_exchange:stream(Own, Other, resume, Timeout) of
         {stream, Socket, Early} ->
             ok = epmesh_streams_api:connected(Carrier, RoundTripMs),
             challenged(epmesh_stream_auth:challenge(Socket, Early, Key), Socket, Other, Carrier);
         {later, _Socket, _} -> cut;
         {ended, _Socket, _} -> ended;
-        {error, {unknown_type, _}} -> ended;
         _ -> failed
     end.
 

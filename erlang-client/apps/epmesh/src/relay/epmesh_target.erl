@@ -50,11 +50,21 @@ serve(1, Far) ->
 serve(2, Far) ->
     answer(Far, 1),
     case epmesh_stream_auth:verify(Far, fun epmesh_streams_api:find/1) of
-        {ok, Carrier, Number, Input} -> epmesh_carrier:offer(Carrier, Far, Number, Input);
+        {ok, Carrier, Number, Input} -> resume(Far, Carrier, Number, Input);
         error -> ok
     end;
 serve(_LaterMode, Far) ->
     answer(Far, 0).
+
+resume(Far, Carrier, Number, Input) ->
+    case epmesh_ack_cable:number() of
+        Number ->
+            %% The handshake is over, so this process must not count towards the limit for those.
+            ok = epmesh_streams_api:leave(),
+            epmesh_ack_cable:serve(Far, Input, Carrier);
+        _ ->
+            epmesh_carrier:offer(Carrier, Far, Number, Input)
+    end.
 
 offer({ok, Near}, Far) ->
     answer(Far, 1),

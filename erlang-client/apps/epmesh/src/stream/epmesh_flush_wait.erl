@@ -5,10 +5,9 @@
 %% broken and its peers may come back. Unless a rule cuts the two nodes, it also goes on while a
 %% slow link resumes, or while the caller of a silent cable can be expected to dial again.
 %%
-%% After a target has asked its caller to probe, it waits another 3 s, which fits into the 10 s that
-%% Docker allows a stop. If the caller's peer answers the barrier, the target waits 15 s longer for
-%% the caller's next probe. That helps if the caller is behind a firewall. A host that shuts down
-%% gets no extra time for a slow link.
+%% After a target has asked its caller to probe, it waits another 3 s. If the caller's peer answers
+%% the barrier, the target waits 15 s longer for the caller's next probe. That helps if the caller is
+%% behind a firewall. A host that shuts down gets no extra time for a slow link.
 -module(epmesh_flush_wait).
 
 -export([new/3, step/3, answered/3]).

@@ -9,7 +9,7 @@
 %%
 %%    a ──x                 ──ok                  x: an attempt has failed, so the path is closed
 %%    b      ──x                ──ok              ok: the path is open, and the others follow,
-%%    c            ──x          ──ok                  four at a time
+%%    c            ──x          ──ok                  four at a time on a fast link
 %%    d                         ──ok
 %%         100 ms … 1 s apart
 %%
@@ -24,6 +24,10 @@
 
 %% The limit for concurrent attempts on an open path. More would queue at the peers and time out.
 -define(MAX_ATTEMPTS, 4).
+%% On a slow link, an attempt mostly waits for the network, which costs the peers nothing. So one
+%% more attempt may run for each ?ATTEMPT_MS of that wait, up to a total of ?MAX_ON_SLOW_LINK.
+-define(ATTEMPT_MS, 100).
+-define(MAX_ON_SLOW_LINK, 64).
 
 %% Identifies a stream. In production this is the pid of its epmesh_carrier.
 -type id() :: term().
@@ -57,12 +61,20 @@
     %% The stream does not dial before this time, because an attempt is running or has just failed.
     busy_until :: integer(),
     is_dialling = false :: boolean(),
+    %% The stream's estimate when the relays last connected an attempt.
+    round_trip_ms = 0 :: non_neg_integer(),
     %% Since when the remote node has been missing from the list of its peer, while that peer is up.
     missing :: integer() | undefined
 }).
 
 %% next: when a stream may next dial on this path. since: when the backoff was last reset.
--record(path, {is_open = false :: boolean(), since :: integer(), next :: integer()}).
+-record(path, {
+    is_open = false :: boolean(),
+    since :: integer(),
+    next :: integer(),
+    %% On an open path, how much longer an attempt takes than on a fast link.
+    dial_ms = 0 :: non_neg_integer()
+}).
 
 -type key() :: own | {silent | broken, PeerOrNode :: binary()} | {cut, id()}.
 
@@ -111,7 +123,8 @@ handle({done, Id}, _Now, S) ->
 %% The attempt no longer loads the peers, so on a slow link the next stream need not wait for it.
 handle({connected, Id, RoundTripMs}, Now, #state{streams = Streams} = S) ->
     case Streams of
-        #{Id := #stream{is_dialling = true, busy_until = Until} = Stream} ->
+        #{Id := #stream{is_dialling = true, busy_until = Until} = Before} ->
+            Stream = Before#stream{round_trip_ms = RoundTripMs},
             Busy = max(Until, Now + RoundTripMs),
             {[], put_stream(Id, Stream#stream{is_dialling = false, busy_until = Busy}, S)};
         _ ->
@@ -164,7 +177,8 @@ reset_backoff(Id, Now, Latest, #state{streams = Streams, paths = Paths} = S) ->
     end.
 
 dialled(cable, Id, Stream, Now, #state{paths = Paths} = S) ->
-    Open = #path{is_open = true, since = Now, next = Now},
+    DialMs = epmesh_round_trip:dial_ms(Stream#stream.round_trip_ms),
+    Open = #path{is_open = true, since = Now, next = Now, dial_ms = DialMs},
     remove([Id], S#state{paths = Paths#{key(Id, Stream, S) => Open}});
 dialled(Refusal, Id, #stream{cause = Before} = Stream, Now, #state{paths = Paths} = S) ->
     %% A cut affects only this pair of nodes, so the stream gets a separate path. A silent stream
@@ -208,9 +222,11 @@ dial(Now, #state{streams = Streams, paths = Before} = S) ->
 %% Returns the streams that dial now, and when the next may. A probe may hang at a peer's old
 %% address, so it soon counts as failed. Attempts on an open path may only be queued, so they get
 %% the full timeout.
-due(_Key, #path{is_open = true}, Free, Busy, Now) ->
-    Room = max(0, ?MAX_ATTEMPTS - length([It || #stream{is_dialling = true} = It <- Busy])),
-    Due = [{Id, It#stream{busy_until = Now + ms(join)}} || {Id, It} <- lists:sublist(Free, Room)],
+due(_Key, #path{is_open = true, dial_ms = DialMs}, Free, Busy, Now) ->
+    Limit = min(?MAX_ATTEMPTS + DialMs div ?ATTEMPT_MS, ?MAX_ON_SLOW_LINK),
+    Room = max(0, Limit - length([It || #stream{is_dialling = true} = It <- Busy])),
+    Until = Now + ms(join) + DialMs,
+    Due = [{Id, It#stream{busy_until = Until}} || {Id, It} <- lists:sublist(Free, Room)],
     {Due, first_free(Busy ++ [It || {_, It} <- Due])};
 due(_Key, #path{next = Next}, _Free, _Busy, Now) when Now < Next ->
     {[], Next};

@@ -8,6 +8,7 @@
 
 -export([new/0, start/2, stop/2, cancel/1, back_off/1]).
 -export([silence_ms/1, resumption_ms/1, recovery_ms/1, estimate_ms/1, is_fast/1, is_outdated/1]).
+-export([dial_ms/1]).
 
 -export_type([round_trip/0]).
 
@@ -17,6 +18,11 @@
 -define(MAX_BACKOFF, 16).
 %% A resumption takes a round trip for the challenge, one to continue, and one for the next ack.
 -define(RESUMPTION_ROUND_TRIPS, 3).
+
+%% Two relays take a round trip for TCP, one for TLS, and one for their request.
+-define(DIAL_ROUND_TRIPS, 3).
+%% The timeouts for a new cable allow for this round trip, as those of the peer do.
+-define(ALLOWED_MS, 100).
 
 -record(round_trip, {
     %% The smoothed round trip and its variation in ms, and the last measurement.
@@ -73,6 +79,10 @@ resumption_ms(R) ->
         true -> 0;
         false -> ?RESUMPTION_ROUND_TRIPS * estimate_ms(R)
     end.
+
+%% How much longer the relays may take to connect a new cable, given the result of estimate_ms/1.
+-spec dial_ms(EstimateMs :: non_neg_integer()) -> non_neg_integer().
+dial_ms(EstimateMs) -> ?DIAL_ROUND_TRIPS * max(0, EstimateMs - ?ALLOWED_MS).
 
 %% How much longer it may take than on a fast link to notice a break and to resume.
 -spec recovery_ms(round_trip()) -> non_neg_integer().

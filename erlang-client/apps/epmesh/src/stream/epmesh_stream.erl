@@ -13,7 +13,7 @@
 -export([new/0, send/2, finish/1, read/2, acknowledge/2, heartbeat/2, ping/1, break/1, resume/1]).
 -export([phase/1, sent/1, unacknowledged/1, received/1, window/0, send/3]).
 -export([keeps_only_ticks/1, are_ticks/1, quiet/1, is_quiet/1, awaits/1, owes_ack/1]).
--export([is_pinging/1]).
+-export([is_pinging/1, last_ack/1, early_ack/2, acked_on_cable/1]).
 
 -export_type([stream/0]).
 
@@ -46,6 +46,8 @@
     %% Invariant: kept has the bytes from acked to sent.
     kept = queue:new() :: queue:queue(binary()),
     acked = 0 :: position(),
+    %% Below acked if early_ack/2 has overtaken the ack frames.
+    acked_on_cable = 0 :: position(),
     sent = 0 :: position(),
     %% Invariant: reported =< received =< reported + ?WINDOW_BYTES.
     reported = 0 :: position(),
@@ -73,6 +75,24 @@ sent(#stream{sent = Sent}) -> Sent.
 -spec unacknowledged(stream()) -> non_neg_integer().
 unacknowledged(#stream{sent = Sent, acked = Acked}) -> Sent - Acked.
 
+%% The position of the last ack frame that has arrived.
+-spec acked_on_cable(stream()) -> position().
+acked_on_cable(#stream{acked_on_cable = Position}) -> Position.
+
+%% The position of the last ack frame that this end has written.
+-spec last_ack(stream()) -> position().
+last_ack(#stream{reported = Reported}) -> Reported.
+
+%% Takes a copy of the other end's last_ack/1, which may arrive before or after the frame.
+-spec early_ack(position(), stream()) -> {ok, stream()} | malformed.
+early_ack(Taken, #stream{sent = Sent}) when Taken > Sent -> malformed;
+early_ack(Taken, S) -> {ok, release(Taken, S)}.
+
+release(Taken, #stream{acked = Acked} = S) when Taken =< Acked ->
+    S;
+release(Taken, #stream{acked = Acked, kept = Kept} = S) ->
+    S#stream{acked = Taken, kept = drop(Taken - Acked, Kept)}.
+
 %% Whether the unacknowledged bytes are nothing but distribution's ticks.
 -spec keeps_only_ticks(stream()) -> boolean().
 keeps_only_ticks(#stream{kept = Kept}) -> are_ticks(queue:to_list(Kept)).
@@ -89,8 +109,7 @@ are_ticks([<<23, 3, 3, Size:16, _:Size/binary, Rest/bits>> | Others]) when
     are_ticks([Rest | Others]);
 are_ticks(_) -> false.
 
-%% Stops the heartbeats of both ends. Call this only if the other end has offered it, because a
-%% client of 0.7.0 or older would find the frame malformed.
+%% Stops the heartbeats of both ends. Call this only if the other end has offered it.
 -spec quiet(stream()) -> {iolist(), stream()}.
 quiet(S) -> {if_open([?QUIET], S), S#stream{is_quiet = true}}.
 
@@ -101,7 +120,7 @@ is_quiet(#stream{is_quiet = IsQuiet}) -> IsQuiet.
 %% ping, a new cable or the end frame.
 -spec awaits(stream()) -> answer | ack | nothing.
 awaits(#stream{phase = Phase, pinged_at = At}) when Phase =/= open; At =/= none -> answer;
-awaits(#stream{sent = Sent, acked = Acked}) when Sent > Acked -> ack;
+awaits(#stream{sent = Sent, acked_on_cable = Acked}) when Sent > Acked -> ack;
 awaits(_S) -> nothing.
 
 -spec owes_ack(stream()) -> boolean().
@@ -204,10 +223,10 @@ frame(<<?DATA, Size:32, Rest/bits>>, #stream{frames_until_ack = Frames} = S) whe
     S#stream.received + Size =< S#stream.reported + ?WINDOW_BYTES
 ->
     {Rest, [], S#stream{partial = left(Size), frames_until_ack = Frames - 1}};
-frame(<<?ACK, Taken:64, Rest/bits>>, #stream{acked = Acked, kept = Kept} = S) when
-    Taken >= Acked, Taken =< S#stream.sent
+frame(<<?ACK, Taken:64, Rest/bits>>, #stream{acked_on_cable = Before} = S) when
+    Taken >= Before, Taken =< S#stream.sent
 ->
-    {Rest, [], note_answer(S#stream{acked = Taken, kept = drop(Taken - Acked, Kept)})};
+    {Rest, [], note_answer(release(Taken, S#stream{acked_on_cable = Taken}))};
 frame(<<?PING, Rest/bits>>, S) ->
     {Rest, [], S#stream{frames_until_ack = 0}};
 frame(<<?QUIET, Rest/bits>>, S) ->
@@ -223,7 +242,7 @@ frame(<<Type, _/bits>> = Start, S) when
 frame(_, _S) ->
     malformed.
 
-note_answer(#stream{pinged_at = At, acked = Acked} = S) when is_integer(At), Acked >= At ->
+note_answer(#stream{pinged_at = At, acked_on_cable = Acked} = S) when is_integer(At), Acked >= At ->
     S#stream{pinged_at = none};
 note_answer(S) ->
     S.

@@ -20,8 +20,8 @@
 
 -define(VERSION, 1).
 
-%% The kinds of caller. Clients of 0.7.0 or older read QUIET as ORDINARY. A forwarded caller keeps
-%% its heartbeats, since a forwarder may drop each of its connections separately.
+%% The kinds of caller. A forwarded caller keeps its heartbeats, since a forwarder may drop each of
+%% its connections separately.
 -define(ORDINARY, 0).
 -define(FORWARDED, 1).
 -define(QUIET, 2).
@@ -88,7 +88,7 @@ challenge(Socket, Early, {Id, Secret}) ->
 
 %% The caller's proof. It makes the target switch to this cable, unless the target has already
 %% accepted a cable with this Number or a higher one.
--spec prove(key(), Nonces :: binary(), Number :: pos_integer()) -> iolist().
+-spec prove(key(), Nonces :: binary(), Number :: non_neg_integer()) -> iolist().
 prove({_Id, Secret}, Nonces, Number) ->
     [<<Number:64>>, hmac(Secret, ["caller", Nonces, <<Number:64>>])].
 
@@ -106,7 +106,7 @@ verify(Socket, {ok, Owner, {_, Secret} = Key}, Theirs, Input) ->
     Nonces = iolist_to_binary([Theirs, Own]),
     _ = gen_tcp:send(Socket, [1, Own, hmac(Secret, ["target", Nonces])]),
     case recv(Socket, 24, Input) of
-        {ok, <<Number:64, _/bits>> = Proof, Rest} when Number > 0 ->
+        {ok, <<Number:64, _/bits>> = Proof, Rest} ->
             %% This comparison need not take constant time, because each nonce allows only one
             %% guess.
             case iolist_to_binary(prove(Key, Nonces, Number)) of

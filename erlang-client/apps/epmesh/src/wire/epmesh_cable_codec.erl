@@ -67,9 +67,6 @@ outcome(Body) ->
     {Warnings, B2} = list(B1, fun warning/1),
     {part, More, Warnings ++ [Item || Item <- rules(B2), not More]}.
 
-%% An older peer's answer has no fields after the warnings.
-rules(<<>>) ->
-    [];
 rules(Bytes) ->
     {Id, B1} = optional_field(Bytes, fun epmesh_fields:string_field/1),
     {_Removed, B2} = u32(B1),
@@ -89,7 +86,6 @@ warning(Bytes) ->
     {Other, _} = string_field(R2),
     {
         case Kind of
-            silent when Other =:= <<"old">> -> {old_relay, One};
             silent -> {silent, One};
             _ -> {Kind, One, Other}
         end,
@@ -148,12 +144,11 @@ row(silent, Record) ->
     {Peer, _} = string_field(Record),
     {silent, Peer}.
 
-rule_fields(<<>>) ->
-    #{};
 rule_fields(Bytes) ->
     {Id, Rest} = string_field(Bytes),
     (limits(Rest, bandwidth_low_to_high, bandwidth_high_to_low))#{rule => Id}.
 
+%% COMPAT(0.9.0): it may leave out the last fields of a cable, and the limits of a rule.
 cable_limits(<<_Resumable, _Obstacle, Rest/bits>>) ->
     limits(Rest, bandwidth_to_target, bandwidth_to_source);
 cable_limits(_) ->

@@ -7,7 +7,7 @@
 %% that OTP 29 does not load, and the packages ship one build for both.
 -module(epmesh_codec).
 
--export([hello/2, hello/3, request/2, split/1, decode/1]).
+-export([hello/2, hello/3, hello_with_delays/3, request/2, split/1, decode/1]).
 
 -export_type([request/0, message/0, node_record/0, node_info/0, mapping/0, peer/0]).
 -export_type([answer/0, version/0, registration/0, raw/0]).
@@ -22,17 +22,15 @@
 -define(ANSWER, 128).
 
 %% Feature bits in the client's first frame, the hello.
+%% COMPAT(0.9.0): its peers send warnings only to clients with this bit.
 -define(WARNINGS, 1).
 -define(STOP_QUERY, 2).
 -define(OVER_NETWORK, 8).
+-define(DELAYS, 16).
 
 %% Feature bits in the peer's first frame, the welcome.
 -define(ASK_FOR_ROUTES, 1).
 -define(CONNECT_THROUGH_PEER, 2).
--define(RULES, 8).
--define(STREAMS, 16).
--define(REPLACES_PLAIN, 32).
--define(BANDWIDTH, 256).
 
 %% EPMD's NodeType of Erlang nodes, including hidden ones.
 -define(NORMAL, 77).
@@ -41,6 +39,8 @@
     ping
     | names
     | {names, Glob :: binary()}
+    | {names_here, Glob :: binary() | undefined}
+    | {resolved_host, Host :: binary()}
     | peers
     | mappings
     | readiness
@@ -55,6 +55,7 @@
     | {watch, Glob :: binary() | undefined, Since :: version() | undefined}
     | {unwatch, Watch :: non_neg_integer()}
     | {route, Node :: binary(), inet | inet6}
+    | {listen, Node :: binary(), Own :: binary()}
     | {connect, Node :: binary()}
     | {connect, Node :: binary(), mode(), Ticket :: binary() | undefined}
     | {register, registration()}
@@ -101,7 +102,9 @@
     conflicting := boolean(),
     may_ask := boolean(),
     %% Present only in a mapping whose host differs from the host in the node's name.
-    explicit_host => true
+    explicit_host => true,
+    %% The host's addresses in other networks, if the node's name may choose among them.
+    other_addresses => [inet:ip_address(), ...]
 }.
 
 -type mapping() :: #{
@@ -127,14 +130,13 @@
 -type remark() ::
     {no_cable, One :: binary(), Other :: binary()}
     | {unattributed, Source :: binary(), Target :: binary()}
-    | {silent | old_relay, Peer :: binary()}.
+    | {silent, Peer :: binary()}.
 
 -type effect() :: open | stall | reset | {slow, LatencyMs :: integer(), JitterMs :: integer()}.
 
 -type row() ::
     {cut, #{
-        %% The rule's id, which older peers do not send.
-        rule => binary(),
+        rule := binary(),
         low := binary(),
         high := binary(),
         low_to_high := effect(),
@@ -166,11 +168,7 @@
     mesh := binary(),
     software := binary(),
     ask_for_routes := boolean(),
-    through_peer := boolean(),
-    rules := boolean(),
-    bandwidth := boolean(),
-    streams := boolean(),
-    replaces_plain := boolean()
+    through_peer := boolean()
 }.
 
 %% How stale a peer's answer may be. `unreached` lists the peers that the answering peer cannot
@@ -183,8 +181,11 @@
     | {error, Request :: non_neg_integer(), Code :: atom() | integer(), Text :: binary()}
     %% Precedes the answer of a peer whose data may be stale.
     | {warning, Text :: binary(), lag()}
+    %% The answer may take this long from now, because another peer is on a slow link.
+    | {delay, Ms :: non_neg_integer()}
     | stop_query
     | left
+    | shutdown
     | {unknown, Type :: byte()}.
 
 -type answer() ::
@@ -192,6 +193,7 @@
     | {joined, boolean()}
     | {reserved, boolean()}
     | {leads_here, boolean()}
+    | {resolved_host, [inet:ip_address()] | undefined, Resolver :: untried | answers | fails}
     | {found, node_record() | undefined}
     | {part, More :: boolean(), [node_record()] | [peer()] | [mapping()] | [row()]}
     | {part, More :: boolean(), [epmesh_cable_codec:outcome()]}
@@ -210,11 +212,18 @@ hello(Node, Token) ->
 %% The same, with the kind of address that the client has dialled.
 -spec hello(FullName :: binary(), Token :: binary(), Dialled :: loopback | network) -> binary().
 hello(Node, Token, Dialled) ->
-    Features =
-        case Dialled of
-            loopback -> ?WARNINGS bor ?STOP_QUERY;
-            network -> ?WARNINGS bor ?STOP_QUERY bor ?OVER_NETWORK
-        end,
+    encode_hello(Node, Token, features(Dialled)).
+
+%% The same, for a client that waits longer for an answer if the peer announces a delay.
+-spec hello_with_delays(FullName :: binary(), Token :: binary(), Dialled :: loopback | network) ->
+    binary().
+hello_with_delays(Node, Token, Dialled) ->
+    encode_hello(Node, Token, features(Dialled) bor ?DELAYS).
+
+features(loopback) -> ?WARNINGS bor ?STOP_QUERY;
+features(network) -> ?WARNINGS bor ?STOP_QUERY bor ?OVER_NETWORK.
+
+encode_hello(Node, Token, Features) ->
     Body = <<
         ?OPCODE,
         ?VERSION:16,
@@ -234,6 +243,10 @@ body(names) ->
     {1, <<0, 0>>};
 body({names, Glob}) ->
     {1, <<0, (optional_string(Glob))/binary>>};
+body({names_here, Glob}) ->
+    {1, <<1, (optional_string(Glob))/binary>>};
+body({resolved_host, Host}) ->
+    {21, string(Host)};
 body({lookup, Node}) ->
     {2, string(Node)};
 body({reservation, Node}) ->
@@ -264,6 +277,8 @@ body({route, Node, inet}) ->
     {52, <<(string(Node))/binary, 0>>};
 body({route, Node, inet6}) ->
     {52, <<(string(Node))/binary, 1>>};
+body({listen, Node, Own}) ->
+    {57, iolist_to_binary([string(Node), string(Own)])};
 body({connect, Node}) ->
     {53, string(Node)};
 body({connect, Node, Mode, Ticket}) ->
@@ -337,12 +352,13 @@ message(?ANSWER, 0, Body) ->
         mesh => Mesh,
         software => Software,
         ask_for_routes => Features band ?ASK_FOR_ROUTES =/= 0,
-        through_peer => Features band ?CONNECT_THROUGH_PEER =/= 0,
-        rules => Features band ?RULES =/= 0,
-        bandwidth => Features band ?BANDWIDTH =/= 0,
-        streams => Features band ?STREAMS =/= 0,
-        replaces_plain => Features band ?REPLACES_PLAIN =/= 0
+        through_peer => Features band ?CONNECT_THROUGH_PEER =/= 0
     }};
+message(250, _Number, Body) ->
+    {Ms, _} = u32(Body),
+    {delay, Ms};
+message(251, 0, _Body) ->
+    shutdown;
 message(252, 0, _Body) ->
     left;
 message(253, 0, _Body) ->
@@ -381,6 +397,10 @@ answer(16, Body) ->
 answer(17, Body) ->
     {LeadsHere, _} = bool(Body),
     {leads_here, LeadsHere};
+answer(21, Body) ->
+    {Addresses, B1} = optional_field(Body, fun addresses/1),
+    {Resolver, _} = choice(B1, [untried, answers, fails]),
+    {resolved_host, Addresses, Resolver};
 answer(32, Body) ->
     {Kind, B1} = choice(Body, [changes, snapshot]),
     {More, B2} = bool(B1),
@@ -397,7 +417,7 @@ answer(40, Body) ->
     {Creation, B1} = u32(Body),
     {Resume, _} = string_field(B1),
     {registered, Creation, binary:copy(Resume)};
-answer(52, Body) ->
+answer(Type, Body) when Type =:= 52; Type =:= 57 ->
     case optional_field(Body, fun route/1) of
         {{_, _} = Route, <<1, _/bits>>} -> {stream_route, Route};
         {{_, _} = Route, <<0, 1, _/bits>>} -> {outage, relay, Route};
@@ -418,6 +438,10 @@ part(Body, Read) ->
     {More, B1} = bool(Body),
     {List, _} = list(B1, Read),
     {part, More, List}.
+
+addresses(Bytes) ->
+    {Texts, Rest} = list(Bytes, fun epmesh_fields:string_field/1),
+    {[It || It <- lists:map(fun epmesh_entry_codec:address/1, Texts), is_tuple(It)], Rest}.
 
 route(Bytes) ->
     {Address, B1} = string_field(Bytes),

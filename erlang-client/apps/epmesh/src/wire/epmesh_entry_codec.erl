@@ -3,7 +3,7 @@
 -module(epmesh_entry_codec).
 
 -export([node_record/1, node_info/1, local_endpoint/2, peer/1, mapping/1, address/1]).
--export([has_address/2]).
+-export([has_address/2, has_other_addresses/1]).
 
 -import(epmesh_fields, [record/1, string_field/1, optional_field/2, list/2, choice/2, bool/1]).
 -import(epmesh_fields, [u8/1, u16/1, u32/1, i64/1, malformed/2]).
@@ -36,6 +36,21 @@ local_endpoint({Node, {_, Port, Version}, Record} = Listed, Peer) ->
         _ -> Listed
     end.
 
+%% Whether the record lists more than one address. Each lookup asks, and decoding the whole record
+%% would take as long as the rest of a lookup, so this only skips the fields of node_fields/1.
+-spec has_other_addresses(epmesh_codec:raw()) -> boolean().
+has_other_addresses(<<N:16, _Node:N/binary, _HostIs, A:16, _Address:A/binary, _:40, Rest/bits>>) ->
+    case skip_creation(skip_peer(Rest)) of
+        <<_:14/binary, _MayAsk, L:16, _Local:L/binary, _Explicit, Count:32, _/bits>> -> Count > 0;
+        _ -> false
+    end.
+
+skip_peer(<<0, Rest/bits>>) -> Rest;
+skip_peer(<<1, Size:16, _:Size/binary, Rest/bits>>) -> Rest.
+
+skip_creation(<<0, Rest/bits>>) -> Rest;
+skip_creation(<<1, _:32, Rest/bits>>) -> Rest.
+
 node_fields(Record) ->
     {Node, R1} = string_field(Record),
     {HostIs, R2} = choice(R1, [verified, assumed]),
@@ -67,10 +82,21 @@ node_fields(Record) ->
         may_ask => may_ask(R14, Type)
     },
     case local_address(R14) of
-        {Local, <<1, _/bits>>} -> {Info#{explicit_host => true}, Local};
-        {Local, _} -> {Info, Local}
+        {Local, <<1, R15/bits>>} -> {other_addresses(R15, Info#{explicit_host => true}), Local};
+        {Local, <<_, R15/bits>>} -> {other_addresses(R15, Info), Local};
+        {Local, <<>>} -> {Info, Local}
     end.
 
+other_addresses(<<>>, Info) ->
+    Info;
+other_addresses(Fields, Info) ->
+    {Texts, _} = list(Fields, fun epmesh_fields:string_field/1),
+    case [Address || Address <- lists:map(fun address/1, Texts), is_tuple(Address)] of
+        [] -> Info;
+        Addresses -> Info#{other_addresses => Addresses}
+    end.
+
+%% COMPAT(0.9.0): it may end a node's record before each of these fields.
 local_address(<<_MayAsk, Fields/bits>>) when Fields =/= <<>> -> string_field(Fields);
 local_address(_Absent) -> {<<>>, <<>>}.
 

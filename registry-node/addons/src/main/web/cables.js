@@ -195,6 +195,5 @@ function remark({kind, one, other}) {
       + " Ordinary nodes need relay = all on the called node's host, and must reconnect after that.",
     unattributed: `The relay cannot tell which node opened the cable from ${one} to ${other}, so this may miss it.`,
     silent: `${one} did not answer, so its cables may not be affected yet.`,
-    oldRelay: `${one} runs an older version, whose relay cannot follow this rule exactly. Upgrade it.`,
   }[kind] ?? `${kind}: ${one} ${other}`;
 }

@@ -15,12 +15,13 @@ export async function write(method, path, body) {
   return send(method, path, body);
 }
 
+/** The timeout allows for the round trips that a rule takes on a slow link between two peers. */
 async function send(method, path, body) {
   const headers = {'X-Epmesh': '1', 'Content-Type': 'application/json'};
   if (token) headers.Authorization = 'Bearer ' + token;
   try {
     const response = await fetch('/api/v1/' + path, {
-      method, headers, body: JSON.stringify(body), signal: AbortSignal.timeout(8000),
+      method, headers, body: JSON.stringify(body), signal: AbortSignal.timeout(30000),
     });
     return {ok: response.ok, status: response.status, body: await response.json()};
   } catch {

@@ -11,6 +11,9 @@ public final class Bytes implements Comparable<Bytes> {
 
     private final byte[] content;
 
+    /// The cached hash code, or 0. Threads that race compute the same value.
+    private int hash;
+
     private Bytes(byte[] content) {
         this.content = content;
     }
@@ -58,7 +61,12 @@ public final class Bytes implements Comparable<Bytes> {
 
     @Override
     public int hashCode() {
-        return Arrays.hashCode(content);
+        int known = hash;
+        if (known == 0) {
+            known = Arrays.hashCode(content);
+            hash = known;
+        }
+        return known;
     }
 
     @Override

@@ -153,8 +153,8 @@ public final class FieldReader {
         return fields.apply(new FieldReader(inside));
     }
 
-    /// Whether unread bytes remain. Callers use this for trailing fields that older releases do not
-    /// write.
+    /// Whether unread bytes remain. Callers use this for trailing fields that the previous release
+    /// may leave out, or that stored data of any release may lack.
     public boolean hasMore() {
         return in.hasRemaining();
     }

@@ -1,49 +1,51 @@
 package io.epmesh.base.files;
 
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.Charset;
-import java.nio.charset.CharsetDecoder;
-import java.nio.charset.CoderResult;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Reads small text files that people write: in the encodings of all common editors, and with text
-/// copied from web pages. All files of this kind are read here.
+/// Reads small text files that people write, which may have a byte order mark and text copied from
+/// web pages. All files of this kind are read here.
 public final class TextFile {
+    private static final int MIB = 1 << 20;
+    private static final String ADVICE = "; save the file as UTF-8";
     private static final String NO_BREAK_SPACES = "[\u00a0\u2007\u202f]";
     private static final String ZERO_WIDTH = "[\u200b\u2060\ufeff]";
 
     private TextFile() {}
 
-    /// Reads UTF-8, or UTF-16 with a byte order mark.
+    /// Reads a file as UTF-8. It may be a pipe or a device, which has no size.
     ///
-    /// @param file must fit into memory
     /// @return its text in [#plain] characters
-    /// @throws NotTextException if it is neither; the message says what to do
-    public static String read(Path file) throws IOException {
-        return text(Files.readAllBytes(file));
+    /// @throws NotTextException if it is too large, or has another encoding
+    public static String read(Path file, int maxBytes) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return read(in, maxBytes);
+        }
     }
 
-    /// Decodes the content of a file, as [#read] does.
-    public static String text(byte[] bytes) throws NotTextException {
-        Charset charset = UTF_8;
-        if (bytes.length >= 2 && bytes[0] == (byte) 0xff && bytes[1] == (byte) 0xfe) {
-            charset = UTF_16LE;
-        } else if (bytes.length >= 2 && bytes[0] == (byte) 0xfe && bytes[1] == (byte) 0xff) {
-            charset = UTF_16BE;
+    /// Reads a stream as [#read(Path, int)] reads a file.
+    public static String read(InputStream in, int maxBytes) throws IOException {
+        byte[] bytes = in.readNBytes(maxBytes + 1);
+        if (bytes.length > maxBytes) {
+            String limit = maxBytes < MIB ? maxBytes + " bytes" : maxBytes / MIB + " MiB";
+            throw new NotTextException("too large (expected: at most %s)".formatted(limit));
         }
-        String text = plain(decode(bytes, charset));
+        String text;
+        try {
+            text = UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+        } catch (CharacterCodingException e) {
+            throw new NotTextException("not UTF-8 text" + ADVICE);
+        }
         if (text.indexOf('\0') >= 0) {
-            throw new NotTextException(
-                    "contains NUL bytes, like UTF-16 without a byte order mark; save it as UTF-8");
+            throw new NotTextException("contains NUL bytes, as UTF-16 does" + ADVICE);
         }
-        return text;
+        return plain(text);
     }
 
     /// Replaces no-break spaces with spaces, and removes byte order marks and other zero-width
@@ -52,26 +54,12 @@ public final class TextFile {
         return text.replaceAll(NO_BREAK_SPACES, " ").replaceAll(ZERO_WIDTH, "");
     }
 
-    private static String decode(byte[] bytes, Charset charset) throws NotTextException {
-        CharsetDecoder decoder = charset.newDecoder();
-        ByteBuffer in = ByteBuffer.wrap(bytes);
-        CharBuffer out = CharBuffer.allocate(bytes.length + 1);
-        CoderResult result = decoder.decode(in, out, true);
-        String text = out.flip().toString();
-        if (result.isError()) {
-            throw new NotTextException(
-                    "line %d is not valid %s; save the file as UTF-8"
-                            .formatted(text.chars().filter(c -> c == '\n').count() + 1, charset));
-        }
-        return text;
-    }
-
-    /// A file is not text, or its encoding is unclear.
+    /// A file is not text in UTF-8, or is too large. The message says which.
     public static final class NotTextException extends IOException {
         private static final long serialVersionUID = 1;
 
-        NotTextException(String message) {
-            super(message);
+        NotTextException(String reason) {
+            super(reason);
         }
     }
 }

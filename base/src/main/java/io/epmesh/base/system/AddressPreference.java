@@ -87,13 +87,6 @@ public record AddressPreference(
         return OwnAddresses.interfaceOf(address).filter(GUEST_INTERFACES.asMatchPredicate());
     }
 
-    /// Selects the candidates whose interface carries the route to any of `hosts`. Returns all
-    /// candidates if none qualifies.
-    public static List<InetAddress> onRoute(List<InetAddress> candidates, List<InetAddress> hosts) {
-        Map<InetAddress, Assignment> own = assignments();
-        return onRoute(candidates, sources(hosts, own), own);
-    }
-
     private static List<InetAddress> onRoute(
             List<InetAddress> candidates,
             List<InetAddress> sources,

@@ -125,7 +125,7 @@ public final class ListeningSockets {
     }
 
     /// Parses an address of the table: 32-bit words in hex, each in the machine's byte order.
-    private static InetAddress address(String hex) throws UnknownHostException {
+    static InetAddress address(String hex) throws UnknownHostException {
         ByteBuffer bytes = ByteBuffer.allocate(hex.length() / 2).order(ByteOrder.nativeOrder());
         for (int i = 0; i < hex.length(); i += 8) {
             bytes.putInt(Integer.parseUnsignedInt(hex, i, i + 8, 16));

@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class TextFileTest {
+    private static final int LIMIT = 100;
+
     @TempDir private Path directory;
 
     private Path file(String text, Charset charset) throws IOException {
@@ -23,27 +25,39 @@ class TextFileTest {
     }
 
     @Test
-    void read_utf8OrUtf16WithBom_returnsSameText() throws Exception {
-        for (Charset charset : List.of(UTF_8, UTF_16LE, UTF_16BE)) {
-            assertThat(TextFile.read(file("\ufeffh1 = Größe\r\n", charset)))
-                    .as(charset.name())
+    void read_utf8WithOrWithoutBom_returnsSameText() throws Exception {
+        for (String mark : List.of("", "\ufeff")) {
+            assertThat(TextFile.read(file(mark + "h1 = Größe\r\n", UTF_8), LIMIT))
                     .isEqualTo("h1 = Größe\r\n");
         }
-        assertThat(TextFile.read(file("", UTF_8))).isEmpty();
+        assertThat(TextFile.read(file("", UTF_8), LIMIT)).isEmpty();
     }
 
     @Test
     void read_copiedFromAWebPage_hasOrdinarySpaces() throws Exception {
-        assertThat(TextFile.read(file("a\u00a0=\u202fb\u200b", UTF_8))).isEqualTo("a = b");
+        assertThat(TextFile.read(file("a\u00a0=\u202fb\u200b", UTF_8), LIMIT)).isEqualTo("a = b");
     }
 
     @Test
-    void read_anotherEncoding_isRefusedWithTheLineAndWhatToDo() throws Exception {
+    void read_anotherEncoding_isRefusedWithWhatToDo() {
+        assertRefused("a\nb\n# Größe\n", ISO_8859_1, "not UTF-8 text");
+        for (Charset charset : List.of(UTF_16LE, UTF_16BE)) {
+            assertRefused("a = b", charset, "contains NUL bytes, as UTF-16 does");
+            assertRefused("\ufeffa = b", charset, "not UTF-8 text");
+        }
+    }
+
+    @Test
+    void read_endlessFile_isRefusedAtTheLimit() throws Exception {
+        assertThat(TextFile.read(file("x".repeat(LIMIT), UTF_8), LIMIT)).hasSize(LIMIT);
         assertThatExceptionOfType(TextFile.NotTextException.class)
-                .isThrownBy(() -> TextFile.read(file("a\nb\n# Größe\n", ISO_8859_1)))
-                .withMessage("line 3 is not valid UTF-8; save the file as UTF-8");
+                .isThrownBy(() -> TextFile.read(Path.of("/dev/zero"), LIMIT))
+                .withMessage("too large (expected: at most 100 bytes)");
+    }
+
+    private void assertRefused(String text, Charset charset, String reason) {
         assertThatExceptionOfType(TextFile.NotTextException.class)
-                .isThrownBy(() -> TextFile.read(file("a = b", UTF_16LE)))
-                .withMessageStartingWith("contains NUL bytes, like UTF-16 without");
+                .isThrownBy(() -> TextFile.read(file(text, charset), LIMIT))
+                .withMessage(reason + "; save the file as UTF-8");
     }
 }

@@ -61,6 +61,31 @@ final class BarrierTest {
         assertThat(warnings).containsExactly(silent, silent);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void distantMember_hasJustWritten_givesNoWarning(int roundTripSeconds) {
+        SimulatedMesh mesh = withDistantThird(roundTripSeconds * SECOND);
+
+        put(mesh, mesh.peer(3));
+        mesh.catchUp(mesh.peer(1), warnings::add);
+        mesh.catchUp(mesh.peer(2), warnings::add);
+        mesh.catchUp(mesh.peer(3), warnings::add);
+        mesh.run(10 * SECOND);
+
+        assertThat(warnings).hasSize(3).containsOnly(Set.of());
+    }
+
+    @Test
+    void silentMember_onAFastLink_getsNoMoreTimeBecauseOfADistantOne() {
+        SimulatedMesh mesh = withDistantThird(800 * MILLI);
+        mesh.peer(2).freeze();
+
+        mesh.catchUp(mesh.peer(1), warnings::add);
+        mesh.run(1_100 * MILLI);
+
+        assertThat(warnings).containsExactly(Set.of(mesh.peer(2).id()));
+    }
+
     @Test
     void restartedPeer_holdsARequestUntilItHasTheMappings() {
         SimulatedMesh mesh = settled();
@@ -86,6 +111,14 @@ final class BarrierTest {
     private static SimulatedMesh settled() {
         SimulatedMesh mesh = new SimulatedMesh(1, 3);
         mesh.run(15 * SECOND);
+        return mesh;
+    }
+
+    private static SimulatedMesh withDistantThird(long roundTrip) {
+        SimulatedMesh mesh = settled();
+        mesh.peer(3).distance = roundTrip / 2;
+        mesh.network.distance(roundTrip / 2);
+        mesh.run(30 * SECOND);
         return mesh;
     }
 

@@ -43,13 +43,11 @@ final class MappingConflicts {
         return !winner.equals(loser) && latest >= earliest;
     }
 
-    /// The microseconds by which the writer's clock was stepped during a put. A step without
-    /// `seconds`, as in a history of 0.3.0, excuses nothing.
+    /// The microseconds by which the writer's clock was stepped during a put.
     private LongStream offsets(Operation put) {
         String host = put.process().substring(0, put.process().indexOf('/'));
         return all("stepped", "host", host)
                 .filter(step -> step.start() <= put.end() && put.start() <= step.end())
-                .filter(step -> !step.field("seconds").isEmpty())
                 .mapToLong(step -> Long.parseLong(step.field("seconds")))
                 .map(TimeUnit.SECONDS::toMicros);
     }

@@ -152,7 +152,6 @@ class SpreadCheckerTest {
         "the earlier writer is behind,    h2, -300, 28000, early late, early, 1",
         "the later writer is ahead,       h1,  300, 28000, early late, early, 1",
         "ahead by too little,             h2,    3, 28000, early late, early, 1",
-        "a step of unrecorded size,       h2,   '', 28000, early late, early, 1",
         "right again before the put,      h2,  300, 16000, early late, early, 1",
         "the loser is not kept,           h2,  300, 28000, early,      early, 1",
         "the watcher sees a replaced put, h2,  300, 28000, late,       early, 1",

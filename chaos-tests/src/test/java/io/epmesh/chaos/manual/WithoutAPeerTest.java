@@ -27,7 +27,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("releases")
 @SuppressWarnings("NullAway.Init") // the fields are set before each test
 final class WithoutAPeerTest {
-    private static final String PAGE = "docs/mappings.md";
     private static final Path NEWEST = Peer.ROOT.resolve("target/otp/newest/bin/erl");
 
     private final boolean isNewest;
@@ -68,15 +67,13 @@ final class WithoutAPeerTest {
 
     @Test
     void mappedNode_firstHidden_thenAFullMember() throws Exception {
-        String readers = Recipe.quote(PAGE, "mesh-read-allow = peers,10.0.0.3").replace(" =", "");
         follow(
                 """
                 h1$ epmesh keys new mesh.pem
                 h1$ scp mesh.pem h2:
-                h1$ epmesh start --key-file mesh.pem --mesh-read-allow peers
-                h2$ epmesh start --key-file mesh.pem --join 10.0.0.1 --%s
-                """
-                        .formatted(readers));
+                h1$ epmesh start --key-file mesh.pem
+                h2$ epmesh start --key-file mesh.pem --join 10.0.0.1
+                """);
         run.follow(Section.ADDING_A_MAPPING.read());
         assertThat(run.node("app").eval("{global:sync(), nodes(hidden)}."))
                 .isEqualTo("{ok,[db@h3]}");

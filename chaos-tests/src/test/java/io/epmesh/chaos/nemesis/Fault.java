@@ -47,9 +47,6 @@ public record Fault(Kind kind, List<Integer> hosts, Duration delay, int amount) 
         DISK_FULL(Group.ENVIRONMENT),
         CLOCK(Group.ENVIRONMENT);
 
-        private static final Map<String, Kind> FORMER_NAMES =
-                Map.of("one", ISOLATE, "storm", CRASH_LOOP, "desert", KILL_PEERS_AND_NODES);
-
         private final Group group;
 
         Kind(Group group) {
@@ -66,7 +63,7 @@ public record Fault(Kind kind, List<Integer> hosts, Duration delay, int amount) 
                             .collect(Collectors.toMap(Kind::word, kind -> kind));
             Set<Kind> kinds = EnumSet.noneOf(Kind.class);
             for (String name : list.split(",", -1)) {
-                Kind kind = FORMER_NAMES.getOrDefault(name, names.get(name));
+                Kind kind = names.get(name);
                 if (kind == null) {
                     throw new IllegalArgumentException(
                             "--nemesis: %s (expected: all, or a comma-separated list from %s)"

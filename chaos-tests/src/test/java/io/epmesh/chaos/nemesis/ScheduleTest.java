@@ -64,12 +64,6 @@ class ScheduleTest {
     }
 
     @Test
-    void kinds_formerNames_areStillAccepted() {
-        assertThat(Fault.Kind.parse("one,storm,desert"))
-                .isEqualTo(Fault.Kind.parse("isolate,crash-loop,kill-peers-and-nodes"));
-    }
-
-    @Test
     void kinds_notAskedFor_doNotHappen() {
         Set<Fault.Kind> few = Fault.Kind.parse("pause,one-way");
         assertThat(few).containsExactlyInAnyOrder(Fault.Kind.PAUSE, Fault.Kind.ONE_WAY);

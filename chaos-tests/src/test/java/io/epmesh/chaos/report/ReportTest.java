@@ -247,18 +247,6 @@ class ReportTest {
     }
 
     @Test
-    void summary_olderResults_showsTheirFigures(@TempDir Path directory) throws Exception {
-        Files.writeString(
-                directory.resolve("results.json"),
-                """
-                {"checkers": [{"checker": "alarms", "figures":
-                  {"cut off to orphaned": "p50 1.0 ms, p99 2.0 ms, max 3.0 ms of 9"}}]}
-                """);
-
-        assertThat(Summary.of(directory).text()).contains("| 3.0 ms, – |");
-    }
-
-    @Test
     void verdict_isTheWorst() {
         List<Operation> history = script().history();
         assertThat(report(history).verdict()).isEqualTo(Verdict.INVALID);

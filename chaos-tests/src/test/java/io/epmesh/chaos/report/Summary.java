@@ -18,16 +18,6 @@ import java.util.TreeMap;
 public record Summary(List<Map<String, String>> runs) {
     private static final String REPORT = "report";
 
-    /// The current names of figures that older results have under another name.
-    private static final Map<String, String> FORMER_NAMES =
-            Map.of(
-                    "alarms/cut off to orphaned", "alarms/partition detected after",
-                    "alarms/frozen to orphaned", "alarms/pause detected after",
-                    "availability/local look-ups", "availability/local lookup latency",
-                    "convergence/heal to equal dumps", "convergence/converged after",
-                    "convergence/the same where peers were started",
-                            "convergence/converged after, with restarted peers");
-
     /// Makes an immutable copy of the list.
     public Summary {
         runs = List.copyOf(runs);
@@ -164,7 +154,7 @@ public record Summary(List<Map<String, String>> runs) {
                                     case "figures" -> checker + "/" + name;
                                     default -> in + "/" + name;
                                 };
-                        fields.put(FORMER_NAMES.getOrDefault(key, key), json.getText());
+                        fields.put(key, json.getText());
                     }
                     default -> {}
                 }

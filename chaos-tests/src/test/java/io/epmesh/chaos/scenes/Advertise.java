@@ -4,11 +4,16 @@ package io.epmesh.chaos.scenes;
 enum Advertise {
     UNSET,
     LAN,
-    VPN;
+    VPN,
+    IPV6;
 
     /// Without the setting, a peer advertises its gossip address.
     Network network() {
-        return this == VPN ? Network.VPN : Network.LAN;
+        return switch (this) {
+            case UNSET, LAN -> Network.LAN;
+            case VPN -> Network.VPN;
+            case IPV6 -> Network.IPV6;
+        };
     }
 
     /// The line for the configuration of a host's peer.

@@ -14,18 +14,20 @@ import java.util.regex.Pattern;
 /// A hidden node that connects to targets, each time with a new connection.
 record Caller(Scene scene, ErlangNode node) {
     /// Erlang code that binds `Call` to a function that calls the node `T`. The function asks the
-    /// target for the connection's source address. The caller's own socket would not show the real
-    /// route if a peer has forwarded the connection.
+    /// target for its host, and for the connection's source address. The caller's own socket would
+    /// not show the real route if a peer has forwarded the connection.
     private static final String CALL =
             """
             Call = fun() -> \
             case timer:tc(rpc, call, [T, net_kernel, node_info, [node(), address]]) of \
             {Us, {ok, {net_address, {From, _}, _, _, _}}} -> \
-            disconnect_node(T), {Us div 1000, inet:ntoa(From)}; \
+            {ok, Host} = rpc:call(T, inet, gethostname, []), \
+            disconnect_node(T), {Us div 1000, inet:ntoa(From), Host}; \
             {Us, {badrpc, nodedown}} -> {Us div 1000, pang} end end, \
             """;
 
-    private static final Pattern ANSWER = Pattern.compile("\\{(\\d+),(?:pang|\"([0-9.]+)\")}");
+    private static final Pattern ANSWER =
+            Pattern.compile("\\{(\\d+),(?:pang|\"([0-9.]+)\",\"(\\w+)\")}");
 
     /// Makes a call once, or gets the outcome of the call that [#callAtNodedown] has prepared.
     Outcome call(Call call) throws IOException, InterruptedException {
@@ -40,6 +42,7 @@ record Caller(Scene scene, ErlangNode node) {
         assertThat(fields.matches()).as("%s: %s (expected: an outcome)", call, answer).isTrue();
         return new Outcome(
                 Optional.ofNullable(fields.group(2)).map(source -> network(call, source)),
+                Optional.ofNullable(fields.group(3)),
                 Duration.ofMillis(Long.parseLong(fields.group(1))));
     }
 

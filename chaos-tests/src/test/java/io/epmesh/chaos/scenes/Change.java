@@ -57,6 +57,14 @@ sealed interface Change {
         }
     }
 
+    /// The VPN's interface is removed on this host, and so on the other one too.
+    record RemoveVpn(int host) implements Change {
+        @Override
+        public String toString() {
+            return "the VPN goes down";
+        }
+    }
+
     /// The host's name server, which has refused all queries so far, stops answering.
     record SilenceDns(int host) implements Change {
         @Override

@@ -8,14 +8,15 @@ import java.util.Optional;
 /// The documented cases in which epmesh connects differently from plain Erlang. At most one applies
 /// to a call. Add a case only together with the page of the manual that states it.
 enum Exemption {
-    /// The Erlang client dials the address that the target's peer advertises. This applies to a
-    /// registered node on another host that listens on all addresses and whose host part is not an
-    /// IP address.
+    /// The Erlang client dials the address that the user has chosen for the target's peer. This
+    /// applies to a registered node on another host that listens on all addresses and whose host
+    /// part is not an IP address.
     CLIENT_DIALS_ADVERTISE("client-connections.md#which-address-is-dialled") {
         @Override
         boolean applies(Scene scene, CallerMode mode, Call call) {
             Target target = call.target();
             return mode == CallerMode.CLIENT
+                    && scene.hasChosenNetwork(target.host(), call.round())
                     && !call.isLocal()
                     && !target.isMapped()
                     && !target.isNamedByAddress()

@@ -29,7 +29,10 @@ record Judge(Oracles oracles, Map<Attempt, Outcome> ours) {
         Scene scene = oracles.scene();
         Call call = attempt.call();
         Target target = call.target();
-        if (!scene.isRunning(target, call.round())) {
+        if (!scene.isRunning(target, call.round())
+                || oracles.requiredNetwork(attempt)
+                        .filter(it -> !scene.canUse(it, call))
+                        .isPresent()) {
             return false;
         }
         if (!call.isLocal()
@@ -49,12 +52,25 @@ record Judge(Oracles oracles, Map<Attempt, Outcome> ours) {
     List<String> failures(Map<Attempt, Outcome> older) {
         List<String> failures = new ArrayList<>();
         ours.forEach((attempt, outcome) ->
-                unmetDemand(attempt, outcome)
+                wrongPlace(attempt, outcome)
+                        .or(() -> unmetDemand(attempt, outcome))
                         .or(() -> outcome.isConnected() ? Optional.empty() : loss(attempt, older))
                         .or(() -> delay(attempt, outcome))
                         .ifPresent(why ->
                                 failures.add("%s %s, but %s".formatted(attempt, outcome, why))));
         return failures;
+    }
+
+    private Optional<String> wrongPlace(Attempt attempt, Outcome outcome) {
+        if (!outcome.isConnected()) {
+            return Optional.empty();
+        }
+        if (!outcome.isAnswerOf(attempt.call().target())) {
+            return Optional.of("the target runs on h" + attempt.call().target().host());
+        }
+        return oracles.requiredNetwork(attempt)
+                .filter(it -> !outcome.network().equals(Optional.of(it)))
+                .map(it -> "the target's name resolves into " + it);
     }
 
     private Optional<String> unmetDemand(Attempt attempt, Outcome outcome) {
@@ -73,7 +89,8 @@ record Judge(Oracles oracles, Map<Attempt, Outcome> ours) {
     }
 
     private static Optional<Outcome> connected(Map<Attempt, Outcome> outcomes, Attempt attempt) {
-        return Optional.ofNullable(outcomes.get(attempt)).filter(Outcome::isConnected);
+        return Optional.ofNullable(outcomes.get(attempt))
+                .filter(it -> it.isAnswerOf(attempt.call().target()));
     }
 
     private Optional<String> delay(Attempt attempt, Outcome outcome) {

@@ -54,8 +54,14 @@ final class MemberStage implements AutoCloseable {
     ///
     /// @return the peer of h2
     Peer startMesh() throws IOException {
-        Peer first = Peer.start(hosts.host(1), "gossip-address = " + scene.address(1));
-        Peer second = Peer.start(hosts.host(2), "join = " + scene.bracketed(scene.address(1)));
+        // Behind a published port, the member asks from another address than the mapped one.
+        String readers =
+                scene.link() == MemberScene.Link.PUBLISHED
+                        ? "\nmesh-read-allow = peers,mapped," + scene.address(3)
+                        : "";
+        Peer first = Peer.start(hosts.host(1), "gossip-address = " + scene.address(1) + readers);
+        Peer second =
+                Peer.start(hosts.host(2), "join = " + scene.bracketed(scene.address(1)) + readers);
         List.of(first, second).forEach(Peer::awaitHttp);
         run(1, "epmesh add-node db@h3 '%s:9100'".formatted(scene.bracketed(scene.memberAddress())));
         profiles.put(1, run(1, "epmesh env --client"));

@@ -100,7 +100,9 @@ final class MeshRun {
 
     private Peer startPeer(Site site) throws IOException {
         List<String> lines = new ArrayList<>(site.settings());
-        lines.add("gossip-address = " + Network.LAN.address(site.host()));
+        if (scene.hasGossipAddress()) {
+            lines.add("gossip-address = " + Network.LAN.address(site.host()));
+        }
         lines.add("relay = " + (scene.hasRelay() ? "module" : "off"));
         lines.add("join = " + Network.LAN.address(1) + "," + Network.LAN.address(2));
         return Peer.startWith(
@@ -196,6 +198,12 @@ final class MeshRun {
                 assertThat(names).as("%s", target).anyMatch(it -> describes(it, target, round));
             }
         }
+        scene.copied()
+                .filter(it -> it.host() != host)
+                .ifPresent(copied ->
+                        assertThat(names)
+                                .as("the copy of %s", copied.name())
+                                .anyMatch(it -> it.path("node").asText().equals(copied.name())));
     }
 
     /// Whether a peer's entry for the target is complete. The peer learns a node's host part and

@@ -7,6 +7,8 @@ enum Network {
     /// The network over which the peers gossip.
     LAN("10.213.77.%d"),
     VPN("10.213.88.%d"),
+    /// No node can use this network, because the nodes of all scenes have IPv4 distribution.
+    IPV6("fd00:213::%d"),
     LOOPBACK("127.0.0.1"),
 
     /// Debian resolves a host's own name to this address.

@@ -17,6 +17,19 @@ record Oracles(Scene scene, Map<Call, Outcome> plain) {
                 .flatMap(network -> demand(attempt.mode(), attempt.call(), network));
     }
 
+    /// The only network in which an attempt may connect, even if plain Erlang does not connect at
+    /// all. That is the network of the target's name, unless the user has chosen one.
+    Optional<Network> requiredNetwork(Attempt attempt) {
+        Call call = attempt.call();
+        Target target = call.target();
+        boolean isChosenByName =
+                !call.isLocal()
+                        && !target.isMapped()
+                        && target.binding() instanceof Target.Everywhere
+                        && !scene.hasChosenNetwork(target.host(), call.round());
+        return scene.named(call).filter(it -> isChosenByName && !it.isLoopback());
+    }
+
     private Optional<Demand> demand(CallerMode mode, Call call, Network network) {
         String reason = "plain Erlang connects over " + network;
         Optional<Exemption> exemption =
@@ -30,7 +43,7 @@ record Oracles(Scene scene, Map<Call, Outcome> plain) {
                 .get()
                 .dialled(scene, call)
                 .filter(call.target()::listensOn)
-                .filter(it -> it.isLoopback() || !scene.isOffline(call.from(), call.round()))
+                .filter(it -> scene.canUse(it, call))
                 .map(dialled ->
                         new Demand(
                                 equivalent(dialled, call),

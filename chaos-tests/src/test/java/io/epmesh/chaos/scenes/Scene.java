@@ -12,13 +12,18 @@ import java.util.Optional;
 /// @param hasRelay whether the peers have `relay = module`
 /// @param hasSharedPort whether each host has one target at [#SHARED_PORT], where callers with the
 ///   epmdless library expect all nodes
+/// @param hasGossipAddress whether the peers have the setting `gossip-address`
+/// @param copied the target of which somebody has started a copy on the other host, with the same
+///   name and before the target itself
 record Scene(
         boolean hasVpn,
         boolean hasLongNames,
         boolean hasRelay,
         boolean hasSharedPort,
+        boolean hasGossipAddress,
         List<Site> sites,
         List<Target> targets,
+        Optional<Target> copied,
         Change change) {
 
     static final List<Integer> HOSTS = List.of(1, 2);
@@ -42,6 +47,21 @@ record Scene(
 
     boolean isOffline(int host, Round round) {
         return round == Round.AFTER && change.equals(new Change.LoseAddresses(host));
+    }
+
+    /// Whether a caller can use a network for a call.
+    boolean canUse(Network network, Call call) {
+        boolean isRemoved =
+                network == Network.VPN
+                        && call.round() == Round.AFTER
+                        && change instanceof Change.RemoveVpn;
+        return network.isLoopback()
+                || !(network == Network.IPV6 || isRemoved || isOffline(call.from(), call.round()));
+    }
+
+    /// Whether the user has chosen the network in which a host's nodes are reached.
+    boolean hasChosenNetwork(int host, Round round) {
+        return hasGossipAddress || site(host, round).advertise() != Advertise.UNSET;
     }
 
     boolean isRunning(Target target, Round round) {
@@ -79,7 +99,16 @@ record Scene(
     }
 
     Scene withOnly(List<Target> some) {
-        return new Scene(hasVpn, hasLongNames, hasRelay, hasSharedPort, sites, some, change);
+        return new Scene(
+                hasVpn,
+                hasLongNames,
+                hasRelay,
+                hasSharedPort,
+                hasGossipAddress,
+                sites,
+                some,
+                copied.filter(some::contains),
+                change);
     }
 
     /// The calls from each host to each target. A target with a loopback name is called only from
@@ -97,9 +126,12 @@ record Scene(
         lines.add(
                 "Host hN has %s in the LAN, where the peers meet%s"
                         .formatted("10.213.77.N", hasVpn ? ", and 10.213.88.N in the VPN" : ""));
-        lines.add("With a relay: %b. With a shared port: %b".formatted(hasRelay, hasSharedPort));
+        lines.add(
+                "With a relay: %b. With a shared port: %b. With gossip-address: %b"
+                        .formatted(hasRelay, hasSharedPort, hasGossipAddress));
         sites.forEach(site -> lines.add(site.toString()));
         targets.forEach(target -> lines.add(target.toString()));
+        copied.ifPresent(it -> lines.add("A copy of " + it.name() + " runs on the other host"));
         lines.add("The change: " + change);
         return String.join("\n", lines);
     }

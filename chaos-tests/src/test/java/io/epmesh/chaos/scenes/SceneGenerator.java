@@ -38,7 +38,11 @@ final class SceneGenerator {
     /// The scene's change, unless it is a plain stop or restart of a peer, which is drawn later.
     private final Optional<Change> otherChange;
 
+    /// Draws the variations that are applied to a finished scene.
+    private final SplittableRandom variations;
+
     private SceneGenerator(long seed) {
+        variations = new SplittableRandom(seed).split();
         // These choices use a separate generator, so that they do not shift the random sequence
         // from which a seed's names and nodes are drawn.
         SplittableRandom dimensions = new SplittableRandom(~seed);
@@ -81,14 +85,51 @@ final class SceneGenerator {
             targets.add(target(targets.size(), sites));
         }
         Change change = otherChange.orElseGet(() -> change(any(sites)));
+        return varied(new ArrayList<>(sites), targets, change);
+    }
+
+    private Scene varied(List<Site> sites, List<Target> targets, Change drawn) {
+        Change change = drawn;
+        // A peer without gossip-address moves when it loses its address, and the calls would race
+        // with that.
+        boolean hasGossipAddress =
+                variations.nextInt(3) == 0 || change instanceof Change.LoseAddresses;
+        int variation = hasRelay ? -1 : variations.nextInt(8);
+        if (variation % 2 == 0
+                && otherChange.isEmpty()
+                && networks.contains(VPN)
+                && variations.nextBoolean()) {
+            change = new Change.RemoveVpn(1);
+            hasGossipAddress = false;
+            sites.replaceAll(it -> it.with(Advertise.UNSET));
+        } else if (variation == 1) {
+            int index = variations.nextInt(sites.size());
+            sites.set(index, sites.get(index).with(Advertise.IPV6));
+        }
+        // A host that is cut off looks dead, and then another host may take its names.
+        boolean hasCopy =
+                variations.nextBoolean()
+                        && !hasSharedPort
+                        && !(change instanceof Change.LoseAddresses);
         return new Scene(
                 networks.contains(VPN),
                 hasLongNames,
                 hasRelay,
                 hasSharedPort,
-                sites,
+                hasGossipAddress,
+                List.copyOf(sites),
                 targets,
+                targets.stream().filter(it -> hasCopy && ownsItsName(it, sites)).findFirst(),
                 change);
+    }
+
+    /// Whether the mesh knows on which host a target belongs.
+    private static boolean ownsItsName(Target target, List<Site> sites) {
+        boolean isKnown =
+                target.isMapped()
+                        ? target.listing() instanceof MappedByAddress
+                        : sites.get(target.host() - 1).peerHasName(target);
+        return isKnown && !target.isNamedByLoopback() && target.binding() instanceof Everywhere;
     }
 
     private Site site(int host) {
@@ -185,7 +226,7 @@ final class SceneGenerator {
 
     private List<Advertise> advertisements() {
         return networks.contains(VPN)
-                ? List.of(Advertise.values())
+                ? List.of(Advertise.UNSET, Advertise.LAN, Advertise.VPN)
                 : List.of(Advertise.UNSET, Advertise.LAN);
     }
 

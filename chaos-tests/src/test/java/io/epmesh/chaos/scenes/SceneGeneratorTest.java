@@ -6,6 +6,7 @@ import io.epmesh.chaos.scenes.Target.Everywhere;
 import io.epmesh.chaos.scenes.Target.MappedByAddress;
 import io.epmesh.chaos.scenes.Target.Only;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiPredicate;
 import org.junit.jupiter.api.Test;
 
@@ -83,6 +84,34 @@ final class SceneGeneratorTest {
     void usualScenes_nodeOnLoopbackThatIsMappedByName_isAmongThem() {
         checkSomeTarget((_, target) ->
                 target.isOnlyOnLoopback() && target.listing() instanceof Target.MappedByName);
+    }
+
+    @Test
+    void usualScenes_nameThatChoosesAVpnWhichGoesDown_isAmongThem() {
+        checkSomeTarget((scene, target) ->
+                !target.isMapped()
+                        && !target.isNamedByAddress()
+                        && target.binding() instanceof Everywhere
+                        && scene.named(fromAfar(target)).equals(Optional.of(Network.VPN))
+                        && !scene.copied().equals(Optional.of(target))
+                        && scene.change() instanceof Change.RemoveVpn);
+    }
+
+    @Test
+    void usualScenes_copyOfARegisteredNode_isAmongThem() {
+        checkSomeTarget((scene, target) ->
+                !target.isMapped() && scene.copied().equals(Optional.of(target)));
+    }
+
+    @Test
+    void usualScenes_localNodeOfAHostThatAdvertisesOnlyIpv6_isAmongThem() {
+        checkSomeTarget((scene, target) ->
+                !target.isMapped()
+                        && !target.isNamedByAddress()
+                        && !target.isNamedByLoopback()
+                        && target.binding() instanceof Everywhere
+                        && !resolved(scene, target.host(), target).isEmpty()
+                        && advertised(scene, target, Round.BEFORE) == Network.IPV6);
     }
 
     private static Call fromAfar(Target target) {

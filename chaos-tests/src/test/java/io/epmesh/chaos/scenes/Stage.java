@@ -28,6 +28,8 @@ final class Stage implements AutoCloseable {
     /// If the name server is silent, a query takes longer than any [#SETUP_TIME].
     private static final String RESOLVER = "nameserver 127.0.0.1\noptions timeout:30 attempts:5\n";
 
+    private static final int COPY_PORT = 9190;
+
     private final Scene scene;
     private final Hosts hosts;
     private final List<ErlangNode> starting = new ArrayList<>();
@@ -56,6 +58,14 @@ final class Stage implements AutoCloseable {
             hosts.write(host(site.host()), "hosts", site.hostsFile());
             hosts.write(host(site.host()), "resolv.conf", RESOLVER);
         }
+        for (Site site : scene.sites()) {
+            if (site.advertise() == Advertise.IPV6) {
+                ip(
+                        site.host(),
+                        "address add %s/128 dev lo nodad"
+                                .formatted(Network.IPV6.address(site.host())));
+            }
+        }
         if (scene.hasVpn()) {
             ip(1, "link add vpn type veth peer name vpn netns " + host(2).entry().network());
             for (int host : Scene.HOSTS) {
@@ -74,10 +84,21 @@ final class Stage implements AutoCloseable {
         return hosts.host(number);
     }
 
-    /// Launches the targets.
+    /// Launches the targets, after the copy of one if the scene has that.
     ///
     /// @param erl gives the command for the `erl` of each
-    void launchTargets(Function<Target, Erl> erl) throws IOException {
+    void launchTargets(Function<Target, Erl> erl) throws IOException, InterruptedException {
+        if (scene.copied().isPresent()) {
+            Target copied = scene.copied().get();
+            var _ =
+                    launch(
+                            List.of("erl"),
+                            Scene.otherThan(copied.host()),
+                            copied.name(),
+                            COPY_PORT,
+                            FRUGAL);
+            awaitNodes();
+        }
         for (Target target : scene.targets()) {
             launch(target, erl.apply(target), Round.BEFORE);
         }
@@ -88,6 +109,13 @@ final class Stage implements AutoCloseable {
     void change(Function<Target, Erl> erl) throws IOException, InterruptedException {
         if (scene.change() instanceof Change.SilenceDns(int host)) {
             host(host).run("iptables -w -I INPUT -p udp --dport 53 -j DROP".split(" ")).orFail();
+        }
+        if (scene.change() instanceof Change.RemoveVpn(int host)) {
+            ip(host, "link delete vpn");
+            // Without this route, each call would take the default route and wait for seconds.
+            for (int each : Scene.HOSTS) {
+                ip(each, "route add unreachable %s/24".formatted(Network.VPN.address(0)));
+            }
         }
         if (scene.change() instanceof Change.LoseAddresses(int host)) {
             ip(host, "address flush scope global");

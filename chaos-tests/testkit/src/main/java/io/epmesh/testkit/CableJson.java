@@ -33,7 +33,6 @@ final class CableJson {
             case "noCable" -> new Remark(Remark.Kind.NO_CABLE, one, text(json, "other"));
             case "unattributed" -> new Remark(Remark.Kind.UNATTRIBUTED, one, text(json, "other"));
             case "silent" -> new Remark(Remark.Kind.SILENT, one, "");
-            case "oldRelay" -> new Remark(Remark.Kind.OLD_RELAY, one, "");
             default -> new Remark(Remark.Kind.UNKNOWN, one, text(json, "other"));
         };
     }

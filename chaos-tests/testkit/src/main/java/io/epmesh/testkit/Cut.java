@@ -32,8 +32,7 @@ public final class Cut implements AutoCloseable {
         this.fix = fix;
     }
 
-    /// The id of the rule. It is empty for a partition that separates no nodes, and if the peer is
-    /// too old to have ids.
+    /// The id of the rule. It is empty for a partition that separates no nodes.
     public Optional<String> id() {
         return CableJson.ruleId(answer);
     }
@@ -44,14 +43,8 @@ public final class Cut implements AutoCloseable {
         return CableJson.objects(answer, "remarks").stream().map(CableJson::remark).toList();
     }
 
-    /// The same as [#missed], as the JSON objects of the HTTP API.
-    public List<String> remarks() {
-        return CableJson.objects(answer, "remarks").stream().map(JsonObject::toString).toList();
-    }
-
     /// Removes this rule and no other. Does nothing if the rule has already ended or was replaced.
-    /// If the call throws, you can retry it. If the peer is too old to have rule ids, this calls
-    /// [PeerHandle#fix] for the rule's two sides.
+    /// If the call throws, you can retry it.
     @Override
     public void close() {
         if (!isClosed.getAndSet(true)) {

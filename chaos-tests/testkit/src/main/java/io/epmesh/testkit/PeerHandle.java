@@ -64,7 +64,7 @@ public final class PeerHandle {
 
     /// Cuts open and future connections between two sides.
     public Cut cut(String left, String right, Cut.Option... options) {
-        return addRule("cut", List.of(left, right), flags(options), () -> fix(left, right));
+        return addRule("cut", List.of(left, right), flags(options));
     }
 
     /// Cuts the connections between all listed nodes that share no group. It replaces the last
@@ -72,7 +72,7 @@ public final class PeerHandle {
     ///
     /// @param groups each is written like a side
     public Cut partition(List<String> groups, Cut.Option... options) {
-        return addRule("partition", groups, flags(options), () -> {});
+        return addRule("partition", groups, flags(options));
     }
 
     /// Delays the data between two sides in each direction, by whole milliseconds.
@@ -103,7 +103,7 @@ public final class PeerHandle {
         List<String> flags = new ArrayList<>(more);
         flags.add("--latency=" + latency.toMillis() + "ms");
         flags.add("--jitter=" + jitter.toMillis() + "ms");
-        return addRule("slow", List.of(left, right), flags, () -> fix(left, right));
+        return addRule("slow", List.of(left, right), flags);
     }
 
     /// The rules in force, and the connections through the relays.
@@ -125,19 +125,14 @@ public final class PeerHandle {
     }
 
     /// Runs a command that creates a rule without an expiry time.
-    ///
-    /// @param fixWithoutId removes the rule on close if the peer returned no rule id
-    private Cut addRule(
-            String command, List<String> sides, List<String> flags, Runnable fixWithoutId) {
+    private Cut addRule(String command, List<String> sides, List<String> flags) {
         List<String> arguments = new ArrayList<>(List.of(command));
         sides.forEach(it -> arguments.add(operand(it)));
         arguments.addAll(List.of("--for=ever", "--format=json"));
         arguments.addAll(flags);
         JsonObject answer = answer(arguments, "remarks");
         Runnable fix =
-                () ->
-                        CableJson.ruleId(answer)
-                                .ifPresentOrElse(id -> output("fix", "--rule=" + id), fixWithoutId);
+                () -> CableJson.ruleId(answer).ifPresent(id -> output("fix", "--rule=" + id));
         Cut cut = new Cut(answer, fix);
         if (!cut.missed().isEmpty()) {
             LOG.log(
@@ -145,7 +140,7 @@ public final class PeerHandle {
                     "{0} {1} missed some connections: {2}",
                     command,
                     String.join(" ", sides),
-                    cut.remarks());
+                    answer.get("remarks"));
         }
         return cut;
     }

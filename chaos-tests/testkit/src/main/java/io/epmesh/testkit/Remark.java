@@ -2,7 +2,7 @@ package io.epmesh.testkit;
 
 /// A warning that a new rule did not take effect on some connection or peer.
 ///
-/// @param one a node, or a peer for [Kind#SILENT] and [Kind#OLD_RELAY]
+/// @param one a node, or a peer for [Kind#SILENT]
 /// @param other the second node, or empty if `one` is a peer
 public record Remark(Kind kind, String one, String other) {
     /// The cause of the warning.
@@ -13,10 +13,7 @@ public record Remark(Kind kind, String one, String other) {
         UNATTRIBUTED,
         /// The peer did not confirm the rule.
         SILENT,
-        /// The peer is too old to follow the rule exactly.
-        OLD_RELAY,
-        /// A kind of warning from a peer that is newer than this testkit. [Cut#remarks] has its
-        /// JSON.
+        /// A kind of warning from a peer that is newer than this testkit. The log has its JSON.
         UNKNOWN
     }
 }

@@ -8,7 +8,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class CutTest {
-    /// With an older peer, a second fix would undo a later cut between the same sides.
     @Test
     void close_twice_fixesOnce() {
         AtomicInteger fixes = new AtomicInteger();

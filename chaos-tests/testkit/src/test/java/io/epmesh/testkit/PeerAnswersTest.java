@@ -4,38 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.testkit.Cables.Effect;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// Uses canned output to test answers that a single healthy peer of this version never gives.
 class PeerAnswersTest {
     @Test
-    void close_peerWithoutIds_fixesTheSides() {
-        List<List<String>> commands = new ArrayList<>();
-        PeerHandle handle =
-                new PeerHandle(arguments -> {
-                    commands.add(arguments);
-                    return new Launcher.Result(0, "{\"result\":\"done\",\"remarks\":[]}", "");
-                });
-        handle.cut("h1", "h2").close();
-        assertThat(commands.get(1)).startsWith("fix", "h1", "h2");
-    }
-
-    @Test
     void cut_withRemarks_hasThemAsRecords() {
         String json =
                 """
                 {"remarks":[{"kind":"unattributed","one":"unknown@h1","other":"b@h2"},
                   {"kind":"silent","one":"h3","other":""},
-                  {"kind":"oldRelay","one":"h4","other":""},
                   {"kind":"later","one":"x","other":"y"}]}
                 """;
         assertThat(answering(json).cut("h1", "h2").missed())
                 .containsExactly(
                         new Remark(Remark.Kind.UNATTRIBUTED, "unknown@h1", "b@h2"),
                         new Remark(Remark.Kind.SILENT, "h3", ""),
-                        new Remark(Remark.Kind.OLD_RELAY, "h4", ""),
                         new Remark(Remark.Kind.UNKNOWN, "x", "y"));
     }
 

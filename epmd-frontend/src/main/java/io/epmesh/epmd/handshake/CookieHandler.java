@@ -30,19 +30,20 @@ final class CookieHandler extends SimpleChannelInboundHandler<ByteBuf> {
         NOTHING
     }
 
-    private final String ownName;
+    private final ProbeName ownName;
     private final HandshakeResult.Identified node;
     private final Cookie cookie;
     private final CompletableFuture<HandshakeResult> end;
     private final int ownChallenge = new SecureRandom().nextInt();
     private Expecting expecting = Expecting.STATUS;
     private CookieResult result = CookieResult.UNKNOWN;
+    private boolean nameInUse;
 
     /// @param node the expected node; the cookie's digest is not sent to a node with another name
     /// @param end completed by this handler when [#result] is final, or by the caller at the
     ///   deadline
     CookieHandler(
-            String ownName,
+            ProbeName ownName,
             HandshakeResult.Identified node,
             Cookie cookie,
             CompletableFuture<HandshakeResult> end) {
@@ -56,17 +57,26 @@ final class CookieHandler extends SimpleChannelInboundHandler<ByteBuf> {
         return result;
     }
 
+    /// Whether the node seems to have another handshake under this name. It says so in its status,
+    /// or disconnects without one if it has just said so to a third handshake.
+    boolean isNameInUse() {
+        return nameInUse;
+    }
+
     @Override
     public void channelActive(ChannelHandlerContext context) {
+        nameInUse = true; // until a status says otherwise
         int version = HandshakeCodec.VERSION_WITH_CREATION;
-        send(context, out -> HandshakeCodec.writeName(out, ownName, version));
+        send(context, out -> HandshakeCodec.writeName(out, ownName.text(), version));
     }
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf message) {
         switch (expecting) {
             case STATUS -> {
-                if (HandshakeCodec.readStatus(message).equals("ok")) {
+                String status = HandshakeCodec.readStatus(message);
+                nameInUse = ProbeName.meansInUse(status);
+                if (status.equals("ok") || status.equals("ok_simultaneous")) {
                     expecting = Expecting.CHALLENGE;
                 } else {
                     finish(context, CookieResult.UNKNOWN);

@@ -26,15 +26,12 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -48,10 +45,7 @@ import java.util.function.Supplier;
 /// A node with an allow list logs each attempt. After a result that [HandshakeResult#isLogged], use
 /// [#reach] instead of [#ask].
 ///
-/// Each handshake uses a different node name: two at once under one name would conflict, and a node
-/// logs an error if it receives its own name. But a node keeps every name it receives as an atom
-/// until it stops. So each instance cycles through [#NAME_POOL_SIZE] names with a random prefix,
-/// and can query a node every few seconds for a year without filling its atom table.
+/// A handshake runs under a [ProbeName], and is repeated under the next one if that is in use.
 ///
 /// One thread per instance, `handshake`, owns all connections. Thread-safe.
 public final class DistributionHandshake implements AutoCloseable {
@@ -66,9 +60,14 @@ public final class DistributionHandshake implements AutoCloseable {
     /// process is stalled, and an open port must not be reported as refused then.
     private static final int CONNECT_MILLIS = 2_000;
 
-    /// How many node names an instance cycles through. This is far more than the number of
-    /// concurrent handshakes with any one node.
-    static final int NAME_POOL_SIZE = 1_024;
+    /// The arguments of one call of [#ask].
+    ///
+    /// @param end completes at the deadline, which all attempts share
+    private record Question(
+            InetSocketAddress address,
+            int highestVersion,
+            Duration grace,
+            CompletableFuture<?> end) {}
 
     private final IoThread group =
             new IoThread(new DefaultThreadFactory("handshake", true), IoThread.Poller.NIO);
@@ -77,8 +76,6 @@ public final class DistributionHandshake implements AutoCloseable {
     private final ChannelFactory<? extends Channel> sockets;
     private final Function<Duration, CompletableFuture<?>> sleep;
     private final ChannelGroup channels = new DefaultChannelGroup(group.next(), true);
-    private final String namePrefix;
-    private final AtomicInteger nameCounter = new AtomicInteger();
 
     /// @param deadline the total time for one node, at least 1 ms; slower nodes are not identified
     /// @param tls supplies the current context for nodes with TLS, if there is one
@@ -100,9 +97,6 @@ public final class DistributionHandshake implements AutoCloseable {
         this.tls = tls;
         this.sockets = sockets;
         this.sleep = sleep;
-        byte[] random = new byte[8];
-        new SecureRandom().nextBytes(random);
-        this.namePrefix = "epmesh-" + HexFormat.of().formatHex(random);
     }
 
     /// Identifies the node at a distribution port, without blocking. The stage completes by the
@@ -125,19 +119,27 @@ public final class DistributionHandshake implements AutoCloseable {
     /// @param grace how long to wait for the answer after the deadline
     public CompletionStage<HandshakeResult> ask(
             InetSocketAddress address, int highestVersion, Duration grace) {
-        CompletableFuture<?> end = begin(address);
+        Question question = new Question(address, highestVersion, grace, begin(address));
+        return askInTls(question, ProbeName.FOR_IDENTITY);
+    }
+
+    private CompletionStage<HandshakeResult> askInTls(Question question, ProbeName name) {
         CompletableFuture<HandshakeResult> result = new CompletableFuture<>();
         FirstByte answer = new FirstByte();
-        return connect(address, end, result, tlsHandlers(answer, highestVersion, grace, result))
+        HandshakeHandler probe =
+                new HandshakeHandler(name, question.highestVersion(), question.grace(), result);
+        ChannelHandler[] handlers = tlsHandlers(answer, probe, result);
+        return connect(question.address(), question.end(), result, handlers)
                 .thenCompose(outcome -> {
-                    boolean disconnected =
-                            outcome instanceof Accepts && !end.isDone() && !group.isShuttingDown();
-                    if (!disconnected) {
+                    if (!(outcome instanceof Accepts) || isOver(question.end())) {
                         return CompletableFuture.completedStage(outcome);
+                    }
+                    if (probe.isNameInUse()) {
+                        return underNextName(name, outcome, it -> askInTls(question, it));
                     }
                     return answer.isTls()
                             ? CompletableFuture.completedStage(new Encrypted())
-                            : askInClearText(address, highestVersion, grace, end);
+                            : askInClearText(question, name);
                 });
     }
 
@@ -145,10 +147,7 @@ public final class DistributionHandshake implements AutoCloseable {
     /// and read the node's name. Without a certificate, they only send a [ClientHello] to detect
     /// whether the node speaks TLS.
     private ChannelHandler[] tlsHandlers(
-            FirstByte answer,
-            int highestVersion,
-            Duration grace,
-            CompletableFuture<HandshakeResult> result) {
+            FirstByte answer, HandshakeHandler probe, CompletableFuture<HandshakeResult> result) {
         Optional<SslContext> context = tls.get();
         if (context.isEmpty()) {
             return new ChannelHandler[] {answer, new ClientHelloHandler(result)};
@@ -159,25 +158,34 @@ public final class DistributionHandshake implements AutoCloseable {
             new AlertFilter(encryption),
             encryption,
             frames(HandshakeCodec.TLS_LENGTH_BYTES),
-            new HandshakeHandler(nextName(), highestVersion, grace, result)
+            probe
         };
     }
 
-    private CompletionStage<HandshakeResult> askInClearText(
-            InetSocketAddress address,
-            int highestVersion,
-            Duration grace,
-            CompletableFuture<?> end) {
+    private CompletionStage<HandshakeResult> askInClearText(Question question, ProbeName name) {
         CompletableFuture<HandshakeResult> result = new CompletableFuture<>();
         FirstByte answer = new FirstByte();
-        return connect(
-                        address,
-                        end,
-                        result,
-                        answer,
-                        frames(HandshakeCodec.LENGTH_BYTES),
-                        new HandshakeHandler(nextName(), highestVersion, grace, result))
-                .thenApply(outcome -> answer.isTls() ? new Encrypted() : outcome);
+        HandshakeHandler probe =
+                new HandshakeHandler(name, question.highestVersion(), question.grace(), result);
+        ChannelHandler[] handlers = {answer, frames(HandshakeCodec.LENGTH_BYTES), probe};
+        return connect(question.address(), question.end(), result, handlers)
+                .thenCompose(outcome ->
+                        probe.isNameInUse() && !isOver(question.end())
+                                ? underNextName(name, outcome, it -> askInClearText(question, it))
+                                : CompletableFuture.completedStage(
+                                        answer.isTls() ? new Encrypted() : outcome));
+    }
+
+    /// Repeats a handshake whose name was in use.
+    ///
+    /// @param outcome the result if no name is left
+    private static <T> CompletionStage<T> underNextName(
+            ProbeName used, T outcome, Function<ProbeName, CompletionStage<T>> handshake) {
+        return used.next().map(handshake).orElse(CompletableFuture.completedStage(outcome));
+    }
+
+    private boolean isOver(CompletableFuture<?> end) {
+        return end.isDone() || group.isShuttingDown();
     }
 
     /// Checks whether a node has a cookie. Threads and exceptions are as for [#ask].
@@ -192,11 +200,19 @@ public final class DistributionHandshake implements AutoCloseable {
         if (cookie.needsTls() && !node.usesTls()) {
             return CompletableFuture.completedFuture(CookieResult.WITHHELD);
         }
-        CompletableFuture<?> end = begin(address);
+        return checkCookie(address, node, cookie, begin(address), ProbeName.FOR_COOKIE);
+    }
+
+    private CompletionStage<CookieResult> checkCookie(
+            InetSocketAddress address,
+            HandshakeResult.Identified node,
+            Cookie cookie,
+            CompletableFuture<?> end,
+            ProbeName name) {
         CompletableFuture<HandshakeResult> done = new CompletableFuture<>();
-        // Connecting under a random name tests the node's default cookie, rather than a cookie that
-        // is set for a specific remote node.
-        CookieHandler handler = new CookieHandler(nextName(), node, cookie, done);
+        // Connecting under a probe's name tests the node's default cookie, rather than a cookie
+        // that is set for a specific remote node.
+        CookieHandler handler = new CookieHandler(name, node, cookie, done);
         ChannelHandler[] handlers =
                 node.usesTls()
                         ? new ChannelHandler[] {
@@ -205,7 +221,14 @@ public final class DistributionHandshake implements AutoCloseable {
                             handler
                         }
                         : new ChannelHandler[] {frames(HandshakeCodec.LENGTH_BYTES), handler};
-        return connect(address, end, done, handlers).thenApply(_ -> handler.result());
+        return connect(address, end, done, handlers)
+                .thenCompose(_ ->
+                        handler.isNameInUse() && !isOver(end)
+                                ? underNextName(
+                                        name,
+                                        handler.result(),
+                                        it -> checkCookie(address, node, cookie, end, it))
+                                : CompletableFuture.completedStage(handler.result()));
     }
 
     private static ChannelHandler frames(int lengthBytes) {
@@ -314,13 +337,6 @@ public final class DistributionHandshake implements AutoCloseable {
     private static void timeOut(Channel channel, CompletableFuture<HandshakeResult> result) {
         result.complete(new Accepts());
         Future<?> _ = channel.close();
-    }
-
-    private String nextName() {
-        return namePrefix
-                + "-"
-                + Math.floorMod(nameCounter.getAndIncrement(), NAME_POOL_SIZE)
-                + "@probe";
     }
 
     private static String reason(Throwable thrown) {

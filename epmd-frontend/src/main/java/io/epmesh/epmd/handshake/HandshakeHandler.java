@@ -20,15 +20,16 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 ///
 /// Any answer but a challenge or `not_allowed` results in [Accepts], since nothing else is known.
 final class HandshakeHandler extends SimpleChannelInboundHandler<ByteBuf> {
-    private final String ownName;
+    private final ProbeName ownName;
     private final int highestVersion;
     private final Duration grace;
     private final CompletableFuture<HandshakeResult> result;
     private boolean nameSent;
     private boolean statusOk;
+    private boolean nameInUse;
 
     HandshakeHandler(
-            String ownName,
+            ProbeName ownName,
             int highestVersion,
             Duration grace,
             CompletableFuture<HandshakeResult> result) {
@@ -43,13 +44,17 @@ final class HandshakeHandler extends SimpleChannelInboundHandler<ByteBuf> {
         return nameSent ? grace : Duration.ZERO;
     }
 
+    boolean isNameInUse() {
+        return nameInUse;
+    }
+
     @Override
     public void channelActive(ChannelHandlerContext context) {
         ByteBuf sendName = context.alloc().buffer();
         if (usesTls(context)) {
             sendName.writeZero(HandshakeCodec.TLS_LENGTH_BYTES - HandshakeCodec.LENGTH_BYTES);
         }
-        HandshakeCodec.writeName(sendName, ownName, highestVersion);
+        HandshakeCodec.writeName(sendName, ownName.text(), highestVersion);
         // With TLS, the write ends only after the TLS handshake.
         context.writeAndFlush(sendName)
                 .addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE)
@@ -69,7 +74,9 @@ final class HandshakeHandler extends SimpleChannelInboundHandler<ByteBuf> {
                             .orElseGet(Accepts::new));
             return;
         }
-        switch (HandshakeCodec.readStatus(message)) {
+        String status = HandshakeCodec.readStatus(message);
+        nameInUse = ProbeName.meansInUse(status);
+        switch (status) {
             case "ok", "ok_simultaneous" -> statusOk = true;
             case "not_allowed" -> finish(context, new NotAllowed(usesTls(context)));
             default -> finish(context, new Accepts());

@@ -13,6 +13,8 @@ import io.epmesh.epmd.handshake.HandshakeResult.NotAllowed;
 import io.epmesh.epmd.handshake.HandshakeResult.OutOfSockets;
 import io.epmesh.epmd.handshake.HandshakeResult.Refused;
 import io.netty.channel.ChannelException;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -20,10 +22,14 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
@@ -111,12 +117,48 @@ final class DistributionHandshakeTest {
     }
 
     @Test
-    void ask_again_usesAnotherNameWithTheSamePrefix() throws Exception {
+    void ask_again_usesTheSameFixedName() throws Exception {
         String first = askForOwnName();
-        String second = askForOwnName();
+        assertThat(first)
+                .matches("-epmesh-probe-\\d+@probe")
+                .isEqualTo(ProbeName.FOR_IDENTITY.text());
+        assertThat(askForOwnName()).isEqualTo(first);
+    }
 
-        assertThat(first).matches("epmesh-[0-9a-f]{16}-0@probe");
-        assertThat(second).isEqualTo(first.replace("-0@", "-1@"));
+    @Test
+    void probeNames_ofFourteenHosts_needAtMostThreeRounds() {
+        List<List<Integer>> waiting = new ArrayList<>();
+        for (int host = 1; host <= 14; host++) {
+            waiting.add(ProbeName.numbers(InetAddress.ofLiteral("10.0.0." + host).hashCode()));
+        }
+        for (int round = 0; round < 3; round++) {
+            Set<Integer> taken = new HashSet<>();
+            int attempt = round;
+            waiting.removeIf(numbers -> taken.add(numbers.get(attempt)));
+        }
+
+        assertThat(waiting).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"snok", "salive"})
+    void ask_everyNameIsInUse_triesEachOnceAndAccepts(String status) throws Exception {
+        Set<String> names = new HashSet<>();
+        try (ServerSocket node = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            node.setSoTimeout(HANG_MILLIS);
+            CompletionStage<HandshakeResult> result =
+                    timed.ask((InetSocketAddress) node.getLocalSocketAddress(), 6);
+            for (int i = 0; i < ProbeName.LIMIT; i++) {
+                try (Socket caller = i == 0 ? FakeNode.afterClientHello(node) : node.accept()) {
+                    DataInputStream in = new DataInputStream(caller.getInputStream());
+                    in.skipNBytes(2 + 1 + 8 + 4);
+                    names.add(in.readUTF());
+                    new DataOutputStream(caller.getOutputStream()).writeUTF(status);
+                }
+            }
+            assertThat(result).succeedsWithin(HANG).isEqualTo(new Accepts());
+        }
+        assertThat(names).hasSize(ProbeName.LIMIT);
     }
 
     @Test
@@ -127,7 +169,7 @@ final class DistributionHandshakeTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"s", "snok", "salive", "ok", "xok"})
+    @ValueSource(strings = {"s", "sother", "ok", "xok"})
     void ask_statusOtherThanOk_accepts(String status) throws Exception {
         byte[] length = {0, (byte) status.length()};
         try (FakeNode node = new FakeNode(length, ascii(status))) {

@@ -18,16 +18,20 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the handshake against a node of the installed Erlang/OTP, with its own epmd.
 @Tag("integration")
@@ -51,6 +55,7 @@ final class RealNodeTest {
 
     private final DistributionHandshake handshake =
             new DistributionHandshake(HANG, Optional::empty);
+    @TempDir private Path directory;
     private @Nullable Process epmd;
     private @Nullable Process node;
     private String fullName = "";
@@ -112,6 +117,52 @@ final class RealNodeTest {
     }
 
     @Test
+    void ask_anotherProbeHasTheName_disturbsNeither() throws Exception {
+        try (ManualCaller other = new ManualCaller(address, new ProbeName("probe", 0).text())) {
+            assertThat(other.status()).isEqualTo("ok");
+            assertThat(ask(handshake)).isInstanceOf(Identified.class);
+            other.prove(cookie());
+        }
+        assertLoggedNothing();
+    }
+
+    /// A node refuses a name in three ways: with `nok` during another handshake, with `alive` if
+    /// the name is connected, and by disconnecting if it has already sent `alive` to someone else.
+    @Test
+    void checkCookie_otherProbesHaveTheFirstNames_disturbsNone() throws Exception {
+        try (ManualCaller pending = new ManualCaller(address, new ProbeName("cookie", 0).text());
+                ManualCaller connected =
+                        new ManualCaller(address, new ProbeName("cookie", 1).text());
+                ManualCaller contested =
+                        new ManualCaller(address, new ProbeName("cookie", 2).text())) {
+            assertThat(List.of(pending.status(), connected.status(), contested.status()))
+                    .containsOnly("ok");
+            connected.prove(cookie());
+            contested.prove(cookie());
+            try (ManualCaller rival =
+                    new ManualCaller(address, new ProbeName("cookie", 2).text())) {
+                assertThat(rival.status()).isEqualTo("alive");
+                assertThat(identifyAndCheck(cookie()))
+                        .succeedsWithin(HANG)
+                        .isEqualTo(CookieResult.ACCEPTED);
+            }
+            pending.prove(cookie());
+            assertThat(connected.isConnected()).isTrue();
+            assertThat(contested.isConnected()).isTrue();
+        }
+        assertLoggedNothing();
+    }
+
+    @Test
+    void checkCookie_manyAtOnce_allSucceed() throws Exception {
+        Cookie cookie = cookie();
+        assertThat(Stream.generate(() -> identifyAndCheck(cookie)).limit(20).toList())
+                .allSatisfy(
+                        it -> assertThat(it).succeedsWithin(HANG).isEqualTo(CookieResult.ACCEPTED));
+        assertLoggedNothing();
+    }
+
+    @Test
     void knock_runningNode_disconnectsAndLogsNothing() throws Exception {
         assertThat(handshake.knock(address))
                 .succeedsWithin(HANG.dividedBy(2))
@@ -131,6 +182,21 @@ final class RealNodeTest {
 
         signal("CONT");
         assertThat(ask(handshake)).isInstanceOf(Identified.class);
+        running().outputWriter().append("\n").flush();
+        assertThat(nextLine(running())).isEqualTo("forgot all callers");
+    }
+
+    private CompletionStage<CookieResult> identifyAndCheck(Cookie cookie) {
+        return handshake
+                .ask(address, 6)
+                .thenCompose(it -> handshake.checkCookie(address, (Identified) it, cookie));
+    }
+
+    private Cookie cookie() throws IOException {
+        return Cookie.read(Files.writeString(directory.resolve("cookie"), "unknown"));
+    }
+
+    private void assertLoggedNothing() throws Exception {
         running().outputWriter().append("\n").flush();
         assertThat(nextLine(running())).isEqualTo("forgot all callers");
     }

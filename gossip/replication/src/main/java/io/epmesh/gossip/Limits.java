@@ -27,7 +27,7 @@ public final class Limits {
 
     /// Bytes of all mappings' keys and values. The whole state fits into one message and one
     /// record, and a heap of 256 MiB holds it next to a copy that is being sent (a full heap ends
-    /// the peer). Older peers accept writes up to twice as much.
+    /// the peer).
     public static final long MAPPINGS_BYTES = 16 << 20;
 
     /// Changes of mappings in one write.

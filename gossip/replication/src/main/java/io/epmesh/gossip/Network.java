@@ -54,6 +54,15 @@ public interface Network extends AutoCloseable {
         return false;
     }
 
+    /// Whether the configured seeds name this peer, or no other.
+    default boolean isSeed() {
+        return isOnlySeed();
+    }
+
+    /// Records that this peer's data belongs to the mesh of the current key. Until then, the
+    /// network reports [Listener#keyChanging] with a replaced key after each start.
+    default void keyConfirmed() {}
+
     /// Shuts down gracefully within 2 s, and frees everything. Idempotent.
     @Override
     void close();
@@ -65,16 +74,19 @@ public interface Network extends AutoCloseable {
         /// this peer sent just before are lost.
         void listening();
 
+        /// The network is about to use a key, at its start or because the key file has changed.
+        ///
+        /// @param isReplaced whether the key file lacks the key that this peer's data belongs to
+        default void keyChanging(boolean isReplaced) {}
+
+        /// Follows [#keyChanging]. Messages that are sent from now on reach only peers whose key
+        /// the key file has.
+        default void keyChanged() {}
+
         /// A message arrived.
         ///
         /// @param message a private copy; the message itself names the sender
         void received(byte[] message);
-
-        /// Another peer has sent a JGroups discovery request, which is how peers of gossip protocol
-        /// version 1 look for the mesh.
-        ///
-        /// @param peer never this peer
-        void discoveryRequested(PeerId peer);
 
         /// A message to `peer` is waiting for a connection to open, so no answer can be expected
         /// yet. Reported for each such message.

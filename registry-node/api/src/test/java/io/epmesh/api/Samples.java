@@ -11,6 +11,7 @@ import io.epmesh.epmd.admission.EpmdLimits;
 import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
+import io.epmesh.names.MappingTarget;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.events.Event;
@@ -145,7 +146,7 @@ public final class Samples {
                             new MappingEntry.LosingWrite(
                                     "10.0.0.3", 8003, Optional.empty(), Instant.ofEpochMilli(1))),
                     false,
-                    Optional.empty());
+                    new MappingTarget("10.0.0.2", Optional.empty()));
 
     /// The status of a mesh whose peers disagree.
     public static final Status DIVERGED =
@@ -187,7 +188,8 @@ public final class Samples {
                     List.of(new UnwrittenFile("inetrc", "/i", "full", "old")),
                     List.of(new RefusedNode("a@b", "::1", true)),
                     false,
-                    List.of());
+                    List.of(),
+                    0);
 
     private Samples() {}
 

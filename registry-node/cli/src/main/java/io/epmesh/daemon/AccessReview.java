@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Closes the client sessions and relay tunnels of hosts that are no longer peers. Owned by the
-/// gossip thread.
+/// Closes the client sessions and relay tunnels of hosts that are no longer peers, and the sessions
+/// of those that are no longer mapped. Owned by the gossip thread.
 ///
 /// A change of the mesh key does not close tunnels, because nodes must stay connected during key
 /// rotation.
@@ -22,6 +22,7 @@ final class AccessReview {
     private final MeshSessions sessions;
     private final PeerRelay relay;
     private Map<PeerId, PeerDescription> last = Map.of();
+    private long mappedRemovals;
 
     AccessReview(PeerAddresses peers, MeshSessions sessions, PeerRelay relay) {
         this.peers = peers;
@@ -32,9 +33,11 @@ final class AccessReview {
     @SuppressWarnings("ReferenceEquality") // the map instance is reused if no peer changed
     void published(NameTable table) {
         Map<PeerId, PeerDescription> now = table.descriptions();
-        if (now == last) {
+        long removals = table.mappedAddresses().removals();
+        if (now == last && removals == mappedRemovals) {
             return;
         }
+        mappedRemovals = removals;
         Set<InetAddress> gone =
                 last.entrySet().stream()
                         .filter(peer -> !now.containsKey(peer.getKey()))

@@ -8,9 +8,11 @@ import io.epmesh.addon.relay.RelayAddon;
 import io.epmesh.addon.relay.TunnelKey;
 import io.epmesh.addon.tls.NodeTls;
 import io.epmesh.api.config.Configuration;
+import io.epmesh.api.config.Operator;
 import io.epmesh.api.config.PortBase;
 import io.epmesh.api.config.Setting;
 import io.epmesh.api.disk.UnwrittenFile;
+import io.epmesh.base.system.ClientUser;
 import io.epmesh.base.threads.Deadlines;
 import io.epmesh.core.Core;
 import io.epmesh.core.Lifetime;
@@ -85,7 +87,13 @@ public final class Daemon implements Core.Hooks {
         relay = new RelayAddon(registry, lookups.resolver(), tunnelKey);
         dns = new PeerDns(configuration, replication, lookups.aliases(), onBug);
         replication.onPublished((_, _) -> dns.changed());
-        core = new Core(registry, lookups, checked.operator(), this, lifetime);
+        lookups.resolver().resolvedHosts().readFrom(dns::resolved);
+        Operator operator =
+                checked.operator()
+                        .orElseGet(() ->
+                                DefaultOperator.of(
+                                        ClientUser.isSupported(), configuration.dataDir()));
+        core = new Core(registry, lookups, operator, this, lifetime);
         AccessReview review = new AccessReview(lookups.peers(), core.sessions, relay.cables());
         replication.onPublished((_, _) -> review.published(replication.table()));
     }

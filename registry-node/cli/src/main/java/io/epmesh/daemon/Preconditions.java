@@ -9,7 +9,9 @@ import java.io.IOException;
 import java.util.Optional;
 
 /// What a peer reads and checks before it changes anything.
-record Preconditions(Optional<MeshKey> key, Operator operator) {
+///
+/// @param operator empty without `operator-file`
+record Preconditions(Optional<MeshKey> key, Optional<Operator> operator) {
     /// @throws IOException with a sentence for the operator, if the peer cannot start
     static Preconditions check(Configuration configuration, Deadlines deadlines)
             throws IOException, InterruptedException {
@@ -17,10 +19,10 @@ record Preconditions(Optional<MeshKey> key, Operator operator) {
                 configuration.gossip().key().isPresent()
                         ? Optional.of(configuration.gossip().key().get().read())
                         : Optional.empty();
-        Operator operator =
+        Optional<Operator> operator =
                 configuration.operatorFile().isPresent()
-                        ? Operator.read(configuration.operatorFile().get())
-                        : Operator.ANY_USER;
+                        ? Optional.of(Operator.read(configuration.operatorFile().get()))
+                        : Optional.empty();
         Optional<String> obstacle = PortHolder.obstacle(configuration.epmd(), deadlines);
         if (obstacle.isPresent()) {
             throw new IOException(obstacle.get());

@@ -11,6 +11,8 @@ import io.epmesh.api.Samples;
 import io.epmesh.api.config.Configuration;
 import io.epmesh.api.config.Operator;
 import io.epmesh.api.config.Setting;
+import io.epmesh.api.config.SoftwareVersion;
+import io.epmesh.api.session.Welcome;
 import io.epmesh.base.TestPorts;
 import io.epmesh.cli.terminal.Terminal;
 import io.epmesh.cli.terminal.Timings;
@@ -223,7 +225,8 @@ class EpmeshTest {
         assertThat(run("cut", "a@h1", "b@h2", "--one-way", "--for", "ever")).isZero();
         assertThat(out()).isEqualTo("cut 1 pair until fixed\n");
         assertThat(run("cut", "a@h1", "b@h2", "--reset", "--format", "json")).isZero();
-        assertThat(out()).isEqualTo("{\"result\":\"done\",\"remarks\":[]}\n");
+        assertThat(out())
+                .isEqualTo("{\"result\":\"done\",\"remarks\":[],\"removed\":0,\"remaining\":[]}\n");
         assertThat(run("cut", "a@h1", "b@h2", "--stall", "--for=90s")).isZero();
         assertThat(run("slow", "a@h1", "b@h2", "--latency=50ms", "--jitter", "5ms")).isZero();
         assertThat(run("slow", "a@h1", "b@h2", "--bandwidth=500kB/s")).isZero();
@@ -321,7 +324,7 @@ class EpmeshTest {
                 .isEqualTo(
                         """
                         ONE   OTHER  ONE SENDS                OTHER SENDS  TIME LEFT  BY  WHEN                  RULE
-                        *@h2  a@h1   slow 50 ms, jitter 5 ms  stall        599s       h1  2025-11-20T11:13:08Z  -
+                        *@h2  a@h1   slow 50 ms, jitter 5 ms  stall        599s       h1  2025-11-20T11:13:08Z  fedcba9876543210
 
                         RELAY  SOURCE  TARGET  STATE   TO TARGET  TO SOURCE  AGE  BYTES TO  BYTES FROM  ON RESTART
                         h1     ?@h1    b@h2    broken  open       stall      7s   258       65537       ends
@@ -348,12 +351,29 @@ class EpmeshTest {
         assertThat(run("version", "--format=json")).isZero();
         assertThat(out())
                 .startsWith("{\"version\":\"")
-                .contains("\"peerVersion\":\"0.1.0\"")
+                .contains("\"peerVersion\":\"%s\"".formatted(SoftwareVersion.text()))
                 .contains("\"java\":\"" + Runtime.version())
                 .doesNotContain("${");
         environment.put("EPMESH_PEER", "127.0.0.1:" + TestPorts.reserve());
         assertThat(run("version")).isZero();
         assertThat(out()).contains("epmesh", "" + Runtime.version()).doesNotContain(Samples.ID_1);
+    }
+
+    @Test
+    void peerOlderThanThePreviousRelease_isRefusedWithBothVersions_exceptByVersion() {
+        server.welcome = Welcome.of(Samples.ID_1, "epmesh", "0.8.0");
+        environment.put("EPMESH_EPMD_PORT", "" + server.port());
+        Map.of("names", 1, "status", 1, "add-node b@h2 8002", 1, "env", 2)
+                .forEach((command, exitCode) -> {
+                    assertThat(run(command.split(" ", -1))).as(command).isEqualTo(exitCode);
+                    assertThat(out()).isEmpty();
+                    assertThat(err())
+                            .contains("runs epmesh 0.8.0, but version " + SoftwareVersion.text());
+                });
+        assertThat(mesh.writes).isEmpty();
+
+        assertThat(run("version", "--format=json")).isZero();
+        assertThat(out()).contains("\"peerVersion\":\"0.8.0\"");
     }
 
     @Test

@@ -20,6 +20,7 @@ import io.epmesh.cli.terminal.Timings;
 import io.epmesh.core.session.SessionServer;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
+import io.epmesh.names.MappingTarget;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodePattern;
 import io.epmesh.names.PeerEntry;
@@ -162,7 +163,7 @@ class ListOrderTest {
                 Samples.AT,
                 List.of(),
                 false,
-                Optional.empty());
+                new MappingTarget("10.0.0.2", Optional.empty()));
     }
 
     /// Stalls what `low` sends.
@@ -174,7 +175,7 @@ class ListOrderTest {
                 Optional.empty(),
                 "h1",
                 Samples.AT,
-                Optional.empty());
+                CableSamples.RULE);
     }
 
     private String output(String... arguments) {

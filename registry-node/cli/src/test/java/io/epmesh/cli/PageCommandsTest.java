@@ -33,8 +33,8 @@ final class PageCommandsTest {
             Pattern.compile(
                     "([A-Z_]+=\\S+ )*(sudo )?([./]*bin/\\w+|\\(?umask|cat|ch(grp|mod|own)|apt|docker|"
                             + "dpkg|ejabberdctl|elixir|epmd|epmesh|erl|erl_call|head|iex|kill|"
-                            + "helm|kubectl|man|mix|echo|printf|rabbitmq\\S+|rebar3|scp|ssh|"
-                            + "systemctl)( .*|$)");
+                            + "helm|install|kubectl|man|mix|echo|printf|rabbitmq\\S+|rebar3|"
+                            + "scp|ssh|systemctl)( .*|$)");
 
     @Test
     void everySectionWithPrompts_isListed() throws IOException {

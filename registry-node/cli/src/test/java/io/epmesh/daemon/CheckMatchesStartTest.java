@@ -246,7 +246,7 @@ class CheckMatchesStartTest {
     /// A peer that has not joined would hold the write back.
     private boolean writes(MeshClient peer, String node, Map<String, String> settings)
             throws Exception {
-        return await(peer, settings, () -> peer.readiness(Optional.empty()).orElseThrow().joined())
+        return await(peer, settings, () -> peer.readiness(Optional.empty()).joined())
                 && peer.addMapping(node, Optional.empty(), samples.epmdPort)
                         instanceof WriteOutcome.Done;
     }
@@ -278,7 +278,7 @@ class CheckMatchesStartTest {
     /// A host in `join` that does not answer is no failure of this peer.
     private boolean hasFailed(MeshClient peer) throws Exception {
         return cannotListen.get()
-                || peer.readiness(Optional.empty()).orElseThrow().problems().stream()
+                || peer.readiness(Optional.empty()).problems().stream()
                         .filter(it -> !it.text().startsWith("JGroups reports"))
                         .anyMatch(it -> it.target().matches("gossip-.*|advertise|file:.*|jdbc:.*"));
     }

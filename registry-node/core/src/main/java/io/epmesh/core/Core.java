@@ -8,6 +8,7 @@ import io.epmesh.api.config.SoftwareVersion;
 import io.epmesh.api.disk.UnwrittenFile;
 import io.epmesh.api.report.Readiness;
 import io.epmesh.api.session.Welcome;
+import io.epmesh.base.system.ClientUser;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.core.epmd.EpmdDirectory;
 import io.epmesh.core.epmd.EpmdStarter;
@@ -114,7 +115,10 @@ public final class Core implements ReplicatedMesh.ThisPeer {
                         this::welcome,
                         this::settings,
                         new SessionAccess(
-                                Core::isLocal, lookups.access()::admitsMeshReader, operator));
+                                Core::isLocal,
+                                lookups.access()::admitsMeshReader,
+                                it -> ClientUser.of(it.remoteAddress(), it.localAddress()),
+                                operator));
         EpmdDirectory directory =
                 new EpmdDirectory(
                         lookups.resolver(),
@@ -236,7 +240,7 @@ public final class Core implements ReplicatedMesh.ThisPeer {
         List<UnwrittenFile> unwritten = new ArrayList<>(files.unwritten());
         unwritten.addAll(registry.replication().unwritten());
         registry.adoption().unwritten().ifPresent(unwritten::add);
-        registry.network().unwritten().ifPresent(unwritten::add);
+        unwritten.addAll(registry.network().unwritten());
         List<JoinProblem> problems = registry.network().report().problems();
         Readiness own =
                 new Readiness(
@@ -246,7 +250,7 @@ public final class Core implements ReplicatedMesh.ThisPeer {
                 defaultNames.filter(DefaultHostNames::isOutdated).isPresent()
                         || !propagation.isOver();
         return (hasJoined && isNew ? own.onNewHost() : own)
-                .withConfigurationProblems(sessions.problems());
+                .with(sessions.problems(), registry.replication().writerIds());
     }
 
     @Override

@@ -23,7 +23,11 @@ public record LookupParts(
         LocalNodes nodes = registry.nodes();
         PeerAddresses peers = new PeerAddresses(registry.replication()::table);
         AccessRules access =
-                new AccessRules(configuration.epmd(), peers::contains, System::nanoTime);
+                new AccessRules(
+                        configuration.epmd(),
+                        peers::contains,
+                        it -> registry.replication().table().mappedAddresses().contains(it),
+                        System::nanoTime);
         HostAliases aliases = new HostAliases();
         Resolver resolver =
                 new Resolver(

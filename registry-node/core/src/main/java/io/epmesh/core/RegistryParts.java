@@ -1,6 +1,7 @@
 package io.epmesh.core;
 
 import io.epmesh.api.config.Configuration;
+import io.epmesh.api.json.MeshJson;
 import io.epmesh.base.threads.Deadlines;
 import io.epmesh.base.threads.TaskThread;
 import io.epmesh.core.adoption.RestartRecovery;
@@ -11,6 +12,7 @@ import io.epmesh.core.mesh.DataDirectory;
 import io.epmesh.core.mesh.HostNamePropagation;
 import io.epmesh.core.mesh.IdentityRenewal;
 import io.epmesh.core.mesh.Replication;
+import io.epmesh.core.mesh.RestartingPeers;
 import io.epmesh.core.network.PeerNetwork;
 import io.epmesh.epmd.admission.EpmdLimits;
 import io.epmesh.epmd.handshake.DistributionHandshake;
@@ -60,10 +62,12 @@ public record RegistryParts(
                 new Replication(
                         configuration.dataDir(),
                         configuration.gossip().meshName(),
+                        MeshJson::mappings,
                         nodes,
                         network::create,
                         onBug,
-                        IdentityRenewal.Threads.create(onBug, deadlines));
+                        IdentityRenewal.Threads.create(onBug, deadlines),
+                        task -> schedule(scheduler, task, RestartingPeers.LIMIT.toMillis()));
         RestartRecovery adoption = new RestartRecovery(configuration, onBug, deadlines);
         NodeEffects effects =
                 new NodeEffects(
@@ -105,6 +109,10 @@ public record RegistryParts(
 
     /// Runs a task later, unless the peer is stopping.
     public void schedule(Runnable task, long millis) {
+        schedule(scheduler, task, millis);
+    }
+
+    private static void schedule(TaskThread scheduler, Runnable task, long millis) {
         try {
             var _ = scheduler.schedule(task, millis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {

@@ -2,8 +2,7 @@ package io.epmesh.names;
 
 import java.util.List;
 
-/// The peer that the argument of `forget` names. The command uses it too, for a dry run against a
-/// peer of 0.8.0 or older.
+/// The peer that the argument of `forget` names.
 public sealed interface ForgetTarget {
     /// The shortest prefix of an id that names a peer.
     int MIN_PREFIX = 4;

@@ -1,6 +1,7 @@
 package io.epmesh.names;
 
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// The full name of an Erlang node, `name@host`.
 ///
@@ -50,8 +51,20 @@ public record FullName(String name, String host) implements Comparable<FullName>
     }
 
     @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof FullName it && name.equals(it.name) && host.equals(it.host);
+    }
+
+    /// Written by hand, because the method that a record generates is slower.
+    @Override
+    public int hashCode() {
+        return 31 * name.hashCode() + host.hashCode();
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // the mappings of one host share its string
     public int compareTo(FullName other) {
-        int byHost = host.compareTo(other.host);
+        int byHost = host == other.host ? 0 : host.compareTo(other.host);
         return byHost != 0 ? byHost : name.compareTo(other.name);
     }
 

@@ -17,8 +17,7 @@ import java.util.Optional;
 /// @param when when the mapping was added, by that peer's clock
 /// @param conflicts concurrent writes for the same name that lost, highest precedence first
 /// @param override whether other hosts prefer the mapping to the node's own registration
-/// @param target the destination in a form that is valid on any host; empty from peers of version
-///   0.4.0 and older
+/// @param target the destination in a form that is valid on any host
 public record MappingEntry(
         FullName node,
         Optional<String> host,
@@ -28,7 +27,7 @@ public record MappingEntry(
         Instant when,
         List<LosingWrite> conflicts,
         boolean override,
-        Optional<MappingTarget> target) {
+        MappingTarget target) {
 
     public MappingEntry {
         Ranges.check("port", port, 1, 0xffff);
@@ -49,15 +48,14 @@ public record MappingEntry(
                                 Instant.ofEpochMilli(mapping.winner().wallMillis()),
                                 losingWrites(mapping, winner, hosts),
                                 winner.override(),
-                                Optional.of(winner.target().among(hosts))));
+                                winner.target().among(hosts)));
     }
 
     /// Whether this mapping leads where a request does.
     ///
     /// @param decided the target that was found for the request
     public boolean hasTarget(MappingRequest request, MappingTarget decided) {
-        return target.isPresent()
-                && (target.get().equals(decided) || target.equals(request.target()));
+        return target.equals(decided) || request.target().equals(Optional.of(target));
     }
 
     /// Whether this mapping has the given port, and no conflicts that a write would resolve.

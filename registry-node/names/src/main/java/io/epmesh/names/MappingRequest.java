@@ -54,9 +54,9 @@ public record MappingRequest(
         return !node.hasLoopbackHost() && Hosts.isLoopbackAddress(kept);
     }
 
-    /// Returns a copy with the resolved target, and with its address for older peers that ignore
-    /// targets. A target that the request already has, from a backup, is kept, because the peer
-    /// knows more about the target's host than the command-line client does.
+    /// Returns a copy with the resolved target, and its address. A target that the request already
+    /// has, from a backup, is kept, because the peer knows more about the target's host than the
+    /// command-line client does.
     public MappingRequest to(MappingTarget decided, PeerHosts hosts) {
         return new MappingRequest(
                 node,

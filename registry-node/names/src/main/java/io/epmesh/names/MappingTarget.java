@@ -20,8 +20,7 @@ import java.util.function.Function;
 /// | address | follows 8 | followed host, if so |
 /// ```
 ///
-/// @param address the address that other hosts currently use. Older peers cannot follow hosts, and
-///   always use this value
+/// @param address the address that other hosts currently use
 public record MappingTarget(String address, Optional<FollowedHost> follows) {
     /// Finds the target of a request, by the [TargetRules].
     ///
@@ -68,6 +67,12 @@ public record MappingTarget(String address, Optional<FollowedHost> follows) {
                                 && hosts.here().equals(hosts.followed(it, address)))
                 .flatMap(FollowedHost::loopback)
                 .orElseGet(() -> among(hosts).address());
+    }
+
+    /// Whether this target follows a peer that is no longer in the mesh, and has no successor.
+    public boolean hasLostItsPeer(PeerHosts hosts) {
+        return follows.filter(it -> it.peer().isPresent() && hosts.followed(it, address).isEmpty())
+                .isPresent();
     }
 
     /// Returns this target with the current address of the followed host. The address is unchanged

@@ -1,6 +1,10 @@
 package io.epmesh.names;
 
+import io.epmesh.base.network.Addresses;
+import java.net.InetAddress;
 import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -23,6 +27,8 @@ import java.util.OptionalLong;
 /// @param localAddress the address for nodes on the same host, if it differs from `address`
 /// @param hasExplicitHost whether this is a mapping whose specified host differs from the host part
 ///   of the node's name
+/// @param otherAddresses address literals at which the node is reached instead of `address`, if its
+///   host part resolves to one of them; see [#addressFor]
 public record NodeEntry(
         FullName node,
         HostIs hostIs,
@@ -38,9 +44,11 @@ public record NodeEntry(
         EntryRank rank,
         boolean mayProbe,
         Optional<String> localAddress,
-        boolean hasExplicitHost) {
+        boolean hasExplicitHost,
+        List<String> otherAddresses) {
 
     public NodeEntry {
+        otherAddresses = List.copyOf(otherAddresses);
         Ranges.check("port", port, 0, 0xffff);
         creation.ifPresent(value -> Ranges.check("creation", value, 0, 0xffff_ffffL));
         if (address.isEmpty()) {
@@ -48,7 +56,7 @@ public record NodeEntry(
         }
     }
 
-    /// Creates an entry without a local address or explicit host. Probing the node is allowed
+    /// Creates an entry with only one address, and no explicit host. Probing the node is allowed
     /// unless its type is hidden.
     public NodeEntry(
             FullName node,
@@ -78,32 +86,89 @@ public record NodeEntry(
                 rank,
                 type == Type.NORMAL,
                 Optional.empty(),
-                false);
+                false,
+                List.of());
     }
 
     /// {@return a copy of this entry with the given rank}
     public NodeEntry as(EntryRank other) {
-        return rank == other ? this : copy(address, type, since, other, mayProbe);
+        return rank == other ? this : copy(address, otherAddresses, type, since, other, mayProbe);
     }
 
     /// {@return a copy of this entry with the given address}
     public NodeEntry at(String otherAddress) {
-        return copy(otherAddress, type, since, rank, mayProbe);
+        return copy(otherAddress, otherAddresses, type, since, rank, mayProbe);
+    }
+
+    /// {@return a copy of this entry with the given address, and no others}
+    public NodeEntry onlyAt(String chosen) {
+        return copy(chosen, List.of(), type, since, rank, mayProbe);
+    }
+
+    /// {@return whether an address literal is [#address] or one of [#otherAddresses]}
+    public boolean isReachableAt(String literal) {
+        return address.equals(literal) || otherAddresses.contains(literal);
+    }
+
+    /// The address that a caller dials, with IPv4 if that is possible. The node's name chooses the
+    /// network, as in plain Erlang, provided that the name resolves to an address of the node's
+    /// host. The Erlang client has the same rule in `epmesh_network`.
+    ///
+    /// @param resolved what the host part of the node's name resolves to for the caller
+    public String addressFor(List<InetAddress> resolved) {
+        return resolved.stream()
+                .map(InetAddress::getHostAddress)
+                .filter(it -> isReachableAt(it) && (address.contains(":") || !it.contains(":")))
+                .min(
+                        Comparator.comparing((String it) -> it.contains(":"))
+                                .thenComparing(it -> !it.equals(address)))
+                .orElse(address);
+    }
+
+    /// Says which address callers dial, if the node's host part resolves to other addresses than
+    /// [#address].
+    ///
+    /// @param resolved as for [#addressFor]
+    public Optional<String> networkChoice(List<InetAddress> resolved) {
+        String dialled = addressFor(resolved);
+        List<String> named = resolved.stream().map(InetAddress::getHostAddress).toList();
+        if (resolved.stream().allMatch(InetAddress::isLoopbackAddress)
+                || (named.contains(address) && dialled.equals(address))) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                ("%s resolves to %s, and the mesh lists its nodes at %s. Nodes with the Erlang"
+                                + " client dial %s; advertise on that host chooses the network")
+                        .formatted(
+                                node.host(),
+                                Addresses.compress(
+                                        named.contains(dialled) ? dialled : named.getFirst()),
+                                Addresses.compress(address),
+                                Addresses.compress(dialled)));
     }
 
     /// {@return a copy of this entry with the given node type and permission to probe}
     public NodeEntry withKind(Type otherType, boolean otherMayProbe) {
-        return copy(address, otherType, since, rank, otherMayProbe);
+        return type == otherType && mayProbe == otherMayProbe
+                ? this
+                : copy(address, otherAddresses, otherType, since, rank, otherMayProbe);
     }
 
     /// Returns this entry in a form for detecting changes. A mapping's timestamp is cleared,
     /// because writing the same mapping again updates the timestamp.
     public NodeEntry forComparison() {
-        return source != Source.MAPPING ? this : copy(address, type, Instant.EPOCH, rank, mayProbe);
+        return source != Source.MAPPING
+                ? this
+                : copy(address, otherAddresses, type, Instant.EPOCH, rank, mayProbe);
     }
 
     private NodeEntry copy(
-            String address, Type type, Instant since, EntryRank rank, boolean mayProbe) {
+            String address,
+            List<String> otherAddresses,
+            Type type,
+            Instant since,
+            EntryRank rank,
+            boolean mayProbe) {
         return new NodeEntry(
                 node,
                 hostIs,
@@ -119,10 +184,11 @@ public record NodeEntry(
                 rank,
                 mayProbe,
                 localAddress,
-                hasExplicitHost);
+                hasExplicitHost,
+                otherAddresses);
     }
 
-    /// {@return whether another entry of the same full name exists}
+    /// {@return whether another entry of the same full name exists, or the name is another host's}
     public boolean conflicting() {
         return rank != EntryRank.SOLE;
     }
@@ -177,7 +243,8 @@ public record NodeEntry(
         /// Several entries have this name, and lookups return this entry. All peers that know the
         /// same entries choose the same winner.
         WINNER,
-        /// Lookups return another entry with this name.
+        /// Lookups return another entry with this name, or none if the name belongs to another
+        /// host.
         LOSER
     }
 

@@ -64,13 +64,14 @@ public record NodeMapping(
                 .pinGivenAddress(node, host.orElse(node.host()));
     }
 
-    /// The host whose address this mapping tracks. Older peers store no such host, so their
+    /// The host whose address this mapping tracks. Early releases stored no such host, so their
     /// mappings have a fixed address. The exception is a real host name that was stored with a
     /// loopback address: that address is valid only on the named host, so the mapping tracks that
     /// host.
     private Optional<FollowedHost> followed() {
         return follows.or(() ->
-                host.filter(name -> !Hosts.isLoopback(name) && !Hosts.isLiteral(name))
+                host.filter(name -> !name.equals(address))
+                        .filter(name -> !Hosts.isLoopback(name) && !Hosts.isLiteral(name))
                         .filter(_ -> Hosts.isLoopbackAddress(address))
                         .map(name ->
                                 new FollowedHost(name, Optional.empty(), Optional.of(address))));
@@ -86,7 +87,8 @@ public record NodeMapping(
         return node.hasLoopbackHost() ? new Key(KIND, Bytes.utf8(node + "@" + writer)) : key(node);
     }
 
-    /// {@return the key that all hosts share for a name} Older peers use it for `localhost` too.
+    /// {@return the key that all hosts share for a name} Early releases stored the mappings of
+    /// `localhost` there too.
     public static Key key(FullName node) {
         return new Key(KIND, Bytes.utf8(node.toString()));
     }
@@ -131,12 +133,13 @@ public record NodeMapping(
 
     private static NodeMapping read(FullName node, FieldReader in) {
         int port = in.u16("port");
-        String address = in.string("address");
+        // Many mappings have the same host and address, so the name table shares these strings.
+        String address = in.string("address").intern();
         Optional<String> host = Optional.of(in.string("host")).filter(text -> !text.isEmpty());
         String writer = in.string("writer");
         int flags = in.hasMore() ? in.u8("flags") : 0;
         return new NodeMapping(
-                node,
+                new FullName(node.name(), node.host().intern()),
                 port,
                 address,
                 host,

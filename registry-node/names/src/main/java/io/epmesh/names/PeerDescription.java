@@ -15,13 +15,14 @@ import java.util.stream.Stream;
 ///
 /// ```
 /// | epmdPort 16 | version | gossipAddress | hosts: count 16, texts | advertise: the same |
-/// | relayPort 16 | flags 8: 1 do not probe nodes, 2 combines rules, 4 the next line is present,
-///                           8 limits bandwidth |
+/// | relayPort 16 | flags 8: 1 do not probe nodes, 4 the next line is present,
+///                           16 the last line is present |
 /// | addresses: count 16, texts | peers with the same name: count 32, ids of 128 |
+/// | other addresses: count 16, texts |
 /// ```
 ///
-/// A text is a 16-bit length and UTF-8. Trailing fields after `advertise` are omitted if they are
-/// all zero.
+/// A text is a 16-bit length and UTF-8. The file `members` keeps descriptions of earlier releases,
+/// which may end before `relayPort` or `flags`.
 ///
 /// @param epmdPort the port of the peer's EPMD server, 1..65535
 /// @param version the peer's software version
@@ -30,12 +31,11 @@ import java.util.stream.Stream;
 /// @param advertise where its nodes are reached: address literals, at least one
 /// @param relayPort the relay's tunnel port, on the host of `gossipAddress`; 0 without a relay
 /// @param asksNodes whether peers may connect to its Erlang nodes to probe them
-/// @param combinesRules whether its relay combines all fault rules for a pair of nodes; older
-///   relays apply only the newest rule
-/// @param limitsBandwidth whether its relay applies the bandwidth limit of a rule
 /// @param addresses the host's IP addresses, if `hosts` was configured and so may lack them
 /// @param sameNamePeers the peers on other hosts that have the same canonical host name. They have
 ///   coexisted with this peer, so none of them may later be treated as its replacement
+/// @param otherAddresses the host's addresses in other networks than that of `advertise`. A node is
+///   reached at one of them if its host part resolves to it. Empty if the user has chosen a network
 public record PeerDescription(
         int epmdPort,
         String version,
@@ -44,22 +44,24 @@ public record PeerDescription(
         List<String> advertise,
         int relayPort,
         boolean asksNodes,
-        boolean combinesRules,
-        boolean limitsBandwidth,
         List<String> addresses,
-        List<PeerId> sameNamePeers) {
+        List<PeerId> sameNamePeers,
+        List<String> otherAddresses) {
     public static final Key KEY = Key.DESCRIPTION;
 
     private static final int DO_NOT_ASK = 1;
-    private static final int COMBINES_RULES = 2;
     private static final int HAS_LISTS = 4;
-    private static final int LIMITS_BANDWIDTH = 8;
+    private static final int HAS_OTHER_ADDRESSES = 16;
+
+    /// COMPAT(0.9.0): without these flags, its commands report this peer's relay as too old.
+    private static final int RELAY_IS_CURRENT = 2 | 8;
 
     public PeerDescription {
         hosts = List.copyOf(hosts);
         advertise = List.copyOf(advertise);
         addresses = List.copyOf(addresses);
         sameNamePeers = List.copyOf(sameNamePeers);
+        otherAddresses = List.copyOf(otherAddresses);
         if (hosts.isEmpty() || advertise.isEmpty()) {
             throw new IllegalArgumentException(
                     "hosts: %s, advertise: %s (expected: at least one of each)"
@@ -82,8 +84,7 @@ public record PeerDescription(
                 advertise,
                 0,
                 true,
-                false,
-                false,
+                List.of(),
                 List.of(),
                 List.of());
     }
@@ -98,10 +99,26 @@ public record PeerDescription(
         return HostPort.parse(gossipAddress).map(HostPort::host).orElse(gossipAddress);
     }
 
-    /// Encodes the description. [#addresses] and [#sameNamePeers] are omitted if the result would
+    /// The addresses besides the first of [#advertise] at which a node that listens on all
+    /// addresses may be dialled: the advertised ones of the other IP family, and [#otherAddresses].
+    public List<String> alternativeAddresses() {
+        if (advertise.size() == 1) {
+            return otherAddresses;
+        }
+        boolean isIpv6 = advertise.getFirst().contains(":");
+        return Stream.concat(
+                        advertise.stream().filter(it -> it.contains(":") != isIpv6),
+                        otherAddresses.stream())
+                .toList();
+    }
+
+    /// Encodes the description. The lists from [#addresses] on are omitted if the result would
     /// exceed the size limit of a gossip value.
     public Bytes encode() {
-        Bytes all = encode(addresses.isEmpty() && sameNamePeers.isEmpty() ? 0 : HAS_LISTS);
+        Bytes all =
+                encode(
+                        (addresses.isEmpty() && sameNamePeers.isEmpty() ? 0 : HAS_LISTS)
+                                | (otherAddresses.isEmpty() ? 0 : HAS_OTHER_ADDRESSES));
         return all.length() <= Limits.VALUE_BYTES ? all : encode(0);
     }
 
@@ -109,18 +126,14 @@ public record PeerDescription(
         FieldWriter out = new FieldWriter().u16(epmdPort).string(version).string(gossipAddress);
         write(out, hosts);
         write(out, advertise);
-        int flags =
-                (asksNodes ? 0 : DO_NOT_ASK)
-                        | (combinesRules ? COMBINES_RULES : 0)
-                        | (limitsBandwidth ? LIMITS_BANDWIDTH : 0)
-                        | lists;
-        if (flags == 0) {
-            return (relayPort == 0 ? out : out.u16(relayPort)).toBytes();
-        }
+        int flags = (asksNodes ? 0 : DO_NOT_ASK) | RELAY_IS_CURRENT | lists;
         out.u16(relayPort).u8(flags);
-        if (lists != 0) {
+        if ((lists & HAS_LISTS) != 0) {
             write(out, addresses);
             out.list(sameNamePeers, FieldWriter::put);
+        }
+        if ((lists & HAS_OTHER_ADDRESSES) != 0) {
+            write(out, otherAddresses);
         }
         return out.toBytes();
     }
@@ -148,10 +161,9 @@ public record PeerDescription(
                 advertise,
                 relayPort,
                 (flags & DO_NOT_ASK) == 0,
-                (flags & COMBINES_RULES) != 0,
-                (flags & LIMITS_BANDWIDTH) != 0,
                 (flags & HAS_LISTS) == 0 ? List.of() : read(in, "addresses"),
-                (flags & HAS_LISTS) == 0 ? List.of() : in.list("namesakes", PeerId::read));
+                (flags & HAS_LISTS) == 0 ? List.of() : in.list("namesakes", PeerId::read),
+                (flags & HAS_OTHER_ADDRESSES) == 0 ? List.of() : read(in, "other addresses"));
     }
 
     /// Writes a list with a 16-bit count. `FieldWriter.list` would write a 32-bit count.
@@ -174,10 +186,9 @@ public record PeerDescription(
         private List<String> advertise;
         private int relayPort;
         private boolean asksNodes;
-        private boolean combinesRules;
-        private boolean limitsBandwidth;
         private List<String> addresses;
         private List<PeerId> sameNamePeers;
+        private List<String> otherAddresses;
 
         private Builder(PeerDescription original) {
             epmdPort = original.epmdPort();
@@ -187,10 +198,9 @@ public record PeerDescription(
             advertise = original.advertise();
             relayPort = original.relayPort();
             asksNodes = original.asksNodes();
-            combinesRules = original.combinesRules();
-            limitsBandwidth = original.limitsBandwidth();
             addresses = original.addresses();
             sameNamePeers = original.sameNamePeers();
+            otherAddresses = original.otherAddresses();
         }
 
         public Builder epmdPort(int epmdPort) {
@@ -223,16 +233,6 @@ public record PeerDescription(
             return this;
         }
 
-        public Builder combinesRules(boolean combinesRules) {
-            this.combinesRules = combinesRules;
-            return this;
-        }
-
-        public Builder limitsBandwidth(boolean limitsBandwidth) {
-            this.limitsBandwidth = limitsBandwidth;
-            return this;
-        }
-
         public Builder addresses(List<String> addresses) {
             this.addresses = addresses;
             return this;
@@ -240,6 +240,11 @@ public record PeerDescription(
 
         public Builder sameNamePeers(List<PeerId> sameNamePeers) {
             this.sameNamePeers = sameNamePeers;
+            return this;
+        }
+
+        public Builder otherAddresses(List<String> otherAddresses) {
+            this.otherAddresses = otherAddresses;
             return this;
         }
 
@@ -252,10 +257,9 @@ public record PeerDescription(
                     advertise,
                     relayPort,
                     asksNodes,
-                    combinesRules,
-                    limitsBandwidth,
                     addresses,
-                    sameNamePeers);
+                    sameNamePeers,
+                    otherAddresses);
         }
     }
 }

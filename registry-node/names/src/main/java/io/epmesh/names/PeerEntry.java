@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 ///   peer is not a gossip neighbour. For an orphaned peer, at most the time since it went down.
 ///   Zero for the listing peer; empty if there was none since the listing peer started
 /// @param self whether this row describes the listing peer
-/// @param relayPort its relay's port, on the host of `gossipAddress`; 0 if it has no relay, or the
-///   listing peer is too old to report the port
+/// @param relayPort its relay's port, on the host of `gossipAddress`; 0 if it has no relay
+/// @param otherAddresses see [PeerDescription#alternativeAddresses]
 public record PeerEntry(
         String id,
         List<String> hosts,
@@ -36,7 +36,8 @@ public record PeerEntry(
         int names,
         Optional<Duration> lastHeard,
         boolean self,
-        int relayPort) {
+        int relayPort,
+        List<String> otherAddresses) {
 
     public PeerEntry {
         if (id.length() != 32 || !id.chars().allMatch(PeerEntry::isHexDigit)) {
@@ -48,6 +49,37 @@ public record PeerEntry(
         Ranges.check("names", names, 0, Integer.MAX_VALUE);
         hosts = List.copyOf(hosts);
         advertise = List.copyOf(advertise);
+        otherAddresses = List.copyOf(otherAddresses);
+    }
+
+    /// Describes a peer whose nodes are reached only at its advertised address.
+    public PeerEntry(
+            String id,
+            List<String> hosts,
+            State state,
+            List<String> advertise,
+            int epmdPort,
+            String gossipAddress,
+            String version,
+            long incarnation,
+            int names,
+            Optional<Duration> lastHeard,
+            boolean self,
+            int relayPort) {
+        this(
+                id,
+                hosts,
+                state,
+                advertise,
+                epmdPort,
+                gossipAddress,
+                version,
+                incarnation,
+                names,
+                lastHeard,
+                self,
+                relayPort,
+                List.of());
     }
 
     private static boolean isHexDigit(int c) {

@@ -43,6 +43,15 @@ public final class PeerHosts {
             List<String> advertise,
             List<String> addresses,
             boolean isLiving) {
+        public static Host of(PeerId peer, PeerDescription description, boolean isLiving) {
+            return new Host(
+                    peer,
+                    description.hosts(),
+                    description.advertise(),
+                    description.addresses(),
+                    isLiving);
+        }
+
         /// {@return whether an address literal is known to belong to this host}
         public boolean has(String address) {
             return advertise.contains(address)
@@ -122,14 +131,7 @@ public final class PeerHosts {
             boolean isLiving = owner != null && owner.phase() == Snapshot.Phase.LIVING;
             Optional<Host> was = ofPeer(id);
             Optional<Host> is =
-                    Optional.ofNullable(descriptions.get(id))
-                            .map(it ->
-                                    new Host(
-                                            id,
-                                            it.hosts(),
-                                            it.advertise(),
-                                            it.addresses(),
-                                            isLiving));
+                    Optional.ofNullable(descriptions.get(id)).map(it -> Host.of(id, it, isLiving));
             if (!was.equals(is)) {
                 next = was.map(next::minus).orElse(next);
                 next = is.map(next::plus).orElse(next);
@@ -143,6 +145,15 @@ public final class PeerHosts {
                                     .orElse(List.of()));
         }
         return next;
+    }
+
+    /// Whether the nodes of `owner` may use a host name. They may not if the name belongs only to
+    /// other peers, or belongs to no peer and is mapped. Any user can start a node with any host
+    /// part, so this rule applies both to the names of nodes and to the names of hosts.
+    ///
+    /// @param holders the peers to which the host name belongs
+    public static boolean mayClaim(PeerId owner, List<PeerId> holders, boolean isMapped) {
+        return holders.isEmpty() ? !isMapped : holders.contains(owner);
     }
 
     /// Finds the host with a name. If there are several, live peers win, then the lowest peer id.
@@ -223,7 +234,8 @@ public final class PeerHosts {
                 others.isEmpty() ? sameNamePeers.minus(peer) : sameNamePeers.plus(peer, others));
     }
 
-    private List<Host> withName(String name) {
+    /// {@return all hosts that have a name}
+    public List<Host> withName(String name) {
         return byName.getOrDefault(name, List.of());
     }
 

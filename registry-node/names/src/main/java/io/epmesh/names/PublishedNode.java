@@ -10,6 +10,7 @@ import io.epmesh.names.NodeEntry.HostIs;
 import java.net.InetAddress;
 import java.time.Instant;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -17,7 +18,7 @@ import java.util.Set;
 
 /// A node's registration, which its peer publishes under a key of kind [#KIND] and the node's short
 /// name. A node in a container may have the same short name as another node of the same peer. Such
-/// a duplicate is published under its full name, and older peers replicate it without listing it.
+/// a duplicate is published under its full name.
 ///
 /// ```
 /// | port 16 | nodeType 8 | protocol 8 | highestVersion 16 | lowestVersion 16 | creation 64 |
@@ -135,6 +136,11 @@ public record PublishedNode(
                 .filter(it -> !it.isLoopbackAddress() && !it.isAnyLocalAddress());
     }
 
+    /// {@return whether the node is named by an address, or is not at all addresses of its host}
+    public boolean hasOwnAddress() {
+        return address().isPresent() || namedAddress().isPresent();
+    }
+
     /// {@return the address that the peer recorded for the node, ignoring any address in its name}
     public String registeredAddress(PeerDescription owner) {
         return address().orElse(owner.advertise().getFirst());
@@ -168,7 +174,8 @@ public record PublishedNode(
                             NodeEntry.EntryRank.SOLE,
                             mayProbe(description),
                             addresses.local(),
-                            false));
+                            false,
+                            hasOwnAddress() ? List.of() : description.alternativeAddresses()));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
@@ -190,8 +197,8 @@ public record PublishedNode(
                 .u8(bits)
                 .string(host)
                 .string(address().orElse(""))
-                .bytes(epmd.extra());
-        addresses.local().ifPresent(out::string);
+                .bytes(epmd.extra())
+                .string(addresses.local().orElse(""));
         return out.toBytes();
     }
 
@@ -217,6 +224,7 @@ public record PublishedNode(
         String host = in.string("host");
         Optional<String> address = unlessEmpty(in.string("address"));
         EpmdFields epmd = new EpmdFields(port, nodeType, versions, in.bytes("Extra"));
+        // COMPAT(0.9.0): it leaves out an empty address.
         Optional<String> local = unlessEmpty(in.hasMore() ? in.string("localAddress") : "");
         NodeAddresses addresses = new NodeAddresses(address, local);
         return new PublishedNode(name, host, addresses, epmd, creation, since, flags);

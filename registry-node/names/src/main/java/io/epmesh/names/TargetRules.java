@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /// Decides where a new mapping leads. The first four arms of [#decide] are the rules under "The
-/// address of a mapping" in `docs/mappings.md`. The others are for requests that an import or an
-/// older client has resolved already.
+/// address of a mapping" in `docs/mappings.md`. The others are for requests that an import has
+/// resolved already.
 ///
 /// See [MappingTarget#of] for the components.
 record TargetRules(

@@ -13,8 +13,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 public abstract class LayoutTableTest {
     /// A value, its bytes in hex, and what reading them must return.
     ///
+    /// @param hex a `|` marks each place where the value of an earlier release may end
     /// @param read decodes the bytes
     public record Layout(String name, Bytes value, Object expected, String hex, Reader read) {
+        /// What the first `length` bytes must decode to.
+        Optional<Object> expectedOfFirst(int length) {
+            String mark = "(?:\\|?\\p{XDigit}){%d}\\|.*".formatted(2 * length);
+            return Optional.of(expected).filter(_ -> hex.replaceAll("\\s+", "").matches(mark));
+        }
+
         @Override
         public String toString() {
             return name;
@@ -28,7 +35,7 @@ public abstract class LayoutTableTest {
     @ParameterizedTest
     @MethodSource("layouts")
     protected void encode_matchesGoldenBytes(Layout layout) {
-        assertThat(layout.value()).hasToString(layout.hex().replaceAll("\\s+", ""));
+        assertThat(layout.value()).hasToString(layout.hex().replaceAll("[\\s|]+", ""));
     }
 
     @ParameterizedTest
@@ -47,12 +54,12 @@ public abstract class LayoutTableTest {
 
     @ParameterizedTest
     @MethodSource("layouts")
-    protected void decode_truncatedValue_isEmpty(Layout layout) {
+    protected void decode_truncatedValue_isEmptyUnlessAReleaseWroteIt(Layout layout) {
         byte[] whole = layout.value().toArray();
         for (int length = 0; length < whole.length; length++) {
             assertThat(layout.read().decode(Bytes.copyOf(Arrays.copyOf(whole, length))))
                     .as("%d of %d bytes", length, whole.length)
-                    .isEmpty();
+                    .isEqualTo(layout.expectedOfFirst(length));
         }
     }
 

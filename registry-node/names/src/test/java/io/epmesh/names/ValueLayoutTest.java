@@ -59,20 +59,36 @@ class ValueLayoutTest extends LayoutTableTest {
 
         assertThat(more.encode())
                 .hasToString(
-                        PEER.encode() + "000004" + "000100033a3a32" + "00000001" + MeshState.id(2));
+                        withoutEnd(PEER.encode(), 1)
+                                + "0e"
+                                + "000100033a3a32"
+                                + "00000001"
+                                + MeshState.id(2));
         assertThat(PeerDescription.decode(more.encode())).hasValue(more);
         assertThat(more.toBuilder().addresses(Collections.nCopies(2_000, "::2")).build().encode())
                 .isEqualTo(PEER.encode());
     }
 
     @Test
-    void description_askNodesOff_appendsAFlagAfterTheRelayPort() {
-        PeerDescription off = PEER.toBuilder().asksNodes(false).build();
-        HexFormat hex = HexFormat.of();
+    void description_otherAddresses_comeLast() {
+        PeerDescription more = PEER.toBuilder().otherAddresses(List.of("::2")).build();
 
-        assertThat(hex.formatHex(off.encode().toArray()))
-                .isEqualTo(hex.formatHex(PEER.encode().toArray()) + "0000" + "01");
+        assertThat(more.encode())
+                .hasToString(withoutEnd(PEER.encode(), 1) + "1a" + "000100033a3a32");
+        assertThat(PeerDescription.decode(more.encode())).hasValue(more);
+    }
+
+    @Test
+    void description_askNodesOff_setsAFlag() {
+        PeerDescription off = PEER.toBuilder().asksNodes(false).build();
+
+        assertThat(off.encode()).hasToString(withoutEnd(PEER.encode(), 1) + "0b");
         assertThat(PeerDescription.decode(off.encode())).contains(off);
+    }
+
+    /// The hexadecimal digits of a value, without its last bytes.
+    private static String withoutEnd(Bytes value, int bytes) {
+        return HexFormat.of().formatHex(value.toArray(), 0, value.length() - bytes);
     }
 
     static Stream<Layout> layouts() {
@@ -86,6 +102,7 @@ class ValueLayoutTest extends LayoutTableTest {
                         0002 6831
                         0008 31302e302e302e37
                         0002 01ff
+                        | 0000
                         """,
                         value -> PublishedNode.decode(NODE.key(), value).map(Object.class::cast)),
                 new Layout(
@@ -98,6 +115,7 @@ class ValueLayoutTest extends LayoutTableTest {
                         000d 31302e302e302e313a34333730
                         0002 0002 6831 0005 68312ec3b6
                         0001 0008 31302e302e302e31
+                        | 0000 | 0a
                         """,
                         value -> PeerDescription.decode(value).map(Object.class::cast)),
                 new Layout(
@@ -139,9 +157,9 @@ class ValueLayoutTest extends LayoutTableTest {
     }
 
     @Test
-    void localAddress_isOptionalTrailingField() {
+    void localAddress_comesLast() {
         Bytes value = new FieldWriter().string("::1").toBytes();
-        Bytes longer = Bytes.copyOf(HexFormat.of().parseHex("" + NODE.encode() + value));
+        Bytes longer = Bytes.copyOf(HexFormat.of().parseHex(withoutEnd(NODE.encode(), 2) + value));
 
         PublishedNode node = PublishedNode.decode(NODE.key(), longer).orElseThrow();
 
@@ -150,10 +168,10 @@ class ValueLayoutTest extends LayoutTableTest {
     }
 
     @Test
-    void relayPort_isOptionalTrailingField() {
+    void relayPort_comesBeforeTheFlags() {
         Bytes value = PEER.toBuilder().relayPort(4372).build().encode();
 
-        assertThat(value).hasToString(PEER.encode() + "1114");
+        assertThat(value).hasToString(withoutEnd(PEER.encode(), 3) + "1114" + "0a");
         assertThat(PeerDescription.decode(value))
                 .hasValue(PEER.toBuilder().relayPort(4372).build());
         assertThat(PeerDescription.decode(PEER.encode()).map(PeerDescription::relayPort))

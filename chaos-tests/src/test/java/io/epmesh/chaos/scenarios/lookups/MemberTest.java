@@ -51,7 +51,7 @@ final class MemberTest {
     @Test
     void lonePeerWithoutAKey_givesOtherHostsItsAddress_exceptForAMappingToLoopback()
             throws Exception {
-        Peer.start(h1, "").awaitHttp();
+        Peer.start(h1, readers()).awaitHttp();
         ErlangNode _ = ErlangNode.start(h1, "b", 9001);
         h1.put("mappings/m@h1", "{\"port\":9002}");
         map("tunnel@far", "127.0.0.1");
@@ -72,7 +72,7 @@ final class MemberTest {
     /// often of no use outside, for example with Docker Desktop.
     @Test
     void lonePeerWithoutAKey_behindPortsPublishedOnLoopback_givesLoopback() throws Exception {
-        Peer.start(h1, "").awaitHttp();
+        Peer.start(h1, readers()).awaitHttp();
         ErlangNode _ = ErlangNode.start(h1, "b", 9001);
         h3.run("sysctl", "-qw", "net.ipv4.conf.all.route_localnet=1").orFail();
         shell(
@@ -92,7 +92,7 @@ final class MemberTest {
 
     @Test
     void mapping_leadsToAnotherNodeOfThatName_nodeDoesNotClaimIt() throws Exception {
-        Peer.first(h1).awaitHttp();
+        Peer.start(h1, "gossip-address = " + h1.address() + readers()).awaitHttp();
         map("db@h3", hosts.host(2).address());
         ErlangNode holder = member(hosts.host(2), "db@h3", FIXED_PORT);
         ErlangNode second = member(h3, "db@h3", FIXED_PORT);
@@ -131,7 +131,7 @@ final class MemberTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void hostsEpmd_restarts_getsItsPortBack(boolean mayRegister) throws Exception {
-        String allowed = mayRegister ? "\nregister-allow = " + h3.address() : "";
+        String allowed = mayRegister ? "\nregister-allow = " + h3.address() : readers();
         Peer.start(h1, "gossip-address = " + h1.address() + allowed).awaitHttp();
         Process epmd = startEpmd();
         ErlangNode db = member(h3, "db", FIXED_PORT);
@@ -163,7 +163,7 @@ final class MemberTest {
     /// Without a signature, Linux drops even the first packet, so no other host sees the port.
     @Test
     void clientsOwnEpmd_isHiddenFromOtherHosts() throws Exception {
-        Peer.first(h1).awaitHttp();
+        Peer.start(h1, "gossip-address = " + h1.address() + readers()).awaitHttp();
         ErlangNode db = member(h3, "db", "");
         assertThat(db.eval("epmesh_local_epmd:start_link(<<\"h3\">>, 4444).")).isEqualTo("ok");
         assertThat(droppedAtH3()).isZero();
@@ -228,8 +228,8 @@ final class MemberTest {
     @Test
     void doctor_whoseFirstPeerIsCutOff_asksTheSecond() throws Exception {
         Host h2 = hosts.host(2);
-        Peer.start(h1, "gossip-address = " + h1.address()).awaitHttp();
-        Peer.start(h2, "gossip-address = " + h2.address()).awaitHttp();
+        Peer.start(h1, "gossip-address = " + h1.address() + readers()).awaitHttp();
+        Peer.start(h2, "gossip-address = " + h2.address() + readers()).awaitHttp();
         ErlangNode _ = member(h1, "a", "");
         eventually().until(() -> h1.epmesh("names").out().contains("a@h1"));
         String peers = h2.address() + "," + h1.address();
@@ -241,7 +241,7 @@ final class MemberTest {
 
     @Test
     void commands_withAShortName_meanThisHostsNode_andNotThePeers() throws Exception {
-        Peer.first(h1).awaitHttp();
+        Peer.start(h1, "gossip-address = " + h1.address() + readers()).awaitHttp();
         ErlangNode _ = member(h1, "db", "");
         eventually().until(() -> h1.epmesh("names").out().contains("db@h1"));
         String command = "EPMESH_PEER=" + h1.address() + " epmesh %s db 2>&1 || true";
@@ -264,7 +264,7 @@ final class MemberTest {
     void registeredNode_whoseFirstPeerIsCutOff_doesNotMoveToOneThatRefusesIt() throws Exception {
         Host h2 = hosts.host(2);
         String allowed = "\nregister-allow = " + h3.address();
-        Peer.start(h1, "gossip-address = " + h1.address()).awaitHttp();
+        Peer.start(h1, "gossip-address = " + h1.address() + readers()).awaitHttp();
         Peer.start(h2, "gossip-address = " + h2.address() + allowed).awaitHttp();
         ErlangNode _ = member(h1, "a", "");
         ErlangNode db = node(h3, h2.address() + "," + h1.address(), "db", FIXED_PORT);
@@ -292,7 +292,7 @@ final class MemberTest {
     /// The list names a host that only DNS could identify, but no peer runs on this host.
     @Test
     void vmThatIsNoNode_withASilentNameServer_usesTheFirstPeer() throws Exception {
-        Peer.first(h1).awaitHttp();
+        Peer.start(h1, "gossip-address = " + h1.address() + readers()).awaitHttp();
         String script =
                 """
                 application:set_env(epmesh, times, [{all, %d}]), \
@@ -310,8 +310,8 @@ final class MemberTest {
     @Test
     void node_restartsWhileTheFirstPeerIsCutOff_isReachedAtItsNewPort() throws Exception {
         Host h2 = hosts.host(2);
-        Peer.first(h1).awaitHttp();
-        Peer.start(h2, "join = " + h1.address()).awaitHttp();
+        Peer.start(h1, "gossip-address = " + h1.address() + readers()).awaitHttp();
+        Peer.start(h2, "join = " + h1.address() + readers()).awaitHttp();
         ErlangNode before = ErlangNode.start(h1, "a", 9001);
         ErlangNode db = node(h3, h2.address() + "," + h1.address(), "db", FIXED_PORT);
         String cached = "epmesh_names:info(<<\"a@h1\">>).";
@@ -449,6 +449,11 @@ final class MemberTest {
                 """;
 
         assertThat(shell(h3, script)).contains("{lookup,");
+    }
+
+    /// The setting that lets h3 read the mesh while no mapping leads to it.
+    private String readers() {
+        return "\nmesh-read-allow = peers,mapped," + h3.address();
     }
 
     private Process startEpmd() throws IOException {

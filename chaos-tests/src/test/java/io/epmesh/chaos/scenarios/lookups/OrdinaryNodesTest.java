@@ -24,7 +24,6 @@ final class OrdinaryNodesTest {
             boundNode_isReachedAtItsAddress(run);
             hostWithEpmd_isReachedWithoutTheRelay(run);
             hostsFile_systemResolvesANameNowOrLater_omitsThatName(run, hosts);
-            inetrcOfAnEarlierVersion_stillResolvesHosts(run);
             systemNames_comeFrom(run, 2);
             useServer(hosts, 3);
             systemNames_comeFrom(run, 3);
@@ -96,19 +95,6 @@ a> {ok, {10,9,9,2}} = inet:getaddr("db.corp.test", inet).
         hosts.write(
                 hosts.host(1), "hosts", "127.0.0.1 localhost\n10.213.77.1 h1\n10.7.7.7 later\n");
         follow(run, "a> inet:getaddr(later, inet).\n{ok,{10,7,7,7}}\n");
-    }
-
-    private static void inetrcOfAnEarlierVersion_stillResolvesHosts(RecipeRun run)
-            throws Exception {
-        follow(
-                run,
-"""
-h1$ echo '{resolv_conf,""}. {nameserver,{127,0,0,1},4373}. {search,["corp.test","."]}.' >old
-h1$ echo '{lookup,[native,dns]}.' >>old
-h1$ ERL_INETRC=$PWD/old erl -sname old -hidden
-old> net_adm:ping(b@second).
-pong
-""");
     }
 
     private static void systemNames_comeFrom(RecipeRun run, int server) throws Exception {

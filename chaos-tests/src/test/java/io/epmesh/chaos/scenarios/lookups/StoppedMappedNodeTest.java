@@ -8,7 +8,8 @@ import org.junit.jupiter.api.Test;
 
 /// When a mapped node has stopped, the local peer answers in place of the epmd of that node's host.
 /// It must still find the host's other, unmapped nodes. Here h2 runs Erlang's epmd, and only a
-/// mapping gives h2 the name `legacy`.
+/// mapping gives h2 the name `legacy`. A node with the client resolves that name to h2, and so
+/// lists all names of its epmd, as plain Erlang does.
 final class StoppedMappedNodeTest {
     @Test
     void stoppedMappedNode_hidesNoOtherNodeOfItsHost() throws Exception {
@@ -33,7 +34,7 @@ a> lists:sort([Name || {Name, _} <- element(2, net_adm:names(legacy))]).
 ["other","stopped"]
 h1$ erl -sname client@h1 -epmd_module epmesh_epmd
 client> [Name || {Name, _} <- element(2, net_adm:names(legacy))].
-["other","stopped"]
+["other","stopped","stranger"]
 h1$ epmesh doctor other@legacy
 …other@legacy answers there…
 a> erl_epmd:port_please(stranger, legacy).

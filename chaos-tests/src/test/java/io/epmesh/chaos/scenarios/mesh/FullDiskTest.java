@@ -75,7 +75,8 @@ final class FullDiskTest {
         assertThat(host.epmesh("mappings", "import", "" + moreThanAPageOfMappings()).exit())
                 .isOne();
 
-        awaitUnwritten("hosts", "inetrc", "certificates", "mappings", "registrations");
+        awaitUnwritten(
+                "hosts", "hosts-client", "inetrc", "certificates", "mappings", "registrations");
         checkCommandsSaySo();
         assertThat(host.get("/metrics"))
                 .contains("\nepmesh_file_unwritten{kind=\"certificates\"} 1\n");
@@ -97,7 +98,7 @@ final class FullDiskTest {
     void diskIsFullAtTheStart_peerNamesEachFileUntilItIsWritten() throws Exception {
         fill();
         Peer.first(host).awaitHttp();
-        awaitUnwritten("hosts", "inetrc", "mappings", "registrations");
+        awaitUnwritten("hosts", "hosts-client", "inetrc", "mappings", "registrations");
 
         Files.delete(data.resolve("filler"));
 
@@ -113,7 +114,7 @@ final class FullDiskTest {
 
         Peer.start(hosts.host(2), "join = " + host.address()).awaitHttp();
 
-        awaitUnwritten("hosts", "members", "peers");
+        awaitUnwritten("hosts", "hosts-client", "members", "peers");
 
         Files.delete(data.resolve("filler"));
 

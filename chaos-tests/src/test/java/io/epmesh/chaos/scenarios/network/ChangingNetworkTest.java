@@ -101,10 +101,8 @@ final class ChangingNetworkTest {
         }
     }
 
-    /// The first start, with a fixed address, leaves the same data files as version 0.3.0. So this
-    /// also covers an upgrade from that version.
     @Test
-    void interface_peerHasWorkedAtAnotherOfItsAddresses_keepsThatOne() throws Exception {
+    void interface_anEarlierReleaseHasSavedAnAddress_keepsThatOne() throws Exception {
         try (Hosts hosts = Hosts.start(2)) {
             Host host = hosts.host(2);
             String former = "10.213.77.102";
@@ -116,6 +114,8 @@ final class ChangingNetworkTest {
             awaitAddress(hosts.host(1), former);
             peer.stop();
 
+            Path kept = host.directory().resolve("data/gossip-address.kept");
+            Files.writeString(kept, "eth0\n" + former + "\n");
             peer = Peer.start(host, "join = h1\ngossip-address = eth0");
             peer.awaitHttp();
             awaitAddress(host, former);
@@ -128,9 +128,7 @@ final class ChangingNetworkTest {
 
             host.run("ip", "address", "del", former + "/24", "dev", "eth0").orFail();
             awaitAddress(host, host.address());
-            assertThat(host.directory().resolve("data/gossip-address.kept"))
-                    .content()
-                    .doesNotContain(former);
+            assertThat(kept).content().doesNotContain(former);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.epmesh.chaos.scenarios.relay;
 
+import static io.epmesh.chaos.hosts.Polling.HANG_MILLIS;
 import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -13,6 +14,8 @@ import io.epmesh.chaos.hosts.Hosts;
 import io.epmesh.chaos.hosts.Peer;
 import io.epmesh.chaos.hosts.SavedNodes;
 import io.epmesh.chaos.hosts.Ticks;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +36,7 @@ final class ContainerRoutesTest {
     @TempDir private static Path files;
     private static Hosts hosts;
     private static Path ebin;
+    private static int jobs;
     private static final List<Peer> peers = new ArrayList<>();
     private final List<ErlangNode> nodes = new ArrayList<>();
 
@@ -119,6 +123,84 @@ final class ContainerRoutesTest {
         inContainer(container(1), "app@decade", PORT + 1);
         assertThat(far.reaches("app@decade")).isTrue();
         assertThat(far.logged()).noneMatch(line -> line.contains("cannot reach"));
+    }
+
+    /// The firewall of h1 is opened for its containers, so that they reach the relay's listeners.
+    @Test
+    void escript_connectsWithoutAProcessOfItsOwn_andItsLastMessageArrives() throws Exception {
+        ErlangNode sink = inContainer(container(2), "sink@b0b", PORT);
+        assertThat(sink.eval("register(sink, spawn(timer, sleep, [infinity])).")).isEqualTo("true");
+        BridgeNetworks.shell(host(1), "iptables -w -I INPUT -i docker0 -j ACCEPT");
+        try {
+            String out = runJob("", HANG_MILLIS);
+
+            assertThat(out).startsWith("172.17.0.1 ");
+            eventually()
+                    .untilAsserted(() ->
+                            assertThat(sink.eval("process_info(whereis(sink), messages)."))
+                                    .isEqualTo("{messages,[last]}"));
+            assertThat(runJob("EPMESH_RESUME=true", HANG_MILLIS))
+                    .startsWith("127.0.0.1 ")
+                    .contains("streams=1");
+        } finally {
+            BridgeNetworks.shell(host(1), "iptables -w -D INPUT -i docker0 -j ACCEPT");
+        }
+        assertThat(runJob("", 100)).as("behind the firewall").startsWith("127.0.0.1 ");
+    }
+
+    @Test
+    void listener_ofOneContainer_resetsTheConnectionsOfAnother() throws Exception {
+        inContainer(container(2), "far@b0b", PORT);
+        ErlangNode owner = inContainer(container(1), "owner@a1", PORT);
+        ErlangNode other = inContainer(host(9), "other@a2", PORT);
+        String port =
+                owner.eval(
+                        """
+                        begin {ok, {route, {_, Port}}} = \
+                        epmesh_session:request({listen, <<"far@b0b">>, <<>>}, %d), Port end.\
+                        """
+                                .formatted(HANG_MILLIS));
+        String handshake =
+                """
+                case gen_tcp:connect({172,17,0,1}, %s, [{packet, 2}, {active, false}]) of \
+                {ok, S} -> gen_tcp:send(S, <<$N, 16#1070f94:64, 1:32, 3:16, "x@y">>), \
+                element(1, gen_tcp:recv(S, 0)); {error, _} -> error end.\
+                """
+                        .formatted(port);
+        BridgeNetworks.shell(host(1), "iptables -w -I INPUT -i docker0 -j ACCEPT");
+        try {
+            assertThat(other.eval(handshake)).isEqualTo("error");
+            assertThat(owner.eval(handshake)).isEqualTo("ok");
+        } finally {
+            BridgeNetworks.shell(host(1), "iptables -w -D INPUT -i docker0 -j ACCEPT");
+        }
+    }
+
+    /// Runs an escript in the first container that sends one message and ends.
+    ///
+    /// @param listenerMillis the timeout of its test connection to the relay's listener
+    /// @return the address that distribution has dialled, and the number of streams
+    private static String runJob(String variable, long listenerMillis) throws IOException {
+        Path script = files.resolve("job");
+        Files.writeString(
+                script,
+                """
+                #!/usr/bin/env escript
+                %%%%! -sname job%d@a1 -setcookie chaos -pa %s -epmd_module epmesh_epmd
+                main(_) ->
+                    pong = net_adm:ping(sink@b0b),
+                    {ok, {net_address, {Ip, _}, _, _, _}} = net_kernel:node_info(sink@b0b, address),
+                    io:format("~s streams=~w", [inet:ntoa(Ip), map_get(streams, epmesh:info())]),
+                    {sink, sink@b0b} ! last.
+                """
+                        .formatted(++jobs, ebin));
+        String flags =
+                "%s -epmesh times [{listener,%d},{all,%d}]"
+                        .formatted(ErlangNode.SETUP_TIME, listenerMillis, HANG_MILLIS);
+        String command =
+                "EPMESH_PEER=172.17.0.1 ERL_FLAGS='%s' %s escript %s"
+                        .formatted(flags, variable, script);
+        return container(1).run("sh", "-c", command).orFail().out();
     }
 
     @Test
@@ -274,6 +356,31 @@ final class ContainerRoutesTest {
 
         assertThat(far.reaches("paused@aaa")).isTrue();
         assertThat(far.eval("receive Down -> Down after 0 -> none end.")).isEqualTo("none");
+    }
+
+    /// The node's timeout for a stuck connection is over long before the peer is back.
+    @Test
+    void container_stoppedWhileItsPeerRestarts_deliversItsLastMessage() throws Exception {
+        ErlangNode sink = inContainer(container(2), "sink@5ee", PORT);
+        assertThat(sink.eval("register(sink, spawn(timer, sleep, [infinity])).")).isEqualTo("true");
+        String times = "[{flush_stuck,1},{all,%d}]".formatted(HANG_MILLIS);
+        ErlangNode job = inContainer(container(1), "job@5ee", PORT, "-epmesh", "times", times);
+        assertThat(job.reaches("sink@5ee")).isTrue();
+
+        peers.getFirst().kill();
+        try {
+            eventually().until(() -> job.eval("epmesh_streams_api:are_waiting().").equals("true"));
+            assertThat(job.eval("{sink, sink@5ee} ! last.")).isEqualTo("last");
+            container(1).signal("TERM", job.process());
+        } finally {
+            peers.getFirst().restart();
+            peers.getFirst().awaitHttp();
+        }
+
+        eventually()
+                .untilAsserted(() ->
+                        assertThat(sink.eval("process_info(whereis(sink), messages)."))
+                                .isEqualTo("{messages,[last]}"));
     }
 
     private static Host host(int number) {

@@ -30,7 +30,6 @@ final class PeerHandleTest {
             assertThat(handle.names()).containsExactly("a@h1", "b@h1");
 
             try (Cut cut = handle.cut("a@h1", "b@h1", Cut.Option.ONE_WAY)) {
-                assertThat(cut.remarks()).singleElement().asString().contains("noCable");
                 assertThat(cut.missed())
                         .containsExactly(new Remark(Remark.Kind.NO_CABLE, "a@h1", "b@h1"));
                 assertThat(effects(host)).containsExactly("stall", "open");

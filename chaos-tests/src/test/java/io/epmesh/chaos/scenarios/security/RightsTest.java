@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Tries each "cannot" of the table "Who can do what" in `docs/security.md`. h1 and h2 are peers
+/// Tries each "cannot" of the table "With more settings" in `docs/security.md`. h1 and h2 are peers
 /// with an operator token, h3 is a peer that gets stolen, and h4 is an outsider with another key.
 /// h2 and h4 have h1 in `register-allow`, so they treat it as a container.
 final class RightsTest {
@@ -60,9 +60,8 @@ final class RightsTest {
             Map.ofEntries(
                     on(
                             1,
-                            "change the mesh without the token, if there is one",
+                            "change the mesh without the token, even as root, if there is one",
                             RightsTest::writeWithoutToken),
-                    on(1, "register a name that is taken", RightsTest::takeName),
                     on(
                             2,
                             "use `EPMESH_VIA` if `remote-access = false`",
@@ -129,7 +128,7 @@ final class RightsTest {
         Files.setPosixFilePermissions(token, PosixFilePermissions.fromString("rw-------"));
         // Use a long `packet-timeout`, so that an idle timeout cannot be mistaken for a refusal.
         String common = "relay = all\npacket-timeout = 1h\noperator-file = " + token;
-        first = Peer.withKey(hosts.host(1), key, mesh, common, "mesh-read-allow = peers");
+        first = Peer.withKey(hosts.host(1), key, mesh, common);
         Stream.of(
                         first,
                         Peer.withKey(
@@ -169,10 +168,10 @@ final class RightsTest {
     /// The last column of the table, split at semicolons.
     static List<String> cannots() throws IOException {
         return Files.readAllLines(Peer.ROOT.resolve("docs/security.md")).stream()
-                .dropWhile(line -> !line.equals("| who | can | cannot |"))
+                .dropWhile(line -> !line.equals("| who | cannot |"))
                 .takeWhile(line -> line.startsWith("|"))
                 .skip(2)
-                .map(line -> line.replaceAll("\\[([^]]*)]\\([^)]*\\)", "$1").split("\\|", -1)[3])
+                .map(line -> line.replaceAll("\\[([^]]*)]\\([^)]*\\)", "$1").split("\\|", -1)[2])
                 .flatMap(cell -> Stream.of(cell.split(";", -1)).map(String::strip))
                 .filter(text -> !text.isEmpty())
                 .toList();
@@ -242,12 +241,6 @@ final class RightsTest {
         assertThatThrownBy(() -> session.slow("*", "*", 1, 0, 1_000)).hasMessageContaining(why);
         assertThatThrownBy(() -> session.slow("*", "*", 0, 100, 1_000)).hasMessageContaining(why);
         assertThatThrownBy(() -> session.fix("*", "*")).hasMessageContaining(why);
-    }
-
-    private static void takeName() throws IOException {
-        registered("taken", 5001);
-        assertThatThrownBy(() -> registered("taken", 5002))
-                .isInstanceOf(EpmdClient.RefusedException.class);
     }
 
     private static void forwardWhileOff() throws IOException {
@@ -376,12 +369,16 @@ final class RightsTest {
     }
 
     /// Asserts that h3 loses its cable and sessions after a key change and `forget`. Both access
-    /// settings are covered: h1 restricts readers with `mesh-read-allow`, and h2 with `epmd-allow`.
+    /// settings are covered: h1 restricts readers with the default `mesh-read-allow`, and h2 with
+    /// `epmd-allow`. A mapping that followed h3 does not keep it admitted.
     private static void stayConnected() throws Exception {
         List<MeshSession> watchers = List.of(session(h1, "", ""), session(h2, "", ""));
         for (MeshSession watcher : watchers) {
             watcher.watch(null);
         }
+        hosts.host(1)
+                .epmesh("add-node", "db@h3", "9100", "--operator-file", files + "/token")
+                .orFail();
         ServerSocket node = onH1(() -> keep(new ServerSocket(5006)));
         onH1(() -> registered("node", 5006));
         eventually()
@@ -401,6 +398,7 @@ final class RightsTest {
         for (MeshSession watcher : watchers) {
             watcher.awaitEnd();
         }
+        assertThatThrownBy(() -> session(h1, "", "")).hasMessageContaining("mesh-read-allow");
     }
 
     private static Path newKey(String name) {

@@ -10,14 +10,17 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Decides when a peer that has met nobody since its start stops waiting for others. A new peer
-/// whose `join` names another host never does: it cannot distinguish an empty mesh from a broken
-/// network. The thread `gossip-join` writes the fields; any thread may read them.
+/// whose `join` names another host usually never does: it cannot distinguish an empty mesh from a
+/// broken network. The exception is the host that `join` names first, if the other hosts answer
+/// that they have no peer. The thread `gossip-join` writes the fields; any thread may read them.
 public final class InitialDiscovery {
-    /// How long a restarted peer tries to reach the peers that it knew before.
+    /// How long a restarted peer tries to reach the peers that it knew before. The first host of
+    /// `join` waits as long for the others, whose peers may only be restarting.
     static final long REJOIN_NANOS = TimeUnit.SECONDS.toNanos(8);
 
     /// How long to wait for DNS or a shared list, where hosts that start together appear one by
@@ -27,6 +30,7 @@ public final class InitialDiscovery {
     private final List<JoinTarget> targets;
     private final Supplier<Map<JoinTarget, List<InetSocketAddress>>> answers;
     private final BooleanSupplier isKeyRefused;
+    private final Predicate<InetSocketAddress> hasNoPeer;
     private final LongSupplier nanoTime;
 
     /// Null until the file of known peers has been read.
@@ -56,11 +60,14 @@ public final class InitialDiscovery {
 
     /// @param answers the addresses of the targets that have answered
     /// @param isKeyRefused whether the mesh has answered, but has another key
+    /// @param hasNoPeer whether the host of an address has refused the last connection
     public InitialDiscovery(
             List<JoinTarget> targets,
             Supplier<Map<JoinTarget, List<InetSocketAddress>>> answers,
             BooleanSupplier isKeyRefused,
+            Predicate<InetSocketAddress> hasNoPeer,
             LongSupplier nanoTime) {
+        this.hasNoPeer = hasNoPeer;
         this.isKeyRefused = isKeyRefused;
         this.targets = targets;
         this.answers = answers;
@@ -91,11 +98,13 @@ public final class InitialDiscovery {
         return isOver;
     }
 
-    /// Whether the `join` setting leads to no other host. Remembered peers do not count. Once true,
+    /// Whether the `join` setting leads to no other peer. Remembered peers do not count. Once true,
     /// the result stays true.
     public boolean isOnlySeed() {
         Listening own = port;
-        if (!isOnlySeed && (targets.isEmpty() || (own != null && namesOnly(own)))) {
+        if (!isOnlySeed
+                && (targets.isEmpty()
+                        || (own != null && (namesOnly(own) || isInstalledFirst(own))))) {
             isOnlySeed = true;
         }
         return isOnlySeed;
@@ -127,6 +136,24 @@ public final class InitialDiscovery {
                         isComplete(target, searched)
                                 && found.containsKey(target)
                                 && found.get(target).stream().allMatch(own::isAt));
+    }
+
+    /// Whether `join` lists single hosts, this one first, and none of the others has a peer yet.
+    private boolean isInstalledFirst(Listening own) {
+        if (nanoTime.getAsLong() - own.since() < REJOIN_NANOS) {
+            return false;
+        }
+        Map<JoinTarget, List<InetSocketAddress>> found = answers.get();
+        return found.getOrDefault(targets.getFirst(), List.of()).stream().anyMatch(own::isAt)
+                && targets.stream()
+                        .allMatch(it ->
+                                it instanceof JoinTarget.Peer
+                                        && hasNoOtherPeer(found.getOrDefault(it, List.of()), own));
+    }
+
+    private boolean hasNoOtherPeer(List<InetSocketAddress> addresses, Listening own) {
+        return !addresses.isEmpty()
+                && addresses.stream().allMatch(it -> own.isAt(it) || hasNoPeer.test(it));
     }
 
     /// Whether a target's list of peers can be taken as complete after `searched` nanoseconds. That

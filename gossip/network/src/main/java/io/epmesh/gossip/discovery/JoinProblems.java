@@ -4,6 +4,8 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.network.HostPort;
+import io.epmesh.base.system.ShellLine;
+import io.epmesh.base.system.SocketError;
 import io.epmesh.gossip.transport.DialFailure;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
@@ -134,6 +136,14 @@ public final class JoinProblems {
         dials.invalidate(address);
     }
 
+    /// Whether the last dial of an address reached its host, where nothing listened.
+    boolean isRefused(InetSocketAddress address) {
+        DialFailure failure = dials.getIfPresent(address);
+        return failure != null
+                && failure.step() == DialFailure.Step.CONNECT
+                && SocketError.CONNECTION_REFUSED.isIn(failure.reason());
+    }
+
     /// Whether an address accepted the last connection, which then failed.
     public boolean failedAfterConnecting(InetSocketAddress address) {
         DialFailure failure = dials.getIfPresent(address);
@@ -222,8 +232,7 @@ public final class JoinProblems {
                             target,
                             "connected, but no answer from " + where,
                             "make sure that this is a peer's gossip port, and that mesh-name and"
-                                    + " key-file are the same there; an older peer must also be"
-                                    + " able to dial this host");
+                                    + " key-file are the same there");
         };
     }
 
@@ -235,10 +244,10 @@ public final class JoinProblems {
         return new JoinProblem(
                 "path to " + address,
                 "connections open, but large packets are lost",
-                ("try 'ping -M do -s 1472 %s'. If only large pings fail, lower this host's MTU to"
+                ("try %s. If only large pings fail, lower this host's MTU to"
                                 + " the path's, or let ICMP through; otherwise the link keeps"
                                 + " failing")
-                        .formatted(address));
+                        .formatted(ShellLine.advice("ping -M do -s 1472", address)));
     }
 
     private static void log(JoinProblem problem) {

@@ -1,5 +1,6 @@
 package io.epmesh.gossip.discovery;
 
+import io.epmesh.gossip.Network;
 import io.epmesh.gossip.transport.MeshKey;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -22,6 +23,7 @@ public final class PeerSearch implements AutoCloseable {
     /// The label under which problems are reported for addresses that no `join` target names.
     private static final String OTHER_PEERS = "peers";
 
+    private final NetworkSettings settings;
     private final AddressBook book;
     private final JoinProblems problems = new JoinProblems();
     private final Seeds seeds;
@@ -31,6 +33,9 @@ public final class PeerSearch implements AutoCloseable {
     private final LongSupplier nanoTime;
 
     private volatile List<InetSocketAddress> remembered = List.of();
+
+    /// Whether the key was replaced, and gossip has not confirmed yet that the mesh is the same.
+    private volatile boolean isKeyReplaced;
 
     private Optional<MeshKey> key = Optional.empty(); // owned by the thread gossip-join
     private long lastPeerSeenAt; // owned by the thread gossip-join
@@ -44,13 +49,18 @@ public final class PeerSearch implements AutoCloseable {
     }
 
     PeerSearch(NetworkSettings settings, Duration alone, Duration source, LongSupplier nanoTime) {
+        this.settings = settings;
         this.alone = alone;
         this.nanoTime = nanoTime;
         book = new AddressBook(settings.self(), nanoTime, new SplittableRandom());
         seeds = new Seeds(settings.join().targets(), book, problems, source);
         initial =
                 new InitialDiscovery(
-                        settings.join().targets(), seeds::answers, this::isKeyRefused, nanoTime);
+                        settings.join().targets(),
+                        seeds::answers,
+                        this::isKeyRefused,
+                        this::hasNoPeer,
+                        nanoTime);
         memory = settings.join().remembered().map(RememberedPeers::new);
     }
 
@@ -73,16 +83,60 @@ public final class PeerSearch implements AutoCloseable {
     /// Loads the peer addresses that were saved before the restart, and starts to resolve the
     /// `join` targets.
     public void start() throws InterruptedException {
-        remembered = memory.map(RememberedPeers::load).orElse(List.of());
+        List<InetSocketAddress> saved = memory.map(RememberedPeers::load).orElse(List.of());
+        remembered = memory.filter(this::hasNewKeyAndJoin).isPresent() ? List.of() : saved;
         book.remember(remembered);
         initial.remember(remembered);
         seeds.resolve();
     }
 
+    /// With a new key and a new `join`, a peer looks only where `join` says. Otherwise hosts that
+    /// move to another mesh together could meet each other first, and conclude that their own mesh
+    /// has changed its key.
+    private boolean hasNewKeyAndJoin(RememberedPeers saved) {
+        List<JoinTarget> targets = settings.join().targets();
+        try {
+            return !targets.isEmpty()
+                    && saved.hadOtherJoin(targets)
+                    && settings.key().isPresent()
+                    && saved.isReplacedBy(settings.key().get().read());
+        } catch (IOException _) {
+            return false; // the attempt to join reports it
+        }
+    }
+
+    /// Installs a key in a transport.
+    public interface KeyInstaller {
+        void install() throws IOException;
+    }
+
+    /// Changes to a key, and notifies gossip before and after the transport has it.
+    public void changeKey(MeshKey next, Network.Listener listener, KeyInstaller transport)
+            throws IOException {
+        use(next);
+        save();
+        listener.keyChanging(isKeyReplaced);
+        transport.install();
+        listener.keyChanged();
+    }
+
+    /// See [Network#keyConfirmed].
+    public void keyConfirmed() {
+        isKeyReplaced = false;
+    }
+
+    /// Whether a target of `join` leads to this peer.
+    public boolean namesThisPeer() {
+        return seeds.of(_ -> true).stream().anyMatch(initial::isSelf);
+    }
+
     /// Sets the mesh key that this peer uses from now on. The key counts as proven if the
     /// remembered peers were met with it.
-    public void use(MeshKey next) {
+    void use(MeshKey next) {
+        noteOrigin(); // the previous key may have been confirmed since the last review
+        boolean isReplaced = memory.filter(it -> it.isReplacedBy(next)).isPresent();
         key = Optional.of(next);
+        isKeyReplaced = isReplaced;
         problems.setKeyProven(memory.filter(it -> it.wereMetWith(next)).isPresent());
     }
 
@@ -101,11 +155,26 @@ public final class PeerSearch implements AutoCloseable {
             lastPeerSeenAt = nanoTime.getAsLong();
             problems.joined();
             problems.setKeyProven(true);
-            key.ifPresent(now -> memory.ifPresent(it -> it.metWith(now)));
+            if (!isKeyReplaced) { // otherwise the members may be those of the previous key
+                key.ifPresent(now -> memory.ifPresent(it -> it.metWith(now)));
+            }
         } else if (nanoTime.getAsLong() - lastPeerSeenAt > alone.toNanos()) {
             reported().forEach(problems::logDials);
         }
-        memory.ifPresent(it -> it.store(book.met()));
+        save();
+    }
+
+    /// While the key is replaced, the file goes on describing the previous mesh.
+    private void save() {
+        noteOrigin();
+        memory.ifPresent(it -> it.store(isKeyReplaced ? it.stored() : book.met()));
+    }
+
+    private void noteOrigin() {
+        if (!isKeyReplaced) {
+            key.ifPresent(
+                    now -> memory.ifPresent(it -> it.belongsTo(now, settings.join().targets())));
+        }
     }
 
     /// The addresses of the hosts that `join` names, as far as they are resolved.
@@ -163,9 +232,14 @@ public final class PeerSearch implements AutoCloseable {
                         .filter(refusing::contains)
                         .distinct()
                         .count();
-        boolean hasVote =
-                problems.isKeyProven() && seeds.of(_ -> true).stream().anyMatch(initial::isSelf);
+        boolean hasVote = problems.isKeyProven() && namesThisPeer();
         return refusals > (hasVote ? 1 : 0);
+    }
+
+    /// Whether the host of a seed has answered that nothing listens on its gossip port.
+    private boolean hasNoPeer(InetSocketAddress seed) {
+        return problems.isRefused(seed)
+                && seeds.alternativeTo(seed).filter(problems::failedAfterConnecting).isEmpty();
     }
 
     /// The addresses whose failures matter, by the label of their target.

@@ -128,7 +128,7 @@ public final class DefaultNetwork implements MeshNetwork {
         this.settings = settings;
         this.onBound = onBound;
         this.search = new PeerSearch(settings, timing.alone(), timing.source());
-        this.onKey = onKey.andThen(search::use);
+        this.onKey = onKey;
         this.book = search.book();
         this.problems = search.problems();
         this.seeds = search.seeds();
@@ -216,6 +216,16 @@ public final class DefaultNetwork implements MeshNetwork {
     }
 
     @Override
+    public boolean isSeed() {
+        return isOnlySeed() || search.namesThisPeer();
+    }
+
+    @Override
+    public void keyConfirmed() {
+        search.keyConfirmed();
+    }
+
+    @Override
     public void view(Set<PeerId> living) {
         book.view(living);
     }
@@ -277,7 +287,7 @@ public final class DefaultNetwork implements MeshNetwork {
                 joined = top;
                 listener.listening();
                 warnings.joined();
-                serve(place, channel, bottom.port(), beacons);
+                serve(place, channel, bottom.port(), beacons, listener);
             } finally {
                 joined = null;
             }
@@ -294,6 +304,7 @@ public final class DefaultNetwork implements MeshNetwork {
     private NettyTransport bind(NetworkSettings.Place place, Listener listener) throws IOException {
         keyFile = settings.key().isPresent() ? KeyFile.open(settings.key().get()) : null;
         if (keyFile != null) {
+            search.changeKey(keyFile.key(), listener, () -> {}); // no connection is open
             onKey.accept(keyFile.key());
         }
         Hello hello =
@@ -352,13 +363,15 @@ public final class DefaultNetwork implements MeshNetwork {
             NetworkSettings.Place place,
             GossipChannel channel,
             GossipPort port,
-            @Nullable Beacons beacons)
+            @Nullable Beacons beacons,
+            Listener listener)
             throws InterruptedException, IOException {
         int round = 0;
         long poll = timing.poll().toMillis();
         do {
             if (keyFile != null && keyFile.isChanged()) {
-                port.use(keyFile.key());
+                MeshKey next = keyFile.key();
+                search.changeKey(next, listener, () -> port.use(next));
                 onKey.accept(keyFile.key());
                 if (beacons != null) {
                     beacons.use(keyFile.key());

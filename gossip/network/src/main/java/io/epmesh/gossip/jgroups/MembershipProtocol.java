@@ -12,8 +12,6 @@ import org.jgroups.Event;
 import org.jgroups.Message;
 import org.jgroups.Message.Flag;
 import org.jgroups.View;
-import org.jgroups.conf.ClassConfigurator;
-import org.jgroups.protocols.TCPPING;
 import org.jgroups.stack.Protocol;
 import org.jspecify.annotations.Nullable;
 
@@ -21,9 +19,6 @@ import org.jspecify.annotations.Nullable;
 /// protocols below: messages go both ways, and its members go down as a view. Views are local, so
 /// installing one sends nothing. Messages come up on the event loop.
 final class MembershipProtocol extends Protocol {
-    /// The JGroups protocol by which peers of version 1 look for members.
-    private static final short DISCOVERY = ClassConfigurator.getProtocolId(TCPPING.class);
-
     private final AddressBook book;
     private final Network.Listener listener;
     private long views; // owned by the thread gossip-join
@@ -63,9 +58,7 @@ final class MembershipProtocol extends Protocol {
 
     private void receive(Destination sender, Message message) {
         book.learn(sender.peer(), sender.incarnation(), sender.listens());
-        if (message.getHeader(DISCOVERY) != null) {
-            listener.discoveryRequested(sender.peer());
-        } else if (message.isFlagSet(Flag.NO_RELIABILITY)
+        if (message.isFlagSet(Flag.NO_RELIABILITY)
                 && message instanceof BytesMessage
                 && message.getLength() <= DefaultNetwork.MAX_MESSAGE_BYTES
                 && message.getArray() != null) {

@@ -158,15 +158,13 @@ final class NettyTransport extends TP implements AutoCloseable {
         return neighbour;
     }
 
-    /// Whether a frame is a single message of a type that peers send. Other types are refused,
-    /// since they are not needed and some can contain nested messages. Gossip uses `BytesMessage`;
-    /// empty and object messages come from the JGroups protocols of peers of gossip version 1.
+    /// Whether a frame is a single `BytesMessage`, which is all that peers send. Other types are
+    /// refused, since some can contain nested messages.
     static boolean isExpected(byte[] frame) {
         if (frame.length < TYPE_AT + Short.BYTES || (frame[FLAGS_AT] & LIST) != 0) {
             return false;
         }
-        short type = Bits.readShort(frame, TYPE_AT);
-        return type == Message.BYTES_MSG || type == Message.EMPTY_MSG || type == Message.OBJ_MSG;
+        return Bits.readShort(frame, TYPE_AT) == Message.BYTES_MSG;
     }
 
     /// Sends to a peer by its id, since peers behind NAT may share an address. On the wire the

@@ -1,6 +1,7 @@
 package io.epmesh.gossip.jgroups;
 
 import io.epmesh.base.system.ResolvConf;
+import io.epmesh.base.system.ShellLine;
 import io.epmesh.gossip.discovery.NameServers;
 import io.epmesh.gossip.discovery.Source;
 import java.io.IOException;
@@ -89,7 +90,7 @@ final class SrvPing extends DNS_PING implements Source {
 
     @Override
     public String advice() {
-        return "give the full name, and check it with 'dig SRV %s'".formatted(dns_query);
+        return "give the full name, and check it with " + ShellLine.advice("dig SRV", dns_query);
     }
 
     static InitialDirContext context(String nameServers) throws IOException {

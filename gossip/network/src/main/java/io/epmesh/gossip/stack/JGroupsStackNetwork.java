@@ -87,7 +87,7 @@ final class JGroupsStackNetwork implements MeshNetwork {
         this.settings = settings;
         this.onBound = onBound;
         this.search = new PeerSearch(settings, ALONE, SOURCE);
-        this.onKey = onKey.andThen(search::use);
+        this.onKey = onKey;
     }
 
     @Override
@@ -136,6 +136,16 @@ final class JGroupsStackNetwork implements MeshNetwork {
     @Override
     public boolean isOnlySeed() {
         return isOnlySeed;
+    }
+
+    @Override
+    public boolean isSeed() {
+        return isOnlySeed || search.namesThisPeer();
+    }
+
+    @Override
+    public void keyConfirmed() {
+        search.keyConfirmed();
     }
 
     /// The channel, while the stack runs.
@@ -274,7 +284,7 @@ final class JGroupsStackNetwork implements MeshNetwork {
                                 ? watchSources(opened, log)
                                 : new SourceWatch(() -> canOpen(place, listener))) {
             if (key != null) {
-                use(key.key(), opened);
+                use(key.key(), opened, listener);
             }
             opened.connect(() -> {
                 bound(opened, place);
@@ -288,7 +298,7 @@ final class JGroupsStackNetwork implements MeshNetwork {
             pollsAtRouter = 0;
             do {
                 if (key != null && key.isChanged()) {
-                    use(key.key(), opened);
+                    use(key.key(), opened, listener);
                     LOG.log(Level.INFO, "gossip: the key file has changed; using the new key");
                 }
                 opened.stopDialling(search.book().gone());
@@ -370,10 +380,15 @@ final class JGroupsStackNetwork implements MeshNetwork {
         onBound.accept(binding.bound(), binding.advertised());
     }
 
-    private void use(MeshKey key, StackChannel running) throws IOException {
-        if (running.plan().hasTls()) {
-            running.sockets().use(key);
-        }
+    private void use(MeshKey key, StackChannel running, Listener listener) throws IOException {
+        search.changeKey(
+                key,
+                listener,
+                () -> {
+                    if (running.plan().hasTls()) {
+                        running.sockets().use(key);
+                    }
+                });
         onKey.accept(key);
     }
 

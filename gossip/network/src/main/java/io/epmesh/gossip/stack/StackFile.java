@@ -61,13 +61,9 @@ final class StackFile {
     /// The protocols, the transport first.
     static List<Layer> read(String name) throws StackException {
         List<Layer> layers = new ArrayList<>();
-        List<ProtocolConfiguration> protocols = parse(name, text(name));
-        List<String> names =
-                protocols.stream().map(ProtocolConfiguration::getProtocolName).toList();
-        for (ProtocolConfiguration protocol : protocols) {
+        for (ProtocolConfiguration protocol : parse(name, text(name))) {
             protocol.substituteVariables();
-            layers.add(new Layer(load(name, protocol, names), protocol));
-            FileAdvice.refuseDataSource(layers.getLast());
+            layers.add(new Layer(load(name, protocol), protocol));
         }
         if (layers.isEmpty()
                 || !layers.getFirst().is(TP.class)
@@ -85,11 +81,7 @@ final class StackFile {
                 StackSettings.SHIPPED.contains(name)
                         ? Objects.requireNonNull(StackFile.class.getResourceAsStream(name + ".xml"))
                         : Files.newInputStream(Path.of(name))) {
-            byte[] bytes = in.readNBytes(MAX_BYTES + 1);
-            if (bytes.length > MAX_BYTES) {
-                throw new IOException("larger than %d bytes".formatted(MAX_BYTES));
-            }
-            return TextFile.text(bytes);
+            return TextFile.read(in, MAX_BYTES);
         } catch (IOException e) {
             throw new StackException(
                     "cannot read %s (%s)".formatted(name, FileErrors.reason(e)),
@@ -102,14 +94,13 @@ final class StackFile {
         String advice =
                 "give it one <config> element with an element for each protocol, and put values in double quotes";
         String elements = text.replaceAll(DECLARATIONS, "");
-        FileAdvice.refuseOtherProducts(name, elements.replaceAll(COMMENTS, ""));
         // Rejects attribute values without double quotes, which JGroups would drop or assign to
         // another attribute, and files that lack the closing tag.
         if (elements.replaceAll("(?s)<!--.*?-->|=\\s*\"(?:[^\"\\\\]++|\\\\.)*+\"", "").contains("=")
                 || !elements.contains("</config")) {
             throw new StackException(name + " is not in JGroups' XML", advice);
         }
-        // Keycloak and WildFly write ${env.NAME} for a variable that JGroups calls ${NAME}.
+        // Reads ${env.NAME} as ${NAME}. JGroups would silently use the default instead.
         String standard = elements.replaceAll("(\\$\\{env\\.)(\\w+)", "$1$2,$2");
         byte[] located = locateIncludes(name, standard).getBytes(StandardCharsets.UTF_8);
         try {
@@ -155,12 +146,14 @@ final class StackFile {
                 "put it at %s, readable for the peer's user".formatted(sibling));
     }
 
-    private static Class<? extends Protocol> load(
-            String name, ProtocolConfiguration protocol, List<String> all) throws StackException {
+    private static Class<? extends Protocol> load(String name, ProtocolConfiguration protocol)
+            throws StackException {
         try {
             return protocol.loadProtocolClass(StackFile.class).asSubclass(Protocol.class);
         } catch (Exception unknown) { // JGroups declares nothing narrower
-            throw FileAdvice.unknown(name, protocol.getProtocolName(), all);
+            throw new StackException(
+                    "%s has the unknown protocol %s".formatted(name, protocol.getProtocolName()),
+                    "correct the name, or put its jars into gossip-plugins and restart the peer");
         }
     }
 }

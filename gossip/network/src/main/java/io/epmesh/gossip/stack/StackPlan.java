@@ -116,7 +116,8 @@ final class StackPlan {
         if (!AllowedProtocols.contains(transport.type())) {
             throw new StackException(
                     "the mesh's key cannot protect gossip over " + transport.name(),
-                    FileAdvice.USE_TCP + ", " + AllowedProtocols.OR_INSECURE);
+                    "set gossip-stack = tcp and name other peers in join, "
+                            + AllowedProtocols.OR_INSECURE);
         }
         // The mesh key is required. SYM_ENCRYPT cannot replace it, since it does not check
         // integrity. Nor can AUTH, since gossip is also accepted from outside JGroups' view.

@@ -7,9 +7,8 @@
 /// the heartbeat timeout plus two intervals.
 ///
 /// A peer without a cached address is reached through others. The stack's own discovery requests
-/// also go to the addresses that gossip knows, because older peers would not understand an added
-/// `TCPPING`. If a failing source blocks the start, `TCPPING` stands in under that protocol's
-/// number.
+/// also go to the addresses that gossip knows, so that no `TCPPING` has to be added. If a failing
+/// source blocks the start, `TCPPING` stands in under that protocol's number.
 @NullMarked
 package io.epmesh.gossip.stack;
 

@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
 /// called: TLS  hello  frame …  goodbye        goodbye = a frame of length 0
 /// ```
 ///
-/// The caller does not wait for the other hello. If either side speaks only version 1, the called
-/// peer sends nothing. Otherwise a goodbye is answered by a goodbye, so that no frame is lost.
+/// The caller does not wait for the other hello. A goodbye is answered by a goodbye, so that no
+/// frame is lost.
 final class Connection extends ChannelInboundHandlerAdapter {
     static final int MAX_FRAME_BYTES = 1 << 20;
 
@@ -170,8 +170,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
         return Optional.ofNullable(other);
     }
 
-    boolean isTwoWay() {
-        return other != null && other.versions().isTwoWay();
+    boolean hasHello() {
+        return other != null;
     }
 
     boolean isOpen() {
@@ -246,7 +246,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /// Counts a goodbye of either side, and closes after the last one.
     private void goodbye() {
         goodbyes++;
-        if (goodbyes >= (isTwoWay() ? 2 : 1)) {
+        if (goodbyes >= 2) {
             var _ = channel().close();
         }
     }
@@ -291,7 +291,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             waitingSince = OptionalLong.empty();
             if (message instanceof Hello hello) {
                 other = hello;
-                if (dialled == null && isTwoWay()) {
+                if (dialled == null) {
                     sendHello();
                 }
                 owner.helloReceived(this);
@@ -320,7 +320,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         } else if (event instanceof IdleStateEvent idle) {
             if (idle.state() == IdleState.ALL_IDLE) {
                 retire();
-            } else if (other != null || !isOpen()) { // a called peer of version 1 never sends
+            } else {
                 end(new IOException("it stays silent"));
             }
         }

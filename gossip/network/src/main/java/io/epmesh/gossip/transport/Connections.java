@@ -145,7 +145,7 @@ final class Connections implements Connection.Owner {
         Connection before = link.open;
         if (before != null && isWorthRedialling(link, before)) {
             link.remove(before);
-            if (!before.isTwoWay()) {
+            if (!before.hasHello()) {
                 listener.failed(address, DialFailure.SILENCE);
                 before.retire();
             }
@@ -165,7 +165,7 @@ final class Connections implements Connection.Owner {
         if (!open.hasBeenOpenFor(answerTimeout.nanos())) {
             return false;
         }
-        if (!open.isTwoWay() || open.isUnacknowledged()) {
+        if (!open.hasHello() || open.isUnacknowledged()) {
             return true;
         }
         boolean leadsHere = open.other().orElseThrow().peer().equals(hello.peer());
@@ -281,7 +281,7 @@ final class Connections implements Connection.Owner {
         }
         if (connection.dialled != null) {
             Link link = link(connection.dialled);
-            if (link.open != null && !link.open.isTwoWay()) {
+            if (link.open != null && !link.open.hasHello()) {
                 link.open.retire();
             }
             link.remove(connection);

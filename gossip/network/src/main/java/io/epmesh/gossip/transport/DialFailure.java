@@ -17,7 +17,7 @@ public record DialFailure(Step step, String reason) {
         TLS,
         /// Both sides accept the other's key.
         KEY,
-        /// The called peer answers the hello. Older peers answer only on another connection.
+        /// The called peer answers the hello.
         ANSWER
     }
 

@@ -19,7 +19,7 @@ import java.security.NoSuchAlgorithmException;
 ///
 /// These bytes never change. `lowest` and `highest` are the protocol versions that the caller
 /// speaks; 0 as the highest stands for the least. The caller is accepted if this peer speaks one of
-/// them. It speaks the least until the called peer answers, which version 1 never does.
+/// them. It speaks the least until the called peer answers.
 ///
 /// @param versions that the sender speaks
 /// @param mesh digest of the mesh name
@@ -35,12 +35,7 @@ public record Hello(Versions versions, long mesh, PeerId peer, long incarnation)
     /// A range of protocol versions, including both ends.
     public record Versions(int lowest, int highest) {
         /// The protocol versions that this release supports.
-        static final Versions OURS = new Versions(1, 2);
-
-        /// Since version 2 the called peer answers, and sends frames too.
-        boolean isTwoWay() {
-            return highest >= 2;
-        }
+        static final Versions OURS = new Versions(2, 2);
 
         boolean hasOneOf(Versions others) {
             return lowest <= others.highest && others.lowest <= highest;

@@ -106,8 +106,7 @@ public final class MeshKey {
             return Pem.read(file);
         } catch (AccessDeniedException e) {
             throw new IOException(
-                    ("%s: this user cannot read it. Give it a group of the peer's user with"
-                                    + " chgrp, and run chmod g+r on it")
+                    ("%s: this user cannot read it. Make the peer's user its owner with" + " chown")
                             .formatted(file),
                     e);
         }

@@ -3,8 +3,6 @@ package io.epmesh.gossip.transport;
 import io.epmesh.base.files.TextFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -38,16 +36,8 @@ public record Pem(List<PrivateKey> keys, List<X509Certificate> certificates) {
     /// @throws IOException from the file system, or says in one sentence what is wrong with the
     ///   content
     public static Pem read(Path file) throws IOException {
-        byte[] bytes;
-        try (InputStream in = Files.newInputStream(file)) { // a pipe has no size
-            bytes = in.readNBytes(MAX_FILE_BYTES + 1);
-        }
-        if (bytes.length > MAX_FILE_BYTES) {
-            throw new IOException(
-                    "%s: too large (expected: at most %d bytes)".formatted(file, MAX_FILE_BYTES));
-        }
         try {
-            return parse(TextFile.text(bytes), file.toString());
+            return parse(TextFile.read(file, MAX_FILE_BYTES), file.toString());
         } catch (TextFile.NotTextException e) {
             throw new IOException("%s: %s".formatted(file, e.getMessage()), e);
         }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The two-way connections, indexed by the remote peer. Owned by the event loop.
+/// The connections with both hellos, indexed by the remote peer. Owned by the event loop.
 ///
 /// Two peers that dial each other at the same time have two connections. Each peer sends on the
 /// connection on which it last received, so both settle on one connection without negotiating, and
@@ -35,7 +35,7 @@ final class TwoWayConnections {
 
     /// Makes a connection the preferred one to its peer, because data has arrived on it.
     void receivedOn(Connection connection) {
-        if (connection.isTwoWay() && connection.isOpen()) {
+        if (connection.hasHello() && connection.isOpen()) {
             List<Connection> all =
                     byPeer.computeIfAbsent(
                             remote(connection).orElseThrow(), _ -> new ArrayList<>(2));

@@ -7,24 +7,28 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class InitialDiscoveryTest {
     private static final InetSocketAddress OWN = at("240.0.0.1");
     private static final InetSocketAddress OTHER = at("240.0.0.2");
     private static final JoinTarget SEED = new JoinTarget.Peer("seed", 4370, OptionalInt.empty());
+    private static final JoinTarget SECOND = new JoinTarget.Peer("h2", 4370, OptionalInt.empty());
     private static final long DAY = Duration.ofDays(1).toNanos();
 
     private final Map<JoinTarget, List<InetSocketAddress>> answers = new HashMap<>();
+    private final Set<InetSocketAddress> refusing = new HashSet<>();
     private long now;
 
     @Test
     void noJoin_isOver_evenIfThePortDoesNotOpen() {
         InitialDiscovery search =
-                new InitialDiscovery(List.of(), () -> answers, () -> false, () -> now);
+                new InitialDiscovery(List.of(), () -> answers, () -> false, _ -> false, () -> now);
         assertThat(search.isOver()).as("it may have been in a mesh").isFalse();
         search.remember(List.of());
         assertThat(search.isOver()).isTrue();
@@ -52,6 +56,37 @@ class InitialDiscoveryTest {
     }
 
     @Test
+    void firstHostOfJoin_theOtherHasNoPeer_startsAloneAfterTheTimeOfARestart() {
+        InitialDiscovery search = listening(List.of(), SEED, SECOND);
+        answers.putAll(Map.of(SEED, List.of(at("127.0.1.1")), SECOND, List.of(OTHER)));
+        refusing.add(OTHER);
+        now += InitialDiscovery.REJOIN_NANOS - 1;
+        assertThat(search.isOver()).isFalse();
+        now++;
+        assertThat(search.isOver()).isTrue();
+        assertThat(search.isOnlySeed()).isTrue();
+    }
+
+    @Test
+    void firstHostOfJoin_theOtherIsUnresolvedOrSilent_goesOnWaiting() {
+        InitialDiscovery search = listening(List.of(), SEED, SECOND);
+        now += DAY;
+        answers.put(SEED, List.of(OWN));
+        assertThat(search.isOver()).isFalse();
+        answers.put(SECOND, List.of(OTHER));
+        assertThat(search.isOver()).isFalse();
+    }
+
+    @Test
+    void laterHostOfJoin_theFirstHasNoPeer_goesOnWaiting() {
+        InitialDiscovery search = listening(List.of(), SEED, SECOND);
+        answers.putAll(Map.of(SEED, List.of(OTHER), SECOND, List.of(OWN)));
+        refusing.add(OTHER);
+        now += DAY;
+        assertThat(search.isOver()).isFalse();
+    }
+
+    @Test
     void sharedList_thatStaysEmpty_endsTheSearch_butNotOneThatFails() {
         JoinTarget list = new JoinTarget.Directory(Path.of("/shared"));
         InitialDiscovery search = listening(List.of(), list);
@@ -75,7 +110,12 @@ class InitialDiscoveryTest {
 
     private InitialDiscovery listening(List<InetSocketAddress> remembered, JoinTarget... targets) {
         InitialDiscovery search =
-                new InitialDiscovery(List.of(targets), () -> answers, () -> false, () -> now);
+                new InitialDiscovery(
+                        List.of(targets),
+                        () -> answers,
+                        () -> false,
+                        refusing::contains,
+                        () -> now);
         search.remember(remembered);
         search.listens(OWN, OWN);
         return search;

@@ -123,6 +123,11 @@ class LargeStateTest {
         }
 
         @Override
+        public void metOtherMesh() {
+            all.completeExceptionally(new AssertionError("met another mesh"));
+        }
+
+        @Override
         public void failed(Throwable bug) {
             all.completeExceptionally(bug);
         }

@@ -50,14 +50,22 @@ class NettyTransportTest {
         assertThat(PeerAddress.read(new IpAddress("127.0.0.1", 1))).isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(shorts = {Message.BYTES_MSG, Message.EMPTY_MSG, Message.OBJ_MSG})
-    void frame_ofOurStack_isExpected(short type) {
-        assertThat(NettyTransport.isExpected(frame(0, type))).isTrue();
+    @Test
+    void frame_ofOurStack_isExpected() {
+        assertThat(NettyTransport.isExpected(frame(0, Message.BYTES_MSG))).isTrue();
     }
 
     @ParameterizedTest
-    @ValueSource(shorts = {Message.COMPOSITE_MSG, Message.FRAG_MSG, Message.NIO_MSG, 32, -1})
+    @ValueSource(
+            shorts = {
+                Message.EMPTY_MSG,
+                Message.OBJ_MSG,
+                Message.COMPOSITE_MSG,
+                Message.FRAG_MSG,
+                Message.NIO_MSG,
+                32,
+                -1
+            })
     void frame_ofAnotherKind_isRefused(short type) {
         assertThat(NettyTransport.isExpected(frame(0, type))).isFalse();
     }
@@ -82,7 +90,7 @@ class NettyTransportTest {
                                 new ManualIoThread());
                 Socket socket = new Socket(peer.address().getAddress(), peer.address().getPort())) {
             DataOutputStream out = new DataOutputStream(socket.getOutputStream());
-            out.write(HexFormat.of().parseHex("45504d4701010000"));
+            out.write(HexFormat.of().parseHex("45504d4702020000"));
             out.writeLong(Hello.mesh("test"));
             out.write(new byte[24]);
             for (int ahead : List.of(2, -1, 0, 1)) {

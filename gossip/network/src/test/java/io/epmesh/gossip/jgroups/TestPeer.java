@@ -251,9 +251,6 @@ final class TestPeer implements Network.Listener, AutoCloseable {
     }
 
     @Override
-    public void discoveryRequested(PeerId peer) {}
-
-    @Override
     public void connecting(PeerId peer) {}
 
     @Override

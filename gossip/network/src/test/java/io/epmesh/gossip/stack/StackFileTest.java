@@ -22,17 +22,11 @@ class StackFileTest {
             delimiter = '|',
             textBlock =
                     """
-                    <infinispan><cache-container/></infinispan>                | gossip-stack = tcp
-                    <infinispan><stack name="a"/></infinispan>                 | without stack.combine
-                    <infinispan><stack-file path="a.xml"/></infinispan>        | names, a.xml
-                    <server xmlns="urn:jboss:domain:20.0"><configs></configs>  | jgroups subsystem
-                    <config><FD/><pbcast.FLUSH/></config>    | FD with <FD_ALL3/>, remove pbcast.FLUSH
-                    <config><FD/><FD_ALL3/></config>                           | remove FD
-                    <config><S3_PING/></config>                                | with aws.S3_PING
-                    <config><JDBC_PING2 datasource_jndi_name="a"/></config>    | connection_url
-                    <config><include file="absent.xml"/></config>              | /absent.xml, readable
+                    <infinispan><cache-container/></infinispan>  | one <config> element
+                    <config><FD/><pbcast.FLUSH/></config>        | correct the name
+                    <config><include file="absent.xml"/></config> | /absent.xml, readable
                     """)
-    void read_fileForAnotherProgram_namesTheNextStep(String text, String advice) {
+    void read_unusableFile_namesTheNextStep(String text, String advice) {
         assertThatThrownBy(() -> read(text))
                 .satisfies(
                         it -> assertThat(StackException.explain("", it).advice()).contains(advice));
@@ -42,7 +36,7 @@ class StackFileTest {
     void include_existsNextToTheFileAndInTheJar_prefersTheLocalFile() throws IOException {
         String stack =
                 """
-                <config><!-- <infinispan> <include file="absent.xml"/> -->
+                <config><!-- <include file="absent.xml"/> -->
                 <include port_range="3" file="${unset:tcp-default.xml}"/><TCPPING/><pbcast.GMS/></config>
                 """;
         assertThat(read(stack).getFirst().attributes()).containsEntry("bind_port", "7800");
@@ -55,7 +49,7 @@ class StackFileTest {
     }
 
     @Test
-    void variable_asKeycloakWritesIt_comesFromTheEnvironment() throws IOException {
+    void variable_withEnvPrefix_comesFromTheEnvironment() throws IOException {
         String stack =
                 "<config><TCP a=\"${env.PATH:x}\" b=\"${env.UNSET:y}\"/><TCPPING/><pbcast.GMS/></config>";
         assertThat(read(stack).getFirst().attributes())

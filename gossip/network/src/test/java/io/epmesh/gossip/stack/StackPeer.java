@@ -93,9 +93,6 @@ final class StackPeer implements Network.Listener, AutoCloseable {
     public void listening() {}
 
     @Override
-    public void discoveryRequested(PeerId peer) {}
-
-    @Override
     public void connecting(PeerId peer) {}
 
     @Override

@@ -32,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 class GossipPortTest {
     private static final long MESH = Hello.mesh("test");
     private static final Hello CALLER = new Hello(MESH, new PeerId(2, 2), 7);
-    private static final Hello OLDER = new Hello(new Hello.Versions(1, 1), MESH, CALLER.peer(), 7);
     private static final PeerId CALLED = new PeerId(1, 1);
 
     private final PortEvents events = new PortEvents();
@@ -102,22 +101,6 @@ class GossipPortTest {
         }
     }
 
-    /// Version 1 closes a connection on which anything comes back.
-    @Test
-    void caller_ofVersionOne_getsNothingAndIsDialled() throws Exception {
-        PortEvents heard = new PortEvents();
-        try (GossipPort its = open(CALLER, Optional.empty(), heard, new ManualIoThread());
-                Socket socket = connect()) {
-            socket.getOutputStream().write(hello(OLDER));
-            socket.getOutputStream().write(new byte[] {0, 0, 0, 1, 'q'});
-            assertThat(events.next()).isEqualTo("received q");
-            port.send(new Destination(CALLER.peer(), 7, its.address()), new byte[] {'r'});
-            assertThat(heard.next()).isEqualTo("received r");
-            socket.getOutputStream().write(new byte[4]);
-            assertEnds(socket);
-        }
-    }
-
     /// With a separate limit for each connection, a few slow readers would fill the heap.
     @Test
     void bulk_forManySlowReaders_hasOneLimit_andLetsProbesPass() throws Exception {
@@ -167,9 +150,10 @@ class GossipPortTest {
             try (Socket socket =
                     new Socket(other.address().getAddress(), other.address().getPort())) {
                 socket.setSoTimeout(Waits.HANG_MILLIS);
-                socket.getOutputStream().write(hello(OLDER));
+                socket.getOutputStream().write(hello(CALLER));
                 socket.getOutputStream().write(new byte[] {0, 0, 0, 1, 'b'});
                 assertThat(heard.next()).isEqualTo("received b");
+                socket.getInputStream().skipNBytes(Hello.LENGTH);
                 other.close();
                 assertThat(socket.getInputStream().read()).isEqualTo(-1);
             }
@@ -179,7 +163,7 @@ class GossipPortTest {
     @Test
     void connection_closedWithoutGoodbye_isReportedAtOnce() throws Exception {
         try (Socket socket = connect()) {
-            socket.getOutputStream().write(hello(OLDER));
+            socket.getOutputStream().write(hello(CALLER));
             socket.getOutputStream().write(new byte[] {0, 0, 0, 1, 'b'});
             assertThat(events.next()).isEqualTo("received b");
         }
@@ -305,14 +289,15 @@ class GossipPortTest {
             assertThat(events.next()).isEqualTo("refused");
             assertThat(warnings.lines())
                     .containsExactly(
-                            "gossip: 127.0.0.1 speaks versions 3..7 (expected: one of 1..2)");
+                            "gossip: 127.0.0.1 speaks versions 3..7 (expected: one of 2..2)");
         }
     }
 
     @Test
     void oversizeFrame_length_closesTheConnection() throws Exception {
         try (Socket socket = connect()) {
-            socket.getOutputStream().write(hello(OLDER));
+            socket.getOutputStream().write(hello(CALLER));
+            socket.getInputStream().skipNBytes(Hello.LENGTH);
             ByteBuf length = Unpooled.copyInt(Connection.MAX_FRAME_BYTES + 1);
             socket.getOutputStream().write(ByteBufUtil.getBytes(length));
             assertEnds(socket);

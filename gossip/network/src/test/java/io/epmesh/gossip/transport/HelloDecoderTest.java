@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class HelloDecoderTest {
     private static final Hello HELLO = new Hello(Hello.mesh("epmesh"), new PeerId(1, -2), 3);
     private static final String BYTES =
-            "45504d4701020000" // magic, lowest and highest version, reserved
+            "45504d4702020000" // magic, lowest and highest version, reserved
                     + "9c7ea1e42bfbe25a" // mesh
                     + "0000000000000001fffffffffffffffe" // peer
                     + "0000000000000003"; // incarnation
@@ -51,10 +51,11 @@ class HelloDecoderTest {
         assertThat(channel.finish()).isFalse();
     }
 
-    /// Peers of release 0.1 send 0 as their highest version.
+    /// The first builds send 0 as their highest version.
     @Test
-    void decode_withoutHighestVersion_usesTheLowest() {
-        assertThat(decoded(1, 0).versions()).isEqualTo(new Hello.Versions(1, 1));
+    void decode_versionOne_isRefusedWithBothRanges() {
+        assertThatThrownBy(() -> decoded(1, 0))
+                .hasMessage("speaks versions 1..1 (expected: one of 2..2)");
     }
 
     @Test
@@ -66,7 +67,7 @@ class HelloDecoderTest {
     void decode_noCommonVersion_throwsNamingBoth() {
         assertThatThrownBy(() -> decoded(3, 9))
                 .isInstanceOf(ForeignVersionException.class)
-                .hasMessage("speaks versions 3..9 (expected: one of 1..2)");
+                .hasMessage("speaks versions 3..9 (expected: one of 2..2)");
         assertThatThrownBy(() -> decoded(0, 0)).isInstanceOf(ForeignVersionException.class);
     }
 

@@ -127,7 +127,7 @@ public final class Mappings {
         return byKey.size();
     }
 
-    int writerCount() {
+    public int writerCount() {
         return writers.size();
     }
 

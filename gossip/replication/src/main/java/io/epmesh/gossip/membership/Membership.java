@@ -2,6 +2,7 @@ package io.epmesh.gossip.membership;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.epmesh.base.network.RoundTrip;
 import io.epmesh.gossip.Digest;
 import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.MembershipStatistics;
@@ -49,6 +50,7 @@ public final class Membership {
     private final Payload payload;
     private final RandomGenerator random;
     private final Health health;
+    private final RoundTripMeter roundTrips;
     private final Neighbours neighbours;
     private final Broadcast broadcast;
     private final Probes probes;
@@ -64,6 +66,7 @@ public final class Membership {
     private long enteredAt;
     private long cycleStartedAt;
     private long tickedAt;
+    private long informedAt;
     private long suspicionCount;
     private long refutationCount;
 
@@ -88,6 +91,7 @@ public final class Membership {
         this.payload = payload;
         this.random = random;
         this.health = new Health(now);
+        this.roundTrips = new RoundTripMeter(members);
         this.neighbours = new Neighbours(members, random);
         this.broadcast = new Broadcast(neighbours, outbox);
         this.probes = new Probes(members, neighbours, health, outbox);
@@ -98,6 +102,7 @@ public final class Membership {
         this.stalledAt = now - CYCLE_NANOS;
         this.enteredAt = now;
         this.cycleStartedAt = now;
+        this.informedAt = now;
         this.tickedAt = now - BATCH_NANOS;
         members.listen(this::changed);
     }
@@ -110,6 +115,10 @@ public final class Membership {
         return neighbours;
     }
 
+    public RoundTripMeter roundTrips() {
+        return roundTrips;
+    }
+
     public Broadcast broadcast() {
         return broadcast;
     }
@@ -120,7 +129,7 @@ public final class Membership {
 
     /// Increments this peer's heartbeat, unless it is later than `known` already. Returns whether
     /// it was incremented.
-    public boolean raiseHeartbeatAbove(Heartbeat known) {
+    private boolean raiseHeartbeatAbove(Heartbeat known) {
         if (heartbeat.isAfter(known)) {
             return false;
         }
@@ -228,12 +237,16 @@ public final class Membership {
         neighbours.setDependent(sender, probe.filter(Probe::relies).isPresent());
         if (summary.answerWanted()) {
             schedule.exchanged(sender, health.clock(now));
+            probe.filter(it -> !it.seeks())
+                    .ifPresent(it -> roundTrips.reported(sender, it.roundTrip(), now));
             var echo =
                     probe.map(
                             it -> new Probe(it.number(), neighbours.reliesOn(sender), it.seeks()));
             outbox.send(sender, new Summary(false, payload.digest(), echo));
         } else if (probe.isPresent()) {
-            health.measured(health.clock(now) - probe.get().number());
+            long roundTrip = health.clock(now) - probe.get().number();
+            health.measured(roundTrip);
+            roundTrips.measured(sender, roundTrip, now);
             if (probe.get().seeks()) {
                 neighbours.enteredThrough(sender);
                 enteredAt = now;
@@ -268,8 +281,12 @@ public final class Membership {
 
     /// Requests a peer's digest, without a timeout.
     public void requestDigest(PeerId id, long now) {
-        outbox.send(
-                id, digestRequest(new Probe(health.clock(now), neighbours.reliesOn(id), false)));
+        requestDigest(id, roundTrips.toReport(id), now);
+    }
+
+    private void requestDigest(PeerId id, RoundTrip reported, long now) {
+        Probe probe = new Probe(health.clock(now), neighbours.reliesOn(id), false, reported);
+        outbox.send(id, digestRequest(probe));
     }
 
     /// Requests a digest at addresses where no member is up. That finds the mesh, and heals
@@ -332,6 +349,11 @@ public final class Membership {
         health.resumed(due, now);
         schedule.next(health.clock(now)).ifPresent(id -> probe(id, now));
         probes.tick(now);
+        // A busy mesh looks slow too, and each report costs a connection.
+        if (now - informedAt >= PERIOD_NANOS && now - enteredAt >= CYCLE_NANOS) {
+            informedAt = now;
+            roundTrips.informNext(neighbours.all(), (id, it) -> requestDigest(id, it, now));
+        }
         repeat(suspicions.tick(now));
         if (now - enteredAt >= CYCLE_NANOS) {
             neighbours.settled();
@@ -339,6 +361,7 @@ public final class Membership {
         if (now - cycleStartedAt >= CYCLE_NANOS) {
             cycleStartedAt = now;
             members.reap(now);
+            roundTrips.prune();
             neighbours.sample(1, neighbours.unreachable()).forEach(id -> retry(id, now));
         }
         broadcast.flushReports(id -> payload.memberSummary(id, now));

@@ -30,10 +30,6 @@ public final class Neighbours {
     /// mesh.
     private final Set<PeerId> dependents = new HashSet<>();
 
-    /// Members that forward no broadcasts (peers of protocol version 1). They are always
-    /// neighbours, and have no position on the rings.
-    private final Set<PeerId> passive = new TreeSet<>();
-
     /// The last members that answered this peer's search for the mesh.
     private final LinkedHashSet<PeerId> entryPoints = new LinkedHashSet<>();
 
@@ -44,7 +40,6 @@ public final class Neighbours {
     /// The cached selection of neighbours. Null after a change of the rings or of the fields above.
     private @Nullable Choice choice;
 
-    /// @param rings without the passive members
     /// @param adjacent the members next to this peer on the rings, reachable or not
     /// @param reliedOn the neighbours that are substitutes or entry points
     /// @param fanOut the neighbours that get a broadcast
@@ -83,10 +78,6 @@ public final class Neighbours {
         return Collections.unmodifiableSet(unreachable);
     }
 
-    public Set<PeerId> passive() {
-        return Collections.unmodifiableSet(passive);
-    }
-
     void setUnreachable(PeerId id, boolean is) {
         set(unreachable, id, is);
     }
@@ -101,10 +92,6 @@ public final class Neighbours {
 
     void setDependent(PeerId id, boolean is) {
         set(dependents, id, is);
-    }
-
-    public void setPassive(PeerId id, boolean is) {
-        set(passive, id, is);
     }
 
     private void set(Set<PeerId> set, PeerId id, boolean isIn) {
@@ -131,7 +118,6 @@ public final class Neighbours {
     /// Discards what is known about reaching a member, after it came up, went down, restarted or
     /// was removed from the table.
     void reset(PeerId id) {
-        passive.retainAll(members.table().keySet());
         unreachable.remove(id);
         dependents.remove(id);
         choice = null;
@@ -146,15 +132,14 @@ public final class Neighbours {
 
     private Choice choose() {
         PeerId self = members.self();
-        Rings rings = members.rings().minus(passive);
+        Rings rings = members.rings();
         Set<PeerId> adjacent = rings.adjacent(self);
         Set<PeerId> reliedOn =
                 Collections.disjoint(adjacent, unreachable)
                         ? usable(List.of(isEntering ? entryPoints : Set.of()))
                         : usable(List.of(entryPoints, rings.minus(unreachable).adjacent(self)));
         Set<PeerId> fanOut = usable(List.of(rings.linked(self), reliedOn, dependents));
-        return new Choice(
-                rings, adjacent, reliedOn, usable(List.of(adjacent, fanOut, passive)), fanOut);
+        return new Choice(rings, adjacent, reliedOn, usable(List.of(adjacent, fanOut)), fanOut);
     }
 
     private Set<PeerId> usable(List<Set<PeerId>> sets) {

@@ -6,7 +6,9 @@ import io.epmesh.gossip.entries.Owner;
 import io.epmesh.gossip.entries.Owners;
 import io.epmesh.gossip.mappings.MappingReplica;
 import io.epmesh.gossip.membership.MemberState;
+import io.epmesh.gossip.membership.Membership;
 import io.epmesh.gossip.membership.Neighbours;
+import io.epmesh.gossip.membership.RoundTripMeter;
 import io.epmesh.gossip.wire.Message.Summary;
 import io.epmesh.gossip.wire.Message.VersionVectorEntry;
 import java.util.ArrayDeque;
@@ -45,7 +47,12 @@ public final class Barrier {
     /// A poll costs each member some messages, so a larger mesh asks only the neighbours.
     private static final int MAX_POLLED = 32;
 
+    /// How long a request waits for a member on a fast link.
     private static final long WAIT_NANOS = 1_000_000_000L;
+
+    /// One round trip for a member's fingerprint, and one for the writes that this peer lacks.
+    private static final int ROUND_TRIPS = 2;
+
     private static final long RETRY_NANOS = 200_000_000L;
 
     /// After a request has timed out on a member, other requests do not wait for that member during
@@ -63,6 +70,7 @@ public final class Barrier {
 
     private final Owners owners;
     private final Neighbours neighbours;
+    private final RoundTripMeter roundTrips;
     private final MappingReplica mappings;
     private final Polls polls;
     private final ObjLongConsumer<PeerId> askDirectly;
@@ -110,13 +118,14 @@ public final class Barrier {
     /// @param askDirectly asks one member for its fingerprint, at the given time
     Barrier(
             Owners owners,
-            Neighbours neighbours,
+            Membership membership,
             MappingReplica mappings,
             Polls polls,
             ObjLongConsumer<PeerId> askDirectly,
             long now) {
         this.owners = owners;
-        this.neighbours = neighbours;
+        this.neighbours = membership.neighbours();
+        this.roundTrips = membership.roundTrips();
         this.mappings = mappings;
         this.polls = polls;
         this.askDirectly = askDirectly;
@@ -125,7 +134,8 @@ public final class Barrier {
         this.firstDeadline = now;
     }
 
-    /// Holds a request for up to a second, or three just after the start.
+    /// Holds a request for up to a second, or three just after the start. It waits longer for a
+    /// member on a slow link.
     ///
     /// @param expectsOthers whether peers that are not members yet should appear soon
     /// @param result gets the members whose writes this peer may lack, the dead ones included;
@@ -156,7 +166,7 @@ public final class Barrier {
             polls.send(now, members);
         }
         members.stream()
-                .filter(it -> isRetry || !isSmall() || neighbours.passive().contains(it))
+                .filter(it -> isRetry || !isSmall())
                 .filter(it -> !neighbours.unreachable().contains(it))
                 .forEach(it -> askDirectly.accept(it, now));
     }
@@ -165,13 +175,11 @@ public final class Barrier {
         return waiting.isEmpty() ? Long.MAX_VALUE : AntiEntropy.SOON_NANOS;
     }
 
-    /// Records a member's fingerprint. Peers of protocol version 1 may not echo the request's
-    /// nonce, so any digest from them counts as an answer.
+    /// Records a member's fingerprint.
     void answered(PeerId member, Summary theirs, long now) {
         Progress it = progress.get(member);
         long requestedAt = theirs.nonce().orElse(askedAt);
-        boolean isAnswer = theirs.nonce().isPresent() || neighbours.passive().contains(member);
-        if (it != null && isAnswer && now - requestedAt >= 0) {
+        if (it != null && theirs.nonce().isPresent() && now - requestedAt >= 0) {
             it.overdueUntil = now;
             if (!waiting.isEmpty()) {
                 it.answers.merge(theirs.digest().mappings(), requestedAt, Barrier::later);
@@ -233,8 +241,13 @@ public final class Barrier {
         if (isStarting && request.expectsOthers().getAsBoolean()) {
             return true;
         }
-        return (isStarting || now - request.at() < WAIT_NANOS)
-                && unconfirmed(request).stream().anyMatch(it -> now - of(it).overdueUntil >= 0);
+        return unconfirmed(request).stream()
+                .filter(it -> isStarting || now - request.at() < waitNanos(it))
+                .anyMatch(it -> now - of(it).overdueUntil >= 0);
+    }
+
+    private long waitNanos(PeerId member) {
+        return WAIT_NANOS + roundTrips.estimates().to(member).extraNanos(ROUND_TRIPS);
     }
 
     private void complete(Request request, long now) {

@@ -33,17 +33,14 @@ final class MemberSummaryMerger {
     private final Owners owners;
     private final Members members;
     private final Membership membership;
-    private final VersionOne versionOne;
     private final Outbox outbox;
     private boolean identityTaken;
     private boolean wasForgotten;
 
-    MemberSummaryMerger(
-            Owners owners, Membership membership, VersionOne versionOne, Outbox outbox) {
+    MemberSummaryMerger(Owners owners, Membership membership, Outbox outbox) {
         this.owners = owners;
         this.members = owners.members();
         this.membership = membership;
-        this.versionOne = versionOne;
         this.outbox = outbox;
     }
 
@@ -77,7 +74,6 @@ final class MemberSummaryMerger {
         }
         boolean wasLiving = owner.isLiving();
         owners.announce(sender, header.stateVersion());
-        versionOne.heard(header);
         membership.heard(sender, header.heartbeat(), now);
         if (!wasLiving && owner.isLiving()) {
             membership.requestDigest(sender, now); // it may have been in another partition
@@ -105,7 +101,7 @@ final class MemberSummaryMerger {
         } else if (members.admit(
                 memberSummary.owner(), claim(memberSummary), memberSummary.heardAt(now), now)) {
             owners.announce(memberSummary.owner(), memberSummary.announced());
-            membership.reported(reporter.sender(), versionOne.read(reporter, memberSummary), now);
+            membership.reported(reporter.sender(), memberSummary, now);
         }
     }
 
@@ -137,8 +133,7 @@ final class MemberSummaryMerger {
 
     MemberSummary of(Owner owner, long now) {
         Member member = members.find(owner.id()).orElseThrow();
-        return versionOne.write(
-                owner.memberSummary(membership.marks(member, now), member.age(now)));
+        return owner.memberSummary(membership.marks(member, now), member.age(now));
     }
 
     /// The summaries of all owners whose entries are known, this peer's own first.

@@ -8,6 +8,7 @@ import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.MembershipStatistics;
 import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.RoundTrips;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.gossip.entries.OwnEntries;
 import io.epmesh.gossip.entries.Owner;
@@ -76,7 +77,6 @@ public final class Replica {
     private final Outbox outbox;
     private final Membership membership;
     private final Broadcast broadcast;
-    private final VersionOne versionOne;
     private final CatchUp catchUp;
     private final MemberSummaryMerger summaries;
     private final MappingReplica mappings;
@@ -85,6 +85,7 @@ public final class Replica {
     private final Writes writes;
     private final Orphans orphans;
     private final Counters counters = new Counters();
+    private final SameMeshCheck sameMesh;
     private long tickAt;
 
     /// Creates a peer that knows no others yet.
@@ -111,7 +112,7 @@ public final class Replica {
         this.own = owners.own();
         this.publisher = owners.publisher();
         this.owners = owners;
-        this.outbox = new Outbox(parts, this::header, this::acceptsBundles);
+        this.outbox = new Outbox(parts, this::header);
         this.membership =
                 new Membership(
                         owners.members(),
@@ -121,9 +122,8 @@ public final class Replica {
                         random,
                         now);
         this.broadcast = membership.broadcast();
-        this.catchUp = new CatchUp(owners);
-        this.versionOne = new VersionOne(owners.members(), membership, outbox, now);
-        this.summaries = new MemberSummaryMerger(owners, membership, versionOne, outbox);
+        this.catchUp = new CatchUp(owners, membership.roundTrips());
+        this.summaries = new MemberSummaryMerger(owners, membership, outbox);
         this.mappings = new MappingReplica(restored, publisher.mappingsChanged());
         this.antiEntropy =
                 new AntiEntropy(owners, mappings, membership, summaries, outbox, random, now);
@@ -133,6 +133,7 @@ public final class Replica {
         this.writes = new Writes(random);
         this.orphans = new Orphans(owners, summaries, this::announce, random);
         this.tickAt = now;
+        this.sameMesh = new SameMeshCheck(this::header, mappings, antiEntropy, outbox);
 
         publisher.mappingsChanged().addAll(restored.byKey().keySet());
         publisher.ownerChanged(own.view(self));
@@ -229,15 +230,6 @@ public final class Replica {
         orphans.publishVerification(peer, seen, checkResults);
     }
 
-    /// Handles a JGroups discovery request, which is how peers of protocol version 1 look for the
-    /// mesh.
-    public void discoveryRequested(PeerId peer, long now) {
-        membership.wake(now);
-        if (owners.find(peer).filter(Owner::isLiving).isEmpty()) {
-            membership.requestDigest(peer, now);
-        }
-    }
-
     /// The network listens, for the first time or at a new address. What this peer sent just before
     /// is lost.
     public void listening() {
@@ -272,11 +264,20 @@ public final class Replica {
         return statusQueries;
     }
 
+    public SameMeshCheck sameMeshCheck() {
+        return sameMesh;
+    }
+
     /// When each member was last heard; see [Member#silentSince]. The result does not change, and
     /// any thread may read it.
     public Function<PeerId, Optional<Long>> heardAt() {
         Map<PeerId, Member> table = owners.members().table();
         return id -> Optional.ofNullable(table.get(id)).map(Member::silentSince);
+    }
+
+    /// The measured round trips. The result does not change, and any thread may read it.
+    public RoundTrips roundTrips() {
+        return membership.roundTrips().estimates();
     }
 
     /// The digest of all replicated state.
@@ -313,7 +314,6 @@ public final class Replica {
     /// @param due what [#nextTick] returned; long before `now` if this process was paused
     public void tick(long due, long now) {
         membership.tick(due, now);
-        versionOne.tick(now);
         parts.expire(now);
         antiEntropy.tick(now);
         statusQueries.tick(now);
@@ -324,7 +324,7 @@ public final class Replica {
     public long nextTick(long now) {
         long in =
                 Math.min(
-                        Math.min(membership.nextTickIn(now), versionOne.nextTickIn(now)),
+                        membership.nextTickIn(now),
                         Math.min(antiEntropy.nextTickIn(now), statusQueries.nextTickIn(now)));
         // A tick that is due soon is not postponed. Otherwise a steady stream of messages would
         // delay it forever.
@@ -340,7 +340,9 @@ public final class Replica {
         try {
             Envelope envelope = MessageCodec.decode(bytes);
             if (envelope.message() instanceof Part part) {
-                summaries.read(envelope.header(), now);
+                if (sameMesh.admits(envelope.header().sender())) {
+                    summaries.read(envelope.header(), now);
+                }
                 Optional<byte[]> whole = parts.collect(envelope.header(), part, now);
                 if (whole.isPresent()) {
                     take(MessageCodec.decode(whole.get()), now);
@@ -356,7 +358,8 @@ public final class Replica {
     private void take(Envelope envelope, long now) {
         Header header = envelope.header();
         PeerId sender = header.sender();
-        if (!summaries.read(header, now)) {
+        sameMesh.heard(header, envelope.message(), now);
+        if (!sameMesh.admits(sender) || !summaries.read(header, now)) {
             return;
         }
         take(header, envelope.message(), now);
@@ -496,14 +499,9 @@ public final class Replica {
         return summaries.header();
     }
 
-    private boolean acceptsBundles(PeerId peer) {
-        return versionOne.acceptsBundles(peer);
-    }
-
     /// Broadcasts an update that originates at this peer.
     private void announce(Message update) {
         broadcast.spread(new BroadcastUpdate(self, update), self);
-        versionOne.send(update);
     }
 
     private final class Payload implements Membership.Payload {

@@ -13,11 +13,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 
 /// Collects the answers to one [StatusQueryProtocol]. Owned by the gossip thread.
 final class StatusAnswers {
     private final Digest ownDigest;
     private final Vitals ownVitals;
+    private final ToLongFunction<PeerId> timeoutNanos;
     private final long startedAt;
     private final Map<PeerId, Answer> answers = new HashMap<>();
 
@@ -36,9 +38,11 @@ final class StatusAnswers {
         }
     }
 
-    StatusAnswers(Digest ownDigest, Vitals ownVitals, long now) {
+    StatusAnswers(
+            Digest ownDigest, Vitals ownVitals, ToLongFunction<PeerId> timeoutNanos, long now) {
         this.ownDigest = ownDigest;
         this.ownVitals = ownVitals;
+        this.timeoutNanos = timeoutNanos;
         this.startedAt = now;
     }
 
@@ -53,22 +57,23 @@ final class StatusAnswers {
     void addDirect(PeerId peer, Summary theirs, long now) {
         Answer answer = of(peer);
         if (!answer.isDirect) {
-            answer.isDirect = add(answer, theirs, now);
+            answer.isDirect = add(peer, theirs, now);
         }
     }
 
     void addPolled(PeerId peer, Summary theirs, long now) {
         if (!hasVitals(peer)) {
-            add(of(peer), theirs, now);
+            add(peer, theirs, now);
         }
     }
 
     /// Records a summary. Returns whether it answers this query, and arrived in time.
-    private boolean add(Answer answer, Summary theirs, long now) {
+    private boolean add(PeerId peer, Summary theirs, long now) {
+        Answer answer = of(peer);
         long askedAt = theirs.nonce().orElse(now);
         long took = now - askedAt;
         boolean isCurrent =
-                askedAt - startedAt >= 0 && took >= 0 && took <= StatusQueryProtocol.TIMEOUT_NANOS;
+                askedAt - startedAt >= 0 && took >= 0 && took <= timeoutNanos.applyAsLong(peer);
         Optional<PeerReport.Measurement> measured =
                 theirs.vitals().filter(_ -> isCurrent).map(vitals -> measure(vitals, took, now));
         if (measured.isPresent() || answer.measured.isEmpty()) {
@@ -123,12 +128,6 @@ final class StatusAnswers {
         Optional<Digest> digest = of(peer).digest;
         return !digest.equals(Optional.of(ownDigest))
                 && others.stream().noneMatch(other -> of(other).digest.equals(digest));
-    }
-
-    List<PeerId> withDigestOnly() {
-        return List.copyOf(answers.keySet()).stream()
-                .filter(peer -> has(peer) && !hasVitals(peer))
-                .toList();
     }
 
     /// The status of each peer; empty for a peer that did not answer. If a peer has sent no pull,

@@ -9,6 +9,7 @@ import io.epmesh.gossip.entries.Owners;
 import io.epmesh.gossip.mappings.MappingReplica;
 import io.epmesh.gossip.membership.Membership;
 import io.epmesh.gossip.membership.Neighbours;
+import io.epmesh.gossip.membership.RoundTripMeter;
 import io.epmesh.gossip.status.Difference;
 import io.epmesh.gossip.status.PeerReport;
 import io.epmesh.gossip.status.Reach;
@@ -47,9 +48,12 @@ import java.util.function.Supplier;
 /// polls at most, and asks at most [#DETAIL_REQUESTS] + [#RETRY_REQUESTS] other peers directly.
 /// Queries run independently of each other, so the caller must limit their rate.
 public final class StatusQueryProtocol {
-    /// How long a query waits for answers. It allows for the wait before the retry, plus a round
-    /// trip of a second.
+    /// How long a query waits for the answer of a peer on a fast link. It allows for the wait
+    /// before the retry, plus a round trip of a second that was not measured yet.
     public static final long TIMEOUT_NANOS = 1_500_000_000L;
+
+    /// One round trip for a poll, and one for the direct request that may follow its answer.
+    private static final int ROUND_TRIPS = 2;
 
     /// After this time, peers that have not answered are asked again by the other method:
     /// neighbours by a poll, other peers directly.
@@ -67,6 +71,7 @@ public final class StatusQueryProtocol {
     private final PeerId self;
     private final Owners owners;
     private final Neighbours neighbours;
+    private final RoundTripMeter roundTrips;
     private final Polls polls;
     private final Barrier barrier;
     private final MappingReplica mappings;
@@ -74,10 +79,6 @@ public final class StatusQueryProtocol {
     private final Outbox outbox;
     private final Supplier<Vitals> vitals;
     private final List<Round> rounds = new ArrayList<>();
-
-    /// Peers of earlier releases, which answer with only a digest. Queries do not wait for their
-    /// vitals or pulls.
-    private final Set<PeerId> digestOnly = new HashSet<>();
 
     StatusQueryProtocol(
             Owners owners,
@@ -90,6 +91,7 @@ public final class StatusQueryProtocol {
         this.self = owners.self();
         this.owners = owners;
         this.neighbours = membership.neighbours();
+        this.roundTrips = membership.roundTrips();
         this.polls = new Polls(self, membership.broadcast(), outbox);
         this.mappings = mappings;
         this.antiEntropy = antiEntropy;
@@ -98,7 +100,7 @@ public final class StatusQueryProtocol {
         this.barrier =
                 new Barrier(
                         owners,
-                        neighbours,
+                        membership,
                         mappings,
                         polls,
                         (peer, at) -> outbox.send(peer, request(antiEntropy.digest(), at)),
@@ -117,7 +119,6 @@ public final class StatusQueryProtocol {
     ///   empty for peers that did not answer; completed by [#completeFinished] or [#abandon]
     public void start(
             Reach reach, CompletableFuture<Map<PeerId, Optional<PeerReport>>> result, long now) {
-        digestOnly.removeIf(peer -> owners.find(peer).isEmpty());
         List<PeerId> asked =
                 switch (reach) {
                     case NEIGHBOURS -> List.copyOf(neighbours.all());
@@ -140,9 +141,8 @@ public final class StatusQueryProtocol {
     public void completeFinished(long now) {
         barrier.completeFinished(now);
         for (Round round : List.copyOf(rounds)) {
-            if (now - round.startedAt >= TIMEOUT_NANOS || round.isComplete()) {
+            if (now - round.deadline(now) >= 0 || round.isComplete()) {
                 rounds.remove(round);
-                digestOnly.addAll(round.answers.withDigestOnly());
                 round.result.complete(round.answers.statuses(self, round.living()));
             }
         }
@@ -172,9 +172,7 @@ public final class StatusQueryProtocol {
         if (theirs.answerWanted()) {
             theirs.nonce().ifPresent(request -> outbox.send(sender, answer(request)));
         } else {
-            if (theirs.vitals().isPresent()) {
-                digestOnly.remove(sender);
-            }
+            measure(sender, theirs, now);
             rounds.forEach(round -> round.answers.addDirect(sender, theirs, now));
             barrier.answered(sender, theirs, now);
         }
@@ -188,7 +186,7 @@ public final class StatusQueryProtocol {
 
     void heard(PollAnswer answer, long now) {
         if (answer.origin().equals(self)) {
-            digestOnly.remove(answer.member());
+            measure(answer.member(), answer.summary(), now);
             rounds.forEach(round -> round.polled(answer.member(), answer.summary(), now));
             barrier.answered(answer.member(), answer.summary(), now);
         } else {
@@ -206,6 +204,14 @@ public final class StatusQueryProtocol {
         barrier.pulled(sender, pull.summaries());
         rounds.forEach(
                 it -> it.answers.addMappings(sender, mappings.now().difference(pull.summaries())));
+    }
+
+    private void measure(PeerId peer, Summary answer, long now) {
+        answer.nonce().ifPresent(askedAt -> roundTrips.measured(peer, now - askedAt, now));
+    }
+
+    private long timeoutNanos(PeerId peer) {
+        return TIMEOUT_NANOS + roundTrips.estimates().to(peer).extraNanos(ROUND_TRIPS);
     }
 
     private static Summary request(Digest digest, long now) {
@@ -289,7 +295,12 @@ public final class StatusQueryProtocol {
             this.asked = asked;
             this.result = result;
             this.startedAt = now;
-            this.answers = new StatusAnswers(antiEntropy.digest(), vitals.get(), now);
+            this.answers =
+                    new StatusAnswers(
+                            antiEntropy.digest(),
+                            vitals.get(),
+                            StatusQueryProtocol.this::timeoutNanos,
+                            now);
         }
 
         /// Sends the digest that this peer had when the query started. Answers are compared with
@@ -315,7 +326,7 @@ public final class StatusQueryProtocol {
         }
 
         void tick(long now) {
-            hasTimedOut = now - startedAt >= TIMEOUT_NANOS;
+            hasTimedOut = now - deadline(now) >= 0;
             if (mayRetry && !hasTimedOut && now - startedAt >= RETRY_NANOS) {
                 mayRetry = false;
                 List<PeerId> missing = living().stream().filter(it -> !answers.has(it)).toList();
@@ -331,7 +342,21 @@ public final class StatusQueryProtocol {
         long nextTickIn(long now) {
             return hasTimedOut
                     ? Long.MAX_VALUE
-                    : startedAt + (mayRetry ? RETRY_NANOS : TIMEOUT_NANOS) - now;
+                    : (mayRetry ? startedAt + RETRY_NANOS : deadline(now)) - now;
+        }
+
+        /// When to check for a timeout: after that of a fast link, and then after that of the
+        /// slowest peer whose answer is still missing.
+        long deadline(long now) {
+            if (now - startedAt < TIMEOUT_NANOS) {
+                return startedAt + TIMEOUT_NANOS;
+            }
+            return startedAt
+                    + living().stream()
+                            .filter(peer -> !isComplete(peer))
+                            .mapToLong(StatusQueryProtocol.this::timeoutNanos)
+                            .max()
+                            .orElse(TIMEOUT_NANOS);
         }
 
         List<PeerId> living() {
@@ -347,10 +372,8 @@ public final class StatusQueryProtocol {
         }
 
         boolean isComplete(PeerId peer) {
-            return digestOnly.contains(peer)
-                    ? answers.has(peer)
-                    : answers.hasVitals(peer)
-                            && (!direct.contains(peer) || answers.hasDifferences(peer));
+            return answers.hasVitals(peer)
+                    && (!direct.contains(peer) || answers.hasDifferences(peer));
         }
     }
 }

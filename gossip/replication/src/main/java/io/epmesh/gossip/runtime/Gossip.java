@@ -10,6 +10,7 @@ import io.epmesh.gossip.MappingGrowth;
 import io.epmesh.gossip.MembershipStatistics;
 import io.epmesh.gossip.Network;
 import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.RoundTrips;
 import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.UnavailableException;
 import io.epmesh.gossip.WriteOutcome;
@@ -21,6 +22,7 @@ import io.epmesh.gossip.mappings.Mappings;
 import io.epmesh.gossip.mappings.Writes;
 import io.epmesh.gossip.replica.Ready;
 import io.epmesh.gossip.replica.Replica;
+import io.epmesh.gossip.replica.SameMeshCheck;
 import io.epmesh.gossip.status.PeerReport;
 import io.epmesh.gossip.status.Reach;
 import io.epmesh.gossip.status.Vitals;
@@ -59,6 +61,11 @@ public final class Gossip implements AutoCloseable {
         /// @param wasForgotten whether the second reason applies
         void identityTaken(boolean wasForgotten);
 
+        /// This peer's key was replaced, and it has met a mesh that its data does not belong to.
+        /// Gossip has stopped before it shared any. The peer must continue with an empty journal,
+        /// under a new id.
+        void metOtherMesh();
+
         /// A bug has stopped the replica or the journal.
         void failed(Throwable bug);
     }
@@ -70,6 +77,11 @@ public final class Gossip implements AutoCloseable {
 
         /// This peer's current uptime, memory use and clock. Must not block.
         Vitals vitals();
+
+        /// The other peers of this peer's mesh, including those from before its restart.
+        default Set<PeerId> knownPeers() {
+            return Set.of();
+        }
     }
 
     private final Replica replica;
@@ -85,6 +97,7 @@ public final class Gossip implements AutoCloseable {
     private final Watchdog watchdog = new Watchdog();
     private final Map<Long, CompletableFuture<WriteOutcome>> writes = new HashMap<>();
     private final AtomicBoolean ownDirty = new AtomicBoolean();
+    private final AtomicBoolean needsRepublishing = new AtomicBoolean();
     private final AtomicLong tickets = new AtomicLong();
     private final Thread thread;
 
@@ -92,6 +105,7 @@ public final class Gossip implements AutoCloseable {
     private volatile Function<PeerId, Optional<Long>> heardAt = _ -> Optional.empty();
 
     private volatile MembershipStatistics membership;
+    private volatile RoundTrips roundTrips;
     private volatile Mappings mappings;
     private volatile Snapshot snapshot;
     private volatile boolean hasCaughtUp;
@@ -148,6 +162,7 @@ public final class Gossip implements AutoCloseable {
         watchdog.watch(thread, progress);
         this.journal.ifPresent(disk -> watchdog.watch(disk.thread(), disk.progress()));
         this.membership = replica.membershipStatistics();
+        this.roundTrips = replica.roundTrips();
         this.mappings = replica.mappings();
         this.snapshot = begin();
     }
@@ -167,7 +182,14 @@ public final class Gossip implements AutoCloseable {
         thread.start();
         journal.ifPresent(JournalWriter::start);
         watchdog.start();
-        network.start(new NetworkEvents(inbox, received));
+        network.start(new NetworkEvents(inbox, received, this::beginCheck));
+    }
+
+    /// Without a journal, this peer has no data to check. A later run checks the journal.
+    private void beginCheck(SameMeshCheck check) {
+        if (journal.isPresent()) {
+            check.begin(own.knownPeers(), network::isSeed);
+        }
     }
 
     /// The newest state; it has only this peer until others are met.
@@ -191,7 +213,8 @@ public final class Gossip implements AutoCloseable {
         return network.isOnlySeed();
     }
 
-    /// Waits until this peer has the mappings of the other members, or for at most three seconds.
+    /// Waits until this peer has the mappings of the other members, or for at most three seconds on
+    /// fast links.
     ///
     /// @param missesMembers whether members of an earlier run have not appeared yet
     /// @return the members whose writes it may lack; fails with [UnavailableException] if this peer
@@ -215,12 +238,24 @@ public final class Gossip implements AutoCloseable {
         return heardAt.apply(peer).map(at -> Duration.ofNanos(Math.max(0, timing.now() - at)));
     }
 
+    /// The round trips to other peers, as measured so far.
+    public RoundTrips roundTrips() {
+        return roundTrips;
+    }
+
     /// Signals that this peer's own entries have changed, so that the gossip thread reads them
     /// again. The signal is a flag, so a full queue cannot lose it.
     public void ownChanged() {
         if (!ownDirty.getAndSet(true)) {
             inbox.wake();
         }
+    }
+
+    /// Makes the gossip thread publish the current snapshot again, with no changes. This is for a
+    /// listener whose view of the snapshot depends on time.
+    public void republish() {
+        needsRepublishing.set(true);
+        inbox.wake();
     }
 
     /// Makes several changes of mappings, all or none.
@@ -317,7 +352,8 @@ public final class Gossip implements AutoCloseable {
     ///
     /// @param reach which peers to ask at least
     /// @return the status of this peer and of the peers asked, empty for peers that did not answer
-    ///   in 1.5 s; fails with [UnavailableException] if this peer is busy or has stopped
+    ///   in time, 1.5 s on a fast link; fails with [UnavailableException] if this peer is busy or
+    ///   has stopped
     public CompletionStage<Map<PeerId, Optional<PeerReport>>> statuses(Reach reach) {
         CompletableFuture<Map<PeerId, Optional<PeerReport>>> answer = new CompletableFuture<>();
         inbox.request(
@@ -377,10 +413,15 @@ public final class Gossip implements AutoCloseable {
                 tickAt = replica.nextTick(now);
                 heardAt = replica.heardAt();
                 membership = replica.membershipStatistics();
+                roundTrips = replica.roundTrips();
                 mappings = replica.mappings();
                 carryOut(replica.ready());
+                if (needsRepublishing.getAndSet(false)) {
+                    listener.published(snapshot, new Changes(Map.of(), Set.of(), Set.of()));
+                }
                 hasCaughtUp = replica.hasCaughtUp(); // only now is that state published
                 replica.statusQueries().completeFinished(now);
+                replica.sameMeshCheck().drainVerdict().ifPresent(this::follow);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -417,6 +458,16 @@ public final class Gossip implements AutoCloseable {
         if (ready.identityTaken()) {
             listener.identityTaken(replica.wasForgotten());
             stopped = true;
+        }
+    }
+
+    private void follow(SameMeshCheck.Verdict verdict) {
+        switch (verdict) {
+            case SAME_MESH -> network.keyConfirmed();
+            case OTHER_MESH -> {
+                listener.metOtherMesh();
+                stopped = true;
+            }
         }
     }
 
@@ -485,6 +536,11 @@ public final class Gossip implements AutoCloseable {
         return journal.flatMap(JournalWriter::failure);
     }
 
+    /// {@return how many writer ids the mesh has used}
+    public int writerIds() {
+        return mappings.writerCount();
+    }
+
     /// Counts since the start.
     public GossipStatistics statistics() {
         return new GossipStatistics(
@@ -493,6 +549,7 @@ public final class Gossip implements AutoCloseable {
                 inbox.size(),
                 inbox.droppedCount(),
                 watchdog.stallCount(),
+                writerIds(),
                 membership,
                 journal.map(JournalWriter::syncs).orElseGet(Histogram::new).timings());
     }

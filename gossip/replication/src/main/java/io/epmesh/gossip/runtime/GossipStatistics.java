@@ -12,6 +12,7 @@ import java.util.Optional;
 /// @param queued events that wait for the gossip thread now
 /// @param dropped events that were lost because the queue was full
 /// @param stalls how often the gossip or journal thread was busy for 5 s without a pause
+/// @param writers the writer ids in use, of at most [io.epmesh.gossip.Limits#WRITERS]
 /// @param syncs how long disk syncs took
 public record GossipStatistics(
         List<Count> sent,
@@ -19,6 +20,7 @@ public record GossipStatistics(
         int queued,
         long dropped,
         long stalls,
+        int writers,
         MembershipStatistics membership,
         Timings syncs) {
     public GossipStatistics {

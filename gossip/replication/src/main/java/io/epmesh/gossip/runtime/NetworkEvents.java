@@ -2,14 +2,20 @@ package io.epmesh.gossip.runtime;
 
 import io.epmesh.gossip.Network;
 import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.replica.SameMeshCheck;
+import java.util.function.Consumer;
 
 /// Queues the network's events for the gossip thread. They are dropped if the queue is full:
-/// anti-entropy repairs lost messages, and the network repeats its reports.
+/// anti-entropy repairs lost messages, and the network repeats its reports. Only the changes of the
+/// key wait for room.
 final class NetworkEvents implements Network.Listener {
     private final Inbox inbox;
     private final Traffic traffic;
+    private final Consumer<SameMeshCheck> beginCheck;
 
-    NetworkEvents(Inbox inbox, Traffic traffic) {
+    /// @param beginCheck called on the gossip thread if the key was replaced
+    NetworkEvents(Inbox inbox, Traffic traffic, Consumer<SameMeshCheck> beginCheck) {
+        this.beginCheck = beginCheck;
         this.inbox = inbox;
         this.traffic = traffic;
     }
@@ -20,14 +26,20 @@ final class NetworkEvents implements Network.Listener {
     }
 
     @Override
-    public void received(byte[] message) {
-        traffic.count(message);
-        inbox.arrived(message);
+    public void keyChanging(boolean isReplaced) {
+        Consumer<SameMeshCheck> step = isReplaced ? beginCheck : SameMeshCheck::cancel;
+        inbox.put((replica, _) -> step.accept(replica.sameMeshCheck()));
     }
 
     @Override
-    public void discoveryRequested(PeerId peer) {
-        inbox.offer((replica, now) -> replica.discoveryRequested(peer, now));
+    public void keyChanged() {
+        inbox.put((replica, now) -> replica.sameMeshCheck().keyInUse(now));
+    }
+
+    @Override
+    public void received(byte[] message) {
+        traffic.count(message);
+        inbox.arrived(message);
     }
 
     @Override

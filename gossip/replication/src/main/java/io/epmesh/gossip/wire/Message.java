@@ -1,6 +1,7 @@
 package io.epmesh.gossip.wire;
 
 import io.epmesh.base.bytes.Bytes;
+import io.epmesh.base.network.RoundTrip;
 import io.epmesh.gossip.Digest;
 import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.Key;
@@ -22,13 +23,7 @@ public sealed interface Message {
     /// heartbeat.
     ///
     /// @param version of the sender's newest entries
-    /// @param protocolVersion the sender's protocol version
-    record Header(PeerId sender, Heartbeat heartbeat, long version, int protocolVersion) {
-        /// A header with the current protocol version.
-        public Header(PeerId sender, Heartbeat heartbeat, long version) {
-            this(sender, heartbeat, version, MessageCodec.VERSION);
-        }
-
+    record Header(PeerId sender, Heartbeat heartbeat, long version) {
         public StateVersion stateVersion() {
             return new StateVersion(heartbeat.incarnation(), version);
         }
@@ -51,7 +46,7 @@ public sealed interface Message {
     /// @param nonce the nonce of a status query, opaque to the receiver and returned with the
     ///   answer
     /// @param vitals the sender's vitals; only in answers
-    /// @param probe absent in status queries, and in messages of earlier releases
+    /// @param probe absent in status queries
     record Summary(
             boolean answerWanted,
             Digest digest,
@@ -81,7 +76,13 @@ public sealed interface Message {
     ///   adjacent on the membership rings
     /// @param seeks whether the probe was sent to an address in search of peers, not to a known
     ///   member; returned with the answer
-    record Probe(long number, boolean relies, boolean seeks) {}
+    /// @param roundTrip the sender's estimate for the link to the receiver, if that is slow
+    record Probe(long number, boolean relies, boolean seeks, RoundTrip roundTrip) {
+        /// Creates an answer, or a probe that reports no slow link.
+        public Probe(long number, boolean relies, boolean seeks) {
+            this(number, relies, seeks, RoundTrip.FAST);
+        }
+    }
 
     /// The request of a status query, broadcast for the members that `origin` does not ask
     /// directly.
@@ -145,8 +146,22 @@ public sealed interface Message {
     /// Requests every writer whose state differs at the receiver.
     ///
     /// @param mayPullBack as in [OwnersPull]
-    record MappingsPull(boolean mayPullBack, List<VersionVectorEntry> summaries)
-            implements Message {}
+    record MappingsPull(boolean mayPullBack, List<VersionVectorEntry> summaries, Standing standing)
+            implements Message {
+        public MappingsPull(boolean mayPullBack, List<VersionVectorEntry> summaries) {
+            this(mayPullBack, summaries, Standing.MEMBER);
+        }
+    }
+
+    /// Whether a sender knows that its mappings belong to the mesh of its key. Of two peers with a
+    /// new key, the one with the earlier constant keeps its mappings.
+    enum Standing {
+        MEMBER,
+        /// Its key was replaced, and the `join` setting names the sender itself.
+        SEED_WITH_NEW_KEY,
+        /// Its key was replaced.
+        NEW_KEY
+    }
 
     /// The sender's full state of some writers, at one moment.
     ///
@@ -232,8 +247,6 @@ public sealed interface Message {
         SUSPECTED(2),
         /// The sender is not sure whether the owner is running.
         UNSURE(4),
-        /// The owner speaks version 1 of this protocol.
-        VERSION_ONE(8),
         /// Only with [#SUSPECTED]: its host refused connections, so most likely the process has
         /// ended.
         REFUSED(16);

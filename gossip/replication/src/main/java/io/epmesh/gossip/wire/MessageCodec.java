@@ -31,6 +31,7 @@ import io.epmesh.gossip.wire.Message.Ping;
 import io.epmesh.gossip.wire.Message.Poll;
 import io.epmesh.gossip.wire.Message.PollAnswer;
 import io.epmesh.gossip.wire.Message.Report;
+import io.epmesh.gossip.wire.Message.Standing;
 import io.epmesh.gossip.wire.Message.Summary;
 import io.epmesh.gossip.wire.Message.Unknown;
 import io.epmesh.gossip.wire.Message.VerificationReport;
@@ -56,8 +57,7 @@ import org.pcollections.PMap;
 public final class MessageCodec {
     static final int MAGIC = 0x654d; // "eM"
 
-    /// The protocol version. Since version 2, peers need no periodic heartbeats, forward broadcast
-    /// updates, and accept bundles.
+    /// The protocol version in each header. Readers accept any from 1 on.
     public static final int VERSION = 2;
 
     /// Types: append only, never reused.
@@ -109,6 +109,11 @@ public final class MessageCodec {
     private static final int CHECK_RESULT_BYTES = KEY_BYTES + 1;
     private static final int BUNDLED_BYTES = 1 + 4;
 
+    /// The flags of a [MappingsPull] that encode its [Standing].
+    private static final int NEW_KEY = 4;
+
+    private static final int SEED = 8;
+
     /// The maximum number of member summaries in a message: all other peers, plus the sender.
     private static final int MAX_MEMBER_SUMMARIES = Limits.OWNERS + 1;
 
@@ -126,7 +131,7 @@ public final class MessageCodec {
         FieldWriter out =
                 new FieldWriter()
                         .u16(MAGIC)
-                        .u8(header.protocolVersion())
+                        .u8(VERSION)
                         .u8(typeOf(message))
                         .put(header.sender())
                         .i64(header.heartbeat().incarnation())
@@ -184,7 +189,7 @@ public final class MessageCodec {
                             .formatted(magic, version, MAGIC));
         }
         int type = in.u8("type");
-        Header header = new Header(PeerId.read(in), heartbeat(in), in.i64("version", 0), version);
+        Header header = new Header(PeerId.read(in), heartbeat(in), in.i64("version", 0));
         try {
             return new Envelope(header, body(type, in));
         } catch (IllegalArgumentException e) {
@@ -212,18 +217,7 @@ public final class MessageCodec {
             case OWNER_DELTA -> delta(in);
             case OWNER_STATE -> ownerState(in);
             case MAPPING_WRITES -> new MappingWrites(MappingCodec.writes(in));
-            case MAPPINGS_PULL ->
-                    new MappingsPull(
-                            (in.u8("flags") & 2) != 0,
-                            in.list(
-                                    "writers",
-                                    MAX_LIST,
-                                    VECTOR_ENTRY_BYTES,
-                                    r ->
-                                            new VersionVectorEntry(
-                                                    WriterId.read(r),
-                                                    r.i64("counter", 0),
-                                                    r.i64("hash"))));
+            case MAPPINGS_PULL -> mappingsPull(in);
             case MAPPINGS_STATE -> new MappingsState(in.i64("asker", 0), MappingCodec.states(in));
             case PART -> part(in);
             case VERIFICATION_REPORT -> verificationReport(in);
@@ -396,7 +390,7 @@ public final class MessageCodec {
                 summary,
                 entries(in),
                 summary.verification().with(checkResults(in)),
-                summary.stateVersion().isLeft() && in.hasMore()
+                summary.stateVersion().isLeft()
                         ? in.bytes("value", Limits.VALUE_BYTES)
                         : Bytes.EMPTY);
     }
@@ -445,8 +439,29 @@ public final class MessageCodec {
                 : code == 3 ? EntryCheckResult.GONE : EntryCheckResult.ACCEPTS;
     }
 
+    private static MappingsPull mappingsPull(FieldReader in) {
+        int flags = in.u8("flags");
+        Standing withNewKey = (flags & SEED) != 0 ? Standing.SEED_WITH_NEW_KEY : Standing.NEW_KEY;
+        return new MappingsPull(
+                (flags & 2) != 0,
+                in.list(
+                        "writers",
+                        MAX_LIST,
+                        VECTOR_ENTRY_BYTES,
+                        r ->
+                                new VersionVectorEntry(
+                                        WriterId.read(r), r.i64("counter", 0), r.i64("hash"))),
+                (flags & NEW_KEY) != 0 ? withNewKey : Standing.MEMBER);
+    }
+
     private static void mappingsPull(FieldWriter out, MappingsPull pull) {
-        out.u8(pull.mayPullBack() ? 2 : 0).u32(pull.summaries().size());
+        int standing =
+                switch (pull.standing()) {
+                    case MEMBER -> 0;
+                    case SEED_WITH_NEW_KEY -> NEW_KEY | SEED;
+                    case NEW_KEY -> NEW_KEY;
+                };
+        out.u8((pull.mayPullBack() ? 2 : 0) | standing).u32(pull.summaries().size());
         for (VersionVectorEntry summary : pull.summaries()) {
             out.put(summary.writer()).i64(summary.counter()).i64(summary.hash());
         }

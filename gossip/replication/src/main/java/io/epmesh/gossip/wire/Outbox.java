@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// Holds messages until the end of a step. Their common header is known then, and all messages to
@@ -19,16 +18,13 @@ import java.util.function.Supplier;
 public final class Outbox {
     private final Parts parts;
     private final Supplier<Header> header;
-    private final Predicate<PeerId> acceptsBundles;
     private final Map<PeerId, List<Message>> pending = new LinkedHashMap<>();
     private final Map<Header, Message> replies = new LinkedHashMap<>();
     private Optional<Message> toUnoccupied = Optional.empty();
 
-    /// @param acceptsBundles whether a peer is known to speak version 2
-    public Outbox(Parts parts, Supplier<Header> header, Predicate<PeerId> acceptsBundles) {
+    public Outbox(Parts parts, Supplier<Header> header) {
         this.parts = parts;
         this.header = header;
-        this.acceptsBundles = acceptsBundles;
     }
 
     public void send(PeerId to, Message message) {
@@ -51,11 +47,7 @@ public final class Outbox {
         Header from = header.get();
         pending.forEach((to, messages) -> {
             Function<Bytes, Packet> address = bytes -> new Packet.To(to, bytes);
-            if (acceptsBundles.test(to)) {
-                bundle(messages, from, address, packets);
-            } else {
-                messages.forEach(message -> pack(message, from, address, packets));
-            }
+            bundle(messages, from, address, packets);
         });
         toUnoccupied.ifPresent(message -> pack(message, from, Packet.ToUnoccupied::new, packets));
         replies.forEach((to, message) -> {

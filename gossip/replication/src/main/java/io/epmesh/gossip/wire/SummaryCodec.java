@@ -3,6 +3,7 @@ package io.epmesh.gossip.wire;
 import io.epmesh.base.bytes.FieldReader;
 import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.base.bytes.MalformedException;
+import io.epmesh.base.network.RoundTrip;
 import io.epmesh.gossip.Digest;
 import io.epmesh.gossip.status.Vitals;
 import io.epmesh.gossip.wire.Message.Probe;
@@ -29,6 +30,7 @@ final class SummaryCodec {
     private static final int SECTION_RESIDENT = 5;
     private static final int SECTION_WALL = 6;
     private static final int SECTION_PROBE = 7;
+    private static final int SECTION_ROUND_TRIP = 8;
 
     private SummaryCodec() {}
 
@@ -47,6 +49,9 @@ final class SummaryCodec {
         if (summary.probe().isPresent()) {
             Probe probe = summary.probe().get();
             sections.put(SECTION_PROBE, probe.number());
+            if (probe.roundTrip().isSlow()) {
+                sections.put(SECTION_ROUND_TRIP, probe.roundTrip().nanos());
+            }
             flags |= (probe.relies() ? RELIES : 0) | (probe.seeks() ? SEEKS : 0);
         }
         out.u8(flags).u32(sections.size());
@@ -63,13 +68,19 @@ final class SummaryCodec {
             throw new MalformedException(
                     "summary sections: " + sections.keySet() + " (expected: 1 and 2 among them)");
         }
+        RoundTrip roundTrip = new RoundTrip(sections.getOrDefault(SECTION_ROUND_TRIP, 0L));
         return new Summary(
                 (flags & ANSWER_WANTED) != 0,
                 new Digest(owners, mappings),
                 Optional.ofNullable(sections.get(SECTION_NONCE)),
                 vitals(sections),
                 Optional.ofNullable(sections.get(SECTION_PROBE))
-                        .map(it -> new Probe(it, (flags & RELIES) != 0, (flags & SEEKS) != 0)));
+                        .map(it ->
+                                new Probe(
+                                        it,
+                                        (flags & RELIES) != 0,
+                                        (flags & SEEKS) != 0,
+                                        roundTrip)));
     }
 
     /// A later version may omit some of these sections. The vitals are then ignored.

@@ -38,17 +38,6 @@ class BroadcastTest extends MembershipFixture {
         assertThat(receivers(BroadcastUpdate.class)).contains(B).doesNotContain(A);
     }
 
-    @Test
-    void passiveMember_isANeighbourButGetsNoBroadcast() {
-        PeerId far = grow();
-        membership.neighbours().setPassive(far, true);
-        membership.broadcast().spread(update, SELF);
-        run(0);
-
-        assertThat(membership.neighbours().all()).contains(far);
-        assertThat(receivers(BroadcastUpdate.class)).isNotEmpty().doesNotContain(far);
-    }
-
     /// If peers kept their entry point, the seed of a large mesh would be a neighbour of all peers.
     @Test
     void entryPoint_afterACycle_isReleasedAtItsNextProbe() {

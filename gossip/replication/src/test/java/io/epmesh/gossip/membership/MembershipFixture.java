@@ -2,7 +2,6 @@ package io.epmesh.gossip.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.gossip.Digest;
 import io.epmesh.gossip.Heartbeat;
 import io.epmesh.gossip.PeerId;
@@ -46,8 +45,7 @@ abstract class MembershipFixture {
     final Set<PeerId> relying = new HashSet<>();
     final List<SentMessage> sent = new ArrayList<>();
     final Members members = new Members(SELF);
-    private final Outbox outbox =
-            new Outbox(new Parts(), () -> new Header(SELF, heartbeat(1), 1), _ -> false);
+    private final Outbox outbox = new Outbox(new Parts(), () -> new Header(SELF, heartbeat(1), 1));
     final Membership membership =
             new Membership(members, 5, outbox, new Payload(), new SplittableRandom(1), now);
 
@@ -111,24 +109,23 @@ abstract class MembershipFixture {
     private void deliver() {
         membership.broadcast().flush();
         for (Packet packet : outbox.drain()) {
-            try {
-                SentMessage outgoing =
-                        new SentMessage(
-                                ((Packet.To) packet).peer(),
-                                MessageCodec.decode(packet.bytes().toArray()).message());
-                sent.add(outgoing);
-                if (silent.contains(outgoing.to())) {
-                    reportUnreachable(outgoing);
-                } else if (connecting.contains(outgoing.to())) {
-                    membership.connecting(outgoing.to());
-                } else if (outgoing.message() instanceof Summary summary
-                        && summary.answerWanted()
-                        && !slow.contains(outgoing.to())) {
-                    answer(outgoing.to(), summary.probe().orElseThrow());
-                }
-            } catch (MalformedException e) {
-                throw new AssertionError(e);
-            }
+            Message message = MessageCodec.decode(packet.bytes().toArray()).message();
+            List<Message> messages =
+                    message instanceof Message.Bundle(List<Message> all) ? all : List.of(message);
+            messages.forEach(it -> deliver(new SentMessage(((Packet.To) packet).peer(), it)));
+        }
+    }
+
+    private void deliver(SentMessage outgoing) {
+        sent.add(outgoing);
+        if (silent.contains(outgoing.to())) {
+            reportUnreachable(outgoing);
+        } else if (connecting.contains(outgoing.to())) {
+            membership.connecting(outgoing.to());
+        } else if (outgoing.message() instanceof Summary summary
+                && summary.answerWanted()
+                && !slow.contains(outgoing.to())) {
+            answer(outgoing.to(), summary.probe().orElseThrow());
         }
     }
 

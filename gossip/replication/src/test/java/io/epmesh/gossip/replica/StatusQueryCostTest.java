@@ -1,5 +1,6 @@
 package io.epmesh.gossip.replica;
 
+import static io.epmesh.gossip.replica.Introductions.introduce;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -61,7 +62,7 @@ class StatusQueryCostTest {
             peers.put(id(i), peer);
             tickAt.put(id(i), now);
             if (i > 1) {
-                peer.discoveryRequested(id(i - 1), now);
+                introduce(peer, id(i - 1), now);
             }
             run(SECOND / 10);
         }

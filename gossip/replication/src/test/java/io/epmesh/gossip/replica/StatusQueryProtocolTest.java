@@ -1,5 +1,6 @@
 package io.epmesh.gossip.replica;
 
+import static io.epmesh.gossip.replica.Introductions.introduce;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -56,8 +57,8 @@ class StatusQueryProtocolTest {
     void meet() {
         a.own(HashTreePMap.singleton(X, V));
         b.own(HashTreePMap.singleton(X, V));
-        a.discoveryRequested(B, now);
-        b.discoveryRequested(A, now);
+        introduce(a, B, now);
+        introduce(b, A, now);
         exchange();
         assertThat(a.digest()).isEqualTo(b.digest());
     }
@@ -130,8 +131,8 @@ class StatusQueryProtocolTest {
         PeerId c = new PeerId(3, 3);
         Replica other = peer(c, new Vitals(0, 0, 0));
         other.own(HashTreePMap.singleton(X, V));
-        other.discoveryRequested(A, now);
-        other.discoveryRequested(B, now);
+        introduce(other, A, now);
+        introduce(other, B, now);
         Map<PeerId, Replica> all = Map.of(A, a, B, b, c, other);
         for (int i = 0; i < 10; i++) {
             all.values().forEach(from -> from.ready().packets().forEach(it -> deliver(it, all)));
@@ -193,7 +194,7 @@ class StatusQueryProtocolTest {
         PeerId silent = new PeerId(3, 3);
         Replica other = peer(silent, new Vitals(0, 0, 0));
         other.own(HashTreePMap.singleton(X, V));
-        other.discoveryRequested(A, now);
+        introduce(other, A, now);
         for (int i = 0; i < 4; i++) {
             pass(other, a);
             pass(a, other);
@@ -240,16 +241,33 @@ class StatusQueryProtocolTest {
     }
 
     @Test
-    void statusQuery_peerThatDoesNotEchoTheNonce_isWaitedForOnce() {
+    void statusQuery_onlyTheAnswerToAProbeArrives_keepsWaiting() {
         start(a, Reach.MESH);
         a.ready();
         a.received(fromB(new Summary(false, a.digest(), Optional.empty())), now);
         assertThat(isComplete()).isFalse();
         assertThat(status().measurement()).isEmpty();
+    }
+
+    @Test
+    void statusQuery_onASlowLink_waitsLongerButNotForever() {
+        asked(1_400 * MILLI);
+        asked(1_400 * MILLI);
 
         start(a, Reach.MESH);
-        a.ready();
-        a.received(fromB(new Summary(false, a.digest(), Optional.empty())), now);
+        pass(a, b);
+        now += 2_000 * MILLI;
+        assertThat(isComplete()).isFalse();
+        pass(b, a);
+        assertThat(isComplete()).isTrue();
+        assertThat(status().measurement()).isPresent();
+
+        start(a, Reach.NEIGHBOURS);
+        now += StatusQueryProtocol.TIMEOUT_NANOS;
+        a.statusQueries().tick(now);
+        assertThat(isComplete()).isFalse();
+        assertThat(a.statusQueries().nextTickIn(now)).isEqualTo(3_900 * MILLI);
+        now += 3_900 * MILLI;
         assertThat(isComplete()).isTrue();
     }
 

@@ -3,19 +3,51 @@ package io.epmesh.gossip.runtime;
 import io.epmesh.gossip.Network;
 import io.epmesh.gossip.PeerId;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Networks of several peers in one process. Messages arrive at once and in order until a peer is
-/// cut off, and every peer is a seed of every other. Guarded by itself; listeners only enqueue, so
-/// they may be called under the lock.
+/// cut off, and every peer finds every other that has its key. Guarded by itself; listeners only
+/// enqueue, so they may be called under the lock.
 final class MemoryNetworks {
     /// The clock of the peers on these networks.
     final Lockstep time = new Lockstep();
 
     private final List<Wire> wires = new ArrayList<>();
+
+    /// The key of each peer, if it is not 0.
+    private final Map<PeerId, Integer> keys = new HashMap<>();
+
+    /// The peers whose replaced key has not been confirmed.
+    private final Set<PeerId> replaced = new HashSet<>();
+
+    private final Set<PeerId> seeds = new HashSet<>();
+
+    /// Gives a peer the key that its data belongs to.
+    synchronized void setKey(PeerId peer, int key) {
+        keys.put(peer, key);
+    }
+
+    /// Replaces the key of a running peer, or of one that starts later.
+    synchronized void replaceKey(PeerId peer, int key) {
+        setKey(peer, key);
+        replaced.add(peer);
+        wires.stream().filter(it -> it.peer.equals(peer)).forEach(Wire::reportKey);
+    }
+
+    synchronized boolean isConfirmed(PeerId peer) {
+        return !replaced.contains(peer);
+    }
+
+    synchronized void addSeed(PeerId peer) {
+        seeds.add(peer);
+    }
 
     /// A new network for `peer`. If two have the same id, each hears what is sent to either.
     Network of(PeerId peer) {
@@ -49,6 +81,33 @@ final class MemoryNetworks {
                 }
                 listener = told;
                 wires.add(this);
+                reportKey();
+            }
+        }
+
+        void reportKey() {
+            listener()
+                    .ifPresent(it -> {
+                        it.keyChanging(replaced.contains(peer));
+                        it.keyChanged();
+                    });
+        }
+
+        int key() {
+            return keys.getOrDefault(peer, 0);
+        }
+
+        @Override
+        public void keyConfirmed() {
+            synchronized (MemoryNetworks.this) {
+                replaced.remove(peer);
+            }
+        }
+
+        @Override
+        public boolean isSeed() {
+            synchronized (MemoryNetworks.this) {
+                return seeds.contains(peer);
             }
         }
 
@@ -68,7 +127,7 @@ final class MemoryNetworks {
                     return; // cut off
                 }
                 for (Wire wire : wires) {
-                    if (wire != this && receivers.test(wire.peer)) {
+                    if (wire != this && wire.key() == key() && receivers.test(wire.peer)) {
                         wire.listener().ifPresent(l -> l.received(message.clone()));
                     }
                 }

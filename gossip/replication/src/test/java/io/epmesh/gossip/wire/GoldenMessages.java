@@ -54,7 +54,7 @@ public final class GoldenMessages {
     private static final Key Y = new Key(1, Bytes.utf8("y"));
     private static final long WALL = 1_700_000_000_000L;
 
-    static final Header HEADER = new Header(A, new Heartbeat(7, 9), 3, 1);
+    static final Header HEADER = new Header(A, new Heartbeat(7, 9), 3);
 
     public static final List<MappingWrite> WRITES =
             List.of(

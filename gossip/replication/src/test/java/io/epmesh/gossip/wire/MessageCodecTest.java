@@ -279,7 +279,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void decode_ownerThatLeft_hasADescriptionUnlessAnOlderPeerSentIt() {
+    void decode_ownerThatLeft_hasADescription() {
         Message.MemberSummary left =
                 new Message.MemberSummary(
                         new PeerId(1, 1),
@@ -295,7 +295,16 @@ class MessageCodecTest {
 
         assertThat(bytes).endsWith(0, 2, 'h', '1');
         assertThat(MessageCodec.decode(bytes).message()).isEqualTo(state);
-        assertThat(MessageCodec.decode(Arrays.copyOf(bytes, bytes.length - 4)).message())
-                .isEqualTo(new Message.OwnerState(left, Map.of(), VerificationResult.NONE));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MEMBER, 0", "NEW_KEY, 4", "SEED_WITH_NEW_KEY, 12"})
+    void mappingsPull_standing_isInItsFlags(Message.Standing standing, int flags) {
+        Message pull = new Message.MappingsPull(false, List.of(), standing);
+
+        byte[] bytes = MessageCodec.encode(GoldenMessages.HEADER, pull);
+
+        assertThat(bytes).endsWith(flags, 0, 0, 0, 0);
+        assertThat(MessageCodec.decode(bytes).message()).isEqualTo(pull);
     }
 }

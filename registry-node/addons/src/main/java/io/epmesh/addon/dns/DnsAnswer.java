@@ -22,7 +22,6 @@ record DnsAnswer(DnsResponseCode code, List<Data> records) {
             return switch (this) {
                 case Address(InetAddress address) ->
                         address instanceof Inet4Address ? DnsRecordType.A : DnsRecordType.AAAA;
-                case Pointer _ -> DnsRecordType.PTR;
                 case Service _ -> DnsRecordType.SRV;
             };
         }
@@ -33,8 +32,6 @@ record DnsAnswer(DnsResponseCode code, List<Data> records) {
     }
 
     record Address(InetAddress address) implements Data {}
-
-    record Pointer(String host) implements Data {}
 
     record Service(String target, int port) implements Data {}
 

@@ -1,6 +1,7 @@
 package io.epmesh.addon.dns;
 
 import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.dns.DnsResponseCode;
@@ -8,6 +9,7 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +31,8 @@ final class Forwarder {
     /// How long one server may take before the next is asked too.
     static final long HEDGE_MILLIS = 500;
 
-    static final Executor THREADS = task -> Thread.ofVirtual().name("dns-query").start(task);
+    private static final Executor THREADS =
+            task -> Thread.ofVirtual().name("dns-query").start(task);
 
     private static final System.Logger LOG = System.getLogger(Forwarder.class.getName());
 
@@ -54,7 +57,11 @@ final class Forwarder {
     private final Supplier<List<InetSocketAddress>> servers;
     private final int timeoutMillis;
     private final Cache<CacheKey, CompletableFuture<Outcome>> slowQueries =
-            Responder.shortLivedCache();
+            Caffeine.newBuilder()
+                    .executor(Runnable::run)
+                    .maximumSize(4_096)
+                    .expireAfterWrite(Duration.ofSeconds(5))
+                    .build();
 
     /// @param servers supplies the system's current servers; may block
     /// @param timeoutMillis for each of them

@@ -8,7 +8,6 @@ import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.names.table.NameTable;
 import io.epmesh.names.watch.NameHistory;
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -16,20 +15,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// Indexes the nodes and peers of a name table by name, host and address. If a node has several
-/// entries, only the one that lookups return (the winner) is indexed. Names are in lower case.
-/// Owned by the thread `dns`.
+/// Indexes the nodes of a name table by name, and its peers by host. If a node has several entries,
+/// only the one that lookups return (the winner) is indexed. Names are in lower case. Owned by the
+/// thread `dns`.
 ///
 /// The index is built and updated only when a query arrives, so it costs nothing on a peer that
 /// gets no queries.
 final class NameIndex {
-    private final Groups byName = new Groups(entry -> DomainNames.lower(entry.node().name()));
-    private final Groups byHost = new Groups(entry -> DomainNames.lower(entry.node().host()));
-    private final Groups byAddress = new Groups(NodeEntry::address);
-    private final List<Groups> all = List.of(byName, byHost, byAddress);
+    /// Invariant: no inner map is empty.
+    private final Map<String, Map<FullName, NodeEntry>> byName = new HashMap<>();
 
     /// The keys are the peers' host names and address literals.
     private final Map<String, List<PeerId>> peers = new HashMap<>();
@@ -50,8 +46,7 @@ final class NameIndex {
         NameHistory before = indexed;
         indexed = newest;
         newest.changedSince(before.version())
-                .ifPresentOrElse(
-                        names -> names.forEach(name -> replace(name, before)), this::indexAllNodes);
+                .ifPresentOrElse(names -> names.forEach(this::update), this::indexAllNodes);
         if (newest.table().descriptions() != before.table().descriptions()) {
             indexPeers();
         }
@@ -62,42 +57,29 @@ final class NameIndex {
     }
 
     Collection<NodeEntry> named(String name) {
-        return byName.get(name);
+        return byName.getOrDefault(name, Map.of()).values();
     }
 
-    Collection<NodeEntry> onHost(String host) {
-        return byHost.get(host);
-    }
-
-    Collection<NodeEntry> at(InetAddress address) {
-        return byAddress.get(address.getHostAddress());
-    }
-
-    /// Returns the peers that have `host` as a host name or an advertised address.
-    List<PeerId> peers(String host) {
-        return peers.getOrDefault(host, List.of());
-    }
-
-    /// One of [#peers], preferably a living one.
+    /// A peer that has `host` as a host name or an advertised address, preferably a living one.
     Optional<PeerDescription> peer(String host) {
-        return HostLocator.preferredPeer(peers(host).stream(), table());
+        return HostLocator.preferredPeer(peers.getOrDefault(host, List.of()).stream(), table());
     }
 
-    private void replace(FullName name, NameHistory before) {
-        before.winner(name).ifPresent(entry -> all.forEach(groups -> groups.remove(entry)));
-        add(name);
-    }
-
-    /// Indexes a node, unless its port is 0, which means that it accepts no connections.
-    private void add(FullName name) {
+    /// Leaves out a node whose port is 0, which means that it accepts no connections.
+    private void update(FullName name) {
+        String key = DomainNames.lower(name.name());
+        Map<FullName, NodeEntry> group = byName.computeIfAbsent(key, _ -> new TreeMap<>());
         indexed.winner(name)
                 .filter(entry -> entry.port() != 0)
-                .ifPresent(entry -> all.forEach(groups -> groups.add(entry)));
+                .ifPresentOrElse(entry -> group.put(name, entry), () -> group.remove(name));
+        if (group.isEmpty()) {
+            byName.remove(key);
+        }
     }
 
     private void indexAllNodes() {
-        all.forEach(groups -> groups.byKey().clear());
-        table().names().forEach(this::add);
+        byName.clear();
+        table().names().forEach(this::update);
     }
 
     private void indexPeers() {
@@ -109,30 +91,5 @@ final class NameIndex {
                                 .forEach(key ->
                                         peers.computeIfAbsent(key, _ -> new ArrayList<>())
                                                 .add(id)));
-    }
-
-    /// Node entries grouped by a key. Invariant: no group is empty.
-    private record Groups(
-            Function<NodeEntry, String> key, Map<String, Map<FullName, NodeEntry>> byKey) {
-        Groups(Function<NodeEntry, String> key) {
-            this(key, new HashMap<>());
-        }
-
-        Collection<NodeEntry> get(String wanted) {
-            return byKey.getOrDefault(wanted, Map.of()).values();
-        }
-
-        void add(NodeEntry entry) {
-            byKey.computeIfAbsent(key.apply(entry), _ -> new TreeMap<>()).put(entry.node(), entry);
-        }
-
-        void remove(NodeEntry entry) {
-            byKey.computeIfPresent(
-                    key.apply(entry),
-                    (_, group) -> {
-                        group.remove(entry.node());
-                        return group.isEmpty() ? null : group;
-                    });
-        }
     }
 }

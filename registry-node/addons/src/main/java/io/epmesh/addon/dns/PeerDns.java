@@ -11,6 +11,7 @@ import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.ResolvConf;
 import io.epmesh.base.threads.Deadlines;
 import io.epmesh.core.lookup.MeshView;
+import io.epmesh.names.ResolvedHost;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
@@ -72,7 +73,6 @@ public final class PeerDns implements AutoCloseable {
                                 mesh,
                                 files::selection,
                                 new Forwarder(this::systemServers, DnsClient.TIMEOUT_MILLIS),
-                                mapped,
                                 Deadlines.DEFAULT));
         if (listsHosts()) {
             files.start(server.map(DnsServer::address));
@@ -124,6 +124,11 @@ public final class PeerDns implements AutoCloseable {
     /// @param host empty: the host of any peer or registered node
     public boolean isPending(Optional<String> host) {
         return running.map(it -> listsHosts() && it.files().isPending(host)).orElse(true);
+    }
+
+    /// {@return what a host name of the mesh resolves to on this host}
+    public ResolvedHost resolved(String host) {
+        return running.map(it -> it.files().selection().lookup(host)).orElse(ResolvedHost.UNKNOWN);
     }
 
     /// {@return the resolver files that cannot be written}

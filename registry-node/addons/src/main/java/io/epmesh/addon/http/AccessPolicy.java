@@ -4,6 +4,7 @@ import io.epmesh.api.config.ConfigurationKey;
 import io.epmesh.api.config.Operator;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.network.HostPort;
+import io.epmesh.base.system.ClientUser;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
@@ -32,8 +33,9 @@ sealed interface AccessPolicy {
     }
 
     /// Whether the sender of a request may change the mesh, provided that it presents the
-    /// operator's token.
-    default boolean allowsWrites(InetAddress client, HttpRequest request) {
+    /// operator's token if there is one.
+    default boolean allowsWrites(
+            InetAddress client, Supplier<ClientUser> user, HttpRequest request) {
         return false;
     }
 
@@ -42,7 +44,7 @@ sealed interface AccessPolicy {
     }
 
     /// The error response for a request that is not allowed; otherwise empty.
-    Optional<Reply> rejection(InetAddress client, HttpRequest request);
+    Optional<Reply> rejection(InetAddress client, Supplier<ClientUser> user, HttpRequest request);
 
     /// For programs and browsers on this host, which may use all resources.
     record Local(AllowedHosts hosts, WriteGuard guard) implements AccessPolicy {
@@ -64,21 +66,25 @@ sealed interface AccessPolicy {
         }
 
         @Override
-        public boolean allowsWrites(InetAddress client, HttpRequest request) {
-            return hosts.violation(request.headers()).isEmpty();
+        public boolean allowsWrites(
+                InetAddress client, Supplier<ClientUser> user, HttpRequest request) {
+            return hosts.violation(request.headers()).isEmpty() && guard.couldAdmit(user);
         }
 
         @Override
-        public Optional<Reply> rejection(InetAddress client, HttpRequest request) {
+        public Optional<Reply> rejection(
+                InetAddress client, Supplier<ClientUser> user, HttpRequest request) {
             return hosts.violation(request.headers())
                     .map(text -> Reply.error(HttpResponseStatus.FORBIDDEN, text))
                     .or(() ->
-                            reads(request) ? Optional.empty() : guard.rejection(request.headers()));
+                            reads(request)
+                                    ? Optional.empty()
+                                    : guard.rejection(request.headers(), user));
         }
     }
 
-    /// The policy for a port that other hosts can reach. Loopback clients have full access, and
-    /// other clients may only read.
+    /// The policy for a port that other hosts can reach. Loopback clients count as local, and other
+    /// clients may only read.
     ///
     /// @param hostNames the values of `host-name`
     /// @param readers which clients may read the mesh
@@ -108,14 +114,17 @@ sealed interface AccessPolicy {
         }
 
         @Override
-        public boolean allowsWrites(InetAddress client, HttpRequest request) {
-            return client.isLoopbackAddress() && local.allowsWrites(client, request);
+        public boolean allowsWrites(
+                InetAddress client, Supplier<ClientUser> user, HttpRequest request) {
+            return client.isLoopbackAddress() && local.allowsWrites(client, user, request);
         }
 
         @Override
-        public Optional<Reply> rejection(InetAddress client, HttpRequest request) {
-            return allowsWrites(client, request)
-                    ? local.rejection(client, request)
+        public Optional<Reply> rejection(
+                InetAddress client, Supplier<ClientUser> user, HttpRequest request) {
+            return client.isLoopbackAddress()
+                            && local.hosts().violation(request.headers()).isEmpty()
+                    ? local.rejection(client, user, request)
                     : violation(client, request)
                             .map(text -> Reply.error(HttpResponseStatus.FORBIDDEN, text));
         }
@@ -167,7 +176,8 @@ sealed interface AccessPolicy {
         }
 
         @Override
-        public Optional<Reply> rejection(InetAddress client, HttpRequest request) {
+        public Optional<Reply> rejection(
+                InetAddress client, Supplier<ClientUser> user, HttpRequest request) {
             String path = new QueryStringDecoder(request.uri()).rawPath();
             return PATHS.contains(path)
                     ? Optional.empty()

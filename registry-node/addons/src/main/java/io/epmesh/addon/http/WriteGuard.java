@@ -3,6 +3,7 @@ package io.epmesh.addon.http;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.epmesh.api.config.Operator;
 import io.epmesh.api.json.MeshJson;
+import io.epmesh.base.system.ClientUser;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -10,9 +11,10 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /// Decides which requests may write. The required header `X-Epmesh` forces a page of another origin
-/// into a CORS preflight, which is rejected. A user without the operator's token may only read.
+/// into a CORS preflight, which is rejected. A client that is not the [Operator] may only read.
 record WriteGuard(Operator operator) {
     private static final String HEADER = "X-Epmesh";
     private static final String BEARER = "Bearer ";
@@ -21,8 +23,13 @@ record WriteGuard(Operator operator) {
             "not authorized (expected: the header Authorization: Bearer with the token from the"
                     + " peer's operator-file)";
 
-    /// Returns the answer to a write whose headers violate a rule.
-    Optional<Reply> rejection(HttpHeaders headers) {
+    /// Whether a client may write, provided that it presents the token if there is one.
+    boolean couldAdmit(Supplier<ClientUser> user) {
+        return operator.refusal(operator.token(), user).isEmpty();
+    }
+
+    /// Returns the answer to a write that violates a rule.
+    Optional<Reply> rejection(HttpHeaders headers, Supplier<ClientUser> user) {
         if (!headers.getAll(HEADER).equals(List.of("1"))) {
             return Optional.of(
                     Reply.error(
@@ -34,9 +41,11 @@ record WriteGuard(Operator operator) {
                 credentials.size() == 1 && credentials.getFirst().startsWith(BEARER)
                         ? credentials.getFirst().substring(BEARER.length())
                         : "";
-        return operator.admits(token)
-                ? Optional.empty()
-                : Optional.of(Reply.of(HttpResponseStatus.FORBIDDEN, WriteGuard::needsToken));
+        return operator.refusal(token, user)
+                .map(refusal ->
+                        operator.hasToken()
+                                ? Reply.of(HttpResponseStatus.FORBIDDEN, WriteGuard::needsToken)
+                                : Reply.error(HttpResponseStatus.FORBIDDEN, refusal));
     }
 
     private static void needsToken(OutputStream out) throws IOException {

@@ -12,6 +12,7 @@ import io.epmesh.addon.relay.rules.RuleRequest;
 import io.epmesh.addon.relay.rules.RuleResult;
 import io.epmesh.addon.relay.rules.RuleResult.RuleWarning;
 import io.epmesh.addon.relay.rules.Sides;
+import io.epmesh.base.network.RoundTrip;
 import io.epmesh.base.threads.Deadlines;
 import io.epmesh.core.lookup.TargetLocator;
 import io.epmesh.gossip.PeerId;
@@ -39,6 +40,7 @@ import java.util.stream.Stream;
 ///
 /// @param listing asks all relays for their cables at once
 /// @param statusQuery asks all peers for their replication status
+/// @param slowestLink the longest round trip to another peer
 /// @param policy how cables must be treated now
 /// @param sleep completes after the given number of milliseconds
 public record ConfirmedRules(
@@ -47,6 +49,7 @@ public record ConfirmedRules(
         Supplier<Policy> policy,
         Supplier<NameTable> names,
         Supplier<CompletionStage<Map<PeerId, Optional<PeerReport>>>> statusQuery,
+        Supplier<RoundTrip> slowestLink,
         LongSupplier nanoTime,
         Function<Long, CompletionStage<?>> sleep,
         Deadlines deadlines)
@@ -55,6 +58,10 @@ public record ConfirmedRules(
     /// command.
     private static final Duration CONFIRMATION_TIMEOUT = Duration.ofMillis(1_400);
 
+    /// On a slow link, a second poll must be possible. The first takes up to two round trips for
+    /// the status, and three for the cables.
+    private static final int ROUND_TRIPS = 5;
+
     private static final long FIRST_PAUSE_MILLIS = 10;
 
     /// Uses the system clock and real delays.
@@ -62,6 +69,7 @@ public record ConfirmedRules(
             MeshRules rules,
             Supplier<NameTable> names,
             Supplier<CompletionStage<Map<PeerId, Optional<PeerReport>>>> statusQuery,
+            Supplier<RoundTrip> slowestLink,
             Deadlines deadlines) {
         this(
                 rules,
@@ -69,6 +77,7 @@ public record ConfirmedRules(
                 rules::policy,
                 names,
                 statusQuery,
+                slowestLink,
                 System::nanoTime,
                 millis ->
                         new CompletableFuture<>()
@@ -113,10 +122,12 @@ public record ConfirmedRules(
         }
         boolean hasSilent =
                 result.warnings().stream().anyMatch(it -> it.kind() == RuleWarning.Kind.SILENT);
+        Duration timeout =
+                slowestLink.get().extend(deadlines.of(CONFIRMATION_TIMEOUT), ROUND_TRIPS);
         return await(
                         relays,
                         hasSilent,
-                        nanoTime.getAsLong() + deadlines.of(CONFIRMATION_TIMEOUT).toNanos(),
+                        nanoTime.getAsLong() + timeout.toNanos(),
                         FIRST_PAUSE_MILLIS)
                 .exceptionally(failure -> {
                     if (UnavailableException.reason(failure).isEmpty()) {
@@ -183,13 +194,9 @@ public record ConfirmedRules(
         NameTable now = names.get();
         List<RuleWarning> warnings = new ArrayList<>();
         for (PeerId relay : relays) {
-            if (list.silent().contains(RelayCables.label(now, relay))) {
+            if (list.silent().contains(RelayCables.label(now, relay))
+                    || hosts.contains(RelayCables.host(now, relay))) {
                 warnings.add(silent(relay));
-            } else if (hosts.contains(RelayCables.host(now, relay))) {
-                warnings.add(
-                        RuleWarnings.isOld(now, relay)
-                                ? RuleWarnings.about(now, relay, RuleWarning.Kind.OLD_RELAY)
-                                : silent(relay));
             }
         }
         return warnings;
@@ -202,11 +209,9 @@ public record ConfirmedRules(
     }
 
     /// Whether a relay applies the wanted effect to one direction. An open direction also satisfies
-    /// a wanted delay, because only one of a tunnel's two relays delays each direction. An older
-    /// relay knows no bandwidth limit, which was reported when that rule was made.
+    /// a wanted delay, because only one of a tunnel's two relays delays each direction.
     private static boolean follows(Effect actual, Effect wanted) {
         return actual.equals(wanted)
-                || actual.equals(wanted.with(Optional.empty()))
                 || (wanted instanceof Effect.Slow && actual instanceof Effect.Open);
     }
 
@@ -219,6 +224,6 @@ public record ConfirmedRules(
     }
 
     private RuleWarning silent(PeerId peer) {
-        return RuleWarnings.about(names.get(), peer, RuleWarning.Kind.SILENT);
+        return RuleWarnings.silent(names.get(), peer);
     }
 }

@@ -93,8 +93,6 @@ public final class MeshRules implements Rules, RelayStatistics, AutoCloseable {
     /// The timer for the next rule's expiry, if that is less than a tick away.
     private Optional<Future<?>> expiry = Optional.empty();
 
-    private boolean hasWritten;
-
     /// Written by the thread `rules`, like `control`.
     private volatile RuleTable table = RuleTable.EMPTY;
 
@@ -313,12 +311,10 @@ public final class MeshRules implements Rules, RelayStatistics, AutoCloseable {
     private CompletionStage<RuleResult> execute(Decision decision) {
         return switch (decision) {
             case Decision.Refused(String reason) -> refused(reason);
-            case Decision.Write(var changes, var warnings, var report) -> {
-                hasWritten |= !changes.isEmpty();
-                yield writeFrom(0, changes)
-                        .thenComposeAsync(it -> governed.thenApply(_ -> it), thread)
-                        .thenApply(it -> new RuleResult(it, warnings, Optional.of(report)));
-            }
+            case Decision.Write(var changes, var warnings, var report) ->
+                    writeFrom(0, changes)
+                            .thenComposeAsync(it -> governed.thenApply(_ -> it), thread)
+                            .thenApply(it -> new RuleResult(it, warnings, report));
         };
     }
 
@@ -376,23 +372,10 @@ public final class MeshRules implements Rules, RelayStatistics, AutoCloseable {
 
     private void tick() {
         ticking = false;
-        expire();
+        refresh();
         removeReleased();
         if (++ticks % SWEEP_TICKS == 0) {
             sweep();
-        }
-    }
-
-    /// Recomputes the rules, and removes stale ones whose pair of nodes has other rules too. These
-    /// cannot wait for the sweep: a peer of an older version reads only a pair's newest rule, and
-    /// removes all of the pair's rules if that one is stale.
-    private void expire() {
-        refresh();
-        if (hasWritten) {
-            remove(
-                    knownRules.stale(clock.get()).stream()
-                            .filter(it -> knownRules.dots(it.key()).size() > 1)
-                            .toList());
         }
     }
 
@@ -407,7 +390,7 @@ public final class MeshRules implements Rules, RelayStatistics, AutoCloseable {
                 knownRules
                         .nextEnd(now)
                         .filter(it -> it.compareTo(TICK) < 0)
-                        .flatMap(it -> schedule(this::expire, it));
+                        .flatMap(it -> schedule(this::refresh, it));
         RuleTable before = table;
         RuleTable after = knownRules.table(now);
         table = after;

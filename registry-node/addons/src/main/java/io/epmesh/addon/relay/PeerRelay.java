@@ -256,7 +256,14 @@ public final class PeerRelay implements EpmdDirectory.RelayPorts, AutoCloseable 
         String node = target.node().toString();
         return open(() ->
                         new ListenerSpec(
-                                listenOn, node, target.place(), source, unknown, ports, obstacle))
+                                listenOn,
+                                node,
+                                target.place(),
+                                source,
+                                unknown,
+                                ports,
+                                Optional.empty(),
+                                obstacle))
                 .thenApply(result ->
                         switch (result) {
                             case OpenResult.Opened(int port) -> Optional.of(port);
@@ -265,6 +272,37 @@ public final class PeerRelay implements EpmdDirectory.RelayPorts, AutoCloseable 
                                 yield Optional.empty();
                             }
                         });
+    }
+
+    /// Opens a listener at which only a container can connect to a node. It reaches the same nodes
+    /// as [#forward]. Its port is not one of `cable-ports`, which other hosts need.
+    ///
+    /// @param listenOn the address of this host that the container has reached
+    /// @param source full name of the container's node, for a handshake that TLS hides
+    /// @return empty if the relay cannot reach the node, or cannot open a listener
+    /// @throws IllegalArgumentException if `node` is not a valid name
+    public CompletionStage<Optional<Endpoint>> listenFor(
+            InetAddress container, InetAddress listenOn, String node, Optional<String> source) {
+        if (!(resolver.resolve(new Lookup.Forward(node), table.get())
+                instanceof Resolution.ViaRelay target)) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        // Without a source, the relay waits for the handshake before it dials the target. So the
+        // target does not notice when the container tests the port.
+        return open(() ->
+                        new ListenerSpec(
+                                listenOn,
+                                target.node().toString(),
+                                target.place(),
+                                Optional.empty(),
+                                source.orElseGet(this::unknownSource),
+                                PortRange.ANY,
+                                Optional.of(container),
+                                NotResumableReason.SOURCE_DECLINED))
+                .thenApply(result ->
+                        result instanceof OpenResult.Opened(int port)
+                                ? Optional.of(new Endpoint(listenOn.getHostAddress(), port))
+                                : Optional.empty());
     }
 
     private CompletionStage<OpenResult> open(Supplier<ListenerSpec> spec) {

@@ -4,17 +4,28 @@ import io.epmesh.addon.relay.api.RelayStatistics;
 import io.epmesh.addon.relay.api.Rules;
 import io.epmesh.addon.relay.proxy.RelayLimits;
 import io.epmesh.api.config.Configuration;
+import io.epmesh.base.network.Addresses;
+import io.epmesh.base.network.RoundTrip;
 import io.epmesh.core.RegistryParts;
 import io.epmesh.core.lookup.Resolver;
 import io.epmesh.core.mesh.Replication;
 import io.epmesh.core.session.SessionHooks;
 import io.epmesh.core.session.StoppingNodes;
+import io.epmesh.gossip.RoundTrips;
 import io.epmesh.gossip.status.Reach;
 import io.netty.util.concurrent.Ticker;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.Optional;
 
 /// The add-on that relays connections between nodes (cables), and applies the rules that cut them.
 public final class RelayAddon {
+    /// systemd and sysvinit create this file when a shutdown begins.
+    private static final Path SHUTDOWN_MARKER = Path.of("/run/nologin");
+
     private final RegistryParts registry;
     private final ConnectionSources sources;
     private final PeerRelay relay;
@@ -39,7 +50,7 @@ public final class RelayAddon {
                         resolver,
                         replication::table,
                         sources,
-                        RelayLimits.of(registry.deadlines()));
+                        RelayLimits.of(registry.deadlines()).following(this::roundTripTo));
         meshRules =
                 new MeshRules(
                         replication::table,
@@ -51,10 +62,22 @@ public final class RelayAddon {
                         meshRules,
                         replication::table,
                         () -> replication.running().statuses(Reach.MESH),
+                        () -> replication.running().roundTrips().slowest(),
                         registry.deadlines());
         registry.network().onNewKey(key::use);
         registry.network().onBound(relay::moveTo);
         replication.onPublished(meshRules::published);
+    }
+
+    /// The round trip to the peer whose tunnel port is at an address, even while that peer is down.
+    private RoundTrip roundTripTo(InetAddress tunnel) {
+        RoundTrips measured = registry.replication().running().roundTrips();
+        return registry.replication().table().descriptions().entrySet().stream()
+                .filter(it ->
+                        Addresses.parse(it.getValue().gossipHost()).equals(Optional.of(tunnel)))
+                .map(it -> measured.to(it.getKey()))
+                .max(Comparator.naturalOrder())
+                .orElse(RoundTrip.FAST);
     }
 
     public PeerRelay cables() {
@@ -80,17 +103,16 @@ public final class RelayAddon {
         relay.address()
                 .ifPresent(tunnel ->
                         registry.nodes()
-                                .describe(it ->
-                                        it.toBuilder()
-                                                .relayPort(tunnel.getPort())
-                                                .combinesRules(true)
-                                                .limitsBandwidth(true)
-                                                .build()));
+                                .describe(
+                                        it -> it.toBuilder().relayPort(tunnel.getPort()).build()));
     }
 
     /// Waits, for a few seconds at most, until the nodes that shut down together with this peer
     /// have closed their resumable connections. Must not be called on an event loop.
     public void drain(StoppingNodes nodes) {
+        if (Files.exists(SHUTDOWN_MARKER)) {
+            nodes.announceShutdown();
+        }
         try {
             new ShutdownDrain(
                             nodes,

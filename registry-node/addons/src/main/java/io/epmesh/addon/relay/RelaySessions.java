@@ -13,8 +13,10 @@ import io.epmesh.api.session.Call;
 import io.epmesh.api.session.ErrorCode;
 import io.epmesh.api.session.Failure;
 import io.epmesh.api.session.Frame;
+import io.epmesh.api.session.MeshCodec;
 import io.epmesh.api.session.Welcome;
 import io.epmesh.base.network.Addresses;
+import io.epmesh.base.system.ShellLine;
 import io.epmesh.core.lookup.StreamPort;
 import io.epmesh.core.session.Handlers;
 import io.epmesh.core.session.Session;
@@ -23,6 +25,7 @@ import io.epmesh.core.session.SessionHooks;
 import io.epmesh.core.session.SessionReply;
 import io.epmesh.names.FullName;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -38,13 +41,16 @@ public record RelaySessions(PeerRelay relay, Rules rules) implements SessionHook
                         CableCalls.ROUTE,
                         (it, reply) -> reply.when(route(it, reply.session()), reply::now))
                 .after((it, session) -> session.pendingName(it.node()));
+        handlers.add(
+                        CableCalls.LISTEN,
+                        (it, reply) -> reply.when(listen(it, reply.session()), reply::now))
+                .after((it, session) -> session.pendingName(it.node()));
         handlers.add(CableCalls.CONNECT, this::connect).after(this::beforeConnect);
     }
 
     @Override
     public long features(Session session) {
-        return Welcome.STREAMS
-                | (relay.isOn() ? Welcome.ASK_FOR_ROUTES : 0)
+        return (relay.isOn() ? Welcome.ASK_FOR_ROUTES : 0)
                 | (isRelayedContainer(session) ? Welcome.CONNECT_THROUGH_PEER : 0);
     }
 
@@ -82,6 +88,15 @@ public record RelaySessions(PeerRelay relay, Rules rules) implements SessionHook
                 };
         return relay.endpoint(request.node(), session.node(), loopback)
                 .thenApply(found -> mayConnect ? found : found.map(Endpoint::withoutStreams));
+    }
+
+    private CompletionStage<Optional<Endpoint>> listen(CableCalls.Listen request, Session session) {
+        if (!isRelayedContainer(session)) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        InetAddress local = ((InetSocketAddress) session.channel().localAddress()).getAddress();
+        Optional<String> source = FullName.read(request.source()).map(FullName::toString);
+        return relay.listenFor(session.remote(), local, request.node(), source);
     }
 
     /// What a request to connect must wait for, if anything: the probe for a new target node's full
@@ -127,7 +142,10 @@ public record RelaySessions(PeerRelay relay, Rules rules) implements SessionHook
                 session.node(),
                 new PeerRelay.CableRequest(request.node(), purpose, isLocalNode),
                 reply::detach,
-                outcome -> answer(number, request, outcome).encode())) {
+                outcome ->
+                        outcome == Handover.Outcome.DELAYED && !session.takesDelays()
+                                ? new byte[0]
+                                : answer(number, request, outcome).encode())) {
             case TAKEN -> {}
             case NO_ADDRESS ->
                     reply.fail(
@@ -187,6 +205,7 @@ public record RelaySessions(PeerRelay relay, Rules rules) implements SessionHook
     private static Frame answer(long number, Connect request, Handover.Outcome outcome) {
         Call<Connect, Optional<Connected>> call = CableCalls.CONNECT;
         return switch (outcome) {
+            case DELAYED -> MeshCodec.encodeDelay(number, Handover.DELAY);
             case JOINED ->
                     call.encodeAnswer(
                             number,
@@ -196,8 +215,9 @@ public record RelaySessions(PeerRelay relay, Rules rules) implements SessionHook
             case NOT_REACHED ->
                     Failure.of(
                                     ErrorCode.REFUSED,
-                                    "the peer cannot connect to the node's port. Run 'epmesh doctor"
-                                            + " %s' on the peer's host.".formatted(request.node()))
+                                    "the peer cannot connect to the node's port. Run "
+                                            + ShellLine.advice("epmesh doctor", request.node())
+                                            + " on the peer's host.")
                             .encode(number);
         };
     }

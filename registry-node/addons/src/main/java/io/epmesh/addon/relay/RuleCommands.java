@@ -75,7 +75,7 @@ record RuleCommands(
                 .orElseGet(() ->
                         new Decision.Write(
                                 plan.changes(),
-                                new RuleWarnings(request, names, cables).warnings(perPair),
+                                new RuleWarnings(request, names, cables).warnings(),
                                 new RuleResult.Report(rule, plan.removed(), List.of())));
     }
 

@@ -51,7 +51,7 @@ final class RuleEvents {
     }
 
     private static Draft withRule(Draft event, RuleEntry entry) {
-        return event.with("rule", entry.rule().orElseThrow());
+        return event.with("rule", entry.rule());
     }
 
     private static Draft ended(NodePair pair, Optional<String> fixedBy) {

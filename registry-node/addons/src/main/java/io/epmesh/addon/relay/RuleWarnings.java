@@ -7,13 +7,11 @@ import io.epmesh.addon.relay.rules.NodeMatcher;
 import io.epmesh.addon.relay.rules.NodePair;
 import io.epmesh.addon.relay.rules.RuleRequest;
 import io.epmesh.addon.relay.rules.RuleResult.RuleWarning;
-import io.epmesh.core.lookup.TargetLocator;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodePattern;
 import io.epmesh.names.table.NameTable;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,13 +23,8 @@ import java.util.stream.Stream;
 /// Computes the warnings for a new rule: where it may have no effect, for example because no cable
 /// matches or a relay does not answer.
 record RuleWarnings(RuleRequest request, NameTable names, MeshCables cables) {
-    /// How often relays of older versions check for expired rules. They cannot time a shorter rule.
-    private static final Duration OLD_TICK = Duration.ofSeconds(1);
-
     /// Returns the warnings, without duplicates.
-    ///
-    /// @param rulesPerPair the highest number of rules that any pair of the new rule will have
-    List<RuleWarning> warnings(int rulesPerPair) {
+    List<RuleWarning> warnings() {
         List<RuleWarning> warnings = new ArrayList<>();
         List<NodePattern> patterns = request.links().patterns();
         Set<NodePair> pairs = Set.copyOf(request.links().pairs());
@@ -74,12 +67,7 @@ record RuleWarnings(RuleRequest request, NameTable names, MeshCables cables) {
         }
         cables.silent()
                 .forEach(peer -> warnings.add(new RuleWarning(RuleWarning.Kind.SILENT, peer, "")));
-        orphanedRelays(patterns)
-                .forEach(it -> warnings.add(about(names, it, RuleWarning.Kind.SILENT)));
-        boolean needsRuleIds = rulesPerPair > 1 || needsNewRelay(patterns);
-        TargetLocator.tunnels(names).keySet().stream()
-                .filter(peer -> (needsRuleIds && isOld(names, peer)) || ignoresLimit(peer))
-                .forEach(peer -> warnings.add(about(names, peer, RuleWarning.Kind.OLD_RELAY)));
+        orphanedRelays(patterns).forEach(it -> warnings.add(silent(names, it)));
         return warnings.stream().distinct().toList();
     }
 
@@ -96,28 +84,8 @@ record RuleWarnings(RuleRequest request, NameTable names, MeshCables cables) {
                         names.description(peer).filter(it -> it.relayPort() > 0).isPresent());
     }
 
-    static boolean isOld(NameTable names, PeerId peer) {
-        return names.description(peer).filter(it -> !it.combinesRules()).isPresent();
-    }
-
-    private boolean ignoresLimit(PeerId peer) {
-        return request.effect().bandwidth().isPresent()
-                && names.description(peer).filter(it -> !it.limitsBandwidth()).isPresent();
-    }
-
-    static RuleWarning about(NameTable names, PeerId peer, RuleWarning.Kind kind) {
-        return new RuleWarning(kind, RelayCables.label(names, peer), "");
-    }
-
-    private boolean needsNewRelay(List<NodePattern> patterns) {
-        return patterns.equals(List.of(NodePattern.ANY))
-                || request.lasts().filter(it -> it.compareTo(OLD_TICK) < 0).isPresent()
-                || patterns.stream()
-                        .filter(NodePattern::isName)
-                        .map(it -> FullName.parse(it.toString()))
-                        .anyMatch(it ->
-                                names.entries(it).isEmpty()
-                                        && new NodeMatcher(names, it).isAssumed());
+    static RuleWarning silent(NameTable names, PeerId peer) {
+        return new RuleWarning(RuleWarning.Kind.SILENT, RelayCables.label(names, peer), "");
     }
 
     private static boolean isUnattributed(CableView cable) {

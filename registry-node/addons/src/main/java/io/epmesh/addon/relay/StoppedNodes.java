@@ -34,14 +34,15 @@ final class StoppedNodes {
     ///
     /// @param now the next name table; callers must not skip any
     void published(NameTable now) {
-        for (FullName name : now.changed()) {
-            if (now.entries(name).isEmpty()) {
-                previous.stream()
-                        .flatMap(it -> it.entries(name).stream())
-                        .filter(it -> !isRenamed(it, now))
-                        .forEach(it -> stopped.put(name, it.hostIs()));
+        previous.ifPresent(before -> {
+            for (FullName name : now.changed()) {
+                if (!now.names().contains(name)) {
+                    before.entries(name).stream()
+                            .filter(it -> !isRenamed(it, now))
+                            .forEach(it -> stopped.put(name, it.hostIs()));
+                }
             }
-        }
+        });
         previous = Optional.of(now);
     }
 

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.epmesh.api.config.DirectoryTrust;
 import io.epmesh.api.disk.TlsDrafts;
 import io.epmesh.base.files.AtomicFile;
+import io.epmesh.base.system.ShellLine;
 import io.epmesh.gossip.transport.Pem;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -141,7 +142,7 @@ public final class TlsFiles {
             throw new IOException(
                     ("%s, so another user could run code in your nodes. If that is the peer's"
                                     + " user, set EPMESH_DATA_DIR=%s")
-                            .formatted(untrustedReason.get(), dataDir));
+                            .formatted(untrustedReason.get(), ShellLine.quote(dataDir)));
         }
         return new TlsFiles(dataDir.toRealPath());
     }
@@ -154,7 +155,7 @@ public final class TlsFiles {
                                     .group()
                                     .getName());
         } catch (IOException e) {
-            return "Let it enter the data directory: chmod o+x " + dataDir;
+            return "Let it enter the data directory: chmod o+x " + ShellLine.quote(dataDir);
         }
     }
 

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.addon.dns.hosts.HostsFile;
 import io.epmesh.addon.dns.hosts.HostsSelection;
-import io.epmesh.addon.dns.hosts.MappedHosts;
 import io.epmesh.api.config.HostAliases;
 import io.epmesh.base.threads.Deadlines;
 import io.epmesh.core.lookup.FakeView;
@@ -20,7 +19,6 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -43,7 +41,6 @@ class DnsServerTest {
     private final MeshState mesh = view.mesh;
     private final HostAliases aliases = new HostAliases();
     private final List<InetSocketAddress> system = new CopyOnWriteArrayList<>();
-    private final ServerSocket epmd = new ServerSocket(0, 1, LOOPBACK);
     private final DnsServer server;
     private volatile Deadlines deadlines = _ -> HANG;
     private volatile HostsFile listed = HostsFile.EMPTY;
@@ -63,21 +60,22 @@ class DnsServerTest {
     }
 
     @AfterEach
-    void close() throws IOException {
+    void close() {
         server.close();
-        epmd.close();
     }
 
     @Test
-    void hostOfAPeer_hasAddressesAndPointers() throws Exception {
-        assertThat(records("h2 A h2.example AAAA -x 10.0.0.1 -x fd00::2"))
-                .containsExactly("10.0.0.2", "fd00::2", "h1.", "H2.");
+    void hostOfAPeer_hasItsAddresses_evenIfEtcHostsHasAnother() throws Exception {
+        resolved = HostsFile.parse("127.0.1.1 h1");
+        assertThat(records("h2 A h2.example AAAA h1 A"))
+                .containsExactly("10.0.0.2", "fd00::2", "10.0.0.1");
     }
 
     @Test
-    void pointer_nodesUseALongName_isThatName() throws Exception {
-        mesh.register(2, MeshState.verified("rabbit@h2.example", 25672));
-        assertThat(records("-x 10.0.0.2")).containsExactly("h2.example.");
+    void reverseNameOrUnlistedHostOfANode_isLeftToTheSystem() throws Exception {
+        mesh.register(1, MeshState.verified("x@db.example", 9001));
+        assertThat(dig("db.example")).contains("NXDOMAIN");
+        assertThat(dig("-x 10.0.0.1")).contains("NXDOMAIN");
     }
 
     @Test
@@ -184,22 +182,8 @@ class DnsServerTest {
     void hostThatOnlyTheFileHas_isAnswered() throws Exception {
         listed = HostsFile.parse("10.0.0.7 h7");
         assertThat(records("h7")).containsExactly("10.0.0.7");
-    }
-
-    @Test
-    void twoMachinesWithOneName_theOneWithTheNodeAnswers() throws Exception {
-        mesh.describe(3, "10.0.0.3", "h2");
-        mesh.register(3, MeshState.verified("b@h2", 9001));
-        assertThat(records("h2")).containsExactly("10.0.0.3");
-    }
-
-    @Test
-    void nodeOnAnotherHost_takesNeitherAPeersNameNorAMappedOne() throws Exception {
-        mesh.map("db@legacy", "127.0.0.1", 9100);
-        mesh.register(1, MeshState.verified("y@h2", 9001));
-        mesh.register(1, MeshState.verified("db@legacy", 9002));
-        assertThat(records("h2 legacy -x 10.0.0.1"))
-                .containsExactly("10.0.0.2", aliases.of("legacy").getHostAddress(), "h1.");
+        assertThat(new DnsClient(server.address(), HANG_MILLIS).resolve("h7"))
+                .containsExactly(InetAddress.ofLiteral("10.0.0.7"));
     }
 
     @Test
@@ -212,23 +196,6 @@ class DnsServerTest {
         assertThat(dig("h2.example")).contains("REFUSED");
         assertThat(dig("db.example")).contains("REFUSED");
         assertThat(records("h2")).containsExactly("10.0.0.2");
-    }
-
-    @Test
-    void noNameServers_resolvedName_keepsLastSystemAddress() throws Exception {
-        resolved = HostsFile.parse("10.9.9.9 db.example");
-        mesh.register(1, MeshState.verified("x@db.example", 9001));
-
-        assertThat(records("db.example db.example")).containsExactly("10.9.9.9", "10.9.9.9");
-    }
-
-    @Test
-    void mappedHost_withASilentEpmd_leadsToAnAlias() throws Exception {
-        mesh.map("c@H3", "127.0.0.1", 9100);
-        InetAddress alias = InetAddress.ofLiteral(records("h3").getFirst());
-        assertThat(aliases.hostAt(alias)).contains("H3");
-        assertThat(new DnsClient(server.address(), HANG_MILLIS).resolve("h3"))
-                .containsExactly(alias);
     }
 
     @Test
@@ -298,7 +265,6 @@ class DnsServerTest {
                 of,
                 () -> HostsSelection.Result.restored(listed, resolved),
                 new Forwarder(() -> servers, LONGER_THAN_DIG_MILLIS),
-                new MappedHosts(aliases, epmd.getLocalPort()),
                 usual -> deadlines.of(usual));
     }
 

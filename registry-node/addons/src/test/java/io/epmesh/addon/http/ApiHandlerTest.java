@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.addon.relay.FakeRelayMesh;
 import io.epmesh.api.config.Operator;
 import io.epmesh.api.json.MeshJson;
+import io.epmesh.base.system.ClientUser;
 import io.epmesh.core.mesh.FakeMesh;
 import io.epmesh.gossip.UnavailableException;
 import io.netty.buffer.ByteBuf;
@@ -34,11 +35,12 @@ class ApiHandlerTest {
                         new HttpObjectAggregator(100),
                         new ApiHandler(
                                 InetAddress.getLoopbackAddress(),
+                                () -> ClientUser.ROOT_OR_OWN,
                                 new Api(mesh, mesh, new FakeMonitoring(new AtomicBoolean(true))),
                                 new EventStreams(mesh),
                                 new AccessPolicy.Local(
                                         new AllowedHosts(InetAddress.ofLiteral("127.0.0.1")),
-                                        new WriteGuard(Operator.ANY_USER))));
+                                        new WriteGuard(Operator.BY_USER))));
     }
 
     @AfterEach

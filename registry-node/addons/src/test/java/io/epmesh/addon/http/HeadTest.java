@@ -26,7 +26,7 @@ class HeadTest {
                         LocalHttp.start(
                                 ANY_PORT,
                                 new FakeRelayMesh(),
-                                Operator.ANY_USER,
+                                Operator.BY_USER,
                                 new FakeMonitoring(new AtomicBoolean(true)));
                 HttpClient client = HttpClient.newHttpClient()) {
             URI uri = URI.create("http://127.0.0.1:" + http.address().getPort() + path);

@@ -29,7 +29,7 @@ class HttpCloseTest {
                     LocalHttp.start(
                             new InetSocketAddress(loopback, 0),
                             new FakeRelayMesh(),
-                            Operator.ANY_USER,
+                            Operator.BY_USER,
                             new FakeMonitoring(new AtomicBoolean(true)));
             try (Socket client = new Socket(loopback, http.address().getPort())) {
                 client.setSoTimeout(HANG_MILLIS);

@@ -57,7 +57,7 @@ class HttpInterfaceTest {
 
     @BeforeEach
     void start() throws IOException {
-        http = LocalHttp.start(ANY_PORT, mesh, Operator.ANY_USER, health);
+        http = LocalHttp.start(ANY_PORT, mesh, Operator.BY_USER, health);
     }
 
     @AfterEach
@@ -120,7 +120,8 @@ class HttpInterfaceTest {
                         {"mappings":[{"node":"b@h2","name":"b","host":"h2","given":"db.test",\
                         "address":"10.0.0.2","port":8002,"writer":"h1",\
                         "when":"2025-11-20T11:13:08Z","conflicts":[{"address":"10.0.0.3",\
-                        "port":8003,"when":"1970-01-01T00:00:00.001Z"}],"override":false}]}\
+                        "port":8003,"when":"1970-01-01T00:00:00.001Z"}],"override":false,\
+                        "target":{"address":"10.0.0.2"}}]}\
                         """);
     }
 
@@ -321,7 +322,8 @@ class HttpInterfaceTest {
                         """
                         {"cuts":[{"low":"*@h2","high":"a@h1","lowToHigh":{"effect":"slow",\
                         "latencyMs":50,"jitterMs":5},"highToLow":{"effect":"stall"},\
-                        "remainingMs":599500,"writer":"h1","when":"2025-11-20T11:13:08Z"}],\
+                        "remainingMs":599500,"writer":"h1","when":"2025-11-20T11:13:08Z",\
+                        "rule":"fedcba9876543210"}],\
                         "cables":[{"relay":"h1","source":"?@h1","target":"b@h2",\
                         "state":"broken","toTarget":{"effect":"open"},\
                         "toSource":{"effect":"stall"},"ageMs":7000,"bytesToTarget":258,\
@@ -338,7 +340,8 @@ class HttpInterfaceTest {
                         {"result":"done","remarks":[{"kind":"noCable","one":"a@h1",\
                         "other":"b@h2"},{"kind":"unattributed","one":"unknown@h1",\
                         "other":"c@h2"},{"kind":"silent",\
-                        "one":"h3 (ffeeddccbbaa99887766554433221100)","other":""}]}\
+                        "one":"h3 (ffeeddccbbaa99887766554433221100)","other":""}],\
+                        "removed":0,"remaining":[]}\
                         """);
         String sides = "{\"left\":[\"a@h1\"],\"right\":[\"b@h2\"]";
         post("cut", sides + ",\"oneWay\":true,\"for\":\"ever\"}");
@@ -369,15 +372,16 @@ class HttpInterfaceTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "cut | | body (expected: a JSON object)",
-                "cut | {'left':['a@h1'] | body (expected: a JSON object)",
-                "cut | [] | body (expected: a JSON object)",
-                "fix | {'all':true}{} | body (expected: one JSON object)",
+                "cut | | body (expected: one JSON object, with each field once)",
+                "cut | {'left':['a@h1'] | body (expected: one JSON object, with each field once)",
+                "cut | [] | body (expected: one JSON object, with each field once)",
+                "fix | {'all':true}{} | body (expected: one JSON object, with each field once)",
                 "cut | {'left':[1]} | left (expected: a list of strings)",
-                "cut | {'left':['a@h1'],'for':'1m','for':'2m'} | for (expected: once)",
-                "cut | {'left':['a@h1'],'left':'b@h1'} | left (expected: once)",
+                "cut | {'left':['a@h1'],'for':'1m','for':'2m'} | body (expected: one JSON object, with each field once)",
+                "cut | {'left':['a@h1'],'left':'b@h1'} | body (expected: one JSON object, with each field once)",
                 "cut | {'left':'a@h1'} | left (expected: a list of strings)",
                 "cut | {'oneWay':'yes'} | left (expected: a list of strings)",
+                "fix | {'all':null} | all (expected: true or false)",
                 "fix | {'all':'yes'} | all (expected: true or false)",
                 "fix | {'until':'x'} | field: until (expected: one of [all, left, right, rule])",
                 "fix | {'all':true,'left':[]} | left, right and all (expected: two sides, or all)",
@@ -428,7 +432,7 @@ class HttpInterfaceTest {
     @Test
     void start_portTaken_saysWhich() {
         assertThatExceptionOfType(IOException.class)
-                .isThrownBy(() -> LocalHttp.start(http.address(), mesh, Operator.ANY_USER, health))
+                .isThrownBy(() -> LocalHttp.start(http.address(), mesh, Operator.BY_USER, health))
                 .withMessageStartingWith(
                         "http: cannot listen on 127.0.0.1:%d: ", http.address().getPort());
     }

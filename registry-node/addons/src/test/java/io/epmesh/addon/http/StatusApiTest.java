@@ -21,7 +21,7 @@ class StatusApiTest {
         mesh.peers = List.of(Samples.SELF, Samples.NEWCOMER);
         var anyPort = new InetSocketAddress(LOOPBACK_V4, 0);
         var health = new FakeMonitoring(new AtomicBoolean(true));
-        try (HttpInterface http = LocalHttp.start(anyPort, mesh, Operator.ANY_USER, health)) {
+        try (HttpInterface http = LocalHttp.start(anyPort, mesh, Operator.BY_USER, health)) {
             URI uri = URI.create("http://127.0.0.1:" + http.address().getPort() + "/api/v1/status");
             assertThat(contentOf(uri.toURL())).containsPattern("\"silent\":\\[[^]]*\"h9\"");
         }

@@ -13,6 +13,7 @@ import io.epmesh.addon.relay.rules.Effect;
 import io.epmesh.addon.relay.rules.RuleRequest;
 import io.epmesh.addon.relay.rules.RuleResult.RuleWarning;
 import io.epmesh.addon.relay.rules.Sides;
+import io.epmesh.base.network.RoundTrip;
 import io.epmesh.base.threads.Deadlines;
 import io.epmesh.gossip.Digest;
 import io.epmesh.gossip.PeerId;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.Test;
 /// The peer on h1 has written a reset rule, and polls the relay on h2 for confirmation. The fake
 /// clock advances only during waits.
 class ConfirmedRulesTest {
-    private static final PeerDescription OLD =
+    private static final PeerDescription RELAY =
             new PeerDescription(4369, "1", "10.0.0.2:4370", List.of("h2"), List.of("10.0.0.2"))
                     .toBuilder().relayPort(4372).build();
     private static final String H2 = "h2 (%s)".formatted(MeshState.id(2));
@@ -39,12 +40,13 @@ class ConfirmedRulesTest {
 
     private final MeshState mesh = new MeshState();
     private final FakeRelayMesh written = new FakeRelayMesh();
+    private RoundTrip link = RoundTrip.FAST;
     private long millis;
     private long arrivalMillis;
     private long statusQueryMillis;
 
     ConfirmedRulesTest() {
-        mesh.describe(2, OLD.toBuilder().combinesRules(true).build());
+        mesh.describe(2, RELAY);
         written.ruleResult = CompletableFuture.completedFuture(CableSamples.done(List.of()));
         treat(Treatment.RESET);
     }
@@ -66,6 +68,15 @@ class ConfirmedRulesTest {
     }
 
     @Test
+    void cut_onASlowLink_pollsAgain() {
+        link = new RoundTrip(Duration.ofSeconds(1).toNanos());
+        statusQueryMillis = 2_000;
+        arrivalMillis = 500;
+
+        assertThat(warnings()).isEmpty();
+    }
+
+    @Test
     void cut_relayDoesNotListItsCables_warns() {
         written.cables = new CableList(List.of(), List.of(), List.of(H2));
 
@@ -83,12 +94,9 @@ class ConfirmedRulesTest {
     }
 
     @Test
-    void cut_cableStaysOpen_warnsOfSilentOrOldRelay() {
+    void cut_cableStaysOpen_warnsOfASilentRelay() {
         treat(Treatment.OPEN);
         assertThat(warnings()).containsExactly(SILENT);
-
-        mesh.describe(2, OLD);
-        assertThat(warnings()).containsExactly(new RuleWarning(RuleWarning.Kind.OLD_RELAY, H2, ""));
     }
 
     private void treat(Treatment treatment) {
@@ -114,6 +122,7 @@ class ConfirmedRulesTest {
                         () -> (_, _, _) -> Treatment.RESET,
                         () -> mesh.table(1),
                         this::statusQuery,
+                        () -> link,
                         () -> millis * 1_000_000,
                         this::sleep,
                         Deadlines.DEFAULT);

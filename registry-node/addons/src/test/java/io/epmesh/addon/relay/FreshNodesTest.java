@@ -8,7 +8,6 @@ import io.epmesh.names.MeshState;
 import io.epmesh.names.NodeEntry;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
@@ -16,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class FreshNodesTest {
     private static final RuleResult DONE =
-            new RuleResult(new WriteOutcome.Done(), List.of(), Optional.empty());
+            new RuleResult(new WriteOutcome.Done(), List.of(), RuleResult.Report.NONE);
     private static final RuleResult REFUSED = RuleResult.refused("unknown");
 
     private final MeshState mesh = new MeshState();

@@ -18,6 +18,7 @@ import io.epmesh.addon.relay.rules.RuleResult;
 import io.epmesh.addon.relay.rules.RuleResult.RuleWarning;
 import io.epmesh.addon.relay.rules.RuleResult.RuleWarning.Kind;
 import io.epmesh.addon.relay.rules.Sides;
+import io.epmesh.api.json.MeshJson;
 import io.epmesh.core.local.LocalNodes;
 import io.epmesh.core.mesh.FakeNetwork;
 import io.epmesh.core.mesh.IdentityRenewal;
@@ -146,14 +147,14 @@ class MeshRulesTest {
     @Test
     void end_oneOfTwoRulesForAPair_leavesTheOtherAndSaysWhoFixed() {
         done(rules.cut(request("b@h2", "a@h1", Effect.stall(), true)));
-        RuleId id = outcome(cut("a@h1", "b@h2")).report().orElseThrow().rule().orElseThrow();
+        RuleId id = outcome(cut("a@h1", "b@h2")).report().rule().orElseThrow();
 
-        assertThat(outcome(rules.end(id)).report().orElseThrow().removed()).isOne();
+        assertThat(outcome(rules.end(id)).report().removed()).isOne();
 
         assertThat(relay.between("a@h1", "b@h2"))
                 .isEqualTo(new Treatment(Effect.open(), Effect.stall()));
         assertThat(text(events.getLast())).isEqualTo("low=a@h1 high=b@h2 by=h1");
-        assertThat(outcome(rules.end(id)).report().orElseThrow().removed()).isZero();
+        assertThat(outcome(rules.end(id)).report().removed()).isZero();
     }
 
     @Test
@@ -163,18 +164,6 @@ class MeshRulesTest {
         done(fix);
 
         assertThat(relay.between("a@h1", "b@h2")).isEqualTo(STALLED);
-    }
-
-    @Test
-    void cut_secondRuleForAPair_warnsOfOldRelays() {
-        mesh.describe(
-                2,
-                mesh.table(1).description(MeshState.id(2)).orElseThrow().toBuilder()
-                        .relayPort(1)
-                        .build());
-
-        assertThat(done(cut("a@h1", "b@h2"))).map(RuleWarning::kind).doesNotContain(Kind.OLD_RELAY);
-        assertThat(done(cut("a@h1,c@h1", "b@h2"))).map(RuleWarning::kind).contains(Kind.OLD_RELAY);
     }
 
     @Test
@@ -446,10 +435,12 @@ class MeshRulesTest {
                 new Replication(
                         temp,
                         "epmesh",
+                        MeshJson::mappings,
                         nodes,
                         _ -> new FakeNetwork(),
                         MeshRulesTest::failOnBug,
-                        IdentityRenewal.Threads.create(MeshRulesTest::failOnBug, _ -> HANG));
+                        IdentityRenewal.Threads.create(MeshRulesTest::failOnBug, _ -> HANG),
+                        _ -> {});
         rules =
                 new MeshRules(
                         () -> mesh.table(1),

@@ -300,7 +300,6 @@ class PeerRelayTest {
                         .toBuilder()
                                 .relayPort(
                                         relay.address().map(InetSocketAddress::getPort).orElse(0))
-                                .combinesRules(true)
                                 .build());
         return relay;
     }

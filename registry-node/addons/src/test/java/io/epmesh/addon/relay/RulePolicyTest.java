@@ -2,6 +2,7 @@ package io.epmesh.addon.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.addon.relay.api.CableSamples;
 import io.epmesh.addon.relay.api.Policy;
 import io.epmesh.addon.relay.api.Policy.Span;
 import io.epmesh.addon.relay.api.Treatment;
@@ -118,7 +119,7 @@ class RulePolicyTest {
                         Optional.empty(),
                         "h1",
                         Instant.EPOCH,
-                        Optional.empty());
+                        CableSamples.RULE);
         Map<Dot, RuleEntry> parts = Map.of(new Dot(new WriterId(1, 1), 1), entry);
         return new RuleTable(List.of(new Rule(new RuleId(1), Links.Form.SIDES, parts, Set.of())));
     }

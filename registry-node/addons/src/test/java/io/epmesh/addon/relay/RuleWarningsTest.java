@@ -6,7 +6,6 @@ import io.epmesh.addon.relay.api.CableEntry;
 import io.epmesh.addon.relay.api.CableView;
 import io.epmesh.addon.relay.api.NotResumableReason;
 import io.epmesh.addon.relay.api.Treatment;
-import io.epmesh.addon.relay.rules.Bandwidth;
 import io.epmesh.addon.relay.rules.Effect;
 import io.epmesh.addon.relay.rules.RuleRequest;
 import io.epmesh.addon.relay.rules.RuleResult.RuleWarning;
@@ -48,32 +47,7 @@ class RuleWarningsTest {
                                 RuleWarning.Kind.SILENT, "h3 (%s)".formatted(MeshState.id(3)), ""));
     }
 
-    @Test
-    void warnings_bandwidthLimit_reportRelaysThatIgnoreIt() {
-        PeerDescription.Builder relay =
-                new PeerDescription(4369, "1", "10.0.0.3:4370", List.of("h3"), List.of("10.0.0.3"))
-                        .toBuilder().relayPort(4372).combinesRules(true);
-        Effect delay = new Effect.Slow(Duration.ofMillis(1), Duration.ZERO);
-        Effect limit = delay.with(Optional.of(new Bandwidth(1_000)));
-
-        mesh.describe(3, relay.build());
-        assertThat(warnings("h1", delay)).isEmpty();
-        assertThat(warnings("h1", limit))
-                .containsExactly(
-                        new RuleWarning(
-                                RuleWarning.Kind.OLD_RELAY,
-                                "h3 (%s)".formatted(MeshState.id(3)),
-                                ""));
-
-        mesh.describe(3, relay.limitsBandwidth(true).build());
-        assertThat(warnings("h1", limit)).isEmpty();
-    }
-
     private List<RuleWarning> warnings(String side) {
-        return warnings(side, Effect.stall());
-    }
-
-    private List<RuleWarning> warnings(String side, Effect effect) {
         mesh.describe(1, "10.0.0.1", "h1");
         mesh.register(1, MeshState.assumed("a@h1", 1));
         CableView cable =
@@ -89,9 +63,9 @@ class RuleWarningsTest {
                         NotResumableReason.UNKNOWN);
         Sides sides = Sides.parse(List.of(side), List.of("*"));
         return new RuleWarnings(
-                        new RuleRequest(sides, effect, false, Optional.empty()),
+                        new RuleRequest(sides, Effect.stall(), false, Optional.empty()),
                         mesh.table(1),
                         new MeshCables(List.of(new CableEntry("h1", cable)), List.of()))
-                .warnings(1);
+                .warnings();
     }
 }

@@ -9,8 +9,8 @@ import io.epmesh.api.session.ErrorCode;
 import io.epmesh.api.session.Failure;
 import io.epmesh.api.session.MeshCodec;
 import io.epmesh.api.session.Request;
-import io.epmesh.api.session.Rights;
 import io.epmesh.api.session.SessionHello;
+import io.epmesh.base.system.ClientUser;
 import io.epmesh.core.session.SessionFixture;
 import java.io.IOException;
 import java.util.Collections;
@@ -40,7 +40,7 @@ class SessionRulesTest extends SessionFixture {
                 read(),
                 1,
                 ErrorCode.NOT_ALLOWED,
-                Rights.LOCAL.denial(Rights.OPERATOR).orElseThrow());
+                operator.refusal("", () -> ClientUser.ROOT_OR_OWN).orElseThrow());
         assertThat(mesh.writes).isEmpty();
     }
 
@@ -63,7 +63,8 @@ class SessionRulesTest extends SessionFixture {
         for (long request = 1; request <= 4; request++) {
             assertThat(answer(request))
                     .isEqualTo(
-                            new RuleCalls.Changed(false, CableSamples.WARNINGS, Optional.empty()));
+                            new RuleCalls.Changed(
+                                    false, CableSamples.WARNINGS, RuleResult.Report.NONE));
         }
         assertThat(mesh.writes)
                 .containsExactly(
@@ -84,11 +85,11 @@ class SessionRulesTest extends SessionFixture {
         assertThat(answer(1))
                 .isEqualTo(
                         new RuleCalls.Changed(
-                                true, Collections.nCopies(100, warning), Optional.empty()));
+                                true, Collections.nCopies(100, warning), RuleResult.Report.NONE));
         assertThat(answer(1))
                 .isEqualTo(
                         new RuleCalls.Changed(
-                                false, Collections.nCopies(50, warning), Optional.empty()));
+                                false, Collections.nCopies(50, warning), RuleResult.Report.NONE));
         rules.ruleResult = CompletableFuture.completedFuture(RuleResult.refused("no"));
         send(2, Request.of(RuleCalls.FIX, Optional.empty()));
         assertFailure(read(), 2, ErrorCode.REFUSED, "no");

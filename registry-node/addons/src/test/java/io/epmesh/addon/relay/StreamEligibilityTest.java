@@ -33,7 +33,7 @@ class StreamEligibilityTest {
                 2,
                 new PeerDescription(
                                 4369, "1", "127.0.0.2:4370", List.of("h2"), List.of("127.0.0.2"))
-                        .toBuilder().relayPort(4372).combinesRules(true).build());
+                        .toBuilder().relayPort(4372).build());
     }
 
     @Test

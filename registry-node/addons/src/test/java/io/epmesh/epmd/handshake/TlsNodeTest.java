@@ -55,6 +55,22 @@ final class TlsNodeTest {
     }
 
     @Test
+    void ask_nameInUse_asksAgainOverTls() throws Exception {
+        Optional<SslContext> tls = Optional.of(own.forClient());
+        try (ServerSocket node = listenWithTls(own);
+                DistributionHandshake handshake = new DistributionHandshake(HANG, () -> tls)) {
+            var result = handshake.ask((InetSocketAddress) node.getLocalSocketAddress(), 6);
+            try (Socket first = node.accept()) {
+                DataInputStream in = new DataInputStream(first.getInputStream());
+                in.skipNBytes(in.readInt());
+                first.getOutputStream().write("\0\0\0\4snok".getBytes(US_ASCII));
+            }
+            var _ = serve(node, true);
+            assertThat(result).succeedsWithin(HANG).isInstanceOf(HandshakeResult.Identified.class);
+        }
+    }
+
+    @Test
     void ask_nodeOfAnotherMesh_isEncrypted() throws Exception {
         try (ServerSocket node = listenWithTls(certificate("other"))) {
             var _ = serve(node, true);
@@ -107,7 +123,7 @@ final class TlsNodeTest {
                 new HandshakeResult.Identified(
                         "a@h1", OptionalLong.of(7), Optional.of(own.certificate()));
         CompletableFuture<HandshakeResult> end = new CompletableFuture<>();
-        CookieHandler handler = new CookieHandler("me@probe", node, cookie, end);
+        CookieHandler handler = new CookieHandler(ProbeName.FOR_COOKIE, node, cookie, end);
         EmbeddedChannel channel = new EmbeddedChannel(handler);
         channel.freezeTime();
         channel.releaseOutbound();

@@ -9,30 +9,34 @@ import java.util.Optional;
 ///
 /// @param any whether all hosts are allowed
 /// @param peers whether the hosts of the mesh's peers are allowed
-public record Allowed(boolean any, boolean peers, List<Subnet> subnets) {
-    public static final Allowed LOCAL = new Allowed(false, false, List.of());
+/// @param mapped whether the addresses to which mappings lead are allowed
+public record Allowed(boolean any, boolean peers, boolean mapped, List<Subnet> subnets) {
+    public static final Allowed LOCAL = new Allowed(false, false, false, List.of());
 
-    public static final Allowed ANY = new Allowed(true, false, List.of());
+    public static final Allowed ANY = new Allowed(true, false, false, List.of());
 
     public Allowed {
         subnets = List.copyOf(subnets);
     }
 
-    /// {@return whether `any` or `subnets` allows an address} The caller must check `peers`
-    /// separately.
+    /// {@return whether `any` or `subnets` allows an address} The caller must check `peers` and
+    /// `mapped` separately.
     public boolean contains(InetAddress address) {
         return any || subnets.stream().anyMatch(subnet -> subnet.contains(address));
     }
 
     /// Parses the items of a list. The item `local` is accepted and adds nothing.
     ///
-    /// @param peersAllowed whether `peers` is a valid item
-    static Optional<Allowed> parse(List<String> words, boolean peersAllowed) {
+    /// @param knowsMesh whether `peers` and `mapped` are valid items
+    static Optional<Allowed> parse(List<String> words, boolean knowsMesh) {
         boolean peers = false;
+        boolean mapped = false;
         List<Subnet> subnets = new ArrayList<>();
         for (String word : words) {
-            if (peersAllowed && word.equals("peers")) {
+            if (knowsMesh && word.equals("peers")) {
                 peers = true;
+            } else if (knowsMesh && word.equals("mapped")) {
+                mapped = true;
             } else if (!word.equals("local")) {
                 Optional<Subnet> subnet = Subnet.parse(word);
                 if (subnet.isEmpty()) {
@@ -41,6 +45,6 @@ public record Allowed(boolean any, boolean peers, List<Subnet> subnets) {
                 subnets.add(subnet.get());
             }
         }
-        return Optional.of(new Allowed(false, peers, subnets));
+        return Optional.of(new Allowed(false, peers, mapped, subnets));
     }
 }

@@ -3,7 +3,6 @@ package io.epmesh.api.config;
 import io.epmesh.base.files.TextFile;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.EnumMap;
@@ -13,7 +12,7 @@ import java.util.stream.Stream;
 
 /// Reads `key = value` lines. A `#` begins a comment, at the start of a line or after white space.
 final class ConfigurationFile {
-    private static final long MAX_BYTES = 1 << 20;
+    private static final int MAX_BYTES = 1 << 20;
 
     private ConfigurationFile() {}
 
@@ -96,12 +95,7 @@ final class ConfigurationFile {
 
     static String text(Path path) throws ConfigurationException {
         try {
-            if (Files.size(path) > MAX_BYTES) {
-                throw new ConfigurationException(
-                        "configuration file %s: %d bytes (expected: at most %d)"
-                                .formatted(path, Files.size(path), MAX_BYTES));
-            }
-            return TextFile.read(path);
+            return TextFile.read(path, MAX_BYTES);
         } catch (NoSuchFileException e) {
             throw new ConfigurationException(
                     "configuration file %s: no such file (from flag --config)".formatted(path));

@@ -14,9 +14,11 @@ public enum ConfigurationKey {
     EPMD_ALLOW(
             "LIST",
             "any",
-            "hosts that may look up names: any, or local, peers, addresses, networks"),
+            "hosts that may look up names: any, or local, peers, mapped, addresses, networks"),
     MESH_READ_ALLOW(
-            "LIST", "any", "hosts that may also read the whole mesh; values as for epmd-allow"),
+            "LIST",
+            "peers,mapped",
+            "hosts that may also read the whole mesh; values as for epmd-allow"),
     REGISTER_ALLOW(
             "LIST",
             "local",
@@ -83,7 +85,7 @@ public enum ConfigurationKey {
     OPERATOR_FILE(
             "FILE",
             "none",
-            "file with a token that commands need to change the mesh; without one, any user of this host may"),
+            "file with a token that commands need to change the mesh; without one, only root and the peer's user may"),
     DATA_DIR(
             "DIRECTORY",
             "/var/lib/epmesh for root, otherwise ~/.local/state/epmesh",

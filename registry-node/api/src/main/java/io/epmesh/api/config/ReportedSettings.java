@@ -3,7 +3,7 @@ package io.epmesh.api.config;
 import java.util.List;
 
 /// Interprets the settings that a running peer reports. Their values are spelled as the user wrote
-/// them, and an older peer may lack a key.
+/// them, and a peer of the previous release may lack a key.
 public record ReportedSettings(List<Setting> settings) {
     /// {@return whether `node-tls` is on}
     public boolean nodeTls() {

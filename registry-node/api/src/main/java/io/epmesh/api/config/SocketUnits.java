@@ -1,6 +1,7 @@
 package io.epmesh.api.config;
 
 import io.epmesh.base.system.ListeningSockets;
+import io.epmesh.base.system.ShellLine;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// The systemd units that hold a port. Ending their epmd would not free it. Any user can find them,
 /// although only root sees the descriptors of systemd.
@@ -100,15 +102,12 @@ public record SocketUnits(List<String> sockets, List<String> services) {
             return "systemd holds it for another epmesh peer, the service. Put your settings into"
                     + " /etc/epmesh.conf, and run 'sudo systemctl restart epmesh'";
         }
-        return ("systemd holds it with %1$s, so nothing was stopped. Run 'sudo systemctl stop"
-                        + " --job-mode=ignore-requirements %1$s %2$s', and repeat this command."
+        String stop =
+                ShellLine.advice(
+                        "sudo systemctl stop --job-mode=ignore-requirements",
+                        Stream.concat(sockets.stream(), services.stream()).toArray());
+        return ("systemd holds it with %s, so nothing was stopped. Run %s, and repeat this command."
                         + " Nodes of OTP 23.3 or newer register again")
-                .formatted(words(sockets), words(services));
-    }
-
-    /// Joins unit names for a shell command. Backslashes are doubled, because the name of a unit
-    /// instance may contain escapes that the shell would remove.
-    private static String words(List<String> units) {
-        return String.join(" ", units).replace("\\", "\\\\");
+                .formatted(String.join(" ", sockets), stop);
     }
 }

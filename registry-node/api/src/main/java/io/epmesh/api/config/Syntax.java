@@ -53,8 +53,8 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
 
     static final Syntax<Allowed> LOOKUPS_ALLOWED =
             new Syntax<>(
-                    "any, or local, peers, addresses and networks such as 10.0.0.0/8 (no bits set"
-                            + " after the prefix), separated by commas",
+                    "any, or local, peers, mapped, addresses and networks such as 10.0.0.0/8 (no"
+                            + " bits set after the prefix), separated by commas",
                     text ->
                             text.equals(ANY)
                                     ? Optional.of(Allowed.ANY)

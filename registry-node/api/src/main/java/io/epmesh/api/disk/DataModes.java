@@ -1,5 +1,6 @@
 package io.epmesh.api.disk;
 
+import io.epmesh.base.system.ShellLine;
 import io.epmesh.base.threads.TaskThread;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -27,8 +28,8 @@ public final class DataModes implements AutoCloseable {
     private static final int CHECK_SECONDS = 5;
 
     private static final String FILES =
-            "{inetrc,hosts,hosts.system,identity,*.journal,lock,mesh,members,peers,"
-                    + "epmd-port,epmd-address,port-base,*.kept,epmd.log}";
+            "{inetrc,hosts,hosts.client,hosts.system,identity,*.journal,lock,mesh,members,peers,"
+                    + "addresses,epmd-port,epmd-address,port-base,*.kept,epmd.log}";
     private static final String TLS_FILES = "{*.pem,*.args,ssl_dist.conf}";
 
     /// Marks a directory that several users share on purpose, such as `/tmp`.
@@ -135,7 +136,7 @@ public final class DataModes implements AutoCloseable {
         } catch (IOException e) {
             left.add(
                     "nodes may be unable to read the next certificate (%s). As root: chmod g+s %s"
-                            .formatted(e, tls.file()));
+                            .formatted(e, ShellLine.quote(tls.file())));
         }
         try {
             Files.setAttribute(tls.file(), "unix:mode", tls.wanted());

@@ -20,13 +20,15 @@ public record UnwrittenFile(String kind, String path, String reason, String effe
     /// The files that the peer keeps up to date.
     public enum Kind {
         HOSTS("nodes may not find new or moved hosts"),
+        HOSTS_CLIENT("nodes with the Erlang client may not find new or moved hosts"),
         HOSTS_SYSTEM("a restart during an outage of DNS may move a host name"),
         INETRC("nodes may start with old resolver settings, or none"),
         CERTIFICATES("nodes keep their last certificate, if any, and may trust an old key"),
         MAPPINGS("this peer may refuse to change mappings or cuts, and saves no changes of others"),
         REGISTRATIONS("a restart of the peer would lose registrations"),
         MEMBERS("after a restart, this peer may not list the hosts that are down"),
-        PEERS("after a restart, this peer may find the others only through its setting join");
+        PEERS("after a restart, this peer may find the others only through its setting join"),
+        ADDRESSES("after a restart, connections may avoid a network of this host that is down");
 
         private final String effect;
 

@@ -182,9 +182,7 @@ public final class MeshJson {
         json.writeStringField("when", mapping.when().toString());
         array(json, "conflicts", mapping.conflicts(), MeshJson::losingWrite);
         json.writeBooleanField("override", mapping.override());
-        if (mapping.target().isPresent()) {
-            target(json, mapping.target().get());
-        }
+        target(json, mapping.target());
         json.writeEndObject();
     }
 

@@ -21,8 +21,7 @@ public final class StatusJson {
     ///
     /// @param joined whether the queried peer has joined its mesh
     /// @param orphaned the dead peers, see [Status#orphaned]
-    /// @param unwritten the files that the peer cannot write; omitted if empty, because older peers
-    ///   do not report them
+    /// @param unwritten the files that the peer cannot write; omitted if empty
     /// @param configurationProblems the configuration problems of the peer's nodes; omitted if
     ///   empty, for the same reason
     public static void write(

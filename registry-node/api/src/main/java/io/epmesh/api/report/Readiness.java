@@ -6,8 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// Whether a peer knows enough of the mesh for nodes to rely on its answers. Older peers do not
-/// report the last four components, which are then empty or false.
+/// Whether a peer knows enough of the mesh for nodes to rely on its answers.
 ///
 /// @param joined whether the peer has received another peer's state, or has no peer to wait for
 /// @param problems what keeps the peer from finding other peers
@@ -19,6 +18,7 @@ import java.util.stream.Collectors;
 ///   its name yet
 /// @param configurationProblems the configuration problems that keep the peer's nodes from
 ///   connecting
+/// @param writerIds how many writer ids the mesh has used
 public record Readiness(
         boolean joined,
         List<JoinProblem> problems,
@@ -27,7 +27,8 @@ public record Readiness(
         List<UnwrittenFile> unwritten,
         List<RefusedNode> refused,
         boolean hostIsNew,
-        List<ConfigurationProblem> configurationProblems) {
+        List<ConfigurationProblem> configurationProblems,
+        int writerIds) {
     public Readiness {
         problems = List.copyOf(problems);
         unwritten = List.copyOf(unwritten);
@@ -43,7 +44,16 @@ public record Readiness(
             boolean hostsPending,
             int hostsOmitted,
             List<UnwrittenFile> unwritten) {
-        this(joined, problems, hostsPending, hostsOmitted, unwritten, List.of(), false, List.of());
+        this(
+                joined,
+                problems,
+                hostsPending,
+                hostsOmitted,
+                unwritten,
+                List.of(),
+                false,
+                List.of(),
+                0);
     }
 
     /// Like the constructor with five arguments, with no unwritten files.
@@ -62,11 +72,12 @@ public record Readiness(
                 unwritten,
                 nodes,
                 hostIsNew,
-                configurationProblems);
+                configurationProblems,
+                writerIds);
     }
 
-    /// {@return a copy with these configuration problems}
-    public Readiness withConfigurationProblems(List<ConfigurationProblem> reported) {
+    /// {@return a copy with these configuration problems and this number of writer ids}
+    public Readiness with(List<ConfigurationProblem> reported, int writers) {
         return new Readiness(
                 joined,
                 problems,
@@ -75,7 +86,8 @@ public record Readiness(
                 unwritten,
                 refused,
                 hostIsNew,
-                reported);
+                reported,
+                writers);
     }
 
     /// {@return this readiness, for a host that is new to the mesh}
@@ -88,7 +100,8 @@ public record Readiness(
                 unwritten,
                 refused,
                 true,
-                configurationProblems);
+                configurationProblems,
+                writerIds);
     }
 
     /// {@return whether the peer has joined, and the nodes of other hosts can resolve its host}

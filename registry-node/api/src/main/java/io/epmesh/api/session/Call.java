@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 ///
 /// @param <Q> the arguments of the request
 /// @param <A> the answer, or one part of it
-/// @param type the number in the request's frame, 1..123
+/// @param type the number in the request's frame, 1..121
 /// @param rights the least rights with which a session may send the request
 /// @param needsBarrier whether the answer depends on other peers' writes, so that the peer must
 ///   catch up with them first

@@ -109,14 +109,11 @@ final class EntryCodec {
                     .u16(node.protocol().highestVersion())
                     .u16(node.protocol().lowestVersion())
                     .u8(node.protocol().protocol())
-                    .choice(node.rank(), RANKS);
-            if (node.hasExplicitHost()) {
-                fields.bool(node.mayProbe()).string(node.localAddress().orElse("")).bool(true);
-            } else if (node.localAddress().isPresent()) {
-                fields.bool(node.mayProbe()).string(node.localAddress().get());
-            } else if (node.type() == NodeEntry.Type.NORMAL && !node.mayProbe()) {
-                fields.bool(false); // mayProbe, which defaults to true for normal nodes
-            }
+                    .choice(node.rank(), RANKS)
+                    .bool(node.mayProbe())
+                    .string(node.localAddress().orElse(""))
+                    .bool(node.hasExplicitHost())
+                    .list(node.otherAddresses(), FieldWriter::string);
         });
     }
 
@@ -146,10 +143,12 @@ final class EntryCodec {
                 new NodeEntry.Protocol(
                         f.u16("highestVersion"), f.u16("lowestVersion"), f.u8("protocol")),
                 f.choice("rank", RANKS),
+                // COMPAT(0.9.0): it leaves out the next fields if they have these defaults.
                 f.hasMore() ? f.bool("mayProbe") : type == NodeEntry.Type.NORMAL,
                 Optional.of(f.hasMore() ? f.string("localAddress") : "")
                         .filter(it -> !it.isEmpty()),
-                f.hasMore() && f.bool("explicitHost"));
+                f.hasMore() && f.bool("explicitHost"),
+                f.hasMore() ? f.list("otherAddresses", g -> g.string("address")) : List.of());
     }
 
     static void peer(FieldWriter out, PeerEntry peer) {
@@ -164,10 +163,9 @@ final class EntryCodec {
                     .i64(peer.incarnation())
                     .u32(peer.names())
                     .optional(peer.lastHeard().map(Duration::toMillis), FieldWriter::i64)
-                    .bool(peer.self());
-            if (peer.relayPort() != 0) {
-                fields.u16(peer.relayPort());
-            }
+                    .bool(peer.self())
+                    .u16(peer.relayPort())
+                    .list(peer.otherAddresses(), FieldWriter::string);
         });
     }
 
@@ -188,7 +186,11 @@ final class EntryCodec {
                                 (int) f.u32("names"),
                                 f.optional("lastHeard", g -> Duration.ofMillis(g.i64("lastHeard"))),
                                 f.bool("self"),
-                                f.hasMore() ? f.u16("relayPort") : 0));
+                                // COMPAT(0.9.0): it may leave out the next fields.
+                                f.hasMore() ? f.u16("relayPort") : 0,
+                                f.hasMore()
+                                        ? f.list("otherAddresses", g -> g.string("address"))
+                                        : List.of()));
     }
 
     static void mapping(FieldWriter out, MappingEntry mapping) {
@@ -200,10 +202,7 @@ final class EntryCodec {
                     .optional(mapping.writer(), FieldWriter::string)
                     .time(mapping.when())
                     .list(mapping.conflicts(), EntryCodec::losingWrite);
-            if (mapping.override() || mapping.target().isPresent()) {
-                fields.bool(mapping.override());
-            }
-            mapping.target().ifPresent(it -> it.write(fields));
+            mapping.target().write(fields.bool(mapping.override()));
         });
     }
 
@@ -220,10 +219,8 @@ final class EntryCodec {
                                 f.optional("writer", g -> g.string("writer")),
                                 f.time("when"),
                                 f.list("conflicts", EntryCodec::losingWrite),
-                                f.hasMore() && f.bool("override"),
-                                f.hasMore()
-                                        ? Optional.of(MappingTarget.read(f))
-                                        : Optional.empty()));
+                                f.bool("override"),
+                                MappingTarget.read(f)));
     }
 
     static void status(FieldWriter out, Status status) {
@@ -246,7 +243,8 @@ final class EntryCodec {
                 .list(readiness.unwritten(), EntryCodec::unwritten)
                 .list(readiness.refused(), EntryCodec::refused)
                 .bool(readiness.hostIsNew())
-                .list(readiness.configurationProblems(), EntryCodec::configurationProblem);
+                .list(readiness.configurationProblems(), EntryCodec::configurationProblem)
+                .u32(readiness.writerIds());
     }
 
     static Readiness readiness(FieldReader in) {
@@ -255,12 +253,12 @@ final class EntryCodec {
                 in.list("problems", EntryCodec::problem),
                 in.bool("hostsPending"),
                 (int) in.u32("hostsOmitted"),
-                in.hasMore() ? in.list("unwritten", EntryCodec::unwritten) : List.of(),
-                in.hasMore() ? in.list("refused", EntryCodec::refused) : List.of(),
-                in.hasMore() && in.bool("hostIsNew"),
-                in.hasMore()
-                        ? in.list("configurationProblems", EntryCodec::configurationProblem)
-                        : List.of());
+                in.list("unwritten", EntryCodec::unwritten),
+                in.list("refused", EntryCodec::refused),
+                in.bool("hostIsNew"),
+                in.list("configurationProblems", EntryCodec::configurationProblem),
+                // COMPAT(0.9.0): it does not send this.
+                in.hasMore() ? (int) in.u32("writerIds") : 0);
     }
 
     static void configurationProblem(FieldWriter out, ConfigurationProblem it) {
@@ -332,7 +330,7 @@ final class EntryCodec {
                 in.bool("converged"),
                 in.list("groups", EntryCodec::group),
                 in.list("silent", EntryCodec::ref),
-                in.hasMore() ? divergence(in) : DivergenceTimes.Summary.NONE,
+                divergence(in),
                 NetworkCodec.report(in));
     }
 
@@ -419,10 +417,8 @@ final class EntryCodec {
                         new Status.PeerRef(
                                 f.string("id"),
                                 f.string("host"),
-                                f.hasMore()
-                                        ? f.optional("measurement", EntryCodec::measurement)
-                                        : Optional.empty(),
-                                f.hasMore() ? f.list("lags", EntryCodec::lag) : List.of()));
+                                f.optional("measurement", EntryCodec::measurement),
+                                f.list("lags", EntryCodec::lag)));
     }
 
     private static void measurement(FieldWriter out, Status.Measurement measurement) {

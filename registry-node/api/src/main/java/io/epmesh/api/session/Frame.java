@@ -22,6 +22,8 @@ public record Frame(int type, long request, ByteBuffer body) {
     static final int ANSWER = 128;
 
     static final int WELCOME = 128;
+    public static final int DELAY = 250;
+    static final int SHUTDOWN = 251;
     static final int LEFT = 252;
     static final int STOP_QUERY = 253;
     public static final int WARNING = 254;

@@ -16,10 +16,6 @@ public final class MappingCalls {
     private static final Codec<MappingEntry> MAPPING =
             new Codec<>(EntryCodec::mapping, EntryCodec::mapping);
 
-    /// Older peers do not say whether a removed mapping existed, which reads as true.
-    private static final Codec<Boolean> EXISTED =
-            new Codec<>(FieldWriter::bool, in -> !in.hasMore() || in.bool("existed"));
-
     private static final Codec<MappingSpace> SPACE =
             new Codec<>(
                     (out, it) -> out.i64(it.mappings()).i64(it.bytes()),
@@ -41,14 +37,13 @@ public final class MappingCalls {
     public static final Call<Add, Nothing> ADD =
             Call.of(5, Rights.OPERATOR, Add.CODEC, Codec.EMPTY).afterBarrier();
 
-    /// Adds a mapping that other hosts prefer to the node's registration. This is a call and not a
-    /// field of [Add], so that older peers refuse it instead of ignoring the field.
+    /// Adds a mapping that other hosts prefer to the node's registration.
     public static final Call<Add, Nothing> OVERRIDE =
             Call.of(12, Rights.OPERATOR, Add.CODEC, Codec.EMPTY).afterBarrier();
 
     /// Removes the mapping of a full name, and answers whether there was one.
     public static final Call<String, Boolean> REMOVE =
-            Call.of(6, Rights.OPERATOR, Codec.text("node"), EXISTED).afterBarrier();
+            Call.of(6, Rights.OPERATOR, Codec.text("node"), Codec.bool("existed")).afterBarrier();
 
     public static final Call<AddLate, Nothing> ADD_LATE =
             Call.of(14, Rights.OPERATOR, AddLate.CODEC, Codec.EMPTY).afterBarrier();
@@ -60,17 +55,19 @@ public final class MappingCalls {
     public static final Call<Check, Boolean> CHECK =
             Call.of(17, Rights.READER, Check.CODEC, Codec.bool("leadsToClient"));
 
-    /// Adds and removes many mappings, all or none. Peers with [Welcome#BATCHES] know it.
+    /// Adds and removes many mappings, all or none.
     public static final Call<MappingBatch, Nothing> BATCH =
             Call.of(18, Rights.OPERATOR, MappingBatch.CODEC, Codec.EMPTY).afterBarrier();
 
     /// Measures the changes of a batch against the limits, and writes nothing. The answer has the
-    /// additions first, then the removals. Peers with [Welcome#DRY_RUNS] know it.
+    /// additions first, then the removals.
     public static final Call<MappingBatch, MappingGrowth> MEASURE =
             Call.of(20, Rights.READER, MappingBatch.CODEC, GROWTH);
 
-    /// A mapping to add. The last two fields have no marker on the wire, and are absent if the body
-    /// ends before them. A further field can therefore be written only if both are present.
+    /// A mapping to add.
+    ///
+    /// COMPAT(0.9.0): only its imports send `address` and `target`, which are absent if the body
+    /// ends before them. No field can be appended while they exist.
     ///
     /// @param address what the host resolved to; empty: the peer resolves it
     /// @param target where the mapping leads; present only with an address

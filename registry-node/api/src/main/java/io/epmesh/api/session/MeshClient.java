@@ -1,6 +1,7 @@
 package io.epmesh.api.session;
 
 import io.epmesh.api.config.Setting;
+import io.epmesh.api.config.SoftwareVersion;
 import io.epmesh.api.report.Readiness;
 import io.epmesh.api.report.Staleness;
 import io.epmesh.api.report.Status;
@@ -8,7 +9,6 @@ import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.base.network.HostPort;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.MappingEntry;
-import io.epmesh.names.MappingRequest;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.Scope;
@@ -31,7 +31,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /// A session with a peer: one thread, one request at a time, and one deadline from [#connect] on.
-/// Each request moves the deadline by one round trip, so that a slow link does not use it up.
+/// Each request moves the deadline by one round trip, so that a slow link does not use it up. The
+/// peer moves it too, if it has to wait for other peers on slow links.
 public final class MeshClient implements AutoCloseable {
     /// The command line's limit for connecting and all requests together.
     public static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -125,6 +126,13 @@ public final class MeshClient implements AutoCloseable {
         return welcome;
     }
 
+    /// Explains that the peer is too old, in which case this client refuses all requests. The
+    /// session still opens, so that callers can recognize the peer and show its version.
+    public Optional<String> tooOld() {
+        return SoftwareVersion.tooOld("at " + where, welcome.software())
+                .map(it -> it + ": " + SoftwareVersion.UPGRADE_ADVICE);
+    }
+
     /// {@return the address at which the peer has answered}
     public InetSocketAddress address() {
         return new InetSocketAddress(socket.getInetAddress(), socket.getPort());
@@ -208,15 +216,11 @@ public final class MeshClient implements AutoCloseable {
         return ask(PeerCalls.STATUS, Nothing.NOTHING);
     }
 
-    /// Reports whether the peer has joined; empty if the peer is too old to know the request.
+    /// Reports whether the peer has joined.
     ///
     /// @param host the host to check in the hosts file; empty: the hosts of all peers
-    public Optional<Readiness> readiness(Optional<String> host) throws MeshClientException {
-        try {
-            return Optional.of(ask(PeerCalls.READINESS, host));
-        } catch (MeshClientException.Refused unknownType) {
-            return Optional.empty();
-        }
+    public Readiness readiness(Optional<String> host) throws MeshClientException {
+        return ask(PeerCalls.READINESS, host);
     }
 
     /// {@return the events that the peer has kept, oldest first}
@@ -246,14 +250,6 @@ public final class MeshClient implements AutoCloseable {
         return write(MappingCalls.ADD, new MappingCalls.Add(node, host, port));
     }
 
-    /// Adds a mapping whose host may already be resolved to an address.
-    public WriteOutcome importMapping(MappingRequest it) {
-        String node = it.node().toString();
-        return write(
-                it.override() ? MappingCalls.OVERRIDE : MappingCalls.ADD,
-                new MappingCalls.Add(node, it.host(), it.port(), it.address(), it.target()));
-    }
-
     /// Removes the mapping of a full name.
     public WriteOutcome removeMapping(String node) {
         List<Boolean> existed = new ArrayList<>();
@@ -269,7 +265,11 @@ public final class MeshClient implements AutoCloseable {
     /// Gives the next requests at least half a minute: the peer may have 100,000 mappings to work
     /// through.
     public void extendDeadline() {
-        long soonest = nanoTime.getAsLong() + Duration.ofSeconds(30).toNanos();
+        allow(Duration.ofSeconds(30));
+    }
+
+    private void allow(Duration time) {
+        long soonest = nanoTime.getAsLong() + time.toNanos();
         deadline = deadline.map(it -> it - soonest > 0 ? it : soonest);
     }
 
@@ -343,6 +343,10 @@ public final class MeshClient implements AutoCloseable {
     /// Returns the error that ended the answer, if any.
     private <Q, A> Optional<Failure> exchange(Call<Q, A> call, Q request, Predicate<A> more)
             throws IOException {
+        Optional<String> tooOld = tooOld();
+        if (tooOld.isPresent()) {
+            return Optional.of(Failure.of(ErrorCode.VERSION, tooOld.get()));
+        }
         long number = ++lastRequest;
         deadline = deadline.map(it -> it + roundTrip);
         socket.getOutputStream().write(call.encodeRequest(number, request).encode());
@@ -357,6 +361,8 @@ public final class MeshClient implements AutoCloseable {
             }
             if (frame.type() == Frame.WARNING) {
                 warning = Optional.of(MeshCodec.decodeWarning(frame));
+            } else if (frame.type() == Frame.DELAY) {
+                allow(MeshCodec.decodeDelay(frame));
             } else if (!more.test(call.decodeAnswer(frame))) {
                 return Optional.empty();
             }

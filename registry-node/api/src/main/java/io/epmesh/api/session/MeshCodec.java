@@ -5,6 +5,7 @@ import io.epmesh.base.bytes.FieldReader;
 import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.base.bytes.MalformedException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 
 /// Codec for the frames of a session that belong to no [Call]. Together they are the authority for
 /// `docs/internals/mesh-protocol.md`.
@@ -86,6 +87,21 @@ public final class MeshCodec {
     /// Encodes the notice that this peer has left the mesh.
     public static Frame encodeLeft() {
         return new Frame(Frame.LEFT, 0, ByteBuffer.allocate(0));
+    }
+
+    /// Encodes the notice that this peer stops because its host shuts down.
+    public static Frame encodeShutdown() {
+        return new Frame(Frame.SHUTDOWN, 0, ByteBuffer.allocate(0));
+    }
+
+    /// Encodes the notice that an answer may take this long from now, because of a slow link to
+    /// another peer.
+    public static Frame encodeDelay(long number, Duration time) {
+        return new Frame(Frame.DELAY, number, new FieldWriter().u32(time.toMillis()).toBuffer());
+    }
+
+    public static Duration decodeDelay(Frame frame) {
+        return Duration.ofMillis(frame.fields(Frame.DELAY).u32("millis"));
     }
 
     /// Encodes the warning that precedes an answer if the peer's data may be out of date.

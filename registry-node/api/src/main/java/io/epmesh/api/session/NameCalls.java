@@ -2,7 +2,9 @@ package io.epmesh.api.session;
 
 import io.epmesh.base.bytes.FieldReader;
 import io.epmesh.base.bytes.FieldWriter;
+import io.epmesh.base.network.Addresses;
 import io.epmesh.names.NodeEntry;
+import io.epmesh.names.ResolvedHost;
 import io.epmesh.names.Scope;
 import io.epmesh.names.events.Event;
 import io.epmesh.names.events.EventId;
@@ -19,6 +21,13 @@ public final class NameCalls {
     private static final Codec<NodeEntry> NODE = new Codec<>(EntryCodec::node, EntryCodec::node);
     private static final Codec<Event> EVENT = new Codec<>(EntryCodec::event, EntryCodec::event);
     private static final Codec<Long> NUMBER = new Codec<>(FieldWriter::u32, in -> in.u32("watch"));
+    private static final List<ResolvedHost.Resolver> RESOLVERS =
+            List.of(
+                    ResolvedHost.Resolver.UNTRIED,
+                    ResolvedHost.Resolver.ANSWERS,
+                    ResolvedHost.Resolver.FAILS);
+    private static final Codec<ResolvedHost> RESOLVED =
+            new Codec<>(NameCalls::writeResolved, NameCalls::readResolved);
     private static final Codec<NameUpdate> UPDATE = new Codec<>(NameCalls::write, NameCalls::read);
 
     public static final Call<Query, Part<NodeEntry>> LIST =
@@ -33,6 +42,10 @@ public final class NameCalls {
     /// that may still run, but has not answered its probes.
     public static final Call<String, Boolean> RESERVATION =
             Call.of(16, Rights.READER, Codec.text("node"), Codec.bool("reserved"));
+
+    /// Asks what a host name of the mesh resolves to on the peer's host. The peer answers at once.
+    public static final Call<String, ResolvedHost> RESOLVED_HOST =
+            Call.of(21, Rights.READER, Codec.text("host"), RESOLVED);
 
     /// Asks for all matching names, and then for their changes.
     public static final Call<Watch, NameUpdate> WATCH =
@@ -85,6 +98,25 @@ public final class NameCalls {
 
     private static Optional<String> readGlob(FieldReader in) {
         return in.optional("glob", it -> it.string("glob"));
+    }
+
+    private static void writeResolved(FieldWriter out, ResolvedHost host) {
+        out.optional(
+                        host.addresses(),
+                        (fields, all) -> fields.list(all, (f, it) -> f.string(it.getHostAddress())))
+                .choice(host.resolver(), RESOLVERS);
+    }
+
+    private static ResolvedHost readResolved(FieldReader in) {
+        return new ResolvedHost(
+                in.optional(
+                                "addresses",
+                                fields -> fields.list("addresses", f -> f.string("address")))
+                        .map(all ->
+                                all.stream()
+                                        .flatMap(it -> Addresses.parseRemote(it).stream())
+                                        .toList()),
+                in.choice("resolver", RESOLVERS));
     }
 
     private static void write(FieldWriter out, NameUpdate update) {

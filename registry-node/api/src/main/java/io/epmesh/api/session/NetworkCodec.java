@@ -2,12 +2,10 @@ package io.epmesh.api.session;
 
 import io.epmesh.base.bytes.FieldReader;
 import io.epmesh.base.bytes.FieldWriter;
-import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.gossip.discovery.NetworkReport;
 import java.util.List;
 
-/// Codec for the network report at the end of a status answer. An answer from an older peer ends
-/// before the field `joinProblems` or before `otherKeys`.
+/// Codec for the network report at the end of a status answer.
 final class NetworkCodec {
     private NetworkCodec() {}
 
@@ -18,14 +16,10 @@ final class NetworkCodec {
     }
 
     static NetworkReport report(FieldReader in) {
-        List<JoinProblem> problems =
-                in.hasMore() ? in.list("joinProblems", EntryCodec::problem) : List.of();
-        return in.hasMore()
-                ? new NetworkReport(
-                        problems,
-                        strings(in, "otherKeys"),
-                        in.optional("stack", NetworkCodec::stack))
-                : NetworkReport.of(problems);
+        return new NetworkReport(
+                in.list("joinProblems", EntryCodec::problem),
+                strings(in, "otherKeys"),
+                in.optional("stack", NetworkCodec::stack));
     }
 
     private static void stack(FieldWriter out, NetworkReport.Stack stack) {

@@ -26,7 +26,7 @@ public final class PeerCalls {
     public static final Call<String, Nothing> FORGET =
             Call.of(8, Rights.OPERATOR, Codec.text("peer"), Codec.EMPTY);
 
-    /// Answers as [#FORGET] would, and changes nothing. Peers with [Welcome#DRY_RUNS] know it.
+    /// Answers as [#FORGET] would, and changes nothing.
     public static final Call<String, Nothing> CHECK_FORGET =
             Call.of(19, Rights.READER, Codec.text("peer"), Codec.EMPTY);
 

@@ -6,10 +6,10 @@ package io.epmesh.api.session;
 /// @param maxVersion highest protocol version that it speaks, 0..65535
 /// @param node its full node name; empty: not a node
 /// @param token proof that it may write; empty: none
-/// @param features bits: [#WARNINGS], [#STOP_QUERY] and [#OVER_NETWORK]
+/// @param features bits: [#WARNINGS], [#STOP_QUERY], [#OVER_NETWORK] and [#DELAYS]
 public record SessionHello(
         int minVersion, int maxVersion, String node, String token, long features) {
-    /// The client reads the frames of [MeshCodec#encodeWarning].
+    /// COMPAT(0.9.0): its peers send [MeshCodec#encodeWarning] only to clients with this bit.
     private static final long WARNINGS = 1;
 
     /// The client answers a stopping peer with [NodeCalls#STOPPING].
@@ -19,8 +19,11 @@ public record SessionHello(
     /// port may be forwarded to it.
     private static final long OVER_NETWORK = 8;
 
+    /// The client reads the frames of [MeshCodec#encodeDelay]. COMPAT(0.9.0): its clients do not.
+    private static final long DELAYS = 16;
+
     public static SessionHello of(String token) {
-        return new SessionHello(MeshCodec.VERSION, MeshCodec.VERSION, "", token, WARNINGS);
+        return new SessionHello(MeshCodec.VERSION, MeshCodec.VERSION, "", token, WARNINGS | DELAYS);
     }
 
     SessionHello overNetwork() {
@@ -31,8 +34,8 @@ public record SessionHello(
         return (features & OVER_NETWORK) != 0;
     }
 
-    public boolean takesWarnings() {
-        return (features & WARNINGS) != 0;
+    public boolean takesDelays() {
+        return (features & DELAYS) != 0;
     }
 
     public boolean answersStopQuery() {

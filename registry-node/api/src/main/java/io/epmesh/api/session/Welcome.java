@@ -6,8 +6,7 @@ package io.epmesh.api.session;
 /// @param peer id of the peer, 32 hexadecimal digits
 /// @param mesh name of its mesh
 /// @param software its software version
-/// @param features bits: [#ASK_FOR_ROUTES], [#CONNECT_THROUGH_PEER], [#RULE_IDS], [#STREAMS],
-///   [#REPLACES_PLAIN], [#BATCHES], [#DRY_RUNS] and [#BANDWIDTH]
+/// @param features bits: [#ASK_FOR_ROUTES] and [#CONNECT_THROUGH_PEER]
 public record Welcome(int version, String peer, String mesh, String software, long features) {
     /// Nodes on the peer's host must ask for a route before they connect to another node, because
     /// the relay may apply.
@@ -16,36 +15,13 @@ public record Welcome(int version, String peer, String mesh, String software, lo
     /// This client is in a container, and makes its connections through its sessions.
     public static final long CONNECT_THROUGH_PEER = 2;
 
-    /// Rules have ids, and several can apply to the same pair of nodes. The peer also accepts a
-    /// partition, and a slow rule whose two sides are the same group.
-    public static final long RULE_IDS = 8;
-
-    /// The peer supports streams (resumable connections): it accepts a stream port in a
-    /// registration, and every mode of a request to connect.
-    public static final long STREAMS = 16;
-
-    /// [NodeCalls#REGISTER] can replace a registration that the same node made with the ordinary
-    /// EPMD protocol.
-    static final long REPLACES_PLAIN = 32;
-
-    /// The peer knows [MappingCalls#BATCH].
-    public static final long BATCHES = 64;
-
-    /// The peer knows [PeerCalls#CHECK_FORGET] and [MappingCalls#MEASURE], and the `lastHeard` of
-    /// an orphaned peer is at most the time since it went down.
-    public static final long DRY_RUNS = 128;
-
-    /// The peer accepts rules with a bandwidth limit.
-    public static final long BANDWIDTH = 256;
+    /// COMPAT(0.9.0): without these bits, its commands and clients refuse partitions, bandwidth
+    /// limits and batches, and open no streams.
+    private static final long EXPECTED = 8 | 16 | 32 | 64 | 128 | 256;
 
     /// {@return the welcome of this protocol version, with the features of every session}
     public static Welcome of(String peer, String mesh, String software) {
-        return new Welcome(
-                MeshCodec.VERSION,
-                peer,
-                mesh,
-                software,
-                RULE_IDS | REPLACES_PLAIN | BATCHES | DRY_RUNS | BANDWIDTH);
+        return new Welcome(MeshCodec.VERSION, peer, mesh, software, EXPECTED);
     }
 
     /// {@return whether the peer has a feature}

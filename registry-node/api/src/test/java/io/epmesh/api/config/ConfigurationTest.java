@@ -46,7 +46,7 @@ class ConfigurationTest {
         defaults.put(ConfigurationKey.EPMD_PORT, "4369");
         defaults.put(ConfigurationKey.EPMD_ADDRESS, "all");
         defaults.put(ConfigurationKey.EPMD_ALLOW, "any");
-        defaults.put(ConfigurationKey.MESH_READ_ALLOW, "any");
+        defaults.put(ConfigurationKey.MESH_READ_ALLOW, "peers,mapped");
         defaults.put(ConfigurationKey.REGISTER_ALLOW, "local");
         defaults.put(ConfigurationKey.REMOTE_ACCESS, "true");
         defaults.put(ConfigurationKey.PACKET_TIMEOUT, "60s");
@@ -101,7 +101,7 @@ class ConfigurationTest {
                                         4369,
                                         List.of(),
                                         Allowed.ANY,
-                                        Allowed.ANY,
+                                        new Allowed(false, true, true, List.of()),
                                         Allowed.LOCAL,
                                         true,
                                         Duration.ofSeconds(60),
@@ -199,9 +199,13 @@ class ConfigurationTest {
                                 14369,
                                 List.of(address("10.0.0.1"), address("::1")),
                                 new Allowed(
-                                        false, true, List.of(new Subnet(address("10.0.0.0"), 8))),
+                                        false,
+                                        true,
+                                        false,
+                                        List.of(new Subnet(address("10.0.0.0"), 8))),
                                 Allowed.LOCAL,
                                 new Allowed(
+                                        false,
                                         false,
                                         false,
                                         List.of(new Subnet(address("172.17.0.0"), 16))),
@@ -334,7 +338,7 @@ class ConfigurationTest {
                                 5000,
                                 List.of(address("10.0.0.1"), address("::1")),
                                 Allowed.ANY,
-                                Allowed.ANY,
+                                new Allowed(false, true, true, List.of()),
                                 Allowed.LOCAL,
                                 true,
                                 Duration.ofSeconds(60),
@@ -367,11 +371,11 @@ class ConfigurationTest {
                 "epmd-address | 127.1 | all, or IPv4 and IPv6 addresses separated by commas",
                 "epmd-address | 10.0.0.1,,::1 | all, or IPv4 and IPv6 addresses separated by"
                         + " commas",
-                "epmd-allow | anybody | any, or local, peers, addresses and networks such as"
+                "epmd-allow | anybody | any, or local, peers, mapped, addresses and networks such as"
                         + " 10.0.0.0/8 (no bits set after the prefix), separated by commas",
-                "epmd-allow | any,local | any, or local, peers, addresses and networks such as"
+                "epmd-allow | any,local | any, or local, peers, mapped, addresses and networks such as"
                         + " 10.0.0.0/8 (no bits set after the prefix), separated by commas",
-                "epmd-allow | 10.0.0.1/8 | any, or local, peers, addresses and networks such as"
+                "epmd-allow | 10.0.0.1/8 | any, or local, peers, mapped, addresses and networks such as"
                         + " 10.0.0.0/8 (no bits set after the prefix), separated by commas",
                 "register-allow | peers | local, addresses and networks such as 172.17.0.0/16 (no"
                         + " bits set after the prefix), separated by commas",

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.epmesh.base.system.ClientUser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,19 +31,49 @@ class OperatorTest {
         Operator operator = Operator.read(file("  " + TOKEN + "\n", permissions));
 
         assertThat(operator.token()).isEqualTo(TOKEN);
-        assertThat(operator.admits(TOKEN)).isTrue();
+        assertThat(operator.refusal(TOKEN, () -> ClientUser.OTHER)).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "0123456789abcde", "0123456789abcdef0", "0123456789abcdeg"})
-    void admits_anotherToken_isFalse(String presented) throws IOException {
-        assertThat(Operator.read(file(TOKEN, "rw-------")).admits(presented)).isFalse();
+    void refusal_anotherToken_appliesToRootToo(String presented) throws IOException {
+        assertThat(
+                        Operator.read(file(TOKEN, "rw-------"))
+                                .refusal(presented, () -> ClientUser.ROOT_OR_OWN))
+                .get()
+                .asString()
+                .contains("without the operator's token");
     }
 
     @Test
-    void admits_withoutAFile_isTrue() {
-        assertThat(Operator.ANY_USER.admits("")).isTrue();
-        assertThat(Operator.ANY_USER.admits(TOKEN)).isTrue();
+    void create_newToken_isOnlyForThisUser_andTheRefusalNamesItsFile() throws IOException {
+        Path file = file(TOKEN, "rw-r--r--");
+
+        Operator operator = Operator.create(file);
+
+        assertThat(Files.getPosixFilePermissions(file))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        assertThat(operator.refusal(Operator.read(file).token(), () -> ClientUser.UNKNOWN))
+                .isEmpty();
+        assertThat(operator.refusal(TOKEN, () -> ClientUser.UNKNOWN))
+                .get()
+                .asString()
+                .contains(file.toString(), "EPMESH_OPERATOR_FILE")
+                .doesNotContain(operator.token());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", TOKEN})
+    void refusal_withoutAFile_dependsOnlyOnTheUser(String presented) {
+        assertThat(Operator.BY_USER.refusal(presented, () -> ClientUser.ROOT_OR_OWN)).isEmpty();
+        assertThat(Operator.BY_USER.refusal(presented, () -> ClientUser.OTHER))
+                .get()
+                .asString()
+                .contains("Use sudo", "operator-file");
+        assertThat(Operator.BY_USER.refusal(presented, () -> ClientUser.UNKNOWN))
+                .get()
+                .asString()
+                .contains("cannot tell which user", "operator-file");
     }
 
     @ParameterizedTest
@@ -75,7 +106,7 @@ class OperatorTest {
         Path file = file("x".repeat(100_000), "rw-------");
         assertThatIOException()
                 .isThrownBy(() -> Operator.read(file))
-                .withMessageContaining("contains no valid token");
+                .withMessageContaining("too large (expected: at most 4096 bytes)");
     }
 
     @Test

@@ -44,8 +44,11 @@ public abstract class CallTableTest {
         this.answers = answers;
     }
 
-    /// Whether an answer without its last `missing` bytes is a whole answer of an older peer.
-    protected abstract boolean isOlderAnswer(String name, int missing, Frame cut);
+    /// Whether an answer without its last `missing` bytes is a whole answer of the previous
+    /// release.
+    protected boolean isOlderAnswer(String name, int missing) {
+        return false;
+    }
 
     protected List<String> requests() {
         return List.copyOf(requests.keySet());
@@ -74,7 +77,7 @@ public abstract class CallTableTest {
         Frame whole = answered.encoder().apply(1);
         for (int length = 0; length < whole.body().remaining(); length++) {
             Frame cut = new Frame(whole.type(), 1, whole.body().duplicate().limit(length).slice());
-            if (!isOlderAnswer(name, whole.body().remaining() - length, cut)) {
+            if (!isOlderAnswer(name, whole.body().remaining() - length)) {
                 assertThatExceptionOfType(MalformedException.class)
                         .isThrownBy(() -> answered.decode(cut));
             }
@@ -118,6 +121,13 @@ public abstract class CallTableTest {
         assertThat(bytes).isEqualTo(golden("answer-" + name, bytes));
         assertThat(frame(bytes).request()).isEqualTo(0xfffffffeL);
         assertThat(answered.decode(frame(bytes))).isEqualTo(answered.answer());
+
+        // That directory has the answers which the previous release writes with other bytes.
+        String previous = "previous/answer-" + name;
+        if (CallTableTest.class.getResource("/golden/session/" + previous + ".hex") != null) {
+            assertThat(answered.decode(frame(golden(previous, bytes))))
+                    .isEqualTo(answered.answer());
+        }
     }
 
     public static Frame frame(byte[] bytes) {

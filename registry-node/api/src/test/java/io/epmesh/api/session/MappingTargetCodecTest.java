@@ -59,7 +59,7 @@ class MappingTargetCodecTest {
                         Instant.EPOCH,
                         List.of(),
                         override,
-                        TARGET);
+                        TARGET.orElseThrow());
         FieldWriter out = new FieldWriter();
         EntryCodec.mapping(out, mapping);
 

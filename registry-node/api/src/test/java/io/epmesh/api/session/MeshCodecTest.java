@@ -12,37 +12,26 @@ import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.gossip.MappingGrowth;
 import io.epmesh.gossip.MappingSpace;
 import io.epmesh.names.FullName;
+import io.epmesh.names.MeshState;
 import io.epmesh.names.NodeEntry;
+import io.epmesh.names.PeerDescription;
+import io.epmesh.names.ResolvedHost;
 import io.epmesh.names.Scope;
 import io.epmesh.names.events.EventHistory;
 import io.epmesh.names.events.EventId;
 import io.epmesh.names.watch.NameUpdate;
 import io.epmesh.names.watch.NameVersion;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class MeshCodecTest extends CallTableTest {
-    /// The readiness answers of older peers, keyed by how many trailing bytes they lack.
-    private static final Map<Integer, Readiness> OLDER_READINESS =
-            Map.ofEntries(
-                    Map.entry(4, Samples.NOT_JOINED.onNewHost()),
-                    Map.entry(5, Samples.NOT_JOINED),
-                    Map.entry(24, Samples.NOT_JOINED.with(List.of())),
-                    Map.entry(55, new Readiness(false, Samples.NOT_JOINED.problems(), true, 258)));
-
-    /// The bytes at the end of a status that version 0.1 does not send.
-    private static final int DIVERGENCE_BYTES = 9 + 4 + 9 + 9 + 4;
-
-    /// The encoded size of an empty `otherKeys` list and an absent `stack`.
-    private static final int NETWORK_BYTES = Integer.BYTES + 1;
-
     private static final NameVersion VERSION =
             new NameVersion(0x8899aabbccddeeffL, 0x0102030405060708L);
 
@@ -61,6 +50,7 @@ class MeshCodecTest extends CallTableTest {
                                             new NameCalls.Query(
                                                     Scope.LOCAL, Optional.of("räbbit*")))),
                             Map.entry("lookup", Request.of(NameCalls.LOOKUP, "a@h1")),
+                            Map.entry("resolved-host", Request.of(NameCalls.RESOLVED_HOST, "h2")),
                             Map.entry("reservation", Request.of(NameCalls.RESERVATION, "a@h1")),
                             Map.entry("peers", Request.of(PeerCalls.LIST)),
                             Map.entry("mappings", Request.of(MappingCalls.LIST)),
@@ -159,6 +149,19 @@ class MeshCodecTest extends CallTableTest {
                                     "lookup",
                                     Answered.of(NameCalls.LOOKUP, Optional.of(Samples.LIVE))),
                             Map.entry(
+                                    "lookup-other-addresses",
+                                    Answered.of(NameCalls.LOOKUP, Optional.of(inTwoNetworks()))),
+                            Map.entry(
+                                    "resolved-host",
+                                    Answered.of(
+                                            NameCalls.RESOLVED_HOST,
+                                            new ResolvedHost(
+                                                    Optional.of(
+                                                            List.of(
+                                                                    InetAddress.ofLiteral(
+                                                                            "10.8.0.2"))),
+                                                    ResolvedHost.Resolver.ANSWERS))),
+                            Map.entry(
                                     "lookup-nothing",
                                     Answered.of(NameCalls.LOOKUP, Optional.empty())),
                             Map.entry("reservation", Answered.of(NameCalls.RESERVATION, true)),
@@ -256,14 +259,16 @@ class MeshCodecTest extends CallTableTest {
     }
 
     @Override
-    protected boolean isOlderAnswer(String name, int missing, Frame cut) {
-        Readiness older = name.equals("readiness") ? OLDER_READINESS.get(missing) : null;
-        if (older != null) {
-            assertThat(PeerCalls.READINESS.decodeAnswer(cut)).isEqualTo(older);
-            return true;
-        }
-        return name.equals("status")
-                && Set.of(0, Integer.BYTES, DIVERGENCE_BYTES).contains(missing - NETWORK_BYTES);
+    protected boolean isOlderAnswer(String name, int missing) {
+        return name.equals("readiness") && missing == Integer.BYTES;
+    }
+
+    @Test
+    void readiness_writerIds_areReadAsWritten() {
+        Readiness sent = Samples.NOT_JOINED.with(List.of(), 40_000);
+
+        assertThat(PeerCalls.READINESS.decodeAnswer(PeerCalls.READINESS.encodeAnswer(1, sent)))
+                .isEqualTo(sent);
     }
 
     @Test
@@ -273,16 +278,25 @@ class MeshCodecTest extends CallTableTest {
         ByteBuffer node = one.toBuffer();
         FieldWriter body = new FieldWriter().bool(false).u32(2);
         for (int i = 0; i < 2; i++) {
-            body.u32(node.remaining() - 4 + 6);
+            body.u32(node.remaining() - 4 + 10);
             for (int at = 4; at < node.remaining(); at++) {
                 body.u8(node.get(at));
             }
-            // mayProbe, localAddress, explicitHost, and a later field
-            body.bool(true).string("").bool(false).u16(0xabcd);
+            // mayProbe, localAddress, explicitHost, otherAddresses, and a later field
+            body.bool(true).string("").bool(false).u32(0).u16(0xabcd);
         }
 
         assertThat(NameCalls.LIST.decodeAnswer(new Frame(129, 1, body.toBuffer())))
                 .isEqualTo(new Part<>(false, List.of(Samples.LIVE, Samples.LIVE)));
+    }
+
+    private static NodeEntry inTwoNetworks() {
+        PeerDescription peer =
+                new PeerDescription(4369, "1", "", List.of("h2"), List.of("10.0.0.2"))
+                        .toBuilder().otherAddresses(List.of("10.8.0.2")).build();
+        return MeshState.verified("a@h2", 9100)
+                .entry(MeshState.id(2), NodeEntry.State.UP, peer)
+                .orElseThrow();
     }
 
     @Test

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.epmesh.api.config.CheckRequest;
 import io.epmesh.api.config.Obstacle;
+import io.epmesh.base.system.ShellLine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -118,7 +119,7 @@ record ServiceUnit(UnitText text) {
             try {
                 systemctl("start", name);
             } catch (IOException failed) {
-                ending = "%s See 'journalctl -u %s'".formatted(failed.getMessage(), name);
+                ending = failed.getMessage() + " See " + ShellLine.advice("journalctl -u", name);
                 if (property(name, "ActiveState").equals("failed")) {
                     systemctl("reset-failed", name);
                 }

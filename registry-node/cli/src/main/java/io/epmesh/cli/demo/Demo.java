@@ -1,5 +1,6 @@
 package io.epmesh.cli.demo;
 
+import io.epmesh.base.system.ShellLine;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -42,12 +43,12 @@ final class Demo implements AutoCloseable {
 
     /// Prints how to use the mesh, then blocks until a signal ends the program.
     void keepRunning() throws DemoException, InterruptedException {
-        String onH3 = "sh " + Host.quoted(network.host(3).script());
+        String onH3 = "sh " + ShellLine.quote(network.host(3).script());
         transcript.heading("The mesh is yours. Ctrl-C ends it and removes its files.");
         transcript.line("   dashboard   " + network.dashboard(network.host(3)));
         transcript.line(
                 "   its token   cat "
-                        + Host.quoted(sandbox.directory().resolve(DemoNetwork.TOKEN_FILE)));
+                        + ShellLine.quote(sandbox.directory().resolve(DemoNetwork.TOKEN_FILE)));
         transcript.line("   commands    " + onH3 + " epmesh peers");
         if (erl.isPresent()) {
             transcript.line("   your node   " + onH3 + " erl -sname me@" + network.host(3).name());

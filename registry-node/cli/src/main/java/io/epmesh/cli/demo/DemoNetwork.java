@@ -3,6 +3,7 @@ package io.epmesh.cli.demo;
 import io.epmesh.addon.dns.hosts.Inetrc;
 import io.epmesh.api.config.HostAliases;
 import io.epmesh.base.system.HostName;
+import io.epmesh.base.system.ShellLine;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.BindException;
@@ -132,9 +133,9 @@ final class DemoNetwork implements Closeable {
                 """
                         .formatted(
                                 host.name(),
-                                Host.quoted(host.home()),
+                                ShellLine.quote(host.home()),
                                 host.port(),
-                                Host.quoted(host.file("inetrc")),
+                                ShellLine.quote(host.file("inetrc")),
                                 tuple(host.address()));
         String peerVariables =
                 """
@@ -149,7 +150,7 @@ final class DemoNetwork implements Closeable {
                 """
                         .formatted(
                                 host.name(),
-                                Host.quoted(host.file("data")),
+                                ShellLine.quote(host.file("data")),
                                 host.address().getHostAddress(),
                                 alias().getHostAddress(),
                                 gossipPort,
@@ -169,7 +170,7 @@ final class DemoNetwork implements Closeable {
     private static String commands(Launcher launcher, Optional<Path> erl) {
         return "case ${1:-} in\n"
                 + "epmesh) shift; %s ;;\n".formatted(launcher.commands())
-                + erl.map(it -> "erl) shift; exec %s \"$@\" ;;\n".formatted(Host.quoted(it)))
+                + erl.map(it -> "erl) shift; exec %s \"$@\" ;;\n".formatted(ShellLine.quote(it)))
                         .orElse("")
                 + "*) exec \"$@\" ;;\nesac\n";
     }

@@ -27,10 +27,4 @@ record Host(String name, InetAddress address, int port, Path home) {
         command.addAll(List.of(moreWords));
         return sandbox.process(command).directory(home.toFile());
     }
-
-    /// Quotes a path for the shell, if needed.
-    static String quoted(Path path) {
-        String text = path.toString();
-        return text.matches("[\\w./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
-    }
 }

@@ -1,5 +1,6 @@
 package io.epmesh.cli.demo;
 
+import io.epmesh.base.system.ShellLine;
 import java.nio.file.Path;
 
 /// Starts another instance of this program through `launch.sh`. It bypasses `bin/epmesh`, which
@@ -29,10 +30,10 @@ record Launcher(Path java, Path lib, Path archives, Path jar) {
     String commands() {
         return ". %s; launch %s %s %s %s \"$@\""
                 .formatted(
-                        Host.quoted(lib.resolve("launch.sh")),
-                        Host.quoted(java),
-                        Host.quoted(lib),
-                        Host.quoted(archives),
-                        Host.quoted(jar));
+                        ShellLine.quote(lib.resolve("launch.sh")),
+                        ShellLine.quote(java),
+                        ShellLine.quote(lib),
+                        ShellLine.quote(archives),
+                        ShellLine.quote(jar));
     }
 }

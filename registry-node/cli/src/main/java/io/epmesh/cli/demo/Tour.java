@@ -159,7 +159,7 @@ final class Tour {
     private static Optional<String> obstacle(Host host) {
         String address = host.address().getHostAddress();
         try (MeshClient client = MeshClient.connect(address, host.port(), Sandbox.STEP_TIMEOUT)) {
-            Readiness readiness = client.readiness(Optional.empty()).orElseThrow();
+            Readiness readiness = client.readiness(Optional.empty());
             if (!readiness.joined()) {
                 return Optional.of(readiness.reason());
             }

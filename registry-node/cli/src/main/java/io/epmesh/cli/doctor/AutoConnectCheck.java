@@ -1,10 +1,8 @@
 package io.epmesh.cli.doctor;
 
 import io.epmesh.api.report.ConfigurationProblem;
-import io.epmesh.api.report.Readiness;
 import io.epmesh.cli.doctor.inspection.Inspector;
 import io.epmesh.cli.doctor.report.CheckResults;
-import java.util.List;
 
 /// Shows the configuration problems that local nodes have reported to their peer. `doctor` cannot
 /// detect these itself, because only the nodes know their auto-connect patterns and cookies.
@@ -12,11 +10,7 @@ record AutoConnectCheck(int epmdPort, Inspector inspector, CheckResults results)
     static final String STEP = "auto-connect";
 
     void run() {
-        for (ConfigurationProblem problem :
-                inspector
-                        .readiness(epmdPort)
-                        .map(Readiness::configurationProblems)
-                        .orElse(List.of())) {
+        for (ConfigurationProblem problem : inspector.readiness(epmdPort).configurationProblems()) {
             boolean isPermission = problem.cause().equals(ConfigurationProblem.REGISTER_ALLOW);
             results.wrong(isPermission ? "register-allow" : STEP, problem.text(), problem.advice());
         }

@@ -9,7 +9,6 @@ import io.epmesh.names.NaturalOrder;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Collectors;
 
 /// Checks how a name in `epmesh.internal` resolves for applications on this host. Not thread-safe.
@@ -39,17 +38,17 @@ final class DiscoveryCheck {
                     "'epmesh doctor' says why");
             return;
         }
-        Optional<Readiness> notJoined = inspector.readiness(epmdPort).filter(it -> !it.joined());
+        Readiness readiness = inspector.readiness(epmdPort);
         if (peer.dns().isEmpty()) {
             results.wrong(
                     "dns",
                     "the peer has no DNS port: it is off, or was taken at the start",
                     "set dns to a free ADDRESS:PORT and restart the peer");
-        } else if (notJoined.isPresent()) {
+        } else if (!readiness.joined()) {
             results.wrong(
                     "mesh",
                     "this peer has not joined its mesh, so it lists no nodes",
-                    notJoined.get().reason());
+                    readiness.reason());
         } else {
             answer(peer.dns().get());
         }

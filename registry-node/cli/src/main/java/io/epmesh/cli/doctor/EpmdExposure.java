@@ -42,7 +42,7 @@ record EpmdExposure(Configuration.Epmd epmd, List<InetAddress> bound, CheckResul
             results.hardening(
                     "epmd-allow",
                     "any host that can reach this one can list its nodes",
-                    "set epmd-allow = peers, and add the networks of any hosts without a peer");
+                    "set epmd-allow = peers,mapped, and add the networks of other hosts without a peer");
         }
     }
 

@@ -69,8 +69,7 @@ record EpmdLookup(RouteProber prober, MeshKnowledge known, Inspector inspector) 
                     wrong(
                             "this peer stands in for the epmd of %s, and finds only these nodes: %s"
                                     .formatted(node.host(), otherNodes(epmd)),
-                            "start the node; if it runs, add it: 'epmesh add-node %s HOST:PORT'"
-                                    .formatted(node));
+                            "start the node; if it runs, add it: " + Words.addNode(node));
             case EpmdResult.NotFound() ->
                     wrong(
                             "node '%s' is not running on %s; other nodes there: %s"
@@ -95,9 +94,8 @@ record EpmdLookup(RouteProber prober, MeshKnowledge known, Inspector inspector) 
         return known.peerOfHost().isPresent()
                 ? "start the peer there; if it runs, 'epmesh doctor' on that host"
                         + " says what is wrong"
-                : ("if the node runs without epmd, add it: 'epmesh add-node %s"
-                                + " HOST:PORT'; otherwise start it, or open that port")
-                        .formatted(prober.node);
+                : "if the node runs without epmd, add it: %s; otherwise start it, or open that port"
+                        .formatted(Words.addNode(prober.node));
     }
 
     private String otherNodes(InetSocketAddress epmd) {

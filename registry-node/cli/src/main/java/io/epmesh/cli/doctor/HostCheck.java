@@ -5,7 +5,6 @@ import io.epmesh.api.config.Configuration;
 import io.epmesh.api.config.ConfigurationKey;
 import io.epmesh.api.config.Obstacle;
 import io.epmesh.api.config.Setting;
-import io.epmesh.api.report.Readiness;
 import io.epmesh.cli.doctor.inspection.Inspector;
 import io.epmesh.cli.doctor.inspection.Namespaces;
 import io.epmesh.cli.doctor.inspection.PortOccupant;
@@ -13,6 +12,7 @@ import io.epmesh.cli.doctor.peers.PeerCheck;
 import io.epmesh.cli.doctor.report.CheckResult;
 import io.epmesh.cli.doctor.report.CheckResults;
 import io.epmesh.cli.terminal.Words;
+import io.epmesh.gossip.Limits;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.NaturalOrder;
 import io.epmesh.names.PeerEntry;
@@ -88,6 +88,7 @@ final class HostCheck {
             var hosts = new UnreachableHosts(configuration.epmd().port(), inspector, results);
             results.attempt("unreachable hosts", () -> hosts.check(peers, closed));
             results.attempt("hosts file", this::hostsFile);
+            results.attempt("writers", this::writers);
             results.attempt(
                     "files",
                     new UnwrittenFiles(configuration.epmd().port(), inspector, results)::run);
@@ -328,11 +329,7 @@ final class HostCheck {
     }
 
     private void hostsFile() {
-        int omitted =
-                inspector
-                        .readiness(configuration.epmd().port())
-                        .map(Readiness::hostsOmitted)
-                        .orElse(0);
+        int omitted = inspector.readiness(configuration.epmd().port()).hostsOmitted();
         if (omitted > 0) {
             results.note(
                     "hosts file",
@@ -340,6 +337,16 @@ final class HostCheck {
                             .formatted(omitted),
                     "it leaves out the oldest mappings first: remove those that are not needed, or "
                             + Words.USE_CLIENT);
+        }
+    }
+
+    private void writers() {
+        int used = inspector.readiness(configuration.epmd().port()).writerIds();
+        if (used >= Limits.WRITERS / 2) {
+            results.note(
+                    "writers",
+                    "the mesh has used %d of its %d writer ids".formatted(used, Limits.WRITERS),
+                    "plan to reset them, which needs all peers stopped: see 'Too many writers' in the manual's troubleshooting page");
         }
     }
 

@@ -5,6 +5,7 @@ import io.epmesh.api.config.Operator;
 import io.epmesh.api.config.PeerUser;
 import io.epmesh.api.disk.DataModes;
 import io.epmesh.base.files.FileErrors;
+import io.epmesh.base.system.ShellLine;
 import io.epmesh.cli.doctor.report.CheckResults;
 import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.transport.KeySource;
@@ -34,7 +35,7 @@ final class HostFiles {
     void run() {
         running.ifPresentOrElse(this::dataDirectoryOf, this::dataDirectory);
         modes();
-        configuration.operatorFile().ifPresentOrElse(this::operatorFile, this::noOperatorFile);
+        configuration.operatorFile().ifPresent(this::operatorFile);
         configuration.gossip().key().ifPresent(this::key);
     }
 
@@ -92,7 +93,8 @@ final class HostFiles {
             for (DataModes.Excess excess : DataModes.excesses(configuration.dataDir())) {
                 String advice =
                         "other users must not change the peer's files or read the nodes' key: chmod"
-                                + " %04o %s".formatted(excess.wanted(), excess.file());
+                                + " %04o %s"
+                                        .formatted(excess.wanted(), ShellLine.quote(excess.file()));
                 if (configuration.nodeTls()) {
                     wrong("data-dir", excess.toString(), advice);
                 } else {
@@ -105,18 +107,14 @@ final class HostFiles {
         }
     }
 
-    private void noOperatorFile() {
-        results.hardening(
-                "operator-file",
-                "is not set, so any user of this host can change the whole mesh",
-                "create a token with '(umask 077; head -c 32 /dev/urandom | base64 > FILE)', and"
-                        + " set operator-file");
-    }
-
     private void operatorFile(Path file) {
         try {
             var _ = Operator.read(file);
-            checkReadableByPeer("operator-file", file, "holds a token");
+            checkReadableByPeer(
+                    "operator-file",
+                    file,
+                    "holds a token",
+                    "chgrp it to a group of that user, and chmod g+r");
         } catch (IOException e) {
             reportReadFailure(
                     "operator-file",
@@ -147,7 +145,7 @@ final class HostFiles {
     private void key(Path file) {
         try {
             var _ = MeshKey.read(file);
-            checkReadableByPeer("key-file", file, "holds a valid key");
+            checkReadableByPeer("key-file", file, "holds a valid key", "chown it to that user");
         } catch (IOException e) {
             reportReadFailure(
                     "key-file",
@@ -161,13 +159,14 @@ final class HostFiles {
     /// Checks that the peer's user can read the key file or token file, since this command may run
     /// as root. A running peer is affected too: it reloads a changed key, and needs both files at
     /// its next start.
-    private void checkReadableByPeer(String step, Path file, String text) throws IOException {
+    private void checkReadableByPeer(String step, Path file, String text, String cure)
+            throws IOException {
         Optional<UserPrincipal> user = PeerUser.of(configuration.dataDir()).map(PeerUser::user);
         if (user.isPresent() && PeerUser.isOnlyForRoot(file)) {
             wrong(
                     step,
                     "%s cannot be read by %s, the owner of data-dir".formatted(file, user.get()),
-                    "chgrp it to a group of that user, and chmod g+r");
+                    cure);
         } else {
             results.ok(step, file + " " + text);
         }

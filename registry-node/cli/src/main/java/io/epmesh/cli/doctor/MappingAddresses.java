@@ -1,6 +1,7 @@
 package io.epmesh.cli.doctor;
 
 import io.epmesh.base.network.Addresses;
+import io.epmesh.base.system.ShellLine;
 import io.epmesh.cli.doctor.inspection.Inspector;
 import io.epmesh.cli.doctor.report.CheckResults;
 import io.epmesh.names.FullName;
@@ -205,11 +206,7 @@ final class MappingAddresses {
     }
 
     private static String command(MappingEntry mapping, String hostAndColon) {
-        return "'epmesh add-node %s%s %s%d'"
-                .formatted(
-                        mapping.override() ? "--override " : "",
-                        mapping.node(),
-                        hostAndColon,
-                        mapping.port());
+        String start = mapping.override() ? "epmesh add-node --override" : "epmesh add-node";
+        return ShellLine.advice(start, mapping.node(), hostAndColon + mapping.port());
     }
 }

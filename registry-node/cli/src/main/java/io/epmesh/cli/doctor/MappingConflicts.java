@@ -6,6 +6,7 @@ import io.epmesh.base.network.Addresses;
 import io.epmesh.base.network.HostPort;
 import io.epmesh.cli.doctor.inspection.Inspector;
 import io.epmesh.cli.doctor.report.CheckResults;
+import io.epmesh.cli.terminal.Words;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
 import java.util.List;
@@ -47,8 +48,7 @@ record MappingConflicts(int epmdPort, Inspector inspector, CheckResults results)
                 STEP,
                 "%s has %d mappings: %s (wins), %s"
                         .formatted(mapping.node(), 1 + mapping.conflicts().size(), winner, losers),
-                "replace them with the right one: 'epmesh add-node %s HOST:PORT'"
-                        .formatted(mapping.node()));
+                "replace them with the right one: " + Words.addNode(mapping.node()));
     }
 
     private static String place(String address, int port, Optional<String> writer) {

@@ -5,6 +5,7 @@ import io.epmesh.addon.relay.rules.NodePair;
 import io.epmesh.addon.relay.rules.RuleEntry;
 import io.epmesh.api.config.Spelling;
 import io.epmesh.api.report.Readiness;
+import io.epmesh.base.system.ShellLine;
 import io.epmesh.cli.doctor.inspection.Inspector;
 import io.epmesh.cli.doctor.inspection.PortOccupant;
 import io.epmesh.cli.doctor.report.CheckResult;
@@ -34,12 +35,12 @@ record MeshLookup(FullName node, int epmdPort, Inspector inspector, CheckResults
             return;
         }
         Optional<NodeEntry> found = known.entry();
-        Optional<Readiness> notJoined = inspector.readiness(epmdPort).filter(it -> !it.joined());
-        if (found.isEmpty() && notJoined.isPresent()) {
+        Readiness readiness = inspector.readiness(epmdPort);
+        if (found.isEmpty() && !readiness.joined()) {
             results.wrong(
                     "mesh",
                     "this peer has not joined its mesh, and does not know %s".formatted(node),
-                    notJoined.get().reason());
+                    readiness.reason());
         } else if (found.isEmpty()) {
             results.add(
                     new CheckResult(
@@ -76,8 +77,7 @@ record MeshLookup(FullName node, int epmdPort, Inspector inspector, CheckResults
                         .limit(MAX_SUGGESTIONS)
                         .toList();
         String guess = Spelling.didYouMean(similarNames).map(it -> it + " Otherwise ").orElse("");
-        String add =
-                "if it runs without epmd, add it: 'epmesh add-node %s HOST:PORT'".formatted(node);
+        String add = "if it runs without epmd, add it: " + Words.addNode(node);
         return guess
                 + known.peerOfHost()
                         .map(it ->
@@ -123,9 +123,8 @@ record MeshLookup(FullName node, int epmdPort, Inspector inspector, CheckResults
             if (pair.low().matches(node, hostNames) || pair.high().matches(node, hostNames)) {
                 Effect effect = cut.lowToHigh().or(cut.highToLow());
                 String text = "%s, by a rule made on %s".formatted(Words.rule(cut), cut.writer());
-                String advice =
-                        "end it with 'epmesh fix %s'"
-                                .formatted(cut.rule().map(it -> "--rule " + it).orElse("--all"));
+                String fix = "epmesh fix --rule " + ShellLine.quote(cut.rule());
+                String advice = "end it with " + ShellLine.advice(fix);
                 switch (effect) {
                     case Effect.Open _ -> {}
                     case Effect.Slow _ -> results.note("cut", text, advice);
@@ -139,9 +138,9 @@ record MeshLookup(FullName node, int epmdPort, Inspector inspector, CheckResults
         results.wrong(
                 "conflict",
                 "several entries have that name; lookups return this one",
-                "'epmesh names --match %s' shows them: stop the wrong nodes, or remove a mapping"
-                                .formatted(node)
-                        + " with 'epmesh remove-node %s'".formatted(node)
+                ShellLine.advice("epmesh names --match " + ShellLine.quote(node))
+                        + " shows them: stop the wrong nodes, or remove a mapping with "
+                        + Words.removeNode(node)
                         + "; a mapping that should win needs 'add-node --override'");
     }
 

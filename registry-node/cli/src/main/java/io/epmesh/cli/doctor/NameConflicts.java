@@ -4,7 +4,6 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toList;
 
-import io.epmesh.api.report.Readiness;
 import io.epmesh.api.report.RefusedNode;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.network.HostPort;
@@ -24,11 +23,7 @@ record NameConflicts(int epmdPort, Owners owners, Inspector inspector, CheckResu
     private static final int MAX_LISTED = 5;
 
     void run() {
-        inspector
-                .readiness(epmdPort)
-                .map(Readiness::refused)
-                .orElse(List.of())
-                .forEach(this::reportRefused);
+        inspector.readiness(epmdPort).refused().forEach(this::reportRefused);
         List<List<NodeEntry>> conflicts =
                 inspector.nodes(epmdPort, Scope.MESH).stream()
                         .filter(NodeEntry::conflicting)
@@ -63,7 +58,7 @@ record NameConflicts(int epmdPort, Owners owners, Inspector inspector, CheckResu
                     "register-allow",
                     text + ", so that node runs alone",
                     "if it belongs to this mesh, add its network to register-allow, and restart the peer;"
-                            + " a node with a mapping needs only mesh-read-allow");
+                            + " a node with a fixed port needs only a mapping");
         }
     }
 
@@ -84,7 +79,13 @@ record NameConflicts(int epmdPort, Owners owners, Inspector inspector, CheckResu
         String text =
                 "%s has %d entries: %s"
                         .formatted(entries.getFirst().node(), entries.size(), places);
-        if (severalRun(entries)) {
+        if (entries.stream().noneMatch(NodeEntry::winner)) {
+            results.wrong(
+                    STEP,
+                    "%s is registered at %s, but its name belongs to another host"
+                            .formatted(entries.getFirst().node(), places),
+                    "stop or rename that node, or add the name to host-name on its host");
+        } else if (severalRun(entries)) {
             results.wrong(
                     STEP,
                     text,

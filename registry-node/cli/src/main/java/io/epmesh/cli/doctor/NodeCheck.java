@@ -9,6 +9,7 @@ import io.epmesh.cli.doctor.inspection.QueryException;
 import io.epmesh.cli.doctor.report.CheckResult;
 import io.epmesh.cli.doctor.report.CheckResults;
 import io.epmesh.cli.doctor.report.Report;
+import io.epmesh.cli.terminal.Words;
 import io.epmesh.epmd.handshake.Cookie;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
@@ -73,10 +74,13 @@ final class NodeCheck {
             results.wrong(
                     PortCheck.ROUTE,
                     "EPMESH_VIA leads only to nodes that the mesh knows",
-                    "unset the variable, or run 'epmesh add-node %s HOST:PORT' on a peer's host"
-                            .formatted(node));
+                    "unset the variable, or run " + Words.addNode(node) + " on a peer's host");
         }
         addOrdinary(host.result());
+        known.entry()
+                .filter(it -> it.peer().isPresent() && !isLocalNode && !isCarried())
+                .flatMap(it -> it.networkChoice(prober.ordinary.hosts()))
+                .ifPresent(text -> results.add(CheckResult.ok("network", text)));
         EpmdLookup epmd = new EpmdLookup(prober, known, inspector);
         host.address().map(epmd::at).ifPresent(this::addOrdinary);
         String advice = known.isMapped() ? reportMapping() : refusedAdvice();
@@ -244,16 +248,15 @@ final class NodeCheck {
         results.wrong(
                 "agreement",
                 "the mesh says port %d, but the epmd on its host says %d".formatted(ofMesh, ofEpmd),
-                "if the mapping is out of date: 'epmesh remove-node %s'".formatted(node));
+                "if the mapping is out of date: " + Words.removeNode(node));
     }
 
     /// Checks the address of the node's mapping, and returns the advice to give if its port does
     /// not answer.
     private String reportMapping() {
         String usual =
-                "start the node on this port, open it to this host, or correct the mapping:"
-                        + " 'epmesh add-node %s HOST:PORT', 'epmesh remove-node %s'"
-                                .formatted(node, node);
+                "start the node on this port, open it to this host, or correct the mapping: %s, %s"
+                        .formatted(Words.addNode(node), Words.removeNode(node));
         return new MappingAddresses(prober.epmdPort, known.peers(), inspector, results)
                 .ofNode(node)
                 .orElse(usual);

@@ -5,6 +5,7 @@ import static io.epmesh.cli.doctor.RouteProber.otherLoopback;
 
 import io.epmesh.addon.tls.NodeCertificate;
 import io.epmesh.base.network.Addresses;
+import io.epmesh.base.system.ShellLine;
 import io.epmesh.cli.doctor.RouteProber.Reply;
 import io.epmesh.cli.doctor.inspection.Inspector;
 import io.epmesh.cli.doctor.report.CheckResult;
@@ -140,22 +141,22 @@ final class PortCheck {
         Optional<FullName> real = FullName.read(found).filter(it -> it.name().equals(node.name()));
         if (real.isEmpty()) {
             return isMapped()
-                    ? ("map %s to its own port with 'epmesh add-node', or remove"
-                                    + " it: 'epmesh remove-node %s'")
-                            .formatted(node, node)
+                    ? "map %s to its own port with 'epmesh add-node', or remove it: %s"
+                            .formatted(node, ShellLine.advice("epmesh remove-node", node))
                     : "the name is out of date: restart " + node;
         }
         if (real.get().hasLoopbackHost() && !inspector.isOwn(at.getAddress())) {
-            return "other hosts cannot call a node by that name: restart it with '%s %s'"
-                    .formatted(nameFlag(node), node);
+            return "other hosts cannot call a node by that name: restart it with "
+                    + ShellLine.advice(nameFlag(node) + " " + ShellLine.quote(node));
         }
+        String port = Addresses.text(prober.byMesh().findFirst().orElse(at));
         String step =
                 isMapped()
-                        ? "map that name instead: 'epmesh add-node %s %s'"
-                                .formatted(
-                                        found,
-                                        Addresses.text(prober.byMesh().findFirst().orElse(at)))
-                        : "use that name, which 'epmesh doctor %s' checks".formatted(found);
+                        ? "map that name instead: "
+                                + ShellLine.advice("epmesh add-node", found, port)
+                        : "use that name, which "
+                                + ShellLine.advice("epmesh doctor", found)
+                                + " checks";
         return isLong(real.get()) == isLong(node)
                 ? step
                 : step + "; nodes with -name and nodes with -sname never connect to each other";

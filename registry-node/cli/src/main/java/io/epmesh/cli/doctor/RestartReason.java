@@ -11,8 +11,7 @@ record RestartReason(String cause, String remedy) {
             case UNKNOWN ->
                     new RestartReason(
                             "a peer on the way does not say why",
-                            "upgrade that peer, or check with 'epmesh cables' that it"
-                                    + " answers");
+                            "check with 'epmesh cables' that it answers");
             case SOURCE_WITHOUT_CLIENT ->
                     new RestartReason(
                             "the caller connected without the Erlang client",
@@ -26,8 +25,8 @@ record RestartReason(String cause, String remedy) {
             case TARGET_WITHOUT_PORT ->
                     new RestartReason(
                             "the called node has registered without resumption",
-                            "it needs the Erlang client and a peer of 0.4.0 or newer."
-                                    + " If it has both, see 'resume' in epmesh:info() there."
+                            "it needs the Erlang client."
+                                    + " If it has that, see 'resume' in epmesh:info() there."
                                     + " Tools and hidden nodes need EPMESH_RESUME=true");
             case TARGET_NOT_REGISTERED ->
                     new RestartReason(
@@ -64,8 +63,6 @@ record RestartReason(String cause, String remedy) {
                             "the called node's second port did not answer its peer",
                             "let the peer reach all ports of the node's address, and"
                                     + " connect the two nodes again");
-            case OLD_RELAY ->
-                    new RestartReason("the called node's peer is older than 0.4.0", "upgrade it");
         };
     }
 }

@@ -66,11 +66,16 @@ final class RouteProber {
         this.inspector = inspector;
     }
 
-    /// Where the node listens according to the mesh.
+    /// Where the node listens according to the mesh, in the network that its name chooses.
     Stream<InetSocketAddress> byMesh() {
         return entry.stream()
                 .flatMap(it ->
-                        inspector.resolve(it.address()).stream()
+                        inspector
+                                .resolve(
+                                        it.otherAddresses().isEmpty()
+                                                ? it.address()
+                                                : it.addressFor(ordinary.hosts()))
+                                .stream()
                                 .map(host -> new InetSocketAddress(host, it.port())));
     }
 

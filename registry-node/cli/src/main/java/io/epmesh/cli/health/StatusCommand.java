@@ -41,10 +41,7 @@ public final class StatusCommand implements Command {
     public int run() throws IOException {
         return peer.query(client -> {
             Status queried = client.status();
-            // Older peers do not report their readiness.
-            Readiness own =
-                    client.readiness(Optional.empty())
-                            .orElse(new Readiness(true, List.of(), false, 0));
+            Readiness own = client.readiness(Optional.empty());
             List<PeerEntry> peers = client.peers();
             Status status = queried.withUnasked(peers);
             List<PeerRef> orphaned = Status.orphaned(peers.iterator());

@@ -6,6 +6,7 @@ import io.epmesh.addon.relay.rules.SortedRules;
 import io.epmesh.api.config.Configuration;
 import io.epmesh.api.config.ConfigurationKey;
 import io.epmesh.api.config.Setting;
+import io.epmesh.api.config.SoftwareVersion;
 import io.epmesh.api.config.Syntax;
 import io.epmesh.api.disk.UnwrittenFile;
 import io.epmesh.api.report.ConfigurationProblem;
@@ -143,6 +144,11 @@ record StatusSummary(
                                 .map(it ->
                                         "the peer %.8s announces too many names, and is ignored"
                                                 .formatted(it.id())),
+                        peers.stream()
+                                .filter(it -> it.state() == PeerEntry.State.UP)
+                                .flatMap(it ->
+                                        SoftwareVersion.tooOld(it.name(), it.version()).stream())
+                                .map(it -> it + ": " + SoftwareVersion.UPGRADE_ADVICE),
                         own.unwritten().stream().map(UnwrittenFile::sentence),
                         own.configurationProblems().stream().map(ConfigurationProblem::sentence))
                 .flatMap(it -> it)

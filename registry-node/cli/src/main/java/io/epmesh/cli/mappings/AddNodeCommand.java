@@ -65,12 +65,11 @@ public final class AddNodeCommand implements Command {
         try {
             do {
                 client.extendDeadline();
-                Optional<Readiness> pending =
-                        client.readiness(Optional.of(host)).filter(Readiness::hostsPending);
-                if (pending.isEmpty()) {
+                Readiness readiness = client.readiness(Optional.of(host));
+                if (!readiness.hostsPending()) {
                     return "";
                 }
-                Optional<UnwrittenFile> unwritten = pending.get().unwrittenHosts();
+                Optional<UnwrittenFile> unwritten = readiness.unwrittenHosts();
                 if (unwritten.isPresent()) {
                     return "\nnote: " + Table.printable(unwritten.get().sentence());
                 }

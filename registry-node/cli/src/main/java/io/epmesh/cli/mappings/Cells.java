@@ -1,11 +1,16 @@
 package io.epmesh.cli.mappings;
 
-import java.util.ArrayList;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.MatchResult;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.commons.csv.CSVFormat;
+import org.apache.commons.csv.CSVParser;
+import org.apache.commons.csv.CSVRecord;
 
 /// Splits a row of a list into its cells.
 final class Cells {
@@ -19,8 +24,12 @@ final class Cells {
     private static final Pattern SEMICOLON_SEPARATES = Pattern.compile("[\\s,]*+[^\\s,;]++\\s*+;");
     private static final Pattern EDGES =
             Pattern.compile("^[\\s%1$s]+|(?<![\\s%1$s])[\\s%1$s]++$".formatted(QUOTES));
-    private static final Pattern QUOTED =
-            Pattern.compile(" *+\"((?:[^\"]++|\"\")*+)\"(?: ++[#%].*| *+)");
+    private static final Pattern COMMENT_AFTER_QUOTE = Pattern.compile("\" ++[#%]");
+
+    /// Each attempt to end a row at a comment parses the row again.
+    private static final int MAX_COMMENT_STARTS = 8;
+
+    private static final Map<Character, CSVFormat> FORMATS = new ConcurrentHashMap<>();
 
     private Cells() {}
 
@@ -38,28 +47,34 @@ final class Cells {
     ///
     /// @return empty if a cell starts with a quotation mark and does not end with one
     static Optional<List<String>> split(String row, char separator) {
-        List<String> cells = new ArrayList<>();
-        Matcher quoted = QUOTED.matcher(row);
-        for (int start = 0; start <= row.length(); ) {
-            int end;
-            if (quoted.region(start, row.length()).lookingAt()) {
-                end = quoted.end();
-                if (end < row.length() && row.charAt(end) != separator) {
-                    return Optional.empty();
-                }
-                cells.add(trim(quoted.group(1)));
-            } else {
-                int next = row.indexOf(separator, start);
-                end = next < 0 ? row.length() : next;
-                String cell = row.substring(start, end);
-                if (cell.stripLeading().startsWith("\"")) {
-                    return Optional.empty();
-                }
-                cells.add(trim(cell));
-            }
-            start = end + 1;
+        Optional<List<String>> whole = parse(row, separator);
+        if (whole.isPresent()) {
+            return whole;
         }
-        return Optional.of(cells);
+        // CSV allows no text after a quoted cell, but people add a comment there.
+        return COMMENT_AFTER_QUOTE
+                .matcher(row)
+                .results()
+                .limit(MAX_COMMENT_STARTS)
+                .flatMap(it -> parse(row.substring(0, it.start() + 1), separator).stream())
+                .findFirst();
+    }
+
+    private static CSVFormat format(char separator) {
+        return CSVFormat.DEFAULT
+                .builder()
+                .setDelimiter(separator)
+                .setIgnoreSurroundingSpaces(true)
+                .get();
+    }
+
+    private static Optional<List<String>> parse(String row, char separator) {
+        CSVFormat format = FORMATS.computeIfAbsent(separator, Cells::format);
+        try (CSVParser csv = CSVParser.parse(row, format)) {
+            return Optional.of(csv.stream().flatMap(CSVRecord::stream).map(Cells::trim).toList());
+        } catch (IOException | UncheckedIOException unclosedQuote) {
+            return Optional.empty();
+        }
     }
 
     private static String trim(String cell) {

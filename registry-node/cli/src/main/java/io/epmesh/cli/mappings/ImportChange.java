@@ -1,8 +1,6 @@
 package io.epmesh.cli.mappings;
 
 import io.epmesh.api.session.MappingBatch;
-import io.epmesh.api.session.MeshClient;
-import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.FullName;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,11 +19,13 @@ record ImportChange(FullName node, Optional<MappingFile.Row> row) {
         return new ImportChange(node, Optional.empty());
     }
 
-    /// Moves as many waiting changes to `batch` as fit into one request, and returns that request.
-    static MappingBatch takeBatch(Queue<ImportChange> waiting, List<ImportChange> batch) {
+    /// Moves as many waiting changes to `batch` as fit into one request, but at most `limit`, and
+    /// returns that request.
+    static MappingBatch takeBatch(
+            Queue<ImportChange> waiting, int limit, List<ImportChange> batch) {
         List<MappingBatch.Change> changes = new ArrayList<>();
         int bytes = 0;
-        while (!waiting.isEmpty() && changes.size() < MappingBatch.MAX_CHANGES) {
+        while (!waiting.isEmpty() && changes.size() < limit) {
             MappingBatch.Change next = waiting.element().inBatch();
             bytes += next.bytes();
             if (bytes > MappingBatch.MAX_BYTES) {
@@ -49,10 +49,5 @@ record ImportChange(FullName node, Optional<MappingFile.Row> row) {
     MappingBatch.Change inBatch() {
         return row.map(it -> MappingBatch.Change.of(it.request()))
                 .orElseGet(() -> MappingBatch.Change.removal(node));
-    }
-
-    WriteOutcome writeAlone(MeshClient client) {
-        return row.map(it -> client.importMapping(it.request()))
-                .orElseGet(() -> client.removeMapping(node.toString()));
     }
 }

@@ -1,5 +1,6 @@
 package io.epmesh.cli.mappings;
 
+import io.epmesh.api.session.MappingBatch;
 import io.epmesh.api.session.MappingCalls;
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshClientException;
@@ -38,7 +39,9 @@ final class ImportOrder {
             List<ImportChange> batch = new ArrayList<>();
             client.extendDeadline();
             MappingGrowth answer =
-                    client.ask(MappingCalls.MEASURE, ImportChange.takeBatch(waiting, batch));
+                    client.ask(
+                            MappingCalls.MEASURE,
+                            ImportChange.takeBatch(waiting, MappingBatch.MAX_CHANGES, batch));
             room = answer.room();
             for (int i = 0; i < batch.size(); i++) {
                 measured.add(new Measured(batch.get(i), answer.edits().get(i)));

@@ -65,11 +65,6 @@ final class ImportPlan {
                 Function.identity());
     }
 
-    /// {@return the number of mappings after the import}
-    int mappingsAfter(List<FullName> removals) {
-        return existing.size() + rows(Action.ADDED).size() - removals.size();
-    }
-
     /// The writes, with the removals last.
     ///
     /// @param mayBeBehind whether the peer may lack writes of other peers. The unchanged rows are
@@ -134,7 +129,7 @@ final class ImportPlan {
                             Optional.of(old.address()),
                             old.port(),
                             old.override(),
-                            old.target());
+                            Optional.of(old.target()));
             rows(Action.UNCHANGED).add(new Row(row.position(), same, row.writer(), row.detail()));
         } else {
             rows(old == null ? Action.ADDED : Action.REPLACED)
@@ -151,7 +146,7 @@ final class ImportPlan {
     /// full target, which includes the host whose address the mapping tracks. Other rows are
     /// compared by address.
     private boolean leadsTo(MappingEntry old, MappingTarget target, MappingRequest request) {
-        return (request.target().isPresent() && old.target().isPresent())
+        return request.target().isPresent()
                 ? old.hasTarget(request, target)
                 : old.address().equals(target.addressHere(hosts));
     }

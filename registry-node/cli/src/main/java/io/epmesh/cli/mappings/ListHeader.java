@@ -73,7 +73,7 @@ record ListHeader(int line, char separator, List<String> names, List<Column> col
 
     /// Whether a row ends in the middle of a quoted cell.
     boolean isOpen(String row) {
-        return separator != ' ' && Cells.split(row, separator).isEmpty();
+        return separator != ' ' && row.contains("\"") && Cells.split(row, separator).isEmpty();
     }
 
     /// Whether a line that starts like a comment is really a row with an empty first cell.

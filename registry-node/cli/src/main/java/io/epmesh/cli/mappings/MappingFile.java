@@ -1,13 +1,13 @@
 package io.epmesh.cli.mappings;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.jr.ob.JSON;
 import io.epmesh.cli.command.UsageException;
+import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.FollowedHost;
 import io.epmesh.names.FullName;
@@ -27,9 +27,12 @@ import java.util.regex.Pattern;
 /// The mappings in a file, its errors, and the rows that are not mappings. The file is the JSON of
 /// `mappings --format json`, or a [MappingList].
 record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> skipped) {
+    /// Reading stops after more errors than these, which fill a screen.
+    static final int MAX_ERRORS = 20;
+
     /// Matches the start of JSON. A bracket followed by a letter is excluded, because a list may
     /// start with a section such as `[brokers]`.
-    private static final Pattern JSON = Pattern.compile("\\s*+(\\{|\\[(?!\\s*+\\p{L}))");
+    private static final Pattern JSON_START = Pattern.compile("\\s*+(\\{|\\[(?!\\s*+\\p{L}))");
 
     /// Matches a JSON field name. A file without any may be a secret token that happens to start
     /// with a bracket, so errors must not quote it.
@@ -68,7 +71,7 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
 
     static MappingFile parse(String text) throws IOException {
         MappingFile file = new MappingFile(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
-        if (JSON.matcher(text).lookingAt()) {
+        if (JSON_START.matcher(text).lookingAt()) {
             file.readJson(text);
             if (!JSON_FIELD.matcher(text).find()) {
                 file.hideContent("JSON as from 'epmesh mappings --format json'");
@@ -77,6 +80,16 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
             new MappingList(text, file).read();
         }
         return file;
+    }
+
+    /// Whether the file has more mappings than a mesh can hold. The rest of it is not read.
+    boolean isTooLong() {
+        return rows.size() > Limits.MAPPINGS;
+    }
+
+    /// Whether the file will be refused, whatever the rest of it has.
+    boolean isRefused() {
+        return isTooLong() || errors.size() > MAX_ERRORS;
     }
 
     /// Reads one row, and records its error if it has one.
@@ -102,11 +115,11 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
         }
     }
 
-    /// Reads an object with a `mappings` array, or a bare array as `jq` prints it.
+    /// Reads an object with a `mappings` array, or a bare array as `jq` prints it. The entries are
+    /// read one at a time, because the values of the largest export would not fit into the heap.
     private void readJson(String text) throws IOException {
-        JsonFactory factory =
-                JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
-        JsonParser json = factory.createParser(text);
+        JsonParser json = JSON.std.createParser(text);
+        json.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
         try (json) {
             boolean isWrapped = json.nextToken() == JsonToken.START_OBJECT;
             if (isWrapped) {
@@ -118,7 +131,14 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
                 expect(json, json.nextToken() == JsonToken.START_ARRAY);
             }
             while (json.nextToken() != JsonToken.END_ARRAY) {
-                readObject(json);
+                expect(json, json.hasToken(JsonToken.START_OBJECT));
+                String start = position(json.currentTokenLocation());
+                Map<String, String> fields = new HashMap<>();
+                flatten("", JSON.std.mapFrom(json), fields);
+                attempt(start, () -> rows.add(ofFields(start, fields)));
+                if (isRefused()) {
+                    return;
+                }
             }
             expect(json, !isWrapped || json.nextToken() == JsonToken.END_OBJECT);
             expect(json, json.nextToken() == null);
@@ -134,31 +154,16 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
         }
     }
 
-    private void readObject(JsonParser json) throws IOException {
-        expect(json, json.hasToken(JsonToken.START_OBJECT));
-        String start = position(json.currentTokenLocation());
-        Map<String, String> fields = new HashMap<>();
-        while (json.nextToken() == JsonToken.FIELD_NAME) {
-            String name = json.currentName();
-            if (json.nextToken() == JsonToken.START_OBJECT && name.equals("target")) {
-                while (json.nextToken() == JsonToken.FIELD_NAME) {
-                    String inner = "target." + json.currentName();
-                    json.nextToken();
-                    readValue(json, inner, fields);
-                }
-            } else {
-                readValue(json, name, fields);
+    /// Adds an object's values to `fields` as text, and those of its `target` with a prefix.
+    private static void flatten(String prefix, Map<?, ?> object, Map<String, String> fields) {
+        object.forEach((key, value) -> {
+            String name = prefix + key;
+            if (name.equals("target") && value instanceof Map<?, ?> target) {
+                flatten("target.", target, fields);
+            } else if (value != null && !IGNORED.contains(name)) {
+                fields.put(name, value instanceof Map || value instanceof List ? "" : "" + value);
             }
-        }
-        attempt(start, () -> rows.add(ofFields(start, fields)));
-    }
-
-    private static void readValue(JsonParser json, String name, Map<String, String> fields)
-            throws IOException {
-        if (!json.hasToken(JsonToken.VALUE_NULL) && !IGNORED.contains(name)) {
-            fields.put(name, json.getValueAsString(""));
-        }
-        json.skipChildren();
+        });
     }
 
     private static Row ofFields(String position, Map<String, String> fields) {

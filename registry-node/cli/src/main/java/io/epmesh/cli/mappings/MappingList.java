@@ -3,6 +3,7 @@ package io.epmesh.cli.mappings;
 import io.epmesh.cli.mappings.MappingFile.Detail;
 import io.epmesh.cli.mappings.MappingFile.Diagnostic;
 import io.epmesh.cli.mappings.MappingFile.Row;
+import io.epmesh.gossip.Limits;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -18,6 +19,12 @@ final class MappingList {
     private static final String FORM = "NODE [HOST:]PORT [--override]";
     private static final int MAX_LINE_LENGTH = 65_536;
     private static final int MAX_LINES_OF_A_ROW = 100;
+
+    /// Enough for the most mappings, with a comment and an empty line for each.
+    private static final int MAX_LINES = 4 * Limits.MAPPINGS;
+
+    /// A header is sought behind at most this many lines that are not comments.
+    private static final int MAX_TITLES = 1_000;
 
     /// The sources in the dashboard's CSV that are not mappings.
     private static final Set<String> NOT_MAPPINGS = Set.of("live", "adopted", "static");
@@ -45,12 +52,17 @@ final class MappingList {
     private int next;
 
     MappingList(String text, MappingFile file) {
-        this.lines = text.lines().toList();
+        this.lines = text.lines().limit(MAX_LINES + 1).toList();
         this.file = file;
     }
 
     /// Adds each line to the file's rows, errors or skipped rows.
     void read() {
+        if (lines.size() > MAX_LINES) {
+            String text = "too many lines (expected: at most %d)".formatted(MAX_LINES);
+            file.errors().add(new Diagnostic(Integer.toString(lines.size()), text));
+            return;
+        }
         for (int i = 0; i < lines.size(); i++) {
             if (lines.get(i).length() > MAX_LINE_LENGTH) {
                 String text =
@@ -61,7 +73,7 @@ final class MappingList {
             }
         }
         next = afterTitles();
-        while (next < lines.size()) {
+        while (next < lines.size() && !file.isRefused()) {
             String line = lines.get(next++);
             String position = Integer.toString(next);
             Optional<ListHeader> found = ListHeader.of(line, next);
@@ -72,7 +84,9 @@ final class MappingList {
                 file.attempt(position, () -> fields(line).ifPresent(it -> add(position, it)));
             }
         }
-        if (header == null && lines.stream().noneMatch(NODE_AND_PORT.asPredicate())) {
+        if (header == null
+                && file.rows().isEmpty()
+                && lines.stream().limit(next).noneMatch(NODE_AND_PORT.asPredicate())) {
             file.hideContent(FORM + ", or a header with node and port, host or address");
         }
     }
@@ -80,7 +94,8 @@ final class MappingList {
     /// The index of the first line to parse. Lines above the first header are skipped as titles,
     /// unless one of them starts with a node name.
     private int afterTitles() {
-        for (int i = 0; i < lines.size(); i++) {
+        int titles = 0;
+        for (int i = 0; i < lines.size() && titles < MAX_TITLES; i++) {
             String line = lines.get(i);
             if (ListHeader.of(line, i + 1).isPresent()) {
                 return i;
@@ -89,6 +104,7 @@ final class MappingList {
                     && Cells.words(line).stream().limit(1).anyMatch(it -> it.contains("@"))) {
                 break;
             }
+            titles += isComment(line) ? 0 : 1;
         }
         return 0;
     }

@@ -5,7 +5,6 @@ import io.epmesh.api.config.Secrets;
 import io.epmesh.api.json.MeshJson;
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshClientException;
-import io.epmesh.api.session.Welcome;
 import io.epmesh.base.files.TextFile;
 import io.epmesh.cli.command.Arguments;
 import io.epmesh.cli.command.Command;
@@ -42,7 +41,7 @@ import java.util.stream.Stream;
 /// Adds the mappings of a file, if all of it is valid.
 public final class MappingsImportCommand implements Command {
     /// Enough for the export of a mesh with the maximum number of mappings.
-    private static final int MAX_MEBIBYTES = 48;
+    private static final int MAX_BYTES = 48 << 20;
 
     private final PeerOptions peer;
     private String file = "";
@@ -82,6 +81,13 @@ public final class MappingsImportCommand implements Command {
         if (!parsed.errors().isEmpty()) {
             return reject(parsed.errors());
         }
+        if (parsed.isTooLong()) {
+            peer.terminal()
+                    .error(
+                            "nothing was imported: %s has more than %d mappings, the limit of a mesh"
+                                    .formatted(file, Limits.MAPPINGS));
+            return ExitCode.NO;
+        }
         return peer.preview(client -> {
             ImportPlan plan = plan(parsed, client, progress);
             if (!plan.errors().isEmpty()) {
@@ -104,7 +110,7 @@ public final class MappingsImportCommand implements Command {
                             yield ExitCode.NO;
                         }
                         case ImportOrder.Fits(List<ImportChange> changes) ->
-                                dryRun ? preview(plan, removals) : write(changes, client, progress);
+                                dryRun ? preview(plan, removals) : write(changes, progress);
                     };
             if (exitCode == ExitCode.OK) {
                 summarize(plan, parsed.skipped().size(), removals.size());
@@ -135,27 +141,14 @@ public final class MappingsImportCommand implements Command {
             ImportPlan plan, List<FullName> removals, MeshClient client, Progress progress)
             throws MeshClientException {
         List<ImportChange> changes = plan.changes(removals, client.warning().isPresent());
-        if (client.welcome().has(Welcome.DRY_RUNS)) {
-            try (var _ = progress.show(() -> "checking the mesh's limits")) {
-                return ImportOrder.ask(client, changes);
-            }
+        try (var _ = progress.show(() -> "checking the mesh's limits")) {
+            return ImportOrder.ask(client, changes);
         }
-        // An older peer cannot measure the changes, so only their number is checked.
-        int total = plan.mappingsAfter(removals);
-        return total > Limits.MAPPINGS && !plan.rows(Action.ADDED).isEmpty()
-                ? new ImportOrder.TooLarge(ImportOrder.tooMany(total))
-                : new ImportOrder.Fits(changes);
     }
 
     private String read() {
         try (InputStream in = file.equals("-") ? System.in : new FileInputStream(file)) {
-            byte[] bytes = in.readNBytes(MAX_MEBIBYTES << 20);
-            if (in.read() >= 0) {
-                throw new UsageException(
-                        "%s: too large (expected: at most %d MiB; split it)"
-                                .formatted(file, MAX_MEBIBYTES));
-            }
-            String text = TextFile.text(bytes);
+            String text = TextFile.read(in, MAX_BYTES);
             Secrets.refuseKey(text, "file " + file);
             return text;
         } catch (ConfigurationException e) {
@@ -168,8 +161,12 @@ public final class MappingsImportCommand implements Command {
     }
 
     private int reject(List<Diagnostic> errors) {
-        errors.forEach(it -> report(it.position(), it.text()));
-        peer.terminal().error("nothing was imported");
+        errors.stream()
+                .limit(MappingFile.MAX_ERRORS)
+                .forEach(it -> report(it.position(), it.text()));
+        boolean hasMore = errors.size() > MappingFile.MAX_ERRORS;
+        peer.terminal()
+                .error("nothing was imported" + (hasMore ? "; more errors follow these" : ""));
         return ExitCode.USAGE;
     }
 
@@ -197,14 +194,13 @@ public final class MappingsImportCommand implements Command {
         return ExitCode.OK;
     }
 
-    /// @param client the session in which the plan was made
-    private int write(List<ImportChange> changes, MeshClient client, Progress progress) {
+    private int write(List<ImportChange> changes, Progress progress) {
         ImportWriter writer = new ImportWriter(peer);
         Supplier<String> done =
                 () -> "%d of %d changes".formatted(writer.written(), changes.size());
         Optional<ImportWriter.Failure> failure;
         try (var _ = progress.show(() -> "written " + done.get())) {
-            failure = writer.run(changes, client.welcome());
+            failure = writer.run(changes);
         }
         writer.warning().ifPresent(peer::warn);
         if (failure.isEmpty()) {

@@ -3,6 +3,7 @@ package io.epmesh.cli.nodes;
 import io.epmesh.addon.tls.ErlFlags;
 import io.epmesh.api.config.Configuration;
 import io.epmesh.base.network.HostPort;
+import io.epmesh.base.system.ShellLine;
 import io.epmesh.cli.doctor.NodeRoute;
 import io.epmesh.names.FullName;
 import java.net.Inet6Address;
@@ -28,8 +29,6 @@ final class RemoteShell {
     /// because any client can register one.
     private static final Pattern SAFE_NAME =
             Pattern.compile("[\\p{L}\\d_][\\p{L}\\d_-]*@[\\p{L}\\d_.:-]+");
-
-    private static final Pattern NEEDS_NO_QUOTES = Pattern.compile("[\\w@.:/=-]+");
 
     private static final String SET_COOKIE =
             "{ok,C}=file:read_file(os:getenv(\"COOKIE_FILE\")),"
@@ -92,7 +91,8 @@ final class RemoteShell {
     void connectThrough(InetSocketAddress peer, Path client) {
         assignments.add(
                 "EPMESH_VIA="
-                        + quote(HostPort.text(peer.getAddress().getHostAddress(), peer.getPort())));
+                        + ShellLine.quote(
+                                HostPort.text(peer.getAddress().getHostAddress(), peer.getPort())));
         addFlags("-pa %s -epmd_module epmesh_epmd".formatted(ErlFlags.escaped(client)));
     }
 
@@ -115,7 +115,7 @@ final class RemoteShell {
     /// Makes the shell's node read its cookie from a file. Crash dumps are disabled, because they
     /// would contain the cookie.
     void readCookie(Path file) {
-        assignments.add("COOKIE_FILE=" + quote(file.toAbsolutePath().toString()));
+        assignments.add("COOKIE_FILE=" + ShellLine.quote(file.toAbsolutePath().toString()));
         assignments.add("ERL_CRASH_DUMP_BYTES=0");
         flags.add("-nocookie");
         setUp.add(SET_COOKIE);
@@ -187,19 +187,13 @@ final class RemoteShell {
         String command =
                 Stream.of(first, middle, last)
                         .flatMap(List::stream)
-                        .map(RemoteShell::quote)
+                        .map(ShellLine::quote)
                         .collect(Collectors.joining(" "));
         List<String> variables = new ArrayList<>(assignments);
         if (!leadingFlags.isEmpty()) {
             String text = String.join(" ", leadingFlags) + " ";
-            variables.add("ERL_AFLAGS=" + quote(text) + "\"${ERL_AFLAGS-}\"");
+            variables.add("ERL_AFLAGS=" + ShellLine.quote(text) + "\"${ERL_AFLAGS-}\"");
         }
         return variables.isEmpty() ? command : "env " + String.join(" ", variables) + " " + command;
-    }
-
-    private static String quote(String word) {
-        return NEEDS_NO_QUOTES.matcher(word).matches()
-                ? word
-                : "'" + word.replace("'", "'\\''") + "'";
     }
 }

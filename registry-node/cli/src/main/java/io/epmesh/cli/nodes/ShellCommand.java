@@ -9,6 +9,7 @@ import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshClientException;
 import io.epmesh.api.session.Welcome;
 import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.base.system.ShellLine;
 import io.epmesh.cli.command.Arguments;
 import io.epmesh.cli.command.Command;
 import io.epmesh.cli.command.ExitCode;
@@ -289,13 +290,10 @@ public final class ShellCommand implements Command {
             throws ConfigurationException {
         NodeRoute route =
                 peer.doctor().route(node, entry, peer.port(), configuration.dataDir(), cookie);
+        String option = cookie.isEmpty() ? "" : " --cookie-file FILE";
+        String doctor = ShellLine.advice("epmesh doctor " + ShellLine.quote(node) + option);
         return route instanceof NodeRoute.Missing(String reason)
-                ? new NodeRoute.Missing(
-                        "%s. 'epmesh doctor %s%s' says more"
-                                .formatted(
-                                        reason,
-                                        node,
-                                        cookie.isEmpty() ? "" : " --cookie-file FILE"))
+                ? new NodeRoute.Missing("%s. %s says more".formatted(reason, doctor))
                 : route;
     }
 

@@ -6,7 +6,6 @@ import io.epmesh.addon.relay.api.CableList;
 import io.epmesh.addon.relay.api.CableView;
 import io.epmesh.addon.relay.api.RelayClient;
 import io.epmesh.addon.relay.rules.RuleEntry;
-import io.epmesh.addon.relay.rules.RuleId;
 import io.epmesh.addon.relay.rules.SortedRules;
 import io.epmesh.api.report.Status;
 import io.epmesh.api.report.Status.PeerRef;
@@ -85,7 +84,7 @@ public final class CablesCommand implements Command {
                     cut.remaining().map(CablesCommand::seconds).orElse("ever"),
                     cut.writer(),
                     cut.when().truncatedTo(ChronoUnit.SECONDS).toString(),
-                    cut.rule().map(RuleId::toString).orElse("-"));
+                    cut.rule().toString());
         }
         return rules;
     }

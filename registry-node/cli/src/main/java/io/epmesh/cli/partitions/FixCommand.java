@@ -71,8 +71,6 @@ public final class FixCommand implements Command {
 
     private String text(RuleResult result, String what) {
         String none = "nothing to fix: no %s is in force".formatted(all ? "rule" : "such rule");
-        return result.report()
-                .map(it -> it.removed() > 0 ? "fixed " + what : none)
-                .orElse("done; this peer is too old to say whether there was a rule");
+        return result.report().removed() > 0 ? "fixed " + what : none;
     }
 }

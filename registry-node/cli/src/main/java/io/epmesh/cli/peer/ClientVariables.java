@@ -25,12 +25,8 @@ final class ClientVariables {
             "-s code ensure_modules_loaded epmesh_epmd epmesh_preload";
 
     /// Matches the flags from an earlier `epmesh env --client`, perhaps of another installation.
-    /// Versions up to 0.5.0 also added `-epmesh_preload`.
     private static final Pattern EARLIER =
-            Pattern.compile(
-                    "-pa (\\\\.|[^\\s\\\\])++(?<=/epmesh/ebin) "
-                            + SWITCHES
-                            + "( -epmesh_preload)? ?");
+            Pattern.compile("-pa (\\\\.|[^\\s\\\\])++(?<=/epmesh/ebin) " + SWITCHES + " ?");
 
     private static final Pattern MODULE = Pattern.compile("(?<!\\S)-epmd_module\\s+(\\S+)\\s*");
 

@@ -14,6 +14,7 @@ import io.epmesh.api.config.Setting;
 import io.epmesh.api.config.Sources;
 import io.epmesh.api.json.MeshJson;
 import io.epmesh.base.files.FileErrors;
+import io.epmesh.base.system.ShellLine;
 import io.epmesh.cli.command.Arguments;
 import io.epmesh.cli.command.Command;
 import io.epmesh.cli.command.ExitCode;
@@ -100,7 +101,7 @@ public final class EnvCommand implements Command {
         try {
             // A node may start before its peer. Then the configuration says where the peer will be.
             HostFacts host = HostFacts.read(environment());
-            Optional<Sources> ofPeer = peer.sourcesOfPeer();
+            Optional<Sources> ofPeer = peer.sourcesOfSupportedPeer();
             Sources sources =
                     ofPeer.isPresent()
                             ? asSeenHere(ofPeer.get(), host)
@@ -211,7 +212,7 @@ public final class EnvCommand implements Command {
                             ("this user cannot read %s, so its nodes get no host names from the"
                                             + " mesh. Let other users enter that directory:"
                                             + " chmod o+x %s")
-                                    .formatted(hosts, dataDir));
+                                    .formatted(hosts, ShellLine.quote(dataDir)));
         }
     }
 
@@ -224,7 +225,7 @@ public final class EnvCommand implements Command {
                     .error(
                             ("%s, so another user decides where your nodes' host names lead. If"
                                             + " that is the peer's user, set EPMESH_DATA_DIR=%s")
-                                    .formatted(doubt.get(), dataDir));
+                                    .formatted(doubt.get(), ShellLine.quote(dataDir)));
         }
     }
 
@@ -262,7 +263,7 @@ public final class EnvCommand implements Command {
         Path file = Path.of(named);
         if (extended == null && (InetrcCopies.isPlain(file) || namesLostFile(dataDir))) {
             if (InetrcCopies.isExtended(file)
-                    || !(InetrcCopies.isCopy(file) || dataDir.equals(file.getParent()))) {
+                    || !(InetrcCopies.isPlain(file) || dataDir.equals(file.getParent()))) {
                 peer.terminal()
                         .error(
                                 ("%s: %s is gone. If it had settings of yours, set %1$s to your own"
@@ -322,7 +323,7 @@ public final class EnvCommand implements Command {
                 new ResolverFile(extended).write(text);
                 return Optional.of(extended.toAbsolutePath());
             }
-            if (isWrittenByOlderPeer(ofPeer, text) || new ResolverFile(ofPeer).has(text)) {
+            if (new ResolverFile(ofPeer).has(text)) {
                 return Optional.of(ofPeer.toAbsolutePath());
             }
             String identity =
@@ -357,15 +358,6 @@ public final class EnvCommand implements Command {
                                                     : "no host names from the mesh"));
             return fits ? Optional.of(ofPeer) : Optional.empty();
         }
-    }
-
-    /// Whether the inetrc comes from a peer version that writes no hosts file. Nodes must then use
-    /// that inetrc, because only it gives them the mesh's host names. Its path stays valid after an
-    /// upgrade.
-    private static boolean isWrittenByOlderPeer(Path inetrc, String wanted) {
-        return Inetrc.ownPart(wanted).isEmpty()
-                && Files.isReadable(inetrc)
-                && Files.notExists(inetrc.resolveSibling(Inetrc.HOSTS_FILE_NAME));
     }
 
     private Map<String, String> environment() {

@@ -7,7 +7,6 @@ import io.epmesh.api.report.Readiness;
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshClientException;
 import io.epmesh.api.session.PeerCalls;
-import io.epmesh.api.session.Welcome;
 import io.epmesh.cli.command.Command;
 import io.epmesh.cli.command.ExitCode;
 import io.epmesh.cli.command.Usage;
@@ -22,7 +21,6 @@ import io.epmesh.names.PeerEntry;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -101,10 +99,11 @@ public final class ForgetCommand implements Command {
         if (orphaned && !awaitJoin(client)) {
             return ExitCode.NO;
         }
-        List<PeerEntry> peers = client.peers();
         List<Result> results = new ArrayList<>();
-        for (Map.Entry<String, String> each : selected(peers, client).entrySet()) {
-            WriteOutcome outcome = forget(each.getKey(), peers, client);
+        for (Map.Entry<String, String> each : selected(client.peers()).entrySet()) {
+            client.extendDeadline();
+            WriteOutcome outcome =
+                    client.write(dryRun ? PeerCalls.CHECK_FORGET : PeerCalls.FORGET, each.getKey());
             results.add(new Result(each.getKey(), each.getValue(), outcome));
             if (outcome instanceof WriteOutcome.Unknown) {
                 break; // the session may be broken
@@ -123,9 +122,9 @@ public final class ForgetCommand implements Command {
         Polling polling = new Polling(JOIN_TIMEOUT, peer.timing());
         while (true) {
             client.extendDeadline();
-            Optional<Readiness> joining =
-                    client.readiness(Optional.empty()).filter(it -> !it.joined());
-            if (joining.isEmpty() || client.peers().stream().noneMatch(ForgetCommand::isOrphaned)) {
+            Readiness readiness = client.readiness(Optional.empty());
+            if (readiness.joined()
+                    || client.peers().stream().noneMatch(ForgetCommand::isOrphaned)) {
                 return true;
             }
             if (!polling.pause()) {
@@ -133,7 +132,7 @@ public final class ForgetCommand implements Command {
                         ("nothing was forgotten: this peer has not joined after %d s, so it cannot"
                                         + " tell which peers are gone. Name them, or use another"
                                         + " host. Reason: %s")
-                                .formatted(JOIN_TIMEOUT.toSeconds(), joining.get().reason());
+                                .formatted(JOIN_TIMEOUT.toSeconds(), readiness.reason());
                 peer.terminal().error(Table.printable(text));
                 return false;
             }
@@ -158,22 +157,16 @@ public final class ForgetCommand implements Command {
     }
 
     /// The labels of the peers to forget, by the names to send.
-    private Map<String, String> selected(List<PeerEntry> peers, MeshClient client)
-            throws MeshClientException {
+    private Map<String, String> selected(List<PeerEntry> peers) {
         Map<String, String> labels = new LinkedHashMap<>();
         names.forEach(name -> labels.put(name, name));
         if (!orphaned) {
             return labels;
         }
         warnIfInMinority(peers);
-        Map<String, Duration> outages =
-                olderThan.isEmpty() || client.welcome().has(Welcome.DRY_RUNS)
-                        ? Map.of()
-                        : OlderPeerForget.outages(client, Instant.now());
         int unheard = 0;
         for (PeerEntry each : peers.stream().filter(ForgetCommand::isOrphaned).toList()) {
-            Optional<Duration> age =
-                    Optional.ofNullable(outages.get(each.id())).or(each::lastHeard);
+            Optional<Duration> age = each.lastHeard();
             if (olderThan.isPresent() && age.isEmpty()) {
                 unheard++;
             } else if (olderThan.filter(it -> age.get().compareTo(it) < 0).isEmpty()) {
@@ -189,14 +182,6 @@ public final class ForgetCommand implements Command {
                                     .formatted(Words.count(unheard, "orphaned peer")));
         }
         return labels;
-    }
-
-    private WriteOutcome forget(String name, List<PeerEntry> peers, MeshClient client) {
-        if (dryRun && !client.welcome().has(Welcome.DRY_RUNS)) {
-            return OlderPeerForget.predict(name, peers);
-        }
-        client.extendDeadline();
-        return client.write(dryRun ? PeerCalls.CHECK_FORGET : PeerCalls.FORGET, name);
     }
 
     private void print(List<Result> results) {

@@ -81,11 +81,8 @@ record InetrcCopies(Map<String, String> environment, Optional<Path> ofSystem) {
         return !Files.getOwner(directory).getName().equals(System.getProperty("user.name"));
     }
 
-    /// Whether a path names a copy, also one in the cache of version 0.6.0 or older.
     static boolean isCopy(Path file) {
-        return isPlain(file)
-                || isExtended(file)
-                || file.toString().matches(".*/epmesh/inetrc-[0-9a-f]{1,8}");
+        return isPlain(file) || isExtended(file);
     }
 
     /// Whether a path names a copy that has only epmesh's settings.

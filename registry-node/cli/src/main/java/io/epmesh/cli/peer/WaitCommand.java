@@ -14,13 +14,9 @@ import io.epmesh.cli.session.PeerOptions;
 import io.epmesh.cli.terminal.Polling;
 import io.epmesh.cli.terminal.Table;
 import io.epmesh.cli.terminal.Terminal;
-import io.epmesh.names.PeerEntry;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /// The command `wait`.
 public final class WaitCommand implements Command {
@@ -79,7 +75,7 @@ public final class WaitCommand implements Command {
     /// succeeds at the timeout.
     private boolean isReady(Duration remaining) throws ConfigurationException {
         try (MeshClient client = peer.connect(remaining)) {
-            Readiness readiness = readiness(client);
+            Readiness readiness = client.readiness(Optional.empty());
             failure =
                     readiness.joined()
                             ? obstacle(readiness).map(it -> "joined, but " + it)
@@ -99,23 +95,5 @@ public final class WaitCommand implements Command {
 
     private Optional<String> notJoined(String reason) {
         return Optional.of("not joined after %s: %s".formatted(timeout, reason));
-    }
-
-    /// An older peer does not report whether it has joined, so this is inferred from its peers.
-    private static Readiness readiness(MeshClient client) throws MeshClientException {
-        Optional<Readiness> reported = client.readiness(Optional.empty());
-        if (reported.isPresent()) {
-            return reported.get();
-        }
-        List<PeerEntry> up =
-                client.peers().stream().filter(it -> it.state() == PeerEntry.State.UP).toList();
-        Set<String> ownNames = new HashSet<>(Set.of(Syntax.NONE));
-        up.forEach(it -> ownNames.addAll(it.hosts()));
-        boolean joined =
-                up.size() > 1
-                        || client.settings().stream()
-                                .anyMatch(it ->
-                                        it.key().equals("join") && ownNames.contains(it.value()));
-        return new Readiness(joined, List.of(), false, 0);
     }
 }

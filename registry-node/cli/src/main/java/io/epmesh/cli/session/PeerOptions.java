@@ -381,11 +381,23 @@ public final class PeerOptions {
         }
     }
 
+    /// Like [#sourcesOfPeer()], but fails if the peer is too old, instead of ignoring it.
+    public Optional<Sources> sourcesOfSupportedPeer() throws ConfigurationException {
+        try (MeshClient client = MeshClient.connect(loopback(), port(), timing().session())) {
+            Optional<String> tooOld = client.tooOld();
+            if (tooOld.isPresent()) {
+                throw new ConfigurationException(tooOld.get());
+            }
+            return Optional.of(sourcesOf(client.settings(), port()));
+        } catch (MeshClientException noPeer) {
+            return Optional.empty();
+        }
+    }
+
     /// The configuration of the peer that has reported its settings at a port.
     public static Sources sourcesOf(List<Setting> settings, int port)
             throws ConfigurationException {
         Map<ConfigurationKey, String> values = new EnumMap<>(ConfigurationKey.class);
-        values.put(ConfigurationKey.DNS, "off"); // older peers have no such key
         for (Setting setting : settings) {
             ConfigurationKey.of(setting.key()).ifPresent(key -> values.put(key, setting.value()));
         }

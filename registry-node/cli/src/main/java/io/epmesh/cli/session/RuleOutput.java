@@ -26,13 +26,10 @@ final class RuleOutput {
 
     static void print(String done, RuleResult result, MeshClient peer, PrintStream out) {
         out.println(done);
-        result.report()
-                .flatMap(RuleResult.Report::rule)
-                .ifPresent(it -> out.println("rule: " + it));
-        result.report().stream()
-                .flatMap(it -> it.remaining().stream())
-                .forEach(it ->
-                        out.println(Table.printable("remains: " + it.rule() + " " + it.text())));
+        result.report().rule().ifPresent(it -> out.println("rule: " + it));
+        for (RuleResult.Remaining it : result.report().remaining()) {
+            out.println(Table.printable("remains: " + it.rule() + " " + it.text()));
+        }
         result.warnings().stream()
                 .sorted(WARNING_ORDER)
                 .map(RuleOutput::text)
@@ -47,7 +44,6 @@ final class RuleOutput {
             case NO_CABLE -> "no cable: " + one + " " + other;
             case UNATTRIBUTED -> "not attributed: " + one + " -> " + other;
             case SILENT -> "silent: " + one;
-            case OLD_RELAY -> "old relay: " + one + " may not follow this rule. Upgrade it.";
         };
     }
 

@@ -1,15 +1,12 @@
 package io.epmesh.cli.terminal;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// One line on standard error that says what a slow command is doing. It appears after the
-/// command's first second, and only on a terminal. Thread-safe.
+/// One line on standard output that says what a slow command is doing. It appears after the
+/// command's first second, and only if standard input and output are a terminal. Thread-safe.
 public final class Progress {
     private static final Duration DELAY = Duration.ofSeconds(1);
     private static final Duration REFRESH = Duration.ofMillis(200);
@@ -32,9 +29,10 @@ public final class Progress {
     }
 
     /// Call this when the command begins. The thread that refreshes the line ends with the program.
+    @SuppressWarnings("SystemConsoleNull") // JDK 25 has no console without a terminal
     public static Progress start(Terminal terminal) {
         Progress progress = new Progress(terminal);
-        if (errorsGoToTerminal() && !"dumb".equals(terminal.environment().get("TERM"))) {
+        if (System.console() != null && !"dumb".equals(terminal.environment().get("TERM"))) {
             Thread.ofPlatform()
                     .name("progress")
                     .daemon()
@@ -48,18 +46,6 @@ public final class Progress {
         return progress;
     }
 
-    /// Java tells only whether standard input and output are both a terminal, which they are not in
-    /// a pipeline. Linux shows standard error itself.
-    @SuppressWarnings("SystemConsoleNull") // JDK 25 has no console without a terminal
-    private static boolean errorsGoToTerminal() {
-        try {
-            String device = Files.readSymbolicLink(Path.of("/proc/self/fd/2")).toString();
-            return device.startsWith("/dev/pts/") || device.startsWith("/dev/tty");
-        } catch (IOException notLinux) {
-            return System.console() != null && System.console().isTerminal();
-        }
-    }
-
     /// Shows a text until the step is closed.
     ///
     /// @param current is called on another thread
@@ -71,16 +57,16 @@ public final class Progress {
     synchronized void refresh() {
         long elapsed = terminal.timing().nanoTime().getAsLong() - startedAt;
         if (text != null && elapsed >= DELAY.toNanos()) {
-            terminal.err().print(ERASE_LINE + text.get());
-            terminal.err().flush();
+            terminal.out().print(ERASE_LINE + text.get());
+            terminal.out().flush();
             isShown = true;
         }
     }
 
     private synchronized void erase() {
         if (isShown) {
-            terminal.err().print(ERASE_LINE);
-            terminal.err().flush();
+            terminal.out().print(ERASE_LINE);
+            terminal.out().flush();
         }
         text = null;
         isShown = false;

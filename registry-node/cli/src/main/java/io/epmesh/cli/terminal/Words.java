@@ -3,6 +3,8 @@ package io.epmesh.cli.terminal;
 import io.epmesh.addon.relay.rules.Effect;
 import io.epmesh.addon.relay.rules.RuleEntry;
 import io.epmesh.addon.relay.rules.SortedRules;
+import io.epmesh.base.system.ShellLine;
+import io.epmesh.names.FullName;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -35,6 +37,16 @@ public final class Words {
                     "peer-merged", "that peer kept running, and can be reached again");
 
     private Words() {}
+
+    /// The command that maps a node, for a sentence of advice. The reader fills in the address.
+    public static String addNode(FullName node) {
+        return ShellLine.advice("epmesh add-node", node, "HOST:PORT");
+    }
+
+    /// The command that removes a node's mapping, for a sentence of advice.
+    public static String removeNode(FullName node) {
+        return ShellLine.advice("epmesh remove-node", node);
+    }
 
     /// Prints an explanation for each known term in `words`. The output goes to standard error,
     /// which scripts do not parse.

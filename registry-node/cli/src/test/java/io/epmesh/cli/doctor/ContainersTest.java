@@ -16,6 +16,7 @@ import io.epmesh.cli.doctor.report.CheckResult;
 import io.epmesh.cli.doctor.report.CheckResults;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
+import io.epmesh.names.MappingTarget;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodeEntry.EntryRank;
 import io.epmesh.names.NodeEntry.Source;
@@ -70,7 +71,7 @@ final class ContainersTest {
                         Instant.EPOCH,
                         List.of(loser),
                         false,
-                        Optional.empty()));
+                        new MappingTarget(BRIDGED, Optional.empty())));
 
         List<CheckResult> ofHost = results("conflict");
         CheckResults ofNode = new CheckResults();
@@ -91,9 +92,8 @@ final class ContainersTest {
     void refusedNode_isNamed_andWrongIfItsNameIsTaken(String step, boolean isTaken)
             throws Exception {
         inspector.readiness =
-                Optional.of(
-                        new Readiness(true, List.of(), false, 0)
-                                .with(List.of(new RefusedNode("app@web", BRIDGED, isTaken))));
+                new Readiness(true, List.of(), false, 0)
+                        .with(List.of(new RefusedNode("app@web", BRIDGED, isTaken)));
 
         assertThat(results(step))
                 .singleElement()

@@ -413,6 +413,17 @@ class HostCheckTest {
                         "29000-29001 has only 1 of the 3 ports that this host's nodes need");
     }
 
+    @Test
+    void run_halfOfTheWriterIdsAreUsed_warns() throws Exception {
+        inspector.readiness = inspector.readiness.with(List.of(), 32_767);
+        assertThat(results()).noneMatch(it -> it.step().equals("writers"));
+
+        inspector.readiness = inspector.readiness.with(List.of(), 32_768);
+        assertThat(advice())
+                .extracting(CheckResult::text)
+                .contains("the mesh has used 32768 of its 65536 writer ids");
+    }
+
     private static NamedPort node(String name, int port) {
         return new NamedPort(new NodeName(name), port);
     }

@@ -41,11 +41,8 @@ class HostFilesTest {
     }
 
     @Test
-    void run_noToken_isAdviceOnHardening() throws Exception {
-        assertThat(results(Optional.empty()))
-                .filteredOn(it -> it.isHardening() && it.isOk())
-                .extracting(CheckResult::step)
-                .containsExactly("operator-file");
+    void run_noToken_needsNoHardening() throws Exception {
+        assertThat(results(Optional.empty())).noneMatch(CheckResult::isHardening);
     }
 
     @Tag("integration")
@@ -65,7 +62,7 @@ class HostFilesTest {
                 .filteredOn(it -> !it.isOk() && it.step().equals("key-file"))
                 .singleElement()
                 .asString()
-                .contains("mesh.pem cannot be read by", "chgrp");
+                .contains("mesh.pem cannot be read by", "chown");
 
         Files.setAttribute(data.resolve("mesh.pem"), "unix:uid", 65_534);
         assertThat(results(peer)).noneMatch(it -> !it.isOk() && it.step().equals("key-file"));

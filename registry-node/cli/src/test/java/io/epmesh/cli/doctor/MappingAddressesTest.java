@@ -11,6 +11,7 @@ import io.epmesh.cli.doctor.report.CheckResult;
 import io.epmesh.cli.doctor.report.CheckResults;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
+import io.epmesh.names.MappingTarget;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
 import java.net.InetAddress;
@@ -46,6 +47,17 @@ final class MappingAddressesTest {
                         tuple(
                                 "c@web leads to 192.0.2.9, but h2 is now at 192.0.2.2",
                                 advice.formatted("c@web h2:9100")));
+    }
+
+    @Test
+    void ofMesh_hostileName_isQuotedInTheCommand() {
+        resolves("db", "192.0.2.99");
+        map("a$(id)@web", "db", "192.0.2.9", false);
+
+        assertThat(ofMesh())
+                .extracting(CheckResult::advice)
+                .containsExactly(
+                        "if the node is there, add the mapping again: epmesh add-node 'a$(id)@web' db:9100");
     }
 
     @Test
@@ -151,7 +163,7 @@ final class MappingAddressesTest {
                         Instant.EPOCH,
                         List.of(),
                         override,
-                        Optional.empty()));
+                        new MappingTarget(address, Optional.empty())));
         inspector.nodes.put(
                 node,
                 new NodeEntry(

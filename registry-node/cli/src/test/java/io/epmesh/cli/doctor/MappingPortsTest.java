@@ -7,6 +7,7 @@ import io.epmesh.cli.doctor.report.CheckResult;
 import io.epmesh.cli.doctor.report.CheckResults;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
+import io.epmesh.names.MappingTarget;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -57,6 +58,6 @@ class MappingPortsTest {
                 Instant.ofEpochSecond(number),
                 List.of(),
                 false,
-                Optional.empty());
+                new MappingTarget("192.0.2.1", Optional.empty()));
     }
 }

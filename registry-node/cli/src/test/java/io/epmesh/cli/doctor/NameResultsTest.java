@@ -50,7 +50,7 @@ class NameResultsTest {
 
     @Test
     void node_unknownToAPeerThatHasNotJoined_saysWhyItHasNot() {
-        inspector.readiness = Optional.of(Samples.NOT_JOINED);
+        inspector.readiness = Samples.NOT_JOINED;
         assertThat(node("b@h2").getFirst().advice()).isEqualTo("join h1: is down: start it");
     }
 
@@ -59,7 +59,7 @@ class NameResultsTest {
         assertThat(discovery().text()).contains("no node called 'app'");
         inspector.meshHosts.put("app.oldest.epmesh.internal", PARKED);
         assertThat(discovery().text()).isEqualTo("app.oldest.epmesh.internal is 10.9.9.9");
-        inspector.readiness = Optional.of(Samples.NOT_JOINED);
+        inspector.readiness = Samples.NOT_JOINED;
         assertThat(discovery().text()).contains("has not joined");
         peerHas("off");
         assertThat(discovery().text()).contains("no DNS port");

@@ -6,6 +6,7 @@ import static io.epmesh.cli.doctor.Entries.self;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.epmesh.addon.relay.api.CableSamples;
 import io.epmesh.addon.relay.rules.Effect;
 import io.epmesh.addon.relay.rules.NodePair;
 import io.epmesh.addon.relay.rules.RuleEntry;
@@ -29,6 +30,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class NodeCheckTest {
     private static final InetSocketAddress EPMD = FakeInspector.at("192.0.2.2", 4369);
@@ -114,7 +117,8 @@ class NodeCheckTest {
                         listed.rank(),
                         true,
                         Optional.of("127.0.0.1"),
-                        false));
+                        false,
+                        List.of()));
         inspector.hosts.put("h2", epmd.getAddress());
         inspector.ports.put(epmd, found(9100));
         inspector.handshakes.put(
@@ -276,6 +280,32 @@ class NodeCheckTest {
                 .satisfies(it -> assertThat(it.advice()).contains("epmesh remove-node b@h2"));
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "db$(id)@h2 | : epmesh add-node 'db$(id)@h2' HOST:PORT",
+                "--config=a@h2 | : 'epmesh add-node -- --config=a@h2 HOST:PORT'"
+            })
+    void run_unknownNodeWithAHostileName_advisesASafeCommand(String node, String command) {
+        inspector.ports.put(EPMD, new EpmdResult.NotFound());
+        assertThat(NodeCheck.run(FullName.parse(node), 4369, Optional.empty(), inspector).results())
+                .extracting(CheckResult::advice)
+                .anySatisfy(it -> assertThat(it).contains(command));
+    }
+
+    @Test
+    void run_mappedNodeAnswersWithAHostileName_advisesASafeCommand() {
+        map();
+        inspector.handshakes.put(
+                PORT,
+                new HandshakeResult.Identified("b@h`id`", OptionalLong.of(1), Optional.empty()));
+        assertThat(results())
+                .extracting(CheckResult::advice)
+                .contains("map that name instead: epmesh add-node 'b@h`id`' 192.0.2.2:9100");
+    }
+
     @Test
     void run_severalEntries_isWrong() {
         inspector.nodes.put("b@h2", entry(9100, NodeEntry.State.UP).as(NodeEntry.EntryRank.WINNER));
@@ -377,7 +407,7 @@ class NodeCheckTest {
                             Optional.empty(),
                             "h1",
                             Instant.EPOCH,
-                            Optional.empty()));
+                            CableSamples.RULE));
         }
         assertThat(wrong())
                 .containsExactly(
@@ -394,7 +424,7 @@ class NodeCheckTest {
                         Optional.empty(),
                         "h1",
                         Instant.EPOCH,
-                        Optional.empty()));
+                        CableSamples.RULE));
         assertThat(wrong()).singleElement().asString().contains("between *@h2 and *@h10");
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.addon.relay.FakeRelayMesh;
 import io.epmesh.api.Samples;
+import io.epmesh.api.config.SoftwareVersion;
 import io.epmesh.api.report.DivergenceTimes;
 import io.epmesh.api.report.Status;
 import io.epmesh.cli.Epmesh;
@@ -57,11 +58,14 @@ class StatusCommandTest {
                         cuts       1 in force; 'epmesh cables' lists them, 'epmesh fix --all' ends them
                                    traffic blocked one way between *@h2 and a@h1, 9 min left
                         dashboard  off
+                        PROBLEM    the peer h1 runs epmesh 0.1.0, but version %s works only with %s \
+                        or newer: upgrade that peer, one release at a time
 
                         not converged for 0.8 s (the peers that answer disagree; \
                         0123456789abcdef0123456789abcdef ffeeddccbbaa99887766554433221100 \
                         may have other data)
-                        """);
+                        """
+                                .formatted(SoftwareVersion.text(), SoftwareVersion.OLDEST_PEER));
         mesh.status =
                 CompletableFuture.completedFuture(
                         new Status(

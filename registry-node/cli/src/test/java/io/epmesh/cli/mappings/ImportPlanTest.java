@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.cli.mappings.ImportPlan.Action;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
+import io.epmesh.names.MappingTarget;
 import io.epmesh.names.PeerEntry;
 import java.io.IOException;
 import java.time.Instant;
@@ -48,7 +49,7 @@ class ImportPlanTest {
                         Instant.EPOCH,
                         List.of(),
                         false,
-                        Optional.empty());
+                        new MappingTarget("10.0.0.22", Optional.empty()));
         String backup =
                 """
                 [{"node": "a@web", "given": "h2", "address": "10.0.0.2", "port": 1}]

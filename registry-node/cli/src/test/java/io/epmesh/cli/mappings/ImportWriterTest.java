@@ -2,9 +2,7 @@ package io.epmesh.cli.mappings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.api.Samples;
 import io.epmesh.api.report.Staleness;
-import io.epmesh.api.session.Welcome;
 import io.epmesh.cli.terminal.Invocation;
 import io.epmesh.core.mesh.FakeMesh;
 import io.epmesh.core.session.SessionServer;
@@ -12,7 +10,7 @@ import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
-import io.epmesh.names.MappingRequest;
+import io.epmesh.names.MappingTarget;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -44,62 +41,10 @@ class ImportWriterTest {
     }
 
     @Test
-    void olderPeer_getsSingleRequests() throws IOException {
-        server.welcome = new Welcome(1, Samples.ID_1, "epmesh", "0.7.0", Welcome.RULE_IDS);
-        imported(lines(100), "--prune", "*").exits(0);
-
-        assertThat(mesh.batches).isEmpty();
-        assertThat(mesh.writes).hasSize(101).contains("remove b@h2");
-    }
-
-    @Test
     void removals_comeAfterTheAdditions() throws IOException {
         imported(lines(3_000), "--prune", "*").exits(0);
 
         assertThat(mesh.batches.getLast().removals()).containsExactly(FullName.parse("b@h2"));
-    }
-
-    @Test
-    void olderPeerWithoutRoom_getsTheRemovalsAndThenTheRest() throws IOException {
-        FakeMesh full =
-                new FakeMesh() {
-                    @Override
-                    public CompletionStage<WriteOutcome> addMapping(MappingRequest request) {
-                        return writes.contains("remove b@h2")
-                                ? super.addMapping(request)
-                                : CompletableFuture.completedStage(
-                                        new WriteOutcome.Refused(
-                                                "mappings: 1 new, 100000 already in the mesh"));
-                    }
-                };
-        try (SessionServer older = new SessionServer(full, List.of())) {
-            older.welcome = new Welcome(1, Samples.ID_1, "epmesh", "0.7.0", Welcome.RULE_IDS);
-            Path file = Files.writeString(directory.resolve("list"), lines(50));
-            Invocation.at(older.port(), "mappings", "import", "--prune=*", "" + file).exits(0);
-        }
-
-        assertThat(full.writes).hasSize(51).startsWith("remove b@h2");
-    }
-
-    /// Such a peer cannot say whether the file would fit after the removals.
-    @Test
-    void olderPeer_lacksBytes_nothingIsRemoved() throws IOException {
-        FakeMesh full =
-                new FakeMesh() {
-                    @Override
-                    public CompletionStage<WriteOutcome> addMapping(MappingRequest request) {
-                        return CompletableFuture.completedStage(
-                                new WriteOutcome.Refused(
-                                        "mappings: 30 new bytes, 16777200 already"));
-                    }
-                };
-        try (SessionServer older = new SessionServer(full, List.of())) {
-            older.welcome = new Welcome(1, Samples.ID_1, "epmesh", "0.7.0", Welcome.RULE_IDS);
-            Path file = Files.writeString(directory.resolve("list"), lines(50));
-            Invocation.at(older.port(), "mappings", "import", "--prune=*", "" + file).exits(1);
-        }
-
-        assertThat(full.writes).isEmpty();
     }
 
     @Test
@@ -108,7 +53,8 @@ class ImportWriterTest {
 
         assertThat(imported(lines(3_000)).exits(1).err())
                 .contains("line 1: refused: full", "after 0 of 3000");
-        assertThat(mesh.batches).hasSize(1);
+        assertThat(mesh.batches).hasSize(2);
+        assertThat(mesh.batches.getLast().additions()).hasSize(1);
     }
 
     @Test
@@ -124,7 +70,7 @@ class ImportWriterTest {
                                 Instant.EPOCH,
                                 List.of(),
                                 false,
-                                Optional.empty()));
+                                new MappingTarget("192.0.2.1", Optional.empty())));
         assertThat(imported(lines(1)).exits(0).out())
                 .startsWith("0 added, 0 replaced, 1 unchanged");
         assertThat(mesh.writes).isEmpty();
@@ -141,8 +87,27 @@ class ImportWriterTest {
     @Test
     void moreThanTheMeshHolds_isRefusedBeforeAnyWrite() throws IOException {
         assertThat(imported(lines(Limits.MAPPINGS + 1), "--prune", "*").exits(1).err())
+                .contains("has more than 100000 mappings");
+        assertThat(imported(lines(Limits.MAPPINGS)).exits(1).err())
                 .contains("would have 100001 mappings");
         assertThat(mesh.writes).isEmpty();
+    }
+
+    @Test
+    void manyErrors_onlyAScreenOfThemIsReadAndShown() throws IOException {
+        String text = "a@b 1\n" + "c@d port\n".repeat(1_000);
+
+        assertThat(MappingFile.parse(text).errors()).hasSize(MappingFile.MAX_ERRORS + 1);
+        assertThat(imported(text).exits(2).err())
+                .hasLineCount(MappingFile.MAX_ERRORS + 1)
+                .contains("more errors follow");
+    }
+
+    @Test
+    void tooManyLines_areRefusedUnread() throws IOException {
+        assertThat(imported("a@b 1\n".repeat(1_000_000)).exits(2).err())
+                .contains(":400001: too many lines")
+                .hasLineCount(2);
     }
 
     private static String lines(int count) {

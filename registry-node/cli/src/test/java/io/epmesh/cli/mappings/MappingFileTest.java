@@ -49,6 +49,8 @@ class MappingFileTest {
                 "Node name  IP address  Port  Comment\n---\napp@db1  10.0.0.8  9100  in rack 2",
                 "node host port override\napp@db1 10.0.0.8 9100",
                 "| node | address |\n|---|---|\n| 'app@db1' | 10.0.0.8:9100 |",
+                "node,port,note,host\napp@db1,9100,rack 19\" #3,10.0.0.8",
+                "node,host,port\n\"app@db1\",\"10.0.0.8\",\"9100\" # the \"old\" one",
                 "node,port\nport,host,node\n\"9100\", \"10.0.0.8\" ,\"app@db1\" # ours"
             })
     void parse_eachForm_givesTheSameMapping(String text) throws IOException {

@@ -1,5 +1,6 @@
 package io.epmesh.cli.mappings;
 
+import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,7 +16,6 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -78,11 +78,17 @@ class MappingsImportCommandTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE"})
-    void fileWithBomCrlfAndQuotes_isRead(Charset charset) throws Exception {
+    @Test
+    void fileInUtf16_isRefusedWithWhatToDo() throws Exception {
+        Path file = Files.writeString(directory.resolve("saved"), "a@here 1", UTF_16);
+        assertThat(run(peer, 2, "mappings", "import", file.toString()))
+                .contains("saved: not UTF-8 text; save the file as UTF-8");
+    }
+
+    @Test
+    void fileWithBomCrlfAndQuotes_isRead() throws Exception {
         String text = "\ufeff# ours\r\n\r\n ä@here\t1 # one\r\n\"b@here\";2\r\n'c@here',\u00a03";
-        Path file = Files.write(directory.resolve("saved"), text.getBytes(charset));
+        Path file = Files.writeString(directory.resolve("saved"), text);
         run(peer, 0, "mappings", "import", file.toString());
 
         assertThat(imported(peer, "ä@here 1\nb@here 2\nc@here 3\nc@here 3", 0, "--format=json"))

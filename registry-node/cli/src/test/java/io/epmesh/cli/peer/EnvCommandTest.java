@@ -104,8 +104,8 @@ class EnvCommandTest {
                                     .formatted(home));
             assertThat(env(home, first, "--client")).isZero();
             assertThat(exported()).containsAllEntriesOf(first);
-            String older = "-pa /opt/epmesh/ebin -epmd_module epmesh_epmd -epmesh_preload +S 1";
-            assertThat(env(home, Map.of("ERL_AFLAGS", older), "--client")).isZero();
+            String other = "-pa /opt/epmesh/ebin -epmd_module epmesh_epmd +S 1";
+            assertThat(env(home, Map.of("ERL_AFLAGS", other), "--client")).isZero();
             assertThat(exported()).containsEntry("ERL_AFLAGS", first.get("ERL_AFLAGS"));
 
             assertThat(env(home, Map.of("ERL_FLAGS", "-epmd_module other"), "--client"))
@@ -235,7 +235,11 @@ class EnvCommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource({".cache/epmesh/inetrc-1f3a, false", "inetrc, false", "earlier-peer/inetrc, true"})
+    @CsvSource({
+        ".cache/epmesh/inetrc-plain-00000000-0000-0000-0000-000000000000, false",
+        "inetrc, false",
+        "earlier-peer/inetrc, true"
+    })
     void env_fileOfAnEarlierCallIsGone_replacesOrUnsetsIt(
             String file, boolean warns, @TempDir Path home) throws Exception {
         String gone = home.resolve(file).toString();

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.api.Samples;
 import io.epmesh.api.report.Readiness;
-import io.epmesh.api.session.Welcome;
 import io.epmesh.cli.Epmesh;
 import io.epmesh.cli.command.ExitCode;
 import io.epmesh.cli.terminal.Invocation;
@@ -14,10 +13,8 @@ import io.epmesh.cli.terminal.Timings;
 import io.epmesh.core.mesh.FakeMesh;
 import io.epmesh.core.session.SessionServer;
 import io.epmesh.gossip.WriteOutcome;
-import io.epmesh.names.events.Event;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,9 +27,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ForgetCommandTest {
-    private static final Welcome OLDER =
-            new Welcome(1, Samples.ID_1, "epmesh", "0.8.0", Welcome.BATCHES);
-
     private final FakeMesh mesh = new FakeMesh();
     @AutoClose private final SessionServer server = new SessionServer(mesh, List.of());
 
@@ -92,25 +86,10 @@ class ForgetCommandTest {
     }
 
     @Test
-    void dryRun_printsThePeersOwnAnswer_butPredictsThatOfAnOlderPeer() {
+    void dryRun_printsThePeersOwnAnswer() {
         mesh.result = CompletableFuture.completedFuture(new WriteOutcome.Refused("is running"));
         assertThat(forget("--dry-run", "dead1").exits(1).err()).contains("refused: is running");
-
-        server.welcome = OLDER;
-        assertThat(forget("--dry-run", "dead1", "nobody").exits(1).out())
-                .isEqualTo("would forget dead1\n");
         assertThat(mesh.writes).isEmpty();
-    }
-
-    @Test
-    void olderThan_olderPeer_takesTheAgeFromItsEvents() {
-        server.welcome = OLDER;
-        Event.Draft down =
-                Event.Draft.of(Event.Kind.PEER_ORPHANED).with("peer", mesh.peers.get(3).id());
-        mesh.events = mesh.events.next(Instant.parse("3000-01-01T00:00:00Z"), List.of(down));
-
-        assertThat(forget("--orphaned", "--older-than=90s").exits(0).out())
-                .isEqualTo("forgot dead2 (d0000002)\n");
     }
 
     @Test

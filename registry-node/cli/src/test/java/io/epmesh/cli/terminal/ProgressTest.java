@@ -11,13 +11,13 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ProgressTest {
-    private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private long now;
     private final Progress progress =
             new Progress(
                     new Terminal(
+                            new PrintStream(out, true, UTF_8),
                             new PrintStream(OutputStream.nullOutputStream(), true, UTF_8),
-                            new PrintStream(err, true, UTF_8),
                             Map.of(),
                             new Timing(it -> it, () -> now, _ -> {})));
 
@@ -27,7 +27,7 @@ class ProgressTest {
             now += Duration.ofMillis(999).toNanos();
             progress.refresh();
         }
-        assertThat(err.size()).isZero();
+        assertThat(out.size()).isZero();
     }
 
     @Test
@@ -37,6 +37,6 @@ class ProgressTest {
             progress.refresh();
         }
         progress.refresh();
-        assertThat(err.toString(UTF_8)).isEqualTo("\r\033[Kworking\r\033[K");
+        assertThat(out.toString(UTF_8)).isEqualTo("\r\033[Kworking\r\033[K");
     }
 }

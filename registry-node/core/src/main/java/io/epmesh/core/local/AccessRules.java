@@ -27,6 +27,7 @@ public final class AccessRules implements Access {
     private final Allowed meshReaders;
     private final Allowed registrations;
     private final Predicate<InetAddress> isPeer;
+    private final Predicate<InetAddress> isMapped;
     private final LongSupplier nanoTime;
     private final Cache<Refusal, Boolean> logged =
             Caffeine.newBuilder().maximumSize(MAX_LOGGED_SOURCES).executor(Runnable::run).build();
@@ -35,11 +36,15 @@ public final class AccessRules implements Access {
     private record Refusal(String what, ConfigurationKey key, InetAddress source) {}
 
     public AccessRules(
-            Configuration.Epmd epmd, Predicate<InetAddress> isPeer, LongSupplier nanoTime) {
+            Configuration.Epmd epmd,
+            Predicate<InetAddress> isPeer,
+            Predicate<InetAddress> isMapped,
+            LongSupplier nanoTime) {
         this.lookups = epmd.lookups();
         this.meshReaders = epmd.meshReaders();
         this.registrations = epmd.registrations();
         this.isPeer = isPeer;
+        this.isMapped = isMapped;
         this.nanoTime = nanoTime;
         this.lastLoggedAt = nanoTime.getAsLong() - LOG_INTERVAL_NANOS;
     }
@@ -87,6 +92,7 @@ public final class AccessRules implements Access {
     private boolean isListed(Allowed list, InetAddress remote) {
         return list.contains(remote)
                 || (list.peers() && isPeer.test(remote))
+                || (list.mapped() && isMapped.test(remote))
                 || mayRegister(remote);
     }
 

@@ -8,7 +8,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -20,9 +19,6 @@ public final class DomainNames {
     private static final int MAX_LENGTH = 253;
     private static final int MAX_LABEL_LENGTH = 63;
     private static final Pattern NUMERIC = Pattern.compile("(?i)((\\d++|0x[0-9a-f]*+)(\\.|$))++");
-    private static final Pattern REVERSE_V4 =
-            Pattern.compile("(\\d+)\\.(\\d+)\\.(\\d+)\\.(\\d+)\\.in-addr\\.arpa");
-    private static final Pattern REVERSE_V6 = Pattern.compile("((?:[0-9a-f]\\.){32})ip6\\.arpa");
 
     private DomainNames() {}
 
@@ -83,19 +79,5 @@ public final class DomainNames {
     public static Optional<InetAddress> fromLabel(String label) {
         return Addresses.parse(label.replace('-', '.'))
                 .or(() -> Addresses.parse(label.replace('-', ':')));
-    }
-
-    /// The address that a name in `in-addr.arpa` or `ip6.arpa` stands for.
-    public static Optional<InetAddress> fromReverse(String name) {
-        Matcher v4 = REVERSE_V4.matcher(name);
-        if (v4.matches()) {
-            return Addresses.parse(v4.replaceFirst("$4.$3.$2.$1"));
-        }
-        Matcher v6 = REVERSE_V6.matcher(name);
-        if (!v6.matches()) {
-            return Optional.empty();
-        }
-        String digits = new StringBuilder(v6.group(1).replace(".", "")).reverse().toString();
-        return Addresses.parse(digits.replaceAll("(.{4})(?!$)", "$1:"));
     }
 }

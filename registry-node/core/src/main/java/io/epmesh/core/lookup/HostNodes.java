@@ -2,6 +2,7 @@ package io.epmesh.core.lookup;
 
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.NodeEntry;
+import io.epmesh.names.PeerHosts;
 import io.epmesh.names.table.NameTable;
 import java.util.List;
 import java.util.stream.Stream;
@@ -21,41 +22,37 @@ public record HostNodes(List<Location> registered, List<NodeEntry> mapped) {
 
     /// The nodes with exactly this host part. A mapping counts even if a registration has its name.
     public static HostNodes of(NameTable table, String host) {
-        return new HostNodes(of(table.winnersOf(host)).registered(), mappings(table, host));
+        return new HostNodes(
+                sample(table.winnersOf(host))
+                        .filter(node -> node.peer().isPresent())
+                        .map(HostNodes::location)
+                        .distinct()
+                        .toList(),
+                mappings(table, host));
     }
 
     /// {@return only the mappings with this host part} This is cheaper than collecting the
     /// registrations too.
     public static List<NodeEntry> mappings(NameTable table, String host) {
-        return of(table.mappingsOn(host)).mapped();
+        return sample(table.mappingsOn(host)).map(NodeEntry::forComparison).toList();
     }
 
     /// Nodes with port 0 take no connections, and do not count.
-    public static HostNodes of(Stream<NodeEntry> entries) {
-        List<NodeEntry> nodes = entries.filter(it -> it.port() != 0).limit(SAMPLE).toList();
-        return new HostNodes(
-                nodes.stream()
-                        .flatMap(node ->
-                                node.peer().stream()
-                                        .map(id ->
-                                                new Location(
-                                                        PeerId.parse(id),
-                                                        node.node().host(),
-                                                        node.address())))
-                        .distinct()
-                        .toList(),
-                nodes.stream()
-                        .filter(node -> node.peer().isEmpty())
-                        .map(NodeEntry::forComparison)
-                        .toList());
+    private static Stream<NodeEntry> sample(Stream<NodeEntry> entries) {
+        return entries.filter(it -> it.port() != 0).limit(SAMPLE);
     }
 
-    /// Whether the nodes of `owner` count when their host part is resolved. They do not if the host
-    /// name belongs only to other peers, or belongs to no peer and has mappings.
+    private static Location location(NodeEntry node) {
+        return new Location(
+                PeerId.parse(node.peer().orElseThrow()), node.node().host(), node.address());
+    }
+
+    /// Whether the nodes of `owner` count when their host part is resolved; see
+    /// [PeerHosts#mayClaim].
     ///
     /// @param peers the peers that have the name as their own
     public boolean mayClaim(PeerId owner, List<PeerId> peers) {
-        return peers.isEmpty() ? mapped.isEmpty() : peers.contains(owner);
+        return PeerHosts.mayClaim(owner, peers, !mapped.isEmpty());
     }
 
     public boolean isEmpty() {

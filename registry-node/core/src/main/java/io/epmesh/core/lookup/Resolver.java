@@ -26,8 +26,8 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /// Decides where a client must connect to reach a node. A result depends only on the request, the
-/// name table, [ThisHost] and the configuration. The resolver changes nothing, so callers open the
-/// relay's listeners and encode the answers. Thread-safe.
+/// name table, [ThisHost], [ResolvedHosts] and the configuration. The resolver changes nothing, so
+/// callers open the relay's listeners and encode the answers. Thread-safe.
 ///
 /// The mesh host is a host part that nodes on all hosts share (`mesh-host`). An alias is a loopback
 /// address that stands for a remote host without an epmd.
@@ -40,6 +40,7 @@ public final class Resolver {
     private final List<String> meshHosts;
     private final Map<InetAddress, List<String>> meshAddresses;
     private final ThisHost host;
+    private final ResolvedHosts resolvedHosts = new ResolvedHosts();
     private final TargetLocator locator;
 
     /// @param node the name that the client uses, which may differ from the entry's assumed one
@@ -57,7 +58,11 @@ public final class Resolver {
         this.meshHosts = relay.meshHost().map(MeshHost::names).orElse(List.of());
         this.meshAddresses = relay.meshAddresses();
         this.host = host;
-        this.locator = new TargetLocator(host.nodes(), meshAddresses.keySet());
+        this.locator = new TargetLocator(host.nodes(), meshAddresses.keySet(), resolvedHosts);
+    }
+
+    public ResolvedHosts resolvedHosts() {
+        return resolvedHosts;
     }
 
     /// Finds where a client connects to reach a node.
@@ -216,7 +221,11 @@ public final class Resolver {
                 .filter(it -> relayMode != RelayMode.OFF || meshHosts.contains(it.node().host()))
                 .flatMap(it ->
                         mappedHere(it.entry()).or(() -> viaRelay(it, portInfo(it.entry()), table)))
-                .orElseGet(() -> direct(entry));
+                .orElseGet(() -> direct(entry.map(it -> inNetworkOfName(it, table))));
+    }
+
+    private NodeEntry inNetworkOfName(NodeEntry entry, NameTable table) {
+        return table.isOwn(entry) ? entry : entry.at(resolvedHosts.addressOf(entry));
     }
 
     /// Resolves a mapping whose host part leads to this host, with loopback as a fallback, since

@@ -27,14 +27,20 @@ public final class TargetLocator {
 
     private final Function<String, Optional<PublishedNode>> nodes;
 
+    private final ResolvedHosts resolvedHosts;
+
     /// Tried before the advertised addresses: loopback works without a network, and some nodes
     /// listen only there.
     private final List<InetAddress> loopbacks;
 
     /// @param nodes finds this host's registered nodes by short name
     /// @param meshAddresses the loopback addresses that stand for the mesh host
-    TargetLocator(Function<String, Optional<PublishedNode>> nodes, Set<InetAddress> meshAddresses) {
+    TargetLocator(
+            Function<String, Optional<PublishedNode>> nodes,
+            Set<InetAddress> meshAddresses,
+            ResolvedHosts resolvedHosts) {
         this.nodes = nodes;
+        this.resolvedHosts = resolvedHosts;
         Set<InetAddress> own = new LinkedHashSet<>();
         own.add(Addresses.LOOPBACK_V4);
         own.addAll(meshAddresses);
@@ -55,23 +61,23 @@ public final class TargetLocator {
         PeerId owner = PeerId.parse(entry.peer().get());
         return now.registration(entry)
                 .flatMap(node ->
-                        now.description(owner)
-                                .flatMap(peer -> elsewhere(node, peer, entry.state())));
+                        now.description(owner).flatMap(peer -> elsewhere(node, peer, entry)));
     }
 
-    private static Optional<Target> elsewhere(
-            PublishedNode node, PeerDescription owner, NodeEntry.State state) {
+    private Optional<Target> elsewhere(PublishedNode node, PeerDescription owner, NodeEntry entry) {
         // A node in a container is reached through the tunnel even while its peer is down, because
         // on this host the same address may belong to a different container.
         boolean usesTunnel =
                 isBehindRelay(node.registeredAddress(owner), owner)
-                        || (state == NodeEntry.State.UP && !namesOtherNetwork(node, owner));
+                        || (entry.state() == NodeEntry.State.UP && !namesOtherNetwork(node, owner));
+        String direct =
+                node.hasOwnAddress()
+                        ? addressForPeers(node, owner)
+                        : resolvedHosts.addressOf(entry);
         return tunnel(owner)
                 .filter(_ -> usesTunnel)
                 .<Target>map(Target.Tunnelled::new)
-                .or(() ->
-                        address(addressForPeers(node, owner), node.port())
-                                .map(TargetLocator::near));
+                .or(() -> address(direct, node.port()).map(TargetLocator::near));
     }
 
     /// Whether a node has registered from a container, at a peer whose relay leads there.

@@ -3,6 +3,7 @@ package io.epmesh.core.mesh;
 import io.epmesh.api.report.Readiness;
 import io.epmesh.api.report.Staleness;
 import io.epmesh.api.report.Status;
+import io.epmesh.base.network.RoundTrip;
 import io.epmesh.gossip.MappingGrowth;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.FullName;
@@ -11,8 +12,10 @@ import io.epmesh.names.MappingEntry;
 import io.epmesh.names.MappingRequest;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
+import io.epmesh.names.ResolvedHost;
 import io.epmesh.names.Scope;
 import io.epmesh.names.events.EventHistory;
+import io.epmesh.names.table.NameCounts;
 import io.epmesh.names.watch.NameHistory;
 import java.time.Instant;
 import java.util.Iterator;
@@ -31,6 +34,9 @@ public interface Mesh {
     /// @param scope the whole mesh, or this host alone
     /// @return entries sorted by full name, conflicting ones next to each other
     Iterator<NodeEntry> names(Scope scope);
+
+    /// Counts the names of the mesh, without listing them.
+    NameCounts counts();
 
     /// The current name table and its recent changes. It has the entries that [#lookup] finds for a
     /// full name, except those found through `static-port` rules or alternative host names.
@@ -51,6 +57,9 @@ public interface Mesh {
     /// @return the entry, if there is one
     Optional<NodeEntry> lookup(String node);
 
+    /// {@return what a host name of the mesh resolves to on this host}
+    ResolvedHost resolvedHost(String host);
+
     /// {@return whether a running peer has a [io.epmesh.names.NameReservation] for the node}
     boolean isReserved(FullName node);
 
@@ -69,8 +78,12 @@ public interface Mesh {
     /// listing mappings, rules or the mesh's names, and pass any warning on to the client. Lookups
     /// and registrations never call it.
     ///
-    /// @return completes within 3 s, with a warning if this peer may still be out of date
+    /// @return completes within 3 s on fast links, with a warning if this peer may still be out of
+    ///   date
     CompletionStage<Optional<Staleness>> catchUp();
+
+    /// {@return the longest round trip to a peer that is up}
+    RoundTrip slowestLink();
 
     /// {@return all known peers, including this one} Peers known only from before a restart come
     /// last.

@@ -15,11 +15,17 @@ import org.pcollections.PMap;
 /// behind a bad network path, so the verifier first only omits that node from the verification,
 /// which keeps the node listed. Other peers, the witnesses, probe the nodes that are omitted or
 /// marked `GONE`, and add those that answer. The verifier marks a node `GONE` if no witness has
-/// added it in time. This needs no extra message type, so peers of earlier versions pass it on.
+/// added it in time. This needs no extra message type.
 final class OrphanCheckResults {
     /// How long the verifier waits for witnesses. A witness needs up to 3 s until its next round,
     /// and 2 s for that round.
     static final long WITNESS_NANOS = 5_500_000_000L;
+
+    /// A node that is `GONE` is still probed in every round for this long, in case it comes back.
+    private static final long RECENT_NANOS = 30_000_000_000L;
+
+    /// The interval at which all nodes are probed, also those that have been `GONE` for longer.
+    private static final long FULL_ROUND_NANOS = 60_000_000_000L;
 
     /// The result of probing one node.
     enum Probe {
@@ -41,8 +47,31 @@ final class OrphanCheckResults {
     /// flap with each round.
     private final Set<Key> refused = new HashSet<>();
 
+    /// When this peer first saw that each node is `GONE`.
+    private final Map<Key, Long> goneAt = new HashMap<>();
+
+    private long fullRoundAt;
+
     OrphanCheckResults(long orphanedAt) {
         this.orphanedAt = orphanedAt;
+        this.fullRoundAt = orphanedAt;
+    }
+
+    /// Begins a round, and returns the nodes that it leaves out because they are long gone.
+    Set<Key> skippedInRound(PMap<Key, EntryCheckResult> verification, long now) {
+        goneAt.keySet().removeIf(node -> verification.get(node) != EntryCheckResult.GONE);
+        verification.forEach((node, result) -> {
+            if (result == EntryCheckResult.GONE) {
+                goneAt.putIfAbsent(node, now);
+            }
+        });
+        if (now - fullRoundAt >= FULL_ROUND_NANOS) {
+            fullRoundAt = now;
+            return Set.of();
+        }
+        Set<Key> skipped = new HashSet<>(goneAt.keySet());
+        skipped.removeIf(node -> now - goneAt.getOrDefault(node, now) < RECENT_NANOS);
+        return skipped;
     }
 
     /// Whether witnesses probe a node.

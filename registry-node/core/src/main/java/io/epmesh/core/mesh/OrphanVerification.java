@@ -38,9 +38,9 @@ import org.pcollections.PMap;
 /// that the verifier cannot reach.
 ///
 /// Each node is probed with a handshake soon after its owner is declared dead, and every few
-/// seconds from then on. The results are gossiped as a verification, which withdraws missing or
-/// replaced nodes by the rules of [OrphanCheckResults]. Nodes that may not be probed get no check
-/// result, so they stay listed.
+/// seconds from then on, or once a minute after it is gone. The results are gossiped as a
+/// verification, which withdraws missing or replaced nodes by the rules of [OrphanCheckResults].
+/// Nodes that may not be probed get no check result, so they stay listed.
 ///
 /// Owned by the thread of `scheduler`.
 public final class OrphanVerification {
@@ -135,7 +135,9 @@ public final class OrphanVerification {
         if (rank < 0) {
             return;
         }
+        Set<Key> skipped = own.skippedInRound(owner.checkResults(), now);
         List<PublishedNode> nodes = registrations(owner);
+        nodes.removeIf(node -> skipped.contains(node.key()));
         if (rank > 0) {
             nodes.removeIf(
                     node -> !OrphanCheckResults.needsWitness(owner.checkResults(), node.key()));

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 /// A node of this host is probed through [NameWaits]. For a node of another host, the same lookup
 /// is sent to that host's EPMD port, which prompts the peer there to probe the node. The reply is
 /// ignored, and the result arrives through gossip. So the node is also found, a little later, if
-/// that port is closed or that peer has an older version.
+/// that port is closed.
 public final class PendingNames {
 
     /// The limit on concurrent lookups sent to other peers. A peer that is not prompted still

@@ -6,6 +6,7 @@ import io.epmesh.api.report.Readiness;
 import io.epmesh.api.report.Staleness;
 import io.epmesh.api.report.Status;
 import io.epmesh.base.bytes.Bytes;
+import io.epmesh.base.network.RoundTrip;
 import io.epmesh.base.system.SystemResolver;
 import io.epmesh.core.lookup.Lookup;
 import io.epmesh.core.lookup.Resolution;
@@ -32,9 +33,11 @@ import io.epmesh.names.NodeMapping;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.PublishedNode;
+import io.epmesh.names.ResolvedHost;
 import io.epmesh.names.Scope;
 import io.epmesh.names.events.EventHistory;
 import io.epmesh.names.table.MappingChanges;
+import io.epmesh.names.table.NameCounts;
 import io.epmesh.names.table.NameTable;
 import io.epmesh.names.watch.NameHistory;
 import java.time.Duration;
@@ -126,6 +129,11 @@ public final class ReplicatedMesh implements Mesh {
     }
 
     @Override
+    public NameCounts counts() {
+        return table().counts();
+    }
+
+    @Override
     public NameHistory history() {
         return published.history();
     }
@@ -162,6 +170,11 @@ public final class ReplicatedMesh implements Mesh {
     }
 
     @Override
+    public ResolvedHost resolvedHost(String host) {
+        return resolver.resolvedHosts().of(host);
+    }
+
+    @Override
     public Optional<CompletionStage<Void>> pendingName(String node) {
         return pendingNames.await(node);
     }
@@ -178,6 +191,11 @@ public final class ReplicatedMesh implements Mesh {
                 // other living peers then count as unconfirmed.
                 .exceptionally(_ -> table().snapshot().livingOthers())
                 .thenApply(this::staleness);
+    }
+
+    @Override
+    public RoundTrip slowestLink() {
+        return isAlone() ? RoundTrip.FAST : replication.running().roundTrips().slowest();
     }
 
     private Optional<Staleness> staleness(Set<PeerId> unconfirmed) {
@@ -439,7 +457,8 @@ public final class ReplicatedMesh implements Mesh {
                 nameCounts.get(owner.entries(), PublishedNode::count),
                 isSelf ? Optional.of(Duration.ZERO) : replication.running().silence(owner.id()),
                 isSelf,
-                description.map(PeerDescription::relayPort).orElse(0));
+                description.map(PeerDescription::relayPort).orElse(0),
+                description.map(PeerDescription::alternativeAddresses).orElse(List.of()));
     }
 
     private CompletionStage<WriteOutcome> put(

@@ -15,6 +15,7 @@ import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.runtime.Gossip;
 import io.epmesh.gossip.status.Vitals;
 import io.epmesh.names.PeerDescription;
+import io.epmesh.names.PeerHosts;
 import io.epmesh.names.table.NameEvents;
 import io.epmesh.names.table.NameTable;
 import io.epmesh.names.table.PeerIncarnations;
@@ -31,6 +32,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PMap;
@@ -40,6 +42,7 @@ import org.pcollections.PMap;
 public final class Replication
         implements Gossip.Listener, MeshView, ReplicatedMesh.Published, AutoCloseable {
     private final Path directory;
+    private final MappingExport export;
     private final IdentityRenewal renewal;
     private final LocalNodes nodes;
     private final Function<Identity, Network> networks;
@@ -51,6 +54,7 @@ public final class Replication
     private final List<BiConsumer<Snapshot, Changes>> snapshotListeners =
             new CopyOnWriteArrayList<>();
     private final MembersFile membersFile;
+    private final RestartingPeers restarting;
     private final DataModes modes;
     private volatile NameHistory history;
     private volatile RememberedMembers members = RememberedMembers.NONE;
@@ -58,26 +62,34 @@ public final class Replication
     /// Null until something is published.
     private volatile @Nullable Gossip gossip;
 
+    /// @param export saves the mappings if this host moves to another mesh
     /// @param networks creates the network of an identity
     /// @param onBug called when a broken invariant has stopped gossip: the peer must stop too
+    /// @param afterRestartLimit runs a task after [RestartingPeers#LIMIT]
     public Replication(
             Path directory,
             String mesh,
+            MappingExport export,
             LocalNodes nodes,
             Function<Identity, Network> networks,
             Consumer<Throwable> onBug,
-            IdentityRenewal.Threads threads)
+            IdentityRenewal.Threads threads,
+            Consumer<Runnable> afterRestartLimit)
             throws DataDirectory.InUseException, IOException {
         this.directory = directory;
+        this.export = export;
         this.nodes = nodes;
         this.networks = networks;
         this.onBug = onBug;
         this.renewal = new IdentityRenewal(this, directory, mesh, threads);
         this.history = begin(identity(), random);
+        this.restarting = new RestartingPeers(afterRestartLimit, this::republish);
         this.membersFile = new MembersFile(directory, () -> members.all(), nodes::hosts, onBug);
         this.modes = new DataModes(directory, onBug);
         if (identity().persistent()) {
-            members = RememberedMembers.of(membersFile.read(), Instant.now());
+            List<RememberedMember> saved = membersFile.read();
+            members = RememberedMembers.of(saved, Instant.now());
+            restarting.addRemembered(saved, Instant.now());
         }
     }
 
@@ -95,6 +107,13 @@ public final class Replication
         Gossip now = gossip;
         if (now != null) { // otherwise gossip reads them when it starts
             now.ownChanged();
+        }
+    }
+
+    private void republish() {
+        Gossip now = gossip;
+        if (now != null) { // otherwise its first snapshot is still to come
+            now.republish();
         }
     }
 
@@ -181,6 +200,12 @@ public final class Replication
         return Objects.requireNonNull(gossip, "nothing was published yet");
     }
 
+    /// {@return how many writer ids the mesh has used}
+    public int writerIds() {
+        Gossip now = gossip;
+        return now == null ? 0 : now.writerIds();
+    }
+
     /// {@return the current write failures of the mappings journal and of the file `members`}
     public List<UnwrittenFile> unwritten() {
         return Stream.concat(unwrittenJournal().stream(), membersFile.unwritten().stream())
@@ -210,7 +235,9 @@ public final class Replication
             before = begin(identity(), random);
             members = RememberedMembers.of(members.all(), Instant.now());
         }
-        history = before.next(before.table().next(snapshot, changes));
+        NameTable last = before.table();
+        Set<PeerHosts.Host> restartingNow = restarting.next(last, snapshot, changes);
+        history = before.next(last.next(snapshot, changes, restartingNow));
         remember(changes);
         nodes.publishDuplicateNames(history.table().peerHosts().sameNamePeersHere());
         events.add(NameEvents.between(before.table(), history.table(), changes, runs));
@@ -240,6 +267,17 @@ public final class Replication
     }
 
     @Override
+    public void metOtherMesh() {
+        renewal.requestForOtherMesh(export);
+    }
+
+    /// Forgets the members of the mesh whose data is being set aside. Gossip must have stopped.
+    void forgetMembers() {
+        members = RememberedMembers.NONE;
+        membersFile.changed();
+    }
+
+    @Override
     public void failed(Throwable bug) {
         onBug.accept(bug);
     }
@@ -264,6 +302,11 @@ public final class Replication
         @Override
         public PMap<Key, Bytes> entries() {
             return nodes.entries();
+        }
+
+        @Override
+        public Set<PeerId> knownPeers() {
+            return members.all().stream().map(RememberedMember::id).collect(Collectors.toSet());
         }
 
         @Override

@@ -10,7 +10,6 @@ import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.core.local.LocalNodes;
 import io.epmesh.gossip.Changes;
 import io.epmesh.gossip.Network;
-import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.gossip.discovery.MeshNetwork;
@@ -30,6 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /// Creates this peer's gossip network, again whenever the peer takes a new identity, and tracks
@@ -43,6 +43,7 @@ public final class PeerNetwork {
     private final DefaultGossipAddress byDefault;
     private final SelectedAddresses forGossip;
     private final SelectedAddresses forNodes;
+    private final OtherNetworks otherNetworks;
     private final List<Consumer<InetAddress>> listeners = new CopyOnWriteArrayList<>();
     private final List<Consumer<MeshKey>> keyListeners = new CopyOnWriteArrayList<>();
 
@@ -52,6 +53,8 @@ public final class PeerNetwork {
     /// The network of the current identity; empty before the first.
     private volatile Optional<MeshNetwork> network = Optional.empty();
 
+    private volatile List<String> publishedOthers = List.of();
+
     public PeerNetwork(Configuration configuration, LocalNodes nodes) {
         this.configuration = configuration;
         this.effective = new AtomicReference<>(configuration);
@@ -59,6 +62,7 @@ public final class PeerNetwork {
         this.byDefault = new DefaultGossipAddress(configuration.gossip().address());
         this.forGossip = new SelectedAddresses(configuration, ConfigurationKey.GOSSIP_ADDRESS);
         this.forNodes = new SelectedAddresses(configuration, ConfigurationKey.ADVERTISE);
+        this.otherNetworks = new OtherNetworks(configuration.dataDir());
     }
 
     /// Calls `listener` with this host's address whenever the gossip port is bound.
@@ -83,10 +87,12 @@ public final class PeerNetwork {
                 : NetworkReport.of(missing);
     }
 
-    /// {@return the file with the addresses of other peers, if it cannot be written}
-    public Optional<UnwrittenFile> unwritten() {
-        return network.flatMap(it -> it.search().rememberFailure())
-                .map(it -> UnwrittenFile.Kind.PEERS.failed(peersFile(), it));
+    /// {@return the files with the addresses of this host and other peers that cannot be written}
+    public List<UnwrittenFile> unwritten() {
+        Optional<UnwrittenFile> peers =
+                network.flatMap(it -> it.search().rememberFailure())
+                        .map(it -> UnwrittenFile.Kind.PEERS.failed(peersFile(), it));
+        return Stream.concat(peers.stream(), otherNetworks.unwritten().stream()).toList();
     }
 
     private Path peersFile() {
@@ -104,16 +110,34 @@ public final class PeerNetwork {
     /// Publishes new names of this host.
     public void renamed(List<String> names) {
         effective.updateAndGet(it -> it.renamed(names));
-        nodes.describe(this::withEffectiveHost);
+        describeHost(UnaryOperator.identity());
     }
 
-    private PeerDescription withEffectiveHost(PeerDescription description) {
+    /// Publishes this host's names and addresses in one change. If the other addresses came later
+    /// than the advertised one, a caller could meanwhile dial the wrong network.
+    private synchronized void describeHost(UnaryOperator<PeerDescription.Builder> more) {
         Configuration now = effective();
-        return description.toBuilder()
-                .hosts(now.host().names())
-                .advertise(advertised(now))
-                .addresses(addresses(now))
-                .build();
+        List<String> others = otherAddresses();
+        nodes.describe(it ->
+                more.apply(it.toBuilder())
+                        .hosts(now.host().names())
+                        .advertise(advertised(now))
+                        .addresses(addresses(now))
+                        .otherAddresses(others)
+                        .build());
+        publishedOthers = others;
+    }
+
+    /// Empty if the user has chosen the network in which nodes are reached.
+    private List<String> otherAddresses() {
+        return followsGossip()
+                ? otherNetworks.update(OwnAddresses.nonLoopback(), effective().host().advertise())
+                : List.of();
+    }
+
+    private boolean followsGossip() {
+        return configuration.gossip().follows()
+                && configuration.isDefault(ConfigurationKey.ADVERTISE);
     }
 
     /// Creates the gossip network for one identity (peer id and incarnation).
@@ -125,7 +149,7 @@ public final class PeerNetwork {
                         gossip.meshName(),
                         identity.peer(),
                         identity.incarnation(),
-                        () -> place(identity.peer()),
+                        this::place,
                         new NetworkSettings.Join(gossip.join(), Optional.of(peersFile())),
                         gossip.key());
         MeshNetwork created =
@@ -134,14 +158,17 @@ public final class PeerNetwork {
         return created;
     }
 
-    private NetworkSettings.Place place(PeerId self) {
+    private NetworkSettings.Place place() {
         Configuration.Gossip gossip = configuration.gossip();
-        forGossip.follow(self, network.orElseThrow());
-        forNodes.follow(self, network.orElseThrow());
+        forGossip.follow(network.orElseThrow());
+        forNodes.follow(network.orElseThrow());
         forNodes.current().ifPresent(this::advertise);
         InetAddress chosen = chooseAddress();
-        if (gossip.follows() && configuration.isDefault(ConfigurationKey.ADVERTISE)) {
+        if (followsGossip()) {
             advertise(byDefault.forNodes(effective().gossip().address()));
+            if (!otherAddresses().equals(publishedOthers)) {
+                describeHost(UnaryOperator.identity());
+            }
         }
         return new NetworkSettings.Place(chosen, gossip.port(), gossip.advertised());
     }
@@ -162,7 +189,7 @@ public final class PeerNetwork {
             List<InetAddress> own = OwnAddresses.nonLoopback();
             effective.updateAndGet(
                     it -> it.movedTo(it.gossip().address(), own).advertising(addresses));
-            nodes.describe(this::withEffectiveHost);
+            describeHost(UnaryOperator.identity());
             LOG.log(
                     Level.INFO,
                     "advertise: other hosts now reach the nodes at {0}",
@@ -185,8 +212,7 @@ public final class PeerNetwork {
         }
         effective.updateAndGet(
                 it -> it.movedTo(address, OwnAddresses.nonLoopback()).boundTo(bound.getPort()));
-        nodes.describe(it ->
-                withEffectiveHost(it.toBuilder().gossipAddress(Addresses.text(listens)).build()));
+        describeHost(it -> it.gossipAddress(Addresses.text(listens)));
         listeners.forEach(listener -> listener.accept(address));
     }
 

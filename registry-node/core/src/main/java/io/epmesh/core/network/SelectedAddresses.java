@@ -5,7 +5,6 @@ import io.epmesh.api.config.Configuration;
 import io.epmesh.api.config.ConfigurationKey;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.AddressPreference;
-import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.gossip.discovery.MeshNetwork;
 import java.lang.System.Logger.Level;
@@ -44,12 +43,12 @@ final class SelectedAddresses {
     }
 
     /// Selects again. While nothing matches, the last addresses stay.
-    void follow(PeerId self, MeshNetwork network) {
+    void follow(MeshNetwork network) {
         if (selectors.isEmpty()) {
             return;
         }
         if (kept == null) {
-            kept = saved.load(self, network.search().rememberedHosts());
+            kept = saved.load();
             saved.save(kept);
         }
         Optional<List<InetAddress>> found = select(kept, network);

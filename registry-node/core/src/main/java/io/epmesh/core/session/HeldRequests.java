@@ -38,6 +38,7 @@ final class HeldRequests {
     /// @param start run now if there is nothing to wait for, otherwise by [#startNext]
     /// @param ready called on any thread when the wait is over
     void add(Frame frame, Runnable start, Runnable ready) {
+        output.announceDelay(frame.request(), mesh.slowestLink());
         Held held = new Held(frame, mesh.catchUp().toCompletableFuture(), start);
         if (queue.isEmpty() && held.caughtUp().isDone()) {
             start(held);

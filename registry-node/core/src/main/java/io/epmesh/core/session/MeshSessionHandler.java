@@ -106,7 +106,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
                         reply.fail(ErrorCode.BAD_ARGUMENT, String.valueOf(e.getMessage()));
                     }
                 };
-        Optional<String> denial = session.rights.denial(entry.call.rights());
+        Optional<String> denial = session.grant.denial(entry.call.rights());
         if (denial.isPresent()) {
             reply.fail(ErrorCode.NOT_ALLOWED, denial.get());
         } else if (entry.call.needsBarrier().test(request)) {

@@ -147,7 +147,8 @@ public final class MeshSessions {
                     ErrorCode.NOT_ALLOWED,
                     "%s may not read the mesh. Ask on the peer's host, or add this address to the"
                                     .formatted(source.getHostAddress())
-                            + " peer's mesh-read-allow.");
+                            + " peer's mesh-read-allow. Keep its other items, by default"
+                            + " peers,mapped.");
             return;
         }
         SourceQuotas shares = registrar.mayRegister() ? registrants : readers;
@@ -160,9 +161,9 @@ public final class MeshSessions {
                 countOpen(channel, isLocal ? () -> localSessions-- : () -> shares.giveBack(source));
         SessionOutput output =
                 new SessionOutput(channel, isLocal ? localScheduler : remoteScheduler, hello);
-        Rights rights = rights(isLocal, hello.token());
+        Grant grant = isLocal ? localGrant(channel, hello.token()) : Grant.READER;
         Session session =
-                new Session(channel, hello, rights, registrar, mesh, new Watches(notifier, output));
+                new Session(channel, hello, grant, registrar, mesh, new Watches(notifier, output));
         HeldRequests held = new HeldRequests(mesh, output);
         channel.pipeline()
                 .addLast(
@@ -264,13 +265,16 @@ public final class MeshSessions {
         return Optional.empty();
     }
 
-    /// The rights of a session. The operator's token is sent in clear text, so it is accepted only
-    /// from this host.
-    private Rights rights(boolean isLocal, String token) {
-        if (!isLocal) {
-            return Rights.READER;
-        }
-        return access.operator().admits(token) ? Rights.OPERATOR : Rights.LOCAL;
+    /// The rights of a session on this host. Other hosts never write, because the token is sent in
+    /// clear text.
+    ///
+    /// The user is looked up before the welcome is written. If another connection has replaced this
+    /// one by then, that write fails, and the session ends before its first request.
+    private Grant localGrant(Channel channel, String token) {
+        return access.operator()
+                .refusal(token, () -> access.user().apply(channel))
+                .map(refusal -> new Grant(Rights.LOCAL, refusal))
+                .orElse(Grant.OPERATOR);
     }
 
     private static void refuse(Channel channel, ErrorCode code, String text) {

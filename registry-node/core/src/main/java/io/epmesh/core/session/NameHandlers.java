@@ -15,7 +15,7 @@ import java.util.Optional;
 
 /// Answers the [NameCalls].
 record NameHandlers(Mesh mesh) {
-    /// Node entries per frame. An entry takes at most 5 KiB, so this many fit easily.
+    /// Node entries per frame. An entry takes at most 8 KiB, so this many fit easily.
     private static final int PER_PART = 100;
 
     void addTo(Handlers handlers) {
@@ -23,6 +23,7 @@ record NameHandlers(Mesh mesh) {
         handlers.now(NameCalls.LOOKUP, (node, session) -> session.lookup(node))
                 .after((node, session) -> session.pendingName(node));
         handlers.now(NameCalls.RESERVATION, (node, _) -> mesh.isReserved(FullName.parse(node)));
+        handlers.now(NameCalls.RESOLVED_HOST, (host, _) -> mesh.resolvedHost(host));
         handlers.add(NameCalls.WATCH, this::watch);
         handlers.now(NameCalls.UNWATCH, NameHandlers::unwatch);
         handlers.add(NameCalls.EVENTS, this::events);

@@ -27,6 +27,7 @@ record PeerHandlers(Mesh mesh, Supplier<List<Setting>> settings, RefusedNodes re
 
     /// The status of a large mesh is long, so it is sent only when the socket has room.
     private void status(SessionReply<Status> reply) {
+        reply.announceDelay(mesh.slowestLink());
         reply.when(
                 mesh.status(),
                 status -> {

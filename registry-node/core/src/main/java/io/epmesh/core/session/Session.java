@@ -26,7 +26,7 @@ public final class Session {
     }
 
     final SessionHello hello;
-    final Rights rights;
+    final Grant grant;
     final Registrar registrar;
     final Watches watches;
 
@@ -47,14 +47,14 @@ public final class Session {
     Session(
             Channel channel,
             SessionHello hello,
-            Rights rights,
+            Grant grant,
             Registrar registrar,
             Mesh mesh,
             Watches watches) {
         this.channel = channel;
         this.remote = ((InetSocketAddress) channel.remoteAddress()).getAddress();
         this.hello = hello;
-        this.rights = rights;
+        this.grant = grant;
         this.registrar = registrar;
         this.mesh = mesh;
         this.watches = watches;
@@ -63,7 +63,7 @@ public final class Session {
                 isCommand
                         ? ChangeLog.ofCommand("a command at " + Addresses.text(remote))
                         : ChangeLog.of(this::erlangCaller);
-        if (rights == Rights.READER) {
+        if (grant.rights() == Rights.READER) {
             origin = registrar.mayRegister() ? Origin.CONTAINER : Origin.OTHER_HOST;
         } else {
             origin = Origin.THIS_HOST;
@@ -85,6 +85,11 @@ public final class Session {
     /// {@return the name in the client's hello; empty if it has no full name yet}
     public Optional<String> node() {
         return FullName.read(hello.node()).map(FullName::toString);
+    }
+
+    /// {@return whether the client reads the notice of a delay} Any thread may ask.
+    public boolean takesDelays() {
+        return hello.takesDelays();
     }
 
     /// {@return whether the client has registered a stream port}

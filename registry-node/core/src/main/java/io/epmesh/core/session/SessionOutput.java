@@ -4,8 +4,10 @@ import io.epmesh.api.report.Staleness;
 import io.epmesh.api.session.ErrorCode;
 import io.epmesh.api.session.Failure;
 import io.epmesh.api.session.Frame;
+import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshCodec;
 import io.epmesh.api.session.SessionHello;
+import io.epmesh.base.network.RoundTrip;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -19,6 +21,10 @@ import java.util.function.Supplier;
 /// Writes one session's answers. Short ones go out at once. Long ones go out in parts, round-robin
 /// with other sessions, while the socket has room. Owned by the event loop of its channel.
 final class SessionOutput {
+    /// The round trips of the longest request, a new rule: two for the barrier, three for a listing
+    /// of the cables, and two rounds of confirmation with five each.
+    private static final int ROUND_TRIPS = 15;
+
     private final Channel channel;
     private final SendScheduler scheduler;
     private final SessionHello hello;
@@ -129,10 +135,16 @@ final class SessionOutput {
         return fits;
     }
 
-    /// Sends a warning ahead of the answer, unless the client is too old to read it.
+    /// Sends a warning ahead of the answer.
     void warn(long request, Staleness staleness) {
-        if (hello.takesWarnings()) {
-            write(MeshCodec.encodeWarning(request, staleness));
+        write(MeshCodec.encodeWarning(request, staleness));
+    }
+
+    /// Tells the client how long an answer may take that depends on other peers, if one of them is
+    /// on a slow link.
+    void announceDelay(long request, RoundTrip slowest) {
+        if (slowest.isSlow() && hello.takesDelays()) {
+            write(MeshCodec.encodeDelay(request, slowest.extend(MeshClient.TIMEOUT, ROUND_TRIPS)));
         }
     }
 

@@ -4,6 +4,7 @@ import io.epmesh.api.session.Call;
 import io.epmesh.api.session.ErrorCode;
 import io.epmesh.api.session.Failure;
 import io.epmesh.api.session.Frame;
+import io.epmesh.base.network.RoundTrip;
 import io.epmesh.gossip.WriteOutcome;
 import io.netty.channel.ChannelHandlerContext;
 import java.util.Optional;
@@ -42,6 +43,11 @@ public final class SessionReply<A> {
 
     public void now(A answer) {
         handler.output.write(call.encodeAnswer(number, answer));
+    }
+
+    /// See [SessionOutput#announceDelay].
+    void announceDelay(RoundTrip slowest) {
+        handler.output.announceDelay(number, slowest);
     }
 
     public void fail(ErrorCode code, String text) {

@@ -1,5 +1,6 @@
 package io.epmesh.core.session;
 
+import io.epmesh.api.session.Frame;
 import io.epmesh.api.session.MeshCodec;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -58,10 +59,18 @@ public final class StoppingNodes {
     /// Tells all nodes that this peer has left the mesh, so that a node that stops does not wait
     /// for it to restart.
     public void announceLeft() {
+        announce(MeshCodec.encodeLeft());
+    }
+
+    /// Tells all nodes that this peer's host shuts down, which a node in a container cannot see.
+    public void announceShutdown() {
+        announce(MeshCodec.encodeShutdown());
+    }
+
+    private void announce(Frame notice) {
+        byte[] bytes = notice.encode();
         for (Node node : byName.values()) {
-            var _ =
-                    node.channel.writeAndFlush(
-                            Unpooled.wrappedBuffer(MeshCodec.encodeLeft().encode()));
+            var _ = node.channel.writeAndFlush(Unpooled.wrappedBuffer(bytes));
         }
     }
 

@@ -79,7 +79,8 @@ class AccessRulesTest {
                                 new HostFacts(
                                         List.of("h1"), List.of(), Map.of(), Path.of("/state")))
                         .epmd();
-        return new AccessRules(epmd, peers::contains, () -> now);
+        return new AccessRules(
+                epmd, peers::contains, it -> table.mappedAddresses().contains(it), () -> now);
     }
 
     @ParameterizedTest
@@ -184,6 +185,25 @@ class AccessRulesTest {
 
         assertThat(rules.mayReadMesh(remote)).isEqualTo(expected);
         assertThat(rules.allows(AccessOperation.ASK, remote)).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"peers,mapped | true", "mapped | true", "peers | false"})
+    void mayReadMesh_mappedAddress_needsTheWordAndTheMapping(String readers, boolean expected)
+            throws Exception {
+        AccessRules rules = rules("any", readers, "local");
+        assertThat(rules.mayReadMesh(UNLISTED_HOST)).isFalse();
+
+        mesh.map("db@h9", "10.0.0.66", 9100);
+        table = mesh.publish(table, 1);
+        assertThat(rules.mayReadMesh(UNLISTED_HOST)).isEqualTo(expected);
+        assertThat(rules.mayRegister(UNLISTED_HOST)).isFalse();
+
+        mesh.unmap("db@h9");
+        table = mesh.publish(table, 1);
+        assertThat(rules.mayReadMesh(UNLISTED_HOST)).isFalse();
     }
 
     @Test

@@ -53,7 +53,7 @@ class ResolverTest {
         mesh.describe(
                 2,
                 new PeerDescription(4369, "1", "10.0.0.2:4370", List.of("h2"), List.of("10.0.0.2"))
-                        .toBuilder().relayPort(4371).combinesRules(true).build());
+                        .toBuilder().relayPort(4371).build());
         mesh.describe(3, "10.0.0.3", "h3");
         REGISTERED.forEach((name, port) -> mesh.register(1, verified(name + "@h1", port)));
         mesh.register(2, verified("b@h2", 9002));

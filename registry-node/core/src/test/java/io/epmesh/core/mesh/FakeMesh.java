@@ -4,6 +4,7 @@ import io.epmesh.api.Samples;
 import io.epmesh.api.report.Readiness;
 import io.epmesh.api.report.Staleness;
 import io.epmesh.api.report.Status;
+import io.epmesh.base.network.RoundTrip;
 import io.epmesh.core.lookup.StreamPort;
 import io.epmesh.core.session.Handlers;
 import io.epmesh.core.session.Session;
@@ -20,9 +21,12 @@ import io.epmesh.names.MappingRequest;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
+import io.epmesh.names.ResolvedHost;
 import io.epmesh.names.Scope;
 import io.epmesh.names.events.Event;
 import io.epmesh.names.events.EventHistory;
+import io.epmesh.names.table.CountedNames;
+import io.epmesh.names.table.NameCounts;
 import io.epmesh.names.table.NameTable;
 import io.epmesh.names.watch.NameHistory;
 import java.time.Instant;
@@ -87,8 +91,16 @@ public class FakeMesh implements Mesh {
     public volatile CompletionStage<Optional<Staleness>> caughtUp =
             CompletableFuture.completedFuture(Optional.empty());
 
+    /// The result of [#slowestLink()].
+    public volatile RoundTrip slowestLink = RoundTrip.FAST;
+
     /// Creates a mesh with the samples.
     public FakeMesh() {}
+
+    @Override
+    public ResolvedHost resolvedHost(String host) {
+        return ResolvedHost.UNKNOWN;
+    }
 
     /// {@return a mesh whose name table is always the current one of peer 1 in `state`}
     public static FakeMesh following(MeshState state) {
@@ -124,6 +136,11 @@ public class FakeMesh implements Mesh {
             case MESH -> listed.get();
             case LOCAL -> names.stream().filter(n -> n.node().host().equals("h1")).iterator();
         };
+    }
+
+    @Override
+    public NameCounts counts() {
+        return CountedNames.of(names, mappings);
     }
 
     @Override
@@ -182,6 +199,11 @@ public class FakeMesh implements Mesh {
     @Override
     public CompletionStage<Optional<Staleness>> catchUp() {
         return caughtUp;
+    }
+
+    @Override
+    public RoundTrip slowestLink() {
+        return slowestLink;
     }
 
     @Override

@@ -6,7 +6,10 @@ import io.epmesh.core.mesh.OrphanCheckResults.Probe;
 import io.epmesh.gossip.EntryCheckResult;
 import io.epmesh.gossip.Key;
 import io.epmesh.names.PublishedNode;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
@@ -20,6 +23,26 @@ class OrphanCheckResultsTest {
     private final OrphanCheckResults verifier = new OrphanCheckResults(0);
     private PMap<Key, EntryCheckResult> verification = HashTreePMap.empty();
     private long now;
+
+    @Test
+    void nodeThatIsLongGone_isProbedOnceAMinute_andOthersInEachRound() {
+        Key gone = PublishedNode.key("gone");
+        PMap<Key, EntryCheckResult> verification =
+                HashTreePMap.singleton(gone, EntryCheckResult.GONE)
+                        .plus(PublishedNode.key("running"), EntryCheckResult.PROVEN);
+        OrphanCheckResults results = new OrphanCheckResults(0);
+
+        List<Integer> probedAt = new ArrayList<>();
+        for (int second = 0; second <= 180; second += 10) {
+            Set<Key> skipped = results.skippedInRound(verification, second * 1_000_000_000L);
+            assertThat(skipped).isSubsetOf(gone);
+            if (skipped.isEmpty()) {
+                probedAt.add(second);
+            }
+        }
+
+        assertThat(probedAt).containsExactly(0, 10, 20, 60, 120, 180);
+    }
 
     @Test
     void unreachable_forTheVerifierOnly_staysListedUntilItDies() {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.epmesh.api.config.StaticPort;
+import io.epmesh.api.json.MeshJson;
 import io.epmesh.api.report.Readiness;
 import io.epmesh.core.local.LocalNodes;
 import io.epmesh.core.local.NameWaits;
@@ -74,10 +75,12 @@ class ReplicatedMeshTest {
                 new Replication(
                         temp,
                         "epmesh",
+                        MeshJson::mappings,
                         nodes,
                         _ -> new FakeNetwork(),
                         ReplicatedMeshTest::failOnBug,
-                        IdentityRenewal.Threads.create(ReplicatedMeshTest::failOnBug, _ -> HANG));
+                        IdentityRenewal.Threads.create(ReplicatedMeshTest::failOnBug, _ -> HANG),
+                        _ -> {});
 
         view = view(List.of(), mesh.own(1));
     }
@@ -99,6 +102,7 @@ class ReplicatedMeshTest {
 
     @Test
     void lookup_shortName_prefersTheLocalNode() {
+        mesh.describe(2, "10.0.0.2", "h2", "h1");
         mesh.register(1, MeshState.verified("a@localhost", 1));
         mesh.register(2, MeshState.verified("a@h1", 2));
         mesh.register(2, MeshState.verified("b@h1", 3));

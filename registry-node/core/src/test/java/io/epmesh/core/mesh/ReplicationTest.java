@@ -5,6 +5,7 @@ import static io.epmesh.base.Waits.HANG;
 import static io.epmesh.core.local.Nodes.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.api.json.MeshJson;
 import io.epmesh.core.local.LocalNodes;
 import io.epmesh.core.local.Nodes;
 import io.epmesh.gossip.MappingChange;
@@ -155,6 +156,28 @@ class ReplicationTest {
     }
 
     @Test
+    void metOtherMesh_setsTheMappingsAside_takesANewId_andKeepsTheNodes() throws Exception {
+        Replication replication = open(temp);
+        nodes.put(Nodes.held(node(1, "a", 9001)));
+        replication.start();
+        put(replication);
+        Identity first = replication.identity();
+
+        replication.metOtherMesh();
+
+        await("a new identity").until(() -> !replication.identity().peer().equals(first.peer()));
+        await("the new network").until(() -> network(replication).calls.contains("start"));
+        assertThat(isKnown(replication, "d@elsewhere")).isFalse();
+        assertThat(isKnown(replication, "a@h1")).isTrue();
+        Path aside = temp.resolve("set-aside-" + first.peer());
+        assertThat(aside.resolve("mappings.json")).content().contains("d@elsewhere");
+        replication.close();
+        Replication fromAside = open(aside);
+        fromAside.publish();
+        assertThat(isKnown(fromAside, "d@elsewhere")).isTrue();
+    }
+
+    @Test
     void close_neverStarted_freesTheDirectory() throws Exception {
         open(temp).close();
 
@@ -166,10 +189,12 @@ class ReplicationTest {
                 new Replication(
                         directory,
                         "epmesh",
+                        MeshJson::mappings,
                         nodes,
                         this::network,
                         bugs::add,
-                        IdentityRenewal.Threads.create(bugs::add, _ -> HANG));
+                        IdentityRenewal.Threads.create(bugs::add, _ -> HANG),
+                        _ -> {});
         open = Optional.of(replication);
         return replication;
     }

@@ -4,16 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.api.report.Staleness;
 import io.epmesh.api.session.CallTableTest;
-import io.epmesh.api.session.Frame;
 import io.epmesh.api.session.MappingCalls;
 import io.epmesh.api.session.MeshCodec;
 import io.epmesh.api.session.NameCalls;
-import io.epmesh.api.session.Nothing;
 import io.epmesh.api.session.Request;
-import io.epmesh.api.session.SessionHello;
 import io.epmesh.gossip.WriteOutcome;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -42,17 +38,6 @@ final class HeldRequestsTest extends SessionFixture {
 
         assertThat(answer(1)).isEqualTo(BEHIND);
         assertThat(answer(1)).isEqualTo(false);
-    }
-
-    @Test
-    void olderClient_getsNoFrameThatItCannotRead() {
-        open(new SessionHello(1, 1, "", "", 0));
-        MeshCodec.decodeWelcome(read());
-        caughtUp.complete(Optional.of(BEHIND));
-
-        send(1, Request.of(MappingCalls.ADD, new MappingCalls.Add("b@h2", Optional.empty(), 1)));
-
-        assertThat(answer(1)).isEqualTo(Nothing.NOTHING);
     }
 
     @Test
@@ -94,13 +79,6 @@ final class HeldRequestsTest extends SessionFixture {
                         number -> MeshCodec.encodeWarning(number, staleness)));
         CallTableTest.assertGolden(
                 "removed", CallTableTest.Answered.of(MappingCalls.REMOVE, false));
-    }
-
-    @Test
-    void removal_answeredByAnOlderPeer_isRead() {
-        Frame empty = new Frame(128 + MappingCalls.REMOVE.type(), 1, ByteBuffer.allocate(0));
-
-        assertThat(MappingCalls.REMOVE.decodeAnswer(empty)).isTrue();
     }
 
     private void removals(int count, String prefix) {

@@ -7,16 +7,20 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.epmesh.api.Samples;
 import io.epmesh.api.config.Setting;
+import io.epmesh.api.session.Frame;
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshClientException;
+import io.epmesh.api.session.MeshCodec;
 import io.epmesh.api.session.Nothing;
 import io.epmesh.api.session.PeerCalls;
 import io.epmesh.api.session.Request;
+import io.epmesh.api.session.Welcome;
 import io.epmesh.base.TestPorts;
 import io.epmesh.core.mesh.FakeMesh;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.Scope;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -107,6 +111,37 @@ class MeshClientTest {
             for (int i = 0; i < 10; i++) {
                 assertThat(client.settings()).containsExactly(SETTING);
             }
+        }
+    }
+
+    @Test
+    void request_peerAnnouncesADelay_movesTheDeadline() throws Exception {
+        Frame welcome = MeshCodec.encodeWelcome(Welcome.of(Samples.ID_1, "epmesh", "1"));
+        try (ServerSocket socket = listen();
+                AutoCloseable _ =
+                        serve(
+                                socket,
+                                peer -> {
+                                    OutputStream out = peer.getOutputStream();
+                                    out.write(welcome.encode());
+                                    out.write(
+                                            MeshCodec.encodeDelay(1, HANG.multipliedBy(3))
+                                                    .encode());
+                                    out.write(
+                                            PeerCalls.PING
+                                                    .encodeAnswer(1, Nothing.NOTHING)
+                                                    .encode());
+                                    out.write(
+                                            PeerCalls.PING
+                                                    .encodeAnswer(2, Nothing.NOTHING)
+                                                    .encode());
+                                    peer.getInputStream().readAllBytes();
+                                });
+                MeshClient client = connect(socket.getLocalPort())) {
+            client.ask(PeerCalls.PING, Nothing.NOTHING);
+            nanos.addAndGet(HANG.multipliedBy(2).toNanos());
+
+            assertThat(client.ask(PeerCalls.PING, Nothing.NOTHING)).isEqualTo(Nothing.NOTHING);
         }
     }
 

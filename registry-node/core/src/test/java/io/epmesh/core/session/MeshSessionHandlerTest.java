@@ -16,6 +16,7 @@ import io.epmesh.api.session.Request;
 import io.epmesh.api.session.SessionHello;
 import io.epmesh.api.session.Welcome;
 import io.epmesh.base.bytes.FieldWriter;
+import io.epmesh.base.network.RoundTrip;
 import io.epmesh.core.mesh.FakeMesh;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.NodeEntry;
@@ -24,6 +25,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,8 +42,37 @@ class MeshSessionHandlerTest extends SessionFixture {
 
         assertThat(MeshCodec.decodeWelcome(read()))
                 .isEqualTo(
-                        new Welcome(1, Samples.ID_1, "epmesh", "0.1.0", 8 | 32 | 64 | 128 | 256));
+                        new Welcome(
+                                1, Samples.ID_1, "epmesh", "0.1.0", 8 | 16 | 32 | 64 | 128 | 256));
         assertThat(channel.isOpen()).isTrue();
+    }
+
+    @Test
+    void request_dependsOnPeersOnASlowLink_isPrecededByADelay() {
+        mesh.slowestLink = new RoundTrip(Duration.ofSeconds(1).toNanos());
+        welcome();
+
+        for (var call : List.of(PeerCalls.STATUS, MappingCalls.LIST)) {
+            in(call.encodeRequest(7, Nothing.NOTHING));
+            channel.runPendingTasks();
+
+            Frame delay = read();
+            assertThat(delay.encode()).asHexString().isEqualTo("00000009FA00000007000062A2");
+            assertThat(MeshCodec.decodeDelay(delay)).isEqualTo(Duration.ofMillis(25_250));
+            assertThat(call.decodeAnswer(read())).isNotNull();
+        }
+    }
+
+    @Test
+    void request_ofAClientWithoutDelays_getsOnlyItsAnswer() {
+        mesh.slowestLink = new RoundTrip(Duration.ofSeconds(1).toNanos());
+        open(new SessionHello(1, 1, "", "", 1));
+        MeshCodec.decodeWelcome(read());
+
+        in(PeerCalls.STATUS.encodeRequest(7, Nothing.NOTHING));
+        channel.runPendingTasks();
+
+        assertThat(PeerCalls.STATUS.decodeAnswer(read())).isEqualTo(Samples.DIVERGED);
     }
 
     /// After a change of identity, the welcome must carry the new peer id.

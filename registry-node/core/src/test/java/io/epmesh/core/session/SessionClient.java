@@ -13,6 +13,7 @@ import io.epmesh.api.session.NameCalls;
 import io.epmesh.api.session.Request;
 import io.epmesh.api.session.SessionHello;
 import io.epmesh.api.session.Welcome;
+import io.epmesh.base.system.ClientUser;
 import io.epmesh.core.mesh.FakeMesh;
 import io.epmesh.epmd.requests.Registrar;
 import io.epmesh.names.watch.NameUpdate;
@@ -32,7 +33,7 @@ final class SessionClient {
     /// The call of the last request with each number.
     private final Map<Long, Call<?, ?>> calls = new HashMap<>();
 
-    /// Opens a session as any user of this host.
+    /// Opens a session as the peer's own user.
     SessionClient(FakeMesh mesh) {
         this(
                 new MeshSessions(
@@ -40,7 +41,11 @@ final class SessionClient {
                         mesh.hooks(),
                         () -> Welcome.of(Samples.ID_1, "epmesh", "0.1.0"),
                         List::of,
-                        new SessionAccess(_ -> true, _ -> true, Operator.ANY_USER)),
+                        new SessionAccess(
+                                _ -> true,
+                                _ -> true,
+                                _ -> ClientUser.ROOT_OR_OWN,
+                                Operator.BY_USER)),
                 new FakeRegistrar());
     }
 

@@ -13,6 +13,7 @@ import io.epmesh.api.session.MeshCodec;
 import io.epmesh.api.session.Request;
 import io.epmesh.api.session.SessionHello;
 import io.epmesh.api.session.Welcome;
+import io.epmesh.base.system.ClientUser;
 import io.epmesh.core.mesh.FakeMesh;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -35,7 +36,7 @@ public abstract class SessionFixture {
 
     protected final FakeMesh mesh;
     protected final EmbeddedChannel channel = new AddressedChannel("192.0.2.1");
-    protected Operator operator = Operator.ANY_USER;
+    protected Operator operator = Operator.BY_USER;
     @TempDir private Path directory;
     protected boolean local = true;
     protected String peer = Samples.ID_1;
@@ -73,7 +74,8 @@ public abstract class SessionFixture {
                         mesh.hooks(),
                         () -> Welcome.of(peer, "epmesh", "0.1.0"),
                         () -> many,
-                        new SessionAccess(_ -> true, _ -> true, operator)),
+                        new SessionAccess(
+                                _ -> true, _ -> true, _ -> ClientUser.ROOT_OR_OWN, operator)),
                 channel,
                 SessionHello.of(""));
     }
@@ -84,7 +86,7 @@ public abstract class SessionFixture {
                 mesh.hooks(),
                 () -> Welcome.of(peer, "epmesh", "0.1.0"),
                 () -> List.of(SETTING),
-                new SessionAccess(_ -> local, _ -> true, operator));
+                new SessionAccess(_ -> local, _ -> true, _ -> ClientUser.ROOT_OR_OWN, operator));
     }
 
     protected void open(SessionHello hello) {

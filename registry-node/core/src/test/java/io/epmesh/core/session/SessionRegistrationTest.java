@@ -10,6 +10,7 @@ import io.epmesh.api.session.NodeCalls;
 import io.epmesh.api.session.PeerCalls;
 import io.epmesh.api.session.Request;
 import io.epmesh.api.session.Welcome;
+import io.epmesh.base.system.ClientUser;
 import io.epmesh.core.mesh.FakeMesh;
 import io.epmesh.epmd.nodes.Refusal;
 import io.epmesh.names.NodeEntry;
@@ -27,7 +28,11 @@ class SessionRegistrationTest {
                     new FakeMesh().hooks(),
                     () -> Welcome.of(Samples.ID_1, "epmesh", "0.1.0"),
                     List::of,
-                    new SessionAccess(_ -> local(), _ -> true, Operator.ANY_USER));
+                    new SessionAccess(
+                            _ -> local(),
+                            _ -> true,
+                            _ -> ClientUser.ROOT_OR_OWN,
+                            Operator.BY_USER));
     private boolean local = true;
     private final SessionClient client = new SessionClient(sessions, registrar);
 

@@ -19,6 +19,7 @@ import io.epmesh.api.session.Nothing;
 import io.epmesh.api.session.PeerCalls;
 import io.epmesh.api.session.Request;
 import io.epmesh.api.session.Welcome;
+import io.epmesh.base.system.ClientUser;
 import io.epmesh.core.mesh.FakeMesh;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -38,7 +39,8 @@ class SessionReportsTest {
                     new FakeMesh().hooks(),
                     () -> Welcome.of(Samples.ID_1, "epmesh", "0.1.0"),
                     List::of,
-                    new SessionAccess(_ -> true, _ -> true, Operator.ANY_USER));
+                    new SessionAccess(
+                            _ -> true, _ -> true, _ -> ClientUser.ROOT_OR_OWN, Operator.BY_USER));
 
     @AfterEach
     void close() {
@@ -54,6 +56,8 @@ class SessionReportsTest {
                 Request.of(MappingCalls.CHECK, new MappingCalls.Check("a@b", 0x80000001L)));
         byte[] left = MeshCodec.encodeLeft().encode();
         assertThat(left).isEqualTo(golden("left", left));
+        byte[] shutdown = MeshCodec.encodeShutdown().encode();
+        assertThat(shutdown).isEqualTo(golden("shutdown", shutdown));
         byte[] checked = MappingCalls.CHECK.encodeAnswer(1, true).encode();
         assertThat(checked).isEqualTo(golden("answer-check-mapping", checked));
         byte[] query = MeshCodec.encodeStopQuery().encode();
@@ -68,7 +72,7 @@ class SessionReportsTest {
             assertThat(report(nCopies(ReportedProblems.MAX_PER_SESSION, large)).answer(1))
                     .isEqualTo(Nothing.NOTHING);
         }
-        Readiness all = Samples.NOT_JOINED.withConfigurationProblems(sessions.problems());
+        Readiness all = Samples.NOT_JOINED.with(sessions.problems(), 0);
         Frame frame = PeerCalls.READINESS.encodeAnswer(1, all);
         assertThat(frame.fits()).isTrue();
         assertThat(PeerCalls.READINESS.decodeAnswer(frame)).isEqualTo(all);

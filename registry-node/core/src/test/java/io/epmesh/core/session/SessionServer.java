@@ -3,7 +3,9 @@ package io.epmesh.core.session;
 import io.epmesh.api.Samples;
 import io.epmesh.api.config.Operator;
 import io.epmesh.api.config.Setting;
+import io.epmesh.api.config.SoftwareVersion;
 import io.epmesh.api.session.Welcome;
+import io.epmesh.base.system.ClientUser;
 import io.epmesh.core.mesh.FakeMesh;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
@@ -30,14 +32,14 @@ public final class SessionServer implements AutoCloseable {
     private final Channel listener;
 
     /// The answer to a hello.
-    public volatile Welcome welcome = Welcome.of(Samples.ID_1, "epmesh", "0.1.0");
+    public volatile Welcome welcome = Welcome.of(Samples.ID_1, "epmesh", SoftwareVersion.text());
 
     /// Listens on a free port of loopback.
     ///
     /// @param mesh the mesh to serve
     /// @param settings what `config show` prints
     public SessionServer(FakeMesh mesh, List<Setting> settings) {
-        this(mesh, settings, Operator.ANY_USER);
+        this(mesh, settings, Operator.BY_USER);
     }
 
     /// Listens on a free port of loopback.
@@ -52,7 +54,8 @@ public final class SessionServer implements AutoCloseable {
                         mesh.hooks(),
                         () -> welcome,
                         () -> settings,
-                        new SessionAccess(_ -> true, _ -> true, operator));
+                        new SessionAccess(
+                                _ -> true, _ -> true, _ -> ClientUser.ROOT_OR_OWN, operator));
         listener =
                 new ServerBootstrap()
                         .group(group)

@@ -12,6 +12,7 @@ import io.epmesh.api.session.PeerCalls;
 import io.epmesh.api.session.Request;
 import io.epmesh.api.session.SessionHello;
 import io.epmesh.api.session.Welcome;
+import io.epmesh.base.system.ClientUser;
 import io.epmesh.base.threads.IoThread;
 import io.epmesh.core.mesh.FakeMesh;
 import io.epmesh.names.NodeEntry;
@@ -206,7 +207,10 @@ class UnreadSessionTest {
                         () -> Welcome.of("1", "epmesh", "0.1.0"),
                         List::of,
                         new SessionAccess(
-                                _ -> false, _ -> true, io.epmesh.api.config.Operator.ANY_USER)),
+                                _ -> false,
+                                _ -> true,
+                                _ -> ClientUser.ROOT_OR_OWN,
+                                io.epmesh.api.config.Operator.BY_USER)),
                 channel,
                 SessionHello.of(""));
     }

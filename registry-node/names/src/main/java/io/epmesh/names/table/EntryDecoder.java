@@ -30,20 +30,23 @@ import org.pcollections.PMap;
 ///
 /// @param descriptions the decoded descriptions of the snapshot's peers
 /// @param hosts the hosts of those peers
+/// @param restarting the hosts whose peers are down or missing, but may only be restarting
 record EntryDecoder(
         PeerId self,
         Snapshot snapshot,
         PMap<PeerId, PeerDescription> descriptions,
-        PeerHosts hosts) {
+        PeerHosts hosts,
+        Set<PeerHosts.Host> restarting) {
     static EntryDecoder empty(PeerId self) {
         Snapshot nothing = new Snapshot(self, HashTreePMap.empty(), HashTreePMap.empty());
-        return new EntryDecoder(self, nothing, HashTreePMap.empty(), PeerHosts.empty(self));
+        return new EntryDecoder(
+                self, nothing, HashTreePMap.empty(), PeerHosts.empty(self), Set.of());
     }
 
     /// The decoder of the next snapshot.
     ///
     /// @param changed the peers whose phase or description may differ
-    EntryDecoder next(Snapshot newer, Set<PeerId> changed) {
+    EntryDecoder next(Snapshot newer, Set<PeerId> changed, Set<PeerHosts.Host> restartingNow) {
         PMap<PeerId, PeerDescription> after = descriptions;
         for (PeerId peer : changed) {
             OwnerView owner = newer.owners().get(peer);
@@ -55,24 +58,22 @@ record EntryDecoder(
                             ? after.plus(peer, description.get())
                             : after.minus(peer);
         }
-        return new EntryDecoder(self, newer, after, hosts.next(newer, after, changed));
+        return new EntryDecoder(
+                self, newer, after, hosts.next(newer, after, changed), restartingNow);
     }
 
-    /// Decodes the registration or mapping that `ref` points to. Returns empty if the value is
-    /// missing, its node was found to be gone, it is another host's `localhost` name, or this
-    /// release cannot parse it.
-    Optional<RankedEntry> at(RankedEntry.Ref ref) {
-        if (ref.owner().isEmpty()) {
-            return Optional.ofNullable(snapshot.mappings().get(ref.key()))
-                    .flatMap(mapping -> mapped(ref, mapping));
-        }
-        PeerId owner = ref.owner().get();
+    /// Decodes the registration that `ref` points to. Returns empty if the value is missing, its
+    /// node was found to be gone, it is another host's `localhost` name, or this release cannot
+    /// parse it.
+    Optional<RankedEntry> registered(RankedEntry.Ref ref) {
+        PeerId owner = ref.owner().orElseThrow();
         return registration(owner, ref.key())
                 .filter(entry -> owner.equals(self) || !entry.node().hasLoopbackHost())
                 .map(entry -> new RankedEntry(ref, entry, false, false));
     }
 
-    /// Decodes a registration. Unlike [#at], this also returns `localhost` names of other hosts.
+    /// Decodes a registration. Unlike [#registered(RankedEntry.Ref)], this also returns `localhost`
+    /// names of other hosts.
     Optional<NodeEntry> registration(PeerId peer, Key key) {
         return Optional.ofNullable(snapshot.owners().get(peer))
                 .filter(owner -> owner.checkResults().get(key) != EntryCheckResult.GONE)
@@ -82,12 +83,25 @@ record EntryDecoder(
                                 .flatMap(node -> registered(node, owner)));
     }
 
+    /// The address that a registration's peer has recorded for the node, ignoring any address in
+    /// the node's name.
+    Optional<String> registeredAddress(RankedEntry.Ref ref) {
+        return ref.owner()
+                .map(snapshot.owners()::get)
+                .flatMap(owner ->
+                        Optional.ofNullable(owner.entries().get(ref.key()))
+                                .flatMap(value -> PublishedNode.decode(ref.key(), value))
+                                .flatMap(node ->
+                                        Optional.ofNullable(descriptions.get(owner.id()))
+                                                .map(node::registeredAddress)));
+    }
+
     /// Whether an address literal belongs to a peer's host.
     boolean isAddressOf(PeerId peer, String address) {
         PeerDescription description = descriptions.get(peer);
         return description != null
-                && (description.advertise().contains(address)
-                        || description.hosts().contains(address)
+                && (hosts.ofPeer(peer).filter(host -> host.has(address)).isPresent()
+                        || description.otherAddresses().contains(address)
                         || (peer.equals(self) && FullName.isLoopback(address)));
     }
 
@@ -107,12 +121,18 @@ record EntryDecoder(
                 owner.id(), owner.phase() == Phase.LIVING ? State.UP : State.ORPHANED, description);
     }
 
-    private Optional<RankedEntry> mapped(RankedEntry.Ref ref, Mapping mapping) {
-        return NodeMapping.decode(ref.key(), mapping.winner().value())
+    /// The entry of a mapping; empty if it was removed, or is another host's `localhost` name.
+    Optional<RankedEntry> mapped(RankedEntry.Ref ref, MappingUpdate update) {
+        return update.after()
                 .filter(node ->
                         !FullName.isLoopback(node.node().host())
                                 || hostsHere().contains(node.writer()))
-                .map(node -> new RankedEntry(ref, entry(node, mapping), node.override(), false));
+                .map(node ->
+                        new RankedEntry(
+                                ref,
+                                entry(node, update.stored().orElseThrow()),
+                                node.override(),
+                                false));
     }
 
     private NodeEntry entry(NodeMapping node, Mapping mapping) {
@@ -131,6 +151,7 @@ record EntryDecoder(
                 EntryRank.SOLE,
                 true,
                 Optional.empty(),
-                node.host().filter(it -> !it.equals(node.node().host())).isPresent());
+                node.host().filter(it -> !it.equals(node.node().host())).isPresent(),
+                List.of());
     }
 }

@@ -2,10 +2,9 @@ package io.epmesh.names.table;
 
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.PeerId;
-import io.epmesh.gossip.Snapshot;
 import io.epmesh.names.FollowedHost;
-import io.epmesh.names.NodeMapping;
 import io.epmesh.names.PeerHosts;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -21,16 +20,19 @@ import org.pcollections.TreePSet;
 record Followers(PMap<FollowedHost, TreePSet<Key>> byHost) {
     static final Followers NONE = new Followers(HashTreePMap.empty());
 
-    /// Returns the index after the mappings under the `changed` keys have been updated.
-    Followers next(Snapshot before, Snapshot after, Set<Key> changed) {
+    Followers next(List<MappingUpdate> updates) {
         PMap<FollowedHost, TreePSet<Key>> next = byHost;
-        for (Key key : changed) {
-            Optional<FollowedHost> was = followed(key, before);
+        for (MappingUpdate update : updates) {
+            Key key = update.key();
+            Optional<FollowedHost> was = update.before().flatMap(it -> it.target().follows());
+            Optional<FollowedHost> is = update.after().flatMap(it -> it.target().follows());
+            if (was.equals(is)) {
+                continue;
+            }
             if (was.isPresent()) {
                 TreePSet<Key> rest = next.getOrDefault(was.get(), TreePSet.empty()).minus(key);
                 next = rest.isEmpty() ? next.minus(was.get()) : next.plus(was.get(), rest);
             }
-            Optional<FollowedHost> is = followed(key, after);
             if (is.isPresent()) {
                 next = next.plus(is.get(), next.getOrDefault(is.get(), TreePSet.empty()).plus(key));
             }
@@ -56,11 +58,5 @@ record Followers(PMap<FollowedHost, TreePSet<Key>> byHost) {
                         names.contains(it.getKey().name())
                                 || it.getKey().peer().filter(peers::contains).isPresent())
                 .flatMap(it -> it.getValue().stream());
-    }
-
-    private static Optional<FollowedHost> followed(Key key, Snapshot snapshot) {
-        return Optional.ofNullable(snapshot.mappings().get(key))
-                .flatMap(mapping -> NodeMapping.decode(key, mapping.winner().value()))
-                .flatMap(mapping -> mapping.target().follows());
     }
 }

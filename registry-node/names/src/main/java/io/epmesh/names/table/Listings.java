@@ -2,65 +2,54 @@ package io.epmesh.names.table;
 
 import io.epmesh.gossip.Changes;
 import io.epmesh.gossip.Key;
-import io.epmesh.gossip.Mapping;
 import io.epmesh.gossip.PeerId;
-import io.epmesh.gossip.Snapshot;
 import io.epmesh.names.FullName;
-import io.epmesh.names.NodeMapping;
-import io.epmesh.names.table.RankedEntry.Ref;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
-import org.pcollections.HashTreePMap;
-import org.pcollections.PMap;
+import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /// Sorted indexes of mappings and peers. They are updated with each change, so that list requests
 /// need not sort. Immutable.
 ///
-/// @param mappings the names of all mappings, including those that lookups on this host do not
-///   return
-/// @param localKeys the keys of each mapped `localhost` name; there is one key per writing host
+/// @param mappings the keys of all mappings, including those that lookups on this host do not
+///   return. A name has one key, but a `localhost` name has one for each writing host
+/// @param concurrent the keys of the mappings that have several concurrent values
 /// @param peers all peers in the snapshot
 /// @param followers the mappings that track each host's address
+/// @param addresses where the mappings lead
 record Listings(
-        TreePSet<FullName> mappings,
-        PMap<FullName, TreePSet<Key>> localKeys,
+        TreePMap<FullName, List<Key>> mappings,
+        TreePSet<Key> concurrent,
         TreePSet<PeerSortKey> peers,
-        Followers followers) {
+        Followers followers,
+        MappedAddresses addresses) {
     static final Listings EMPTY =
-            new Listings(TreePSet.empty(), HashTreePMap.empty(), TreePSet.empty(), Followers.NONE);
-
-    /// The keys under which a name may be mapped.
-    Set<Key> keys(FullName name) {
-        return name.hasLoopbackHost()
-                ? localKeys.getOrDefault(name, TreePSet.empty())
-                : Set.of(NodeMapping.key(name));
-    }
+            new Listings(
+                    TreePMap.empty(),
+                    TreePSet.empty(),
+                    TreePSet.empty(),
+                    Followers.NONE,
+                    MappedAddresses.NONE);
 
     /// Returns the indexes after `changes`.
     ///
-    /// @param names the name table's `FullName` instances, which are shared to save memory
+    /// @param updates the mappings that may have changed
     Listings next(
-            EntryDecoder before, EntryDecoder after, Changes changes, PMap<Ref, FullName> names) {
-        TreePSet<FullName> mappedNames = mappings;
-        PMap<FullName, TreePSet<Key>> local = localKeys;
-        for (Key key : changes.mappings()) {
-            if (key.kind() != NodeMapping.KIND) {
-                continue;
+            EntryDecoder before, EntryDecoder after, Changes changes, List<MappingUpdate> updates) {
+        IndexEdit<Key> keys = new IndexEdit<>(mappings);
+        TreePSet<Key> several = concurrent;
+        for (MappingUpdate update : updates) {
+            if (update.after().isEmpty()) {
+                keys.edit(update.name()).remove(update.key());
+            } else if (update.before().isEmpty()) {
+                keys.edit(update.name()).add(update.key());
             }
-            FullName inTable = names.get(Ref.ofMapping(key));
-            FullName name = inTable != null ? inTable : NodeMapping.node(key).orElse(null);
-            if (name == null) {
-                continue;
-            }
-            boolean isMapped = inTable != null || isReadable(key, after.snapshot());
-            if (name.hasLoopbackHost()) {
-                TreePSet<Key> keys = local.getOrDefault(name, TreePSet.empty());
-                keys = isMapped ? keys.plus(key) : keys.minus(key);
-                isMapped = !keys.isEmpty();
-                local = isMapped ? local.plus(name, keys) : local.minus(name);
-            }
-            mappedNames = isMapped ? mappedNames.plus(name) : mappedNames.minus(name);
+            several =
+                    update.stored().filter(it -> it.candidates().size() > 1).isPresent()
+                            ? several.plus(update.key())
+                            : several.minus(update.key());
         }
         TreePSet<PeerSortKey> sortedPeers = peers;
         Set<PeerId> owners = new HashSet<>(changes.owners());
@@ -77,14 +66,10 @@ record Listings(
             }
         }
         return new Listings(
-                mappedNames,
-                local,
+                keys.apply(List::copyOf),
+                several,
                 sortedPeers,
-                followers.next(before.snapshot(), after.snapshot(), changes.mappings()));
-    }
-
-    private static boolean isReadable(Key key, Snapshot snapshot) {
-        Mapping mapping = snapshot.mappings().get(key);
-        return mapping != null && NodeMapping.decode(key, mapping.winner().value()).isPresent();
+                followers.next(updates),
+                addresses.next(before.hosts(), after.hosts(), updates));
     }
 }

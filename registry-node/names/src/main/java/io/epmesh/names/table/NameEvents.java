@@ -163,6 +163,9 @@ public final class NameEvents {
     }
 
     private static int candidateCount(Mapping mapping, NameTable table) {
+        if (mapping.candidates().size() == 1) {
+            return 1;
+        }
         return MappingEntry.of(mapping, table.peerHosts())
                 .map(it -> 1 + it.conflicts().size())
                 .orElse(0);
@@ -242,8 +245,7 @@ public final class NameEvents {
         Set<Key> changed = changes.entries().getOrDefault(owner, Set.of());
         boolean affectsAll =
                 changes.owners().contains(owner) || changed.contains(PeerDescription.KEY);
-        EntryDecoder decoder =
-                new EntryDecoder(self, table.snapshot(), table.descriptions(), table.peerHosts());
+        EntryDecoder decoder = table.decoder();
         String peer = owner.toString();
         for (Key key : affectsAll ? view.entries().keySet() : changed) {
             byId.computeIfAbsent(

@@ -31,7 +31,8 @@ public record NameLookup(NameTable table, Own own) {
                 ? inTable
                 : own(node.name(), inTable)
                         .filter(entry -> matches(entry, node))
-                        .or(() -> own(node.toString(), inTable));
+                        .or(() -> own(node.toString(), inTable))
+                        .filter(entry -> inTable.isPresent() || !table.isForeign(entry));
     }
 
     /// The entry for a short name on this host, as [NameTable#lookupHere].

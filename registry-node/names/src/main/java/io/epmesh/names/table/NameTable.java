@@ -9,7 +9,6 @@ import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
-import io.epmesh.names.MappingTarget;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodeEntry.HostIs;
 import io.epmesh.names.PeerDescription;
@@ -19,6 +18,8 @@ import io.epmesh.names.PublishedNode.Flag;
 import io.epmesh.names.table.RankedEntry.Ref;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -42,30 +43,39 @@ import org.pcollections.TreePSet;
 /// ```
 ///
 /// All peers rank the same entries alike, see [RankedEntry#WINNER_FIRST]. But a mapping added with
-/// `--override` wins on all hosts except the node's own. [#next] decodes only what a change
-/// affects.
+/// `--override` wins on all hosts except the node's own. A registration with the name of another
+/// host never wins, see [NameOwnership]. [#next] decodes only what a change affects.
 public final class NameTable {
     private final EntryDecoder entries;
 
     /// This peer's id as entries carry it. Cached, since each lookup of a full name compares it.
     private final Optional<String> selfId;
 
-    /// Invariant: maps the reference of each entry to its full name.
+    /// Invariant: maps the reference of each registration to its full name. A mapping's key has its
+    /// name.
     private final PMap<Ref, FullName> names;
 
-    /// The entries for each full name, winner first. Invariant: these are exactly the entries in
-    /// `names`, and no list is empty.
+    /// The entries for each full name, winner first. Invariant: the registrations are exactly those
+    /// in `names`, and no list is empty.
     private final TreePMap<FullName, List<RankedEntry>> byName;
 
     private final Here here;
 
     private final Listings listings;
 
-    /// Names whose entries may differ from the previous table.
-    private final Set<FullName> touched;
+    private final Totals totals;
 
-    /// The touched names whose winner differs.
+    /// The names that have or had a registration or several entries, and whose entries may differ
+    /// from the previous table.
+    private final List<FullName> touched;
+
+    /// The names whose winner differs from the previous table.
     private final List<FullName> changed;
+
+    /// What [#counts] needs.
+    ///
+    /// @param contested the names with more than one entry, shadowed ones included
+    private record Totals(Map<NameCounts.Kind, Integer> winners, TreePSet<FullName> contested) {}
 
     /// The part of the table that concerns this host.
     ///
@@ -73,16 +83,15 @@ public final class NameTable {
     /// @param overridden for each local registration that a mapping overrides, the mapping's port
     private record Here(TreePSet<FullName> names, PMap<FullName, Integer> overridden) {
         Here with(FullName name, List<RankedEntry> ranked, EntryDecoder now) {
-            Optional<Integer> port =
-                    ranked.stream()
-                            .filter(one -> one.override() && one.shadowed())
-                            .map(one -> one.entry().port())
-                            .findFirst();
-            return new Here(
-                    ranked.stream().anyMatch(one -> isHere(one, now))
-                            ? names.plus(name)
-                            : names.minus(name),
-                    port.isPresent() ? overridden.plus(name, port.get()) : overridden.minus(name));
+            boolean isLocal = false;
+            PMap<FullName, Integer> ports = overridden.minus(name);
+            for (RankedEntry one : ranked.reversed()) {
+                isLocal |= isHere(one, now);
+                if (one.override() && one.shadowed()) {
+                    ports = ports.plus(name, one.entry().port());
+                }
+            }
+            return new Here(isLocal ? names.plus(name) : names.minus(name), ports);
         }
     }
 
@@ -92,7 +101,8 @@ public final class NameTable {
             TreePMap<FullName, List<RankedEntry>> byName,
             Here here,
             Listings listings,
-            Set<FullName> touched,
+            Totals totals,
+            List<FullName> touched,
             List<FullName> changed) {
         this.entries = entries;
         this.selfId = Optional.of(entries.self().toString());
@@ -100,6 +110,7 @@ public final class NameTable {
         this.byName = byName;
         this.here = here;
         this.listings = listings;
+        this.totals = totals;
         this.touched = touched;
         this.changed = changed;
     }
@@ -112,14 +123,23 @@ public final class NameTable {
                 TreePMap.<FullName, List<RankedEntry>>empty(),
                 new Here(TreePSet.empty(), HashTreePMap.empty()),
                 Listings.EMPTY,
-                Set.of(),
+                new Totals(Map.of(), TreePSet.empty()),
+                List.of(),
                 List.of());
+    }
+
+    /// The table of the next snapshot, if no peer is restarting.
+    ///
+    /// @param changes how it differs from this table's
+    public NameTable next(Snapshot newer, Changes changes) {
+        return next(newer, changes, Set.of());
     }
 
     /// The table of the next snapshot.
     ///
     /// @param changes how it differs from this table's
-    public NameTable next(Snapshot newer, Changes changes) {
+    /// @param restarting the hosts whose peers may only be restarting; they keep their names
+    public NameTable next(Snapshot newer, Changes changes, Set<PeerHosts.Host> restarting) {
         Set<PeerId> reloaded = new HashSet<>(changes.owners());
         changes.entries()
                 .forEach((owner, keys) -> {
@@ -127,45 +147,69 @@ public final class NameTable {
                         reloaded.add(owner);
                     }
                 });
-        EntryDecoder now = entries.next(newer, reloaded);
+        EntryDecoder now = entries.next(newer, reloaded, restarting);
+        IndexEdit<RankedEntry> edit = new IndexEdit<>(byName);
+        List<MappingUpdate> updates = mappingUpdates(now, changes, reloaded);
+        for (MappingUpdate update : updates) {
+            Ref ref = Ref.ofMapping(update.key());
+            List<RankedEntry> held = edit.edit(update.name());
+            held.removeIf(one -> one.ref().equals(ref));
+            now.mapped(ref, update).ifPresent(held::add);
+        }
         PMap<Ref, FullName> newNames = names;
-        TreePMap<FullName, List<RankedEntry>> newByName = byName;
-        Set<FullName> affected = new HashSet<>();
-        for (Ref ref : touched(now, changes, reloaded)) {
+        for (Ref ref : touchedRegistrations(now, changes, reloaded)) {
             FullName was = newNames.get(ref);
             if (was != null) {
-                affected.add(was);
                 newNames = newNames.minus(ref);
-                newByName = without(newByName, was, ref, now);
+                edit.edit(was).removeIf(one -> one.ref().equals(ref));
             }
-            Optional<RankedEntry> found = now.at(ref);
+            Optional<RankedEntry> found = now.registered(ref);
             if (found.isPresent()) {
-                FullName name = found.get().entry().node();
-                affected.add(name);
-                newNames = newNames.plus(ref, name);
-                newByName = with(newByName, found.get(), now);
+                newNames = newNames.plus(ref, found.get().entry().node());
+                edit.edit(found.get().entry().node()).add(found.get());
             }
         }
-        TreePMap<FullName, List<RankedEntry>> after = newByName;
+        return edited(now, newNames, edit, listings.next(entries, now, changes, updates));
+    }
+
+    /// Ranks the entries of the edited names, and updates what is derived from the ranks.
+    private NameTable edited(
+            EntryDecoder now,
+            PMap<Ref, FullName> newNames,
+            IndexEdit<RankedEntry> edit,
+            Listings newListings) {
+        TreePMap<FullName, List<RankedEntry>> after = edit.apply(it -> RankedEntry.ranked(it, now));
         Here newHere = here;
-        for (FullName name : affected) {
-            newHere = newHere.with(name, after.getOrDefault(name, List.of()), now);
+        TreePSet<FullName> contested = totals.contested();
+        List<FullName> newTouched = new ArrayList<>();
+        List<FullName> differ = new ArrayList<>();
+        for (Map.Entry<FullName, IndexEdit.Change<RankedEntry>> it : edit.changes().entrySet()) {
+            FullName name = it.getKey();
+            List<RankedEntry> was = it.getValue().before;
+            List<RankedEntry> is = it.getValue().after;
+            newHere = newHere.with(name, is, now);
+            if (!RankedEntry.isAtMostAMapping(was) || !RankedEntry.isAtMostAMapping(is)) {
+                newTouched.add(name);
+                contested = is.size() > 1 ? contested.plus(name) : contested.minus(name);
+            }
+            if (!comparable(was).equals(comparable(is))) {
+                differ.add(name);
+            }
         }
-        List<FullName> differ =
-                affected.stream()
-                        .filter(name ->
-                                !winner(after, name)
-                                        .map(NodeEntry::forComparison)
-                                        .equals(winner(byName, name).map(NodeEntry::forComparison)))
-                        .toList();
+        var winners = NameCounts.after(totals.winners(), edit.changes().values());
         return new NameTable(
                 now,
                 newNames,
-                newByName,
+                after,
                 newHere,
-                listings.next(entries, now, changes, newNames),
-                affected,
-                differ);
+                newListings,
+                new Totals(winners, contested),
+                Collections.unmodifiableList(newTouched),
+                Collections.unmodifiableList(differ));
+    }
+
+    private static Optional<NodeEntry> comparable(List<RankedEntry> ranked) {
+        return RankedEntry.answer(ranked).map(NodeEntry::forComparison);
     }
 
     /// Whether an entry is a registration of this peer, or a mapping for one of this host's names.
@@ -175,10 +219,16 @@ public final class NameTable {
                 : now.hostsHere().contains(one.entry().node().host());
     }
 
-    private static Optional<NodeEntry> winner(
-            PMap<FullName, List<RankedEntry>> map, FullName name) {
-        List<RankedEntry> ranked = map.get(name);
-        return ranked == null ? Optional.empty() : Optional.of(ranked.getFirst().entry());
+    EntryDecoder decoder() {
+        return entries;
+    }
+
+    /// Whether a node of this peer has a name that belongs to another host. The table need not have
+    /// the node's entry yet.
+    boolean isForeign(NodeEntry own) {
+        Ref ref = Ref.of(entries.self(), PublishedNode.key(own.node().name()));
+        return new NameOwnership(byName.getOrDefault(own.node(), List.of()), entries)
+                .isForeign(new RankedEntry(ref, own, false, false));
     }
 
     /// {@return the snapshot of this table}
@@ -191,9 +241,9 @@ public final class NameTable {
     ///
     /// @param node full name; `localhost` and 127.x mean this host
     public Optional<NodeEntry> lookup(FullName node) {
-        List<RankedEntry> ranked = byName.get(node);
-        if (ranked != null) {
-            return Optional.of(ranked.getFirst().entry());
+        Optional<NodeEntry> winner = winner(node);
+        if (winner.isPresent()) {
+            return winner;
         }
         Key key = PublishedNode.key(node.name());
         return entries.descriptions().entrySet().stream()
@@ -261,11 +311,14 @@ public final class NameTable {
     ///
     /// @return in the order of this host's names
     public List<NodeEntry> mappingsHere(String name) {
-        return hostsHere().stream().flatMap(host -> mapping(name, host).stream()).toList();
+        return hostsHere().stream()
+                .flatMap(host -> FullName.read(name + "@" + host).flatMap(this::mapping).stream())
+                .toList();
     }
 
-    /// {@return names whose entries may differ from the previous table}
-    Set<FullName> touched() {
+    /// The names whose entries may differ from the previous table, except those that have only a
+    /// mapping in both.
+    List<FullName> touched() {
         return touched;
     }
 
@@ -300,7 +353,7 @@ public final class NameTable {
 
     /// {@return the winner among the entries with exactly this name}
     public Optional<NodeEntry> winner(FullName name) {
-        return winner(byName, name);
+        return RankedEntry.answer(byName.getOrDefault(name, List.of()));
     }
 
     /// {@return all entries in the order of their names, including those that do not win}
@@ -312,17 +365,37 @@ public final class NameTable {
     ///
     /// @param host host part of their names
     public Stream<NodeEntry> winnersOf(String host) {
-        FullName first = new FullName("!", host); // sorts before the host's other names
-        return byName.tailMap(first, true).values().stream()
-                .map(ranked -> ranked.getFirst().entry())
-                .takeWhile(entry -> entry.node().host().equals(host));
+        return rankedOn(host).flatMap(ranked -> RankedEntry.answer(ranked).stream());
+    }
+
+    private Stream<List<RankedEntry>> rankedOn(String host) {
+        // "!" sorts before the host's other names.
+        return FullName.read("!@" + host)
+                .map(first -> byName.tailMap(first, true).values().stream())
+                .orElseGet(Stream::empty)
+                .takeWhile(ranked -> ranked.getFirst().entry().node().host().equals(host));
     }
 
     /// {@return all mappings with this host part, sorted by name, whether or not they win}
     public Stream<NodeEntry> mappingsOn(String host) {
         return mappings().tailSet(new FullName("!", host), true).stream()
                 .takeWhile(name -> name.host().equals(host))
-                .flatMap(name -> mapping(name.name(), host).stream());
+                .flatMap(name -> mapping(name).stream());
+    }
+
+    /// Counts the names. This visits only the names that may be in conflict.
+    public NameCounts counts() {
+        Stream<FullName> ofEntries =
+                totals.contested().stream()
+                        .filter(it -> winner(it).filter(NodeEntry::conflicting).isPresent());
+        Stream<FullName> ofWrites =
+                listings.concurrent().stream()
+                        .flatMap(it -> Stream.ofNullable(snapshot().mappings().get(it)))
+                        .flatMap(it -> MappingEntry.of(it, peerHosts()).stream())
+                        .filter(it -> !it.conflicts().isEmpty())
+                        .map(MappingEntry::node);
+        int conflicts = (int) Stream.concat(ofEntries, ofWrites).distinct().count();
+        return new NameCounts(totals.winners(), conflicts);
     }
 
     /// {@return all names that have an entry, in order}
@@ -348,19 +421,23 @@ public final class NameTable {
 
     /// {@return the names of all mappings, in order}
     public NavigableSet<FullName> mappings() {
-        return listings.mappings();
+        return listings.mappings().keySet();
     }
 
     /// Returns the mappings for a name, indexed by key. There is at most one, except that a
     /// `localhost` name may have one for each host.
     public Map<Key, MappingEntry> mappingsOf(FullName name) {
         Map<Key, MappingEntry> found = new TreeMap<>();
-        for (Key key : listings.keys(name)) {
+        for (Key key : listings.mappings().getOrDefault(name, List.of())) {
             Optional.ofNullable(snapshot().mappings().get(key))
                     .flatMap(mapping -> MappingEntry.of(mapping, peerHosts()))
                     .ifPresent(mapping -> found.put(key, mapping));
         }
         return found;
+    }
+
+    public MappedAddresses mappedAddresses() {
+        return listings.addresses();
     }
 
     /// {@return all peers, in the order of their hosts}
@@ -436,7 +513,7 @@ public final class NameTable {
 
     private boolean followsAHost(NodeEntry mapping) {
         return mappingsOf(mapping.node()).values().stream()
-                .anyMatch(it -> it.target().flatMap(MappingTarget::follows).isPresent());
+                .anyMatch(it -> it.target().follows().isPresent());
     }
 
     /// {@return whether an entry is a registration of this peer}
@@ -470,16 +547,34 @@ public final class NameTable {
                         .findFirst();
     }
 
-    private Optional<NodeEntry> mapping(String name, String host) {
-        return FullName.read(name + "@" + host).stream()
-                .flatMap(node -> byName.getOrDefault(node, List.of()).stream())
-                .map(RankedEntry::entry)
-                .filter(entry -> entry.source() == NodeEntry.Source.MAPPING)
-                .findFirst();
+    private Optional<NodeEntry> mapping(FullName node) {
+        for (RankedEntry one : byName.getOrDefault(node, List.of())) {
+            if (one.ref().owner().isEmpty()) {
+                return Optional.of(one.entry());
+            }
+        }
+        return Optional.empty();
     }
 
-    /// The references whose entries may have changed.
-    private Set<Ref> touched(EntryDecoder now, Changes changes, Set<PeerId> reloaded) {
+    /// The mappings whose entries may have changed, in the order of their names.
+    private List<MappingUpdate> mappingUpdates(
+            EntryDecoder now, Changes changes, Set<PeerId> reloaded) {
+        Stream<Key> others =
+                now.hostsHere().equals(hostsHere())
+                        ? listings.followers().of(reloaded, peerHosts(), now.hosts())
+                        : snapshot().mappings().keySet().stream();
+        List<MappingUpdate> updates = new ArrayList<>();
+        Stream.concat(
+                        changes.mappings().stream(),
+                        others.filter(it -> !changes.mappings().contains(it)))
+                .forEach(it ->
+                        MappingUpdate.of(it, snapshot(), now.snapshot()).ifPresent(updates::add));
+        updates.sort(Comparator.comparing(MappingUpdate::name));
+        return updates;
+    }
+
+    /// The registrations whose entries may have changed.
+    private Set<Ref> touchedRegistrations(EntryDecoder now, Changes changes, Set<PeerId> reloaded) {
         Set<Ref> touched = new HashSet<>();
         changes.entries()
                 .forEach((owner, keys) -> keys.forEach(key -> touched.add(Ref.of(owner, key))));
@@ -491,28 +586,30 @@ public final class NameTable {
                 }
             }
         }
-        changes.mappings().forEach(key -> touched.add(Ref.ofMapping(key)));
-        listings.followers()
-                .of(reloaded, peerHosts(), now.hosts())
-                .forEach(key -> touched.add(Ref.ofMapping(key)));
-        if (!now.hostsHere().equals(hostsHere())) {
-            now.snapshot().mappings().keySet().forEach(key -> touched.add(Ref.ofMapping(key)));
+        for (String host : namesOfChangedHosts(now, reloaded)) {
+            rankedOn(host)
+                    .flatMap(List::stream)
+                    .map(RankedEntry::ref)
+                    .filter(ref -> ref.owner().isPresent())
+                    .forEach(touched::add);
         }
         return touched;
     }
 
-    private static TreePMap<FullName, List<RankedEntry>> with(
-            TreePMap<FullName, List<RankedEntry>> map, RankedEntry added, EntryDecoder now) {
-        List<RankedEntry> ranked =
-                new ArrayList<>(map.getOrDefault(added.entry().node(), List.of()));
-        ranked.add(added);
-        return map.plus(added.entry().node(), RankedEntry.ranked(ranked, now));
-    }
-
-    private static TreePMap<FullName, List<RankedEntry>> without(
-            TreePMap<FullName, List<RankedEntry>> map, FullName name, Ref ref, EntryDecoder now) {
-        List<RankedEntry> ranked = new ArrayList<>(map.getOrDefault(name, List.of()));
-        ranked.removeIf(one -> one.ref().equals(ref));
-        return ranked.isEmpty() ? map.minus(name) : map.plus(name, RankedEntry.ranked(ranked, now));
+    /// The host names that may now belong to other peers than before.
+    private List<String> namesOfChangedHosts(EntryDecoder now, Set<PeerId> reloaded) {
+        Stream<PeerHosts.Host> changed =
+                reloaded.stream()
+                        .filter(id -> !peerHosts().ofPeer(id).equals(now.hosts().ofPeer(id)))
+                        .flatMap(id -> Stream.of(peerHosts().ofPeer(id), now.hosts().ofPeer(id)))
+                        .flatMap(Optional::stream);
+        Stream<PeerHosts.Host> restartChanged =
+                Stream.concat(entries.restarting().stream(), now.restarting().stream())
+                        .filter(it ->
+                                entries.restarting().contains(it) != now.restarting().contains(it));
+        return Stream.concat(changed, restartChanged)
+                .flatMap(host -> host.names().stream())
+                .distinct()
+                .toList();
     }
 }

@@ -57,8 +57,36 @@ record RankedEntry(Ref ref, NodeEntry entry, boolean override, boolean shadowed)
         }
     }
 
+    /// The entry that lookups return; empty if there are only [foreign][NameOwnership] ones. If a
+    /// mapping gives one of the addresses of the registered node, that address is the only one.
+    ///
+    /// @param ranked as [#ranked] has returned them
+    static Optional<NodeEntry> answer(List<RankedEntry> ranked) {
+        if (ranked.isEmpty()) {
+            return Optional.empty();
+        }
+        NodeEntry first = ranked.getFirst().entry();
+        for (RankedEntry other : ranked) {
+            if (other.shadowed()
+                    && other.entry().hasExplicitHost()
+                    && first.isReachableAt(other.entry().address())) {
+                return Optional.of(first.onlyAt(other.entry().address()));
+            }
+        }
+        return Optional.of(first).filter(NodeEntry::winner);
+    }
+
+    /// Whether the entries of a name are none, or one mapping, as for most names of a large mesh.
+    static boolean isAtMostAMapping(List<RankedEntry> held) {
+        return held.isEmpty() || (held.size() == 1 && held.getFirst().ref().owner().isEmpty());
+    }
+
     /// Sorts the entries of one full name, winner first, and sets the rank of each.
+    /// [Foreign][NameOwnership] registrations come last, and lose even if there is no other entry.
     static List<RankedEntry> ranked(List<RankedEntry> held, EntryDecoder view) {
+        if (isAtMostAMapping(held)) {
+            return List.of(held.getFirst().withKindOf(Optional.empty()).as(EntryRank.SOLE));
+        }
         List<RankedEntry> order = new ArrayList<>(held);
         order.sort(WINNER_FIRST);
         Optional<NodeEntry> unprobeable =
@@ -70,6 +98,9 @@ record RankedEntry(Ref ref, NodeEntry entry, boolean override, boolean shadowed)
         List<RankedEntry> outdated =
                 order.stream().filter(one -> one.isOutdatedAmong(held, view)).toList();
         order.sort(Comparator.comparing(outdated::contains));
+        List<RankedEntry> foreign =
+                order.stream().filter(new NameOwnership(held, view)::isForeign).toList();
+        order.sort(Comparator.comparing(foreign::contains));
         if (order.getFirst().ref().owner().filter(view.self()::equals).isEmpty()) {
             order.sort(Comparator.comparing(one -> !one.override()));
         }
@@ -83,7 +114,8 @@ record RankedEntry(Ref ref, NodeEntry entry, boolean override, boolean shadowed)
                 .ifPresent(duplicates::add);
         order.removeAll(duplicates);
         List<RankedEntry> ranked = new ArrayList<>(held.size());
-        ranked.add(winner.as(order.isEmpty() ? EntryRank.SOLE : EntryRank.WINNER));
+        EntryRank first = order.isEmpty() ? EntryRank.SOLE : EntryRank.WINNER;
+        ranked.add(winner.as(foreign.contains(winner) ? EntryRank.LOSER : first));
         order.forEach(one -> ranked.add(one.as(EntryRank.LOSER)));
         duplicates.forEach(one ->
                 ranked.add(

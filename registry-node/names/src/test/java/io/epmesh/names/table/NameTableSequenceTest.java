@@ -41,6 +41,10 @@ class NameTableSequenceTest {
         for (int peer = 1; peer <= PEERS; peer++) {
             mesh.describe(peer, "10.0.0." + peer, "h" + peer, "shared");
         }
+        // Only a large table applies a few changes one by one.
+        for (long i = 100 * (seed % 2); i > 0; i--) {
+            mesh.map("other%d@elsewhere".formatted(i), "10.0.0.8", 8000);
+        }
         NameTable followed = mesh.publish(NameTable.empty(id(1)), 1);
         for (int step = 0; step < STEPS; step++) {
             for (int changes = 1 + random.nextInt(4); changes > 0; changes--) {
@@ -115,6 +119,8 @@ class NameTableSequenceTest {
         assertThat(actual.entries()).as(when).isEqualTo(expected.entries());
         assertThat(actual.entriesHere()).as(when).isEqualTo(expected.entriesHere());
         assertThat(actual.mappings()).as(when).isEqualTo(expected.mappings());
+        assertThat(actual.counts()).as(when).isEqualTo(CountedNames.of(expected));
+        assertThat(expected.counts()).as(when).isEqualTo(CountedNames.of(expected));
         assertThat(actual.peers()).as(when).isEqualTo(expected.peers());
         assertThat(actual.hostsHere()).as(when).isEqualTo(expected.hostsHere());
         for (String host : HOSTS) {

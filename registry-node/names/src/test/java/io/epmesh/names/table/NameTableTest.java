@@ -94,10 +94,10 @@ class NameTableTest {
 
     @Test
     void conflict_registrationBeforeMapping() {
-        mesh.map("a@x", "10.9.9.9", 1); // older than the registration
-        mesh.register(3, verified("a@x", 2));
+        mesh.map("a@h3", "10.9.9.9", 1); // older than the registration
+        mesh.register(3, verified("a@h3", 2));
 
-        assertRanking("a@x", 2, 1);
+        assertRanking("a@h3", 2, 1);
     }
 
     @Test
@@ -111,12 +111,12 @@ class NameTableTest {
 
     @Test
     void conflict_olderMappingToAStandby_winsOnceTheNodesPeerIsDead() {
-        mesh.map("a@x", "10.9.9.9", 1);
-        mesh.register(3, verified("a@x", 2));
-        assertRanking("a@x", 2, 1);
+        mesh.map("a@h3", "10.9.9.9", 1);
+        mesh.register(3, verified("a@h3", 2));
+        assertRanking("a@h3", 2, 1);
 
         mesh.phase(3, Phase.ORPHANED);
-        assertRanking("a@x", 1, 2);
+        assertRanking("a@h3", 1, 2);
     }
 
     @Test
@@ -196,6 +196,7 @@ class NameTableTest {
 
     @Test
     void lookupHere_conflict_returnsLocalEntryEvenIfItLoses() {
+        mesh.describe(2, "10.0.0.2", "h1");
         mesh.register(1, since("a", "h1", 9001, 2_000));
         mesh.register(2, since("a", "h1", 9002, 1_000));
 

@@ -25,8 +25,12 @@ import java.util.stream.Stream;
 public record HostsFile(SequencedMap<String, Host> hosts) {
     public static final HostsFile EMPTY = new HostsFile(new LinkedHashMap<>());
 
-    private static final String HEADER =
+    static final String CLIENT_HEADER =
             "# Hosts of the mesh that the system does not resolve. epmesh writes this file.\n";
+
+    /// The Erlang client switches to `hosts.client` only if `hosts` mentions it here.
+    private static final String HEADER =
+            "# Hosts of the mesh that the system does not resolve. epmesh writes this file, and hosts.client.\n";
 
     private static final List<InetAddress> LOCALHOST =
             List.of(Addresses.LOOPBACK_V4, Addresses.LOOPBACK_V6);

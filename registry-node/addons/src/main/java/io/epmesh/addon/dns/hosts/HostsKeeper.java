@@ -88,6 +88,7 @@ final class HostsKeeper {
     private final BackgroundChecks checks;
     private final PacedTask updates;
     private final NodesByHost nodes = new NodesByHost();
+    private final NetworkChoices choices = new NetworkChoices();
 
     private volatile State state = State.of(HostsFile.EMPTY, HostsFile.EMPTY);
 
@@ -167,6 +168,7 @@ final class HostsKeeper {
 
     @SuppressWarnings("ReferenceEquality") // unchanged maps are reused, and equals is slow
     private void update() {
+        long start = System.nanoTime();
         Absent absentNow = new Absent(mesh.hasJoined(), mesh.absentPeers());
         NameHistory newest = mesh.history(); // read last, so it is as new as hasJoined
         boolean hasChanged =
@@ -174,6 +176,7 @@ final class HostsKeeper {
                         || newest.table().descriptions() != state.peers()
                         || !absentNow.equals(absent);
         absent = absentNow;
+        updates.workedSince(start);
         if (isStale || hasChanged) {
             isStale = false;
             select(newest.table());
@@ -200,6 +203,7 @@ final class HostsKeeper {
         HostsSelection.Result selection =
                 new HostsSelection(input, state.selection(), checks::result, mapped).select();
         checks.endRound();
+        choices.log(table, nodes.current().keySet(), selection.resolved());
         updates.workedSince(start);
         writer.accept(selection);
         state = new State(selection, nodes.current(), table.descriptions());

@@ -4,6 +4,7 @@ import io.epmesh.addon.dns.hosts.HostsFile.Host;
 import io.epmesh.api.config.HostAliases;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.ResolvConf;
+import io.epmesh.core.local.PeerAddresses;
 import io.epmesh.core.lookup.DomainNames;
 import io.epmesh.core.lookup.HostLocation;
 import io.epmesh.core.lookup.HostLocator;
@@ -11,6 +12,7 @@ import io.epmesh.core.lookup.HostNodes;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerDescription;
+import io.epmesh.names.ResolvedHost;
 import io.epmesh.names.table.NameTable;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -26,6 +28,7 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// Chooses the lines of the hosts file from which Erlang nodes learn the mesh's host names. Nodes
 /// read it before they ask the *system* (DNS and `/etc/hosts`), so it must only add to that.
@@ -71,19 +74,46 @@ public final class HostsSelection {
 
     /// The selected hosts file, and the state of its checks. All names are in lower case.
     ///
+    /// @param clientFile the same without aliases, for nodes with the Erlang client
     /// @param resolved the hosts that the system resolves, with the addresses of its last answer
+    /// @param checked the names that the system has been asked for, whatever it answered
     /// @param pending the names whose checks have not finished
     /// @param arePeersPending whether a pending name belongs to a peer or a registered node
     /// @param omitted how many hosts were left out because of the file's size limits
     public record Result(
             HostsFile file,
+            HostsFile clientFile,
             HostsFile resolved,
+            Set<String> checked,
+            ResolvedHost.Resolver resolver,
             Set<String> pending,
             boolean arePeersPending,
             int omitted) {
         /// The initial result after a restart, made from the saved files.
         public static Result restored(HostsFile file, HostsFile resolved) {
-            return new Result(file, resolved, Set.of(), true, 0);
+            return new Result(
+                    file,
+                    HostsFile.EMPTY,
+                    resolved,
+                    Set.of(),
+                    ResolvedHost.Resolver.UNTRIED,
+                    Set.of(),
+                    true,
+                    0);
+        }
+
+        /// What a node on this host gets for a host name.
+        public ResolvedHost lookup(String host) {
+            String key = DomainNames.lower(host);
+            Optional<List<InetAddress>> addresses =
+                    Stream.of(resolved.addresses(key), file.addresses(key))
+                            .filter(it -> !it.isEmpty())
+                            .findFirst()
+                            .or(() ->
+                                    checked.contains(key)
+                                            ? Optional.of(List.of())
+                                            : Optional.empty());
+            return new ResolvedHost(addresses, resolver);
         }
     }
 
@@ -95,6 +125,7 @@ public final class HostsSelection {
 
     private final Map<String, HostNodes> nodesByName = new HashMap<>();
     private final Map<String, List<PeerId>> peersByName = new HashMap<>();
+    private final Set<InetAddress> peerAddresses = new HashSet<>();
     private final Map<PeerId, List<String>> hostPartsByOwner = new HashMap<>();
 
     private final SequencedMap<String, Host> reverseNames = new LinkedHashMap<>();
@@ -104,6 +135,7 @@ public final class HostsSelection {
     private final Set<String> pending = new HashSet<>();
     private int freeSlots = MAX_HOSTS;
     private int omitted;
+    private ResolvedHost.Resolver resolver = ResolvedHost.Resolver.UNTRIED;
 
     /// @param last the previous selection
     /// @param checks gives the result of a check, if it has one
@@ -114,8 +146,8 @@ public final class HostsSelection {
             MappedHosts mapped) {
         this.mesh = mesh;
         this.before = last.file();
-        this.checks = checks;
-        this.system = new SystemAnswers(mesh.conf(), last.resolved(), checks);
+        this.checks = check -> observe(check, checks.apply(check));
+        this.system = new SystemAnswers(mesh.conf(), last.resolved(), this.checks);
         this.mapped = mapped;
     }
 
@@ -133,7 +165,64 @@ public final class HostsSelection {
                 .forEach(newest -> add(newest.node().host()));
         reverseNames.putAll(listed);
         HostsFile resolved = system.resolved(it -> !seen.contains(it.name()));
-        return new Result(new HostsFile(reverseNames), resolved, pending, arePeersPending, omitted);
+        HostsFile file = new HostsFile(reverseNames);
+        return new Result(
+                file,
+                withoutAliases(file),
+                resolved,
+                system.checked(),
+                resolver,
+                pending,
+                arePeersPending,
+                omitted);
+    }
+
+    /// The file for nodes with the Erlang client. They need no alias to connect to a node, and at
+    /// any other port an alias would lead them to a service of this host.
+    private HostsFile withoutAliases(HostsFile file) {
+        SequencedMap<String, Host> hosts = new LinkedHashMap<>();
+        file.hosts()
+                .forEach((key, host) -> {
+                    if (host.addresses().stream().noneMatch(HostAliases::isAlias)) {
+                        hosts.put(key, host);
+                    } else {
+                        mappedAddress(key)
+                                .filter(it -> shared.hasRoom(key, List.of(it)))
+                                .ifPresent(address -> {
+                                    shared.add(key, address);
+                                    HostsFile.add(hosts, host.name(), address);
+                                });
+                    }
+                });
+        return new HostsFile(hosts);
+    }
+
+    /// The address to which all mappings of a host lead, unless it belongs to a host with a peer.
+    /// The mapped ports are then only forwarded, and the other ports belong to that host.
+    private Optional<InetAddress> mappedAddress(String key) {
+        List<String> addresses =
+                locate(key).orElse(null) instanceof HostLocation.Mapped(List<NodeEntry> nodes)
+                        ? nodes.stream().map(NodeEntry::address).distinct().toList()
+                        : List.of();
+        return addresses.stream()
+                .filter(_ -> addresses.size() == 1)
+                .flatMap(it -> Addresses.parseRemote(it).stream())
+                .filter(it -> !it.isLoopbackAddress() && !peerAddresses.contains(it))
+                .findFirst();
+    }
+
+    /// Records whether the system's resolver answers. One failed check counts for all.
+    private Optional<BackgroundChecks.Result> observe(
+            ResolverCheck check, Optional<BackgroundChecks.Result> result) {
+        if (result.isPresent()
+                && !(check instanceof ResolverCheck.HasEpmd)
+                && resolver != ResolvedHost.Resolver.FAILS) {
+            resolver =
+                    result.get().hasFailed()
+                            ? ResolvedHost.Resolver.FAILS
+                            : ResolvedHost.Resolver.ANSWERS;
+        }
+        return result;
     }
 
     private void index() {
@@ -146,6 +235,9 @@ public final class HostsSelection {
                 .descriptions()
                 .forEach((id, peer) ->
                         peer.hosts().forEach(it -> group(peersByName, DomainNames.lower(it), id)));
+        mesh.table().descriptions().values().stream()
+                .map(PeerAddresses::of)
+                .forEach(peerAddresses::addAll);
     }
 
     private static <K, V> void group(Map<K, List<V>> groups, K key, V value) {

@@ -1,7 +1,5 @@
 package io.epmesh.addon.dns.hosts;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import io.epmesh.api.config.HostAliases;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.core.lookup.HostLocation;
@@ -21,20 +19,10 @@ import java.util.Optional;
 /// address. Otherwise it resolves to a loopback alias, so that connections go through this peer's
 /// relay. Thread-safe.
 public final class MappedHosts {
-    /// The timeout for querying a host's epmd. It is below the 666 ms that Erlang's resolver waits
-    /// for this peer's DNS answer.
     private static final Duration EPMD_TIMEOUT = Duration.ofMillis(500);
 
     private final HostAliases aliases;
     private final int epmdPort;
-
-    /// Caches the results of [#hasEpmd] long enough to serve a DNS client's retry.
-    private final Cache<HostLocation.Mapped, Boolean> direct =
-            Caffeine.newBuilder()
-                    .executor(Runnable::run)
-                    .maximumSize(4_096)
-                    .expireAfterWrite(Duration.ofSeconds(5))
-                    .build();
 
     /// @param epmdPort the EPMD port, which is the same on all hosts
     public MappedHosts(HostAliases aliases, int epmdPort) {
@@ -42,12 +30,8 @@ public final class MappedHosts {
         this.epmdPort = epmdPort;
     }
 
-    /// Returns the address that the host's name resolves to. May block while it queries the host's
-    /// epmd.
-    public InetAddress address(HostLocation.Mapped host) {
-        return address(host, direct.get(host, this::hasEpmd));
-    }
-
+    /// Returns the address that the host's name resolves to.
+    ///
     /// @param hasEpmd what [#hasEpmd] has found
     InetAddress address(HostLocation.Mapped host, boolean hasEpmd) {
         NodeEntry first = host.nodes().getFirst();
@@ -59,7 +43,7 @@ public final class MappedHosts {
     /// {@return the loopback address that stands for a host}
     ///
     /// @param host as in the names of its nodes
-    public InetAddress alias(String host) {
+    InetAddress alias(String host) {
         return aliases.of(host);
     }
 

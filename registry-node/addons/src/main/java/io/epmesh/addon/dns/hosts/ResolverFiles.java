@@ -20,8 +20,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// The files `inetrc` and `hosts` in a peer's data directory, which nodes read, and `hosts.system`,
-/// which keeps the system's answers for a start during an outage of DNS. The thread
+/// The files `inetrc`, `hosts` and `hosts.client` in a peer's data directory, which nodes read, and
+/// `hosts.system`, which keeps the system's answers for a start during an outage of DNS. The thread
 /// `resolver-files` writes them, and owns the mutable fields.
 public final class ResolverFiles implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ResolverFiles.class.getName());
@@ -37,6 +37,7 @@ public final class ResolverFiles implements AutoCloseable {
     private final Duration refresh;
     private final ResolverFile inetrc;
     private final ResolverFile hostsFile;
+    private final ResolverFile clientFile;
     private final ResolverFile resolvedFile;
     private final TaskThread thread;
     private final HostsKeeper hosts;
@@ -65,6 +66,7 @@ public final class ResolverFiles implements AutoCloseable {
         this.mesh = mesh;
         inetrc = new ResolverFile(directory.resolve(Inetrc.FILE_NAME));
         hostsFile = new ResolverFile(directory.resolve(Inetrc.HOSTS_FILE_NAME));
+        clientFile = new ResolverFile(directory.resolve(Inetrc.HOSTS_FILE_NAME + ".client"));
         resolvedFile = new ResolverFile(directory.resolve(Inetrc.HOSTS_FILE_NAME + ".system"));
         thread = new TaskThread("resolver-files", onBug);
         // drops tasks after close
@@ -93,7 +95,8 @@ public final class ResolverFiles implements AutoCloseable {
         // The state is read first, because a failed write is recorded before its state is
         // published.
         return hosts.state().isPending(host, mesh.history().table())
-                || failed.containsKey(Kind.HOSTS);
+                || failed.containsKey(Kind.HOSTS)
+                || failed.containsKey(Kind.HOSTS_CLIENT);
     }
 
     /// The files whose last write has failed. Any thread.
@@ -154,7 +157,7 @@ public final class ResolverFiles implements AutoCloseable {
 
     private void clear() {
         write(Kind.INETRC, inetrc, Inetrc.MARK);
-        write(Kind.HOSTS, hostsFile, HostsFile.EMPTY.text());
+        writeHosts(HostsFile.EMPTY, HostsFile.EMPTY);
     }
 
     private void refresh(Optional<InetSocketAddress> server) {
@@ -170,10 +173,15 @@ public final class ResolverFiles implements AutoCloseable {
     }
 
     private void write(HostsSelection.Result selection) {
-        write(Kind.HOSTS, hostsFile, selection.file().text());
+        writeHosts(selection.file(), selection.clientFile());
         if (!selection.resolved().equals(selection().resolved())) {
             write(Kind.HOSTS_SYSTEM, resolvedFile, selection.resolved().text(RESOLVED_HEADER));
         }
+    }
+
+    private void writeHosts(HostsFile plain, HostsFile forClient) {
+        write(Kind.HOSTS_CLIENT, clientFile, forClient.text(HostsFile.CLIENT_HEADER));
+        write(Kind.HOSTS, hostsFile, plain.text());
     }
 
     private void write(Kind kind, ResolverFile file, String text) {

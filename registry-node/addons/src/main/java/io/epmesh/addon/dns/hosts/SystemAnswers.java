@@ -4,10 +4,12 @@ import io.epmesh.addon.dns.hosts.BackgroundChecks.Result;
 import io.epmesh.addon.dns.hosts.HostsFile.Host;
 import io.epmesh.base.system.ResolvConf;
 import java.net.InetAddress;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -18,6 +20,7 @@ final class SystemAnswers {
     private final HostsFile before;
     private final Function<ResolverCheck, Optional<Result>> checks;
     private final SequencedMap<String, Host> resolved = new LinkedHashMap<>();
+    private final Set<String> checked = new HashSet<>();
 
     /// @param before the [#resolved] hosts of the last selection
     /// @param checks gives the result of a check, if it has one
@@ -38,7 +41,15 @@ final class SystemAnswers {
         if (!addresses.isEmpty()) {
             resolved.put(name, new Host(name, addresses));
         }
+        if (!isPending(name)) {
+            checked.add(name);
+        }
         return addresses;
+    }
+
+    /// The names given to [#addresses] whose check has ended, with or without an answer.
+    Set<String> checked() {
+        return checked;
     }
 
     boolean isPending(String name) {

@@ -17,20 +17,15 @@ import io.epmesh.epmd.admission.EpmdStatistics;
 import io.epmesh.gossip.MembershipStatistics;
 import io.epmesh.gossip.discovery.MeshNetwork;
 import io.epmesh.gossip.runtime.GossipStatistics;
-import io.epmesh.names.FullName;
-import io.epmesh.names.MappingEntry;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
-import io.epmesh.names.Scope;
+import io.epmesh.names.table.NameCounts;
 import java.util.EnumMap;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -74,7 +69,7 @@ public final class PeerMetrics {
                             mesh(out, sources.meshName(), own.joined());
                             epmd(out, sources.epmd().get());
                             dns(out, sources.dns().get());
-                            names(out, sources.mesh().names(Scope.MESH), sources.mesh().mappings());
+                            names(out, sources.mesh().counts());
                             peers(out, sources.mesh().peers());
                             status(out, status, own.joined());
                             unwritten(out, own.unwritten());
@@ -148,24 +143,7 @@ public final class PeerMetrics {
                 .sample(dns.malformed());
     }
 
-    private static void names(
-            Exposition out, Iterator<NodeEntry> names, Iterator<MappingEntry> mappings) {
-        Map<String, Long> counts = new HashMap<>();
-        Set<FullName> conflicts = new HashSet<>();
-        while (names.hasNext()) {
-            NodeEntry name = names.next();
-            if (name.winner()) {
-                counts.merge(lower(name.source()) + lower(name.state()), 1L, Long::sum);
-            }
-            if (name.winner() && name.conflicting()) {
-                conflicts.add(name.node());
-            }
-        }
-        mappings.forEachRemaining(mapping -> {
-            if (!mapping.conflicts().isEmpty()) {
-                conflicts.add(mapping.node());
-            }
-        });
+    private static void names(Exposition out, NameCounts counts) {
         out.metric("epmesh_names", MetricType.GAUGE, "Names in the mesh, by source and state.");
         for (NodeEntry.Source source : NodeEntry.Source.values()) {
             for (NodeEntry.State state : NodeEntry.State.values()) {
@@ -175,7 +153,7 @@ public final class PeerMetrics {
                     continue; // these combinations never occur in the list
                 }
                 out.sample(
-                        counts.getOrDefault(lower(source) + lower(state), 0L),
+                        counts.winners().getOrDefault(new NameCounts.Kind(source, state), 0),
                         "source",
                         lower(source),
                         "state",
@@ -183,7 +161,7 @@ public final class PeerMetrics {
             }
         }
         out.metric("epmesh_conflicts", MetricType.GAUGE, "Names with more than one entry.")
-                .sample(conflicts.size());
+                .sample(counts.conflicts());
     }
 
     private static void peers(Exposition out, Iterator<PeerEntry> peers) {
@@ -253,6 +231,11 @@ public final class PeerMetrics {
                         MetricType.COUNTER,
                         "How often gossip or the journal spent more than 5 s on one task.")
                 .sample(gossip.stalls());
+        out.metric(
+                        "epmesh_writer_ids",
+                        MetricType.GAUGE,
+                        "Writer ids that the mesh has used, of at most 65536.")
+                .sample(gossip.writers());
         syncs(out, gossip.syncs());
         membership(out, gossip.membership());
     }

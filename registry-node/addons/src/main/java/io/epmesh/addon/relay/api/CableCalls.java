@@ -45,6 +45,20 @@ public final class CableCalls {
     public static final Call<Connect, Optional<Connected>> CONNECT =
             Call.of(53, Rights.READER, Connect.CODEC, OUTCOME);
 
+    /// Opens a listener of the relay that leads to a node, and admits only the container that asks.
+    /// The answer is empty if there is none; [#CONNECT] may still work then.
+    public static final Call<Listen, Optional<Endpoint>> LISTEN =
+            Call.of(57, Rights.READER, Listen.CODEC, ENDPOINT.optional("listener"));
+
+    /// The node to reach, and the full name of the node that will connect, or an empty string. A
+    /// session may be older than its node's name, so the hello does not always have that.
+    public record Listen(String node, String source) {
+        static final Codec<Listen> CODEC =
+                new Codec<>(
+                        (out, it) -> out.string(it.node).string(it.source),
+                        in -> new Listen(in.string("node"), in.string("source")));
+    }
+
     public enum Family {
         IPV4,
         IPV6
@@ -103,18 +117,17 @@ public final class CableCalls {
     private CableCalls() {}
 
     private static void endpoint(FieldWriter out, Endpoint endpoint) {
-        out.string(endpoint.address()).u16(endpoint.port());
-        if (endpoint.outage() != Endpoint.Outage.NONE) {
-            out.bool(false).choice(endpoint.outage(), List.of(Endpoint.Outage.values()));
-        } else if (endpoint.takesStreams()) {
-            out.bool(true);
-        }
+        out.string(endpoint.address())
+                .u16(endpoint.port())
+                .bool(endpoint.takesStreams())
+                .choice(endpoint.outage(), List.of(Endpoint.Outage.values()));
     }
 
     private static Endpoint endpoint(FieldReader in) {
         return new Endpoint(
                 in.string("address"),
                 in.u16("port"),
+                // COMPAT(0.9.0): it may leave out the next fields.
                 in.hasMore() && in.bool("streams"),
                 in.hasMore()
                         ? in.choice("outage", List.of(Endpoint.Outage.values()))

@@ -26,26 +26,20 @@ final class CableCodec {
                     RuleWarning.Kind.UNATTRIBUTED,
                     RuleWarning.Kind.SILENT);
 
-    /// Older clients cannot decode the warning kind `OLD_RELAY`, so it is sent as `SILENT` with
-    /// this text in the field `other`.
-    private static final String OLD = "old";
-
     private CableCodec() {}
 
     static void changed(FieldWriter out, RuleCalls.Changed answer) {
-        out.bool(answer.more()).list(answer.warnings(), CableCodec::warning);
-        answer.report()
-                .ifPresent(it ->
-                        out.optional(it.rule().map(RuleId::toString), FieldWriter::string)
-                                .u32(it.removed())
-                                .list(it.remaining(), CableCodec::remaining));
+        RuleResult.Report report = answer.report();
+        out.bool(answer.more())
+                .list(answer.warnings(), CableCodec::warning)
+                .optional(report.rule().map(RuleId::toString), FieldWriter::string)
+                .u32(report.removed())
+                .list(report.remaining(), CableCodec::remaining);
     }
 
     static RuleCalls.Changed changed(FieldReader in) {
         return new RuleCalls.Changed(
-                in.bool("more"),
-                in.list("remarks", CableCodec::warning),
-                in.hasMore() ? Optional.of(report(in)) : Optional.empty());
+                in.bool("more"), in.list("remarks", CableCodec::warning), report(in));
     }
 
     private static RuleResult.Report report(FieldReader in) {
@@ -73,26 +67,20 @@ final class CableCodec {
     }
 
     private static void warning(FieldWriter out, RuleWarning warning) {
-        RuleWarning sent =
-                warning.kind() == RuleWarning.Kind.OLD_RELAY
-                        ? new RuleWarning(RuleWarning.Kind.SILENT, warning.one(), OLD)
-                        : warning;
         out.record(it ->
-                it.choice(sent.kind(), WARNING_KINDS).string(sent.one()).string(sent.other()));
+                it.choice(warning.kind(), WARNING_KINDS)
+                        .string(warning.one())
+                        .string(warning.other()));
     }
 
     private static RuleWarning warning(FieldReader in) {
-        RuleWarning sent =
-                in.record(
-                        "remark",
-                        it ->
-                                new RuleWarning(
-                                        it.choice("kind", WARNING_KINDS),
-                                        it.string("one"),
-                                        it.string("other")));
-        return sent.kind() == RuleWarning.Kind.SILENT && sent.other().equals(OLD)
-                ? new RuleWarning(RuleWarning.Kind.OLD_RELAY, sent.one(), "")
-                : sent;
+        return in.record(
+                "remark",
+                it ->
+                        new RuleWarning(
+                                it.choice("kind", WARNING_KINDS),
+                                it.string("one"),
+                                it.string("other")));
     }
 
     static void row(FieldWriter out, CableRow row) {
@@ -119,14 +107,9 @@ final class CableCodec {
         out.put(cut.lowToHigh()).put(cut.highToLow());
         out.optional(cut.remaining().map(Duration::toMillis), FieldWriter::i64)
                 .string(cut.writer())
-                .time(cut.when());
-        cut.rule()
-                .ifPresent(id -> {
-                    out.string(id.toString());
-                    if (cut.lowToHigh().or(cut.highToLow()).bandwidth().isPresent()) {
-                        Effect.writeLimits(out, cut.lowToHigh(), cut.highToLow());
-                    }
-                });
+                .time(cut.when())
+                .string(cut.rule().toString());
+        Effect.writeLimits(out, cut.lowToHigh(), cut.highToLow());
     }
 
     private static RuleEntry cutEntry(FieldReader in) {
@@ -144,7 +127,7 @@ final class CableCodec {
                 in.optional("remaining", f -> f.i64("remaining")).map(Duration::ofMillis);
         String writer = in.string("writer");
         Instant when = in.time("when");
-        Optional<RuleId> rule = in.hasMore() ? Optional.of(ruleId(in)) : Optional.empty();
+        RuleId rule = ruleId(in);
         return new RuleEntry(
                 pair,
                 lowToHigh.readLimit(in),
@@ -165,15 +148,10 @@ final class CableCodec {
                 .put(cable.treatment().toSource())
                 .i64(cable.age().toMillis())
                 .i64(cable.bytesToTarget())
-                .i64(cable.bytesToSource());
-        if (cable.treatment().hasLimit()) {
-            out.bool(cable.resumable()).u8(cable.notResumableReason().code());
-            Effect.writeLimits(out, cable.treatment().toTarget(), cable.treatment().toSource());
-        } else if (cable.resumable()) {
-            out.bool(true);
-        } else if (cable.notResumableReason() != NotResumableReason.UNKNOWN) {
-            out.bool(false).u8(cable.notResumableReason().code());
-        }
+                .i64(cable.bytesToSource())
+                .bool(cable.resumable())
+                .u8(cable.notResumableReason().code());
+        Effect.writeLimits(out, cable.treatment().toTarget(), cable.treatment().toSource());
     }
 
     private static CableEntry cable(FieldReader in) {
@@ -187,6 +165,7 @@ final class CableCodec {
                                 Duration.ofMillis(in.i64("age")),
                                 in.i64("bytesToTarget"),
                                 in.i64("bytesToSource"),
+                                // COMPAT(0.9.0): it may leave out the next fields.
                                 in.hasMore() && in.bool("resumable"),
                                 in.hasMore()
                                         ? NotResumableReason.of(in.u8("obstacle"))

@@ -43,9 +43,7 @@ public final class CableJson {
             json.writeStartObject();
             json.writeStringField("result", "done");
             MeshJson.array(json, "remarks", result.warnings(), CableJson::warning);
-            if (result.report().isPresent()) {
-                report(json, result.report().get());
-            }
+            report(json, result.report());
             json.writeEndObject();
         }
     }
@@ -78,9 +76,7 @@ public final class CableJson {
         }
         json.writeStringField("writer", cut.writer());
         json.writeStringField("when", cut.when().toString());
-        if (cut.rule().isPresent()) {
-            json.writeStringField("rule", cut.rule().get().toString());
-        }
+        json.writeStringField("rule", cut.rule().toString());
         json.writeEndObject();
     }
 
@@ -108,7 +104,6 @@ public final class CableJson {
                     case NO_CABLE -> "noCable";
                     case UNATTRIBUTED -> "unattributed";
                     case SILENT -> "silent";
-                    case OLD_RELAY -> "oldRelay";
                 });
         json.writeStringField("one", warning.one());
         json.writeStringField("other", warning.other());

@@ -29,9 +29,7 @@ public enum NotResumableReason {
     /// The target has reached its limit of streams.
     TARGET_FULL,
     /// The target's stream port was closed or silent.
-    PORT_NOT_REACHED,
-    /// The target's relay is too old to support streams.
-    OLD_RELAY;
+    PORT_NOT_REACHED;
 
     private static final List<NotResumableReason> BY_CODE = List.of(values());
 

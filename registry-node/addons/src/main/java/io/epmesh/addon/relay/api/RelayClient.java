@@ -10,7 +10,6 @@ import io.epmesh.api.session.Call;
 import io.epmesh.api.session.MeshClient;
 import io.epmesh.api.session.MeshClientException;
 import io.epmesh.api.session.Nothing;
-import io.epmesh.api.session.Welcome;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.NodePattern;
 import java.time.Duration;
@@ -20,9 +19,6 @@ import java.util.Optional;
 
 /// Sends the relay's requests in a session.
 public record RelayClient(MeshClient session) {
-    private static final RuleResult TOO_OLD =
-            RuleResult.refused("the peer is too old for this command. Upgrade it");
-
     /// {@return where a node with `epmesh_epmd` would connect, over IPv4} That may be a relay's
     /// port.
     public Optional<Endpoint> route(String node) throws MeshClientException {
@@ -46,7 +42,7 @@ public record RelayClient(MeshClient session) {
             case Partition(var groups) -> {
                 List<List<String>> texts = groups.stream().map(RelayClient::texts).toList();
                 var request = new RuleCalls.Partition(texts, rule.oneWay(), treatment, lasts);
-                yield hasRuleIds() ? change(RuleCalls.PARTITION, request) : TOO_OLD;
+                yield change(RuleCalls.PARTITION, request);
             }
             case Sides sides when effect instanceof Effect.Slow -> {
                 RuleCalls.Groups groups = groups(sides);
@@ -56,12 +52,9 @@ public record RelayClient(MeshClient session) {
                 if (effect.bandwidth().isPresent()) {
                     var limit =
                             new RuleCalls.Limit(request, effect.bandwidth().get().bytesPerSecond());
-                    yield session.welcome().has(Welcome.BANDWIDTH)
-                            ? change(RuleCalls.LIMIT, limit)
-                            : TOO_OLD;
+                    yield change(RuleCalls.LIMIT, limit);
                 }
-                boolean isOneGroup = groups.left().equals(groups.right());
-                yield hasRuleIds() || !isOneGroup ? change(RuleCalls.SLOW, request) : TOO_OLD;
+                yield change(RuleCalls.SLOW, request);
             }
             case Sides sides ->
                     change(
@@ -79,11 +72,7 @@ public record RelayClient(MeshClient session) {
 
     /// Ends one rule.
     public RuleResult end(RuleId rule) {
-        return hasRuleIds() ? change(RuleCalls.FIX_RULE, rule.toString()) : TOO_OLD;
-    }
-
-    private boolean hasRuleIds() {
-        return (session.welcome().features() & Welcome.RULE_IDS) != 0;
+        return change(RuleCalls.FIX_RULE, rule.toString());
     }
 
     private <Q> RuleResult change(Call<Q, RuleCalls.Changed> call, Q request) {
@@ -99,7 +88,7 @@ public record RelayClient(MeshClient session) {
         return new RuleResult(
                 outcome,
                 parts.stream().flatMap(it -> it.warnings().stream()).toList(),
-                parts.stream().findFirst().flatMap(RuleCalls.Changed::report));
+                parts.isEmpty() ? RuleResult.Report.NONE : parts.getFirst().report());
     }
 
     private static RuleCalls.Groups groups(Sides sides) {

@@ -28,8 +28,7 @@ public final class RuleCalls {
     /// Ends the rule with the given id.
     public static final Call<String, Changed> FIX_RULE = define(55, Codec.text("rule"));
 
-    /// Like [#SLOW], with a bandwidth limit. It is a separate call, because an older peer must not
-    /// ignore the limit.
+    /// Like [#SLOW], with a bandwidth limit.
     public static final Call<Limit, Changed> LIMIT = define(56, Limit.CODEC);
 
     /// What happens to a cut cable.
@@ -134,11 +133,9 @@ public final class RuleCalls {
 
     /// One part of the answer to an accepted rule or fix.
     ///
-    /// @param report the same in each part; empty from older peers
+    /// @param report the same in each part
     public record Changed(
-            boolean more,
-            List<RuleResult.RuleWarning> warnings,
-            Optional<RuleResult.Report> report) {}
+            boolean more, List<RuleResult.RuleWarning> warnings, RuleResult.Report report) {}
 
     private RuleCalls() {}
 

@@ -19,11 +19,6 @@ public record Treatment(Effect toTarget, Effect toSource) {
         return toTarget instanceof Effect.Stall || toSource instanceof Effect.Stall;
     }
 
-    /// {@return whether either direction has a bandwidth limit}
-    public boolean hasLimit() {
-        return toTarget.bandwidth().isPresent() || toSource.bandwidth().isPresent();
-    }
-
     /// A reset in one direction ends the whole cable, so it applies to both.
     public Treatment {
         if (toTarget instanceof Effect.Reset || toSource instanceof Effect.Reset) {

@@ -70,10 +70,12 @@ final class CableListeners {
             known.askedAt = now();
             return known.opened;
         }
-        if (listeners.size() >= limits.listeners()) {
+        // A container can connect without a listener, so it leaves half of them to other callers.
+        int limit = spec.onlyClient().isPresent() ? limits.listeners() / 2 : limits.listeners();
+        if (listeners.size() >= limit) {
             return CompletableFuture.completedFuture(
                     new OpenResult.Refused(
-                            "the limit of %d listeners is reached".formatted(limits.listeners())));
+                            "the limit of %d listeners is reached".formatted(limit)));
         }
         Listener listener = new Listener();
         listeners.put(spec, listener);
@@ -171,6 +173,7 @@ final class CableListeners {
         @Override
         protected void initChannel(Channel channel) {
             if (!(channel.remoteAddress() instanceof InetSocketAddress client
+                    && spec.admits(client.getAddress())
                     && keeper.admits(client.getAddress()))) {
                 Cable.abort(channel);
                 return;

@@ -31,6 +31,10 @@ final class Connector {
         /// The target is connected, and the cable is about to be joined.
         void joining(Cable cable);
 
+        /// The other relay is on a slow link, and has not answered yet. Called every
+        /// [Deadline#CHECK].
+        default void delayed(Cable cable) {}
+
         /// The target could not be connected.
         void failed(Cable cable, TunnelAnswer why);
     }
@@ -47,9 +51,10 @@ final class Connector {
     /// do so within 2 s. A remote relay that is waiting for this relay has a longer timeout.
     private static final Duration REREGISTER_TIMEOUT = Duration.ofMillis(2_500);
 
-    /// How long another relay may take to connect a new cable. It is nearly the 7 s that an Erlang
-    /// node waits by default, because `global` takes a failed connection for a partition. In the
-    /// last second, a client can still go around a peer that was declared dead meanwhile.
+    /// How long another relay may take to connect a new cable on a fast link. It is nearly the 7 s
+    /// that an Erlang node waits by default, because `global` takes a failed connection for a
+    /// partition. In the last second, a client can still go around a peer that was declared dead
+    /// meanwhile.
     static final Duration JOIN_TIMEOUT = Duration.ofSeconds(6);
 
     private static final Duration REREGISTER_POLL = Duration.ofMillis(50);
@@ -57,7 +62,7 @@ final class Connector {
     private final Bootstrap bootstrap;
     private final TunnelClient tunnels;
     private final Gatekeeper keeper;
-    private final long deadlineNanos;
+    private final Duration resumeTimeout;
     private final Deadlines deadlines;
     private final ResumeQueue resumptions = new ResumeQueue();
 
@@ -69,7 +74,7 @@ final class Connector {
         this.bootstrap = bootstrap;
         this.tunnels = tunnels;
         this.keeper = keeper;
-        this.deadlineNanos = limits.connect().toNanos();
+        this.resumeTimeout = limits.connect();
         this.deadlines = limits.deadlines();
     }
 
@@ -212,15 +217,16 @@ final class Connector {
     private void viaTunnel(
             Cable cable, InetSocketAddress tunnel, ConnectMode mode, Listener listener) {
         TunnelRequest.Join request = new TunnelRequest.Join(cable.source(), cable.target(), mode);
-        Supplier<ChannelHandler> answer = () -> new Answered(cable, tunnel, mode, listener);
+        Supplier<ChannelHandler> answer = () -> new Answered(cable, mode, listener);
         Runnable refuse = () -> fail(cable, TunnelAnswer.NOT_REACHED, listener);
+        Runnable delayed = () -> listener.delayed(cable);
         if (mode == ConnectMode.RESUME_STREAM) {
-            Supplier<CompletionStage<Boolean>> call =
-                    () -> tunnels.call(tunnel, request, deadlineNanos, answer, refuse);
+            Supplier<TunnelClient.Progress> call =
+                    () -> tunnels.call(tunnel, request, resumeTimeout, answer, delayed, refuse);
             resumptions.add(tunnel, request, new ResumeQueue.Attempt(call, refuse));
         } else {
-            long joinNanos = deadlines.of(JOIN_TIMEOUT).toNanos();
-            var _ = tunnels.call(tunnel, request, joinNanos, answer, refuse);
+            Duration timeout = deadlines.of(JOIN_TIMEOUT);
+            var _ = tunnels.call(tunnel, request, timeout, answer, delayed, refuse);
         }
     }
 
@@ -251,27 +257,19 @@ final class Connector {
     }
 
     /// Reads the other relay's answer.
-    private final class Answered extends ChannelInboundHandlerAdapter {
+    private static final class Answered extends ChannelInboundHandlerAdapter {
         private final Cable cable;
-        private final InetSocketAddress tunnel;
         private final ConnectMode mode;
         private final Listener listener;
-        private boolean isRefused;
 
-        Answered(Cable cable, InetSocketAddress tunnel, ConnectMode mode, Listener listener) {
+        Answered(Cable cable, ConnectMode mode, Listener listener) {
             this.cable = cable;
-            this.tunnel = tunnel;
             this.mode = mode;
             this.listener = listener;
         }
 
         private void refused(byte code) {
-            boolean isOlder = code == TunnelAnswer.MALFORMED.code();
-            if (isOlder && mode == ConnectMode.OPEN_STREAM) {
-                cable.recordNotResumable(NotResumableReason.OLD_RELAY);
-                viaTunnel(cable, tunnel, ConnectMode.PLAIN, listener);
-            } else if (mode == ConnectMode.RESUME_STREAM
-                    && (isOlder || code == TunnelAnswer.ENDED.code())) {
+            if (mode == ConnectMode.RESUME_STREAM && code == TunnelAnswer.ENDED.code()) {
                 fail(cable, TunnelAnswer.ENDED, listener);
             } else {
                 fail(cable, TunnelAnswer.NOT_REACHED, listener);
@@ -281,15 +279,10 @@ final class Connector {
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
             ByteBuf bytes = (ByteBuf) message;
-            if (isRefused) { // an older relay may repeat its answer
-                bytes.release();
-                return;
-            }
             byte code = bytes.readByte();
             if (code == TunnelAnswer.STREAM.code() && mode != ConnectMode.PLAIN) {
                 cable.carryStream();
             } else if (code != TunnelAnswer.JOINED.code()) {
-                isRefused = true;
                 bytes.release();
                 var _ = context.close();
                 refused(code);

@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -32,9 +33,14 @@ public record Handover(
         NotResumableReason notResumableReason,
         Supplier<Optional<StreamPort>> sourcePort,
         Function<Outcome, byte[]> reply) {
+    /// How long a client should wait for the next reply after [Outcome#DELAYED].
+    public static final Duration DELAY = Deadline.CHECK.multipliedBy(3);
+
     /// The result that the reply reports. A connection that is reset by a policy or a limit gets no
     /// reply.
     public enum Outcome {
+        /// No result yet, because the target's relay is on a slow link. Another reply follows.
+        DELAYED,
         JOINED,
         /// Joined, and the cable carries a stream.
         STREAM,
@@ -84,6 +90,13 @@ public record Handover(
             var _ = channel.writeAndFlush(bytes(outcome), channel.voidPromise());
             if (cable.isStream()) {
                 channel.pipeline().addFirst(connector.endOf(sourcePort));
+            }
+        }
+
+        @Override
+        public void delayed(Cable cable) {
+            if (!cable.isOver()) {
+                var _ = channel.writeAndFlush(bytes(Outcome.DELAYED), channel.voidPromise());
             }
         }
 

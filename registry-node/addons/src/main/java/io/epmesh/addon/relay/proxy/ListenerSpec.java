@@ -15,6 +15,7 @@ import java.util.Optional;
 /// @param source name of the node that will connect; if empty, it is read from the handshake
 /// @param fallback the name to use if the connecting node cannot be identified
 /// @param ports the listener binds the first free port in this range
+/// @param onlyClient the only address from which connections are accepted, if there is one
 /// @param notResumableReason why the node uses this listener instead of a resumable connection
 public record ListenerSpec(
         InetAddress listenOn,
@@ -23,11 +24,16 @@ public record ListenerSpec(
         Optional<String> source,
         String fallback,
         PortRange ports,
+        Optional<InetAddress> onlyClient,
         NotResumableReason notResumableReason) {
     public ListenerSpec {
         TunnelCodec.checkName("target", target);
         source.ifPresent(name -> TunnelCodec.checkName("source", name));
         TunnelCodec.checkName("fallback", fallback);
+    }
+
+    boolean admits(InetAddress client) {
+        return onlyClient.map(client::equals).orElse(true);
     }
 
     static Policy.Span span(Target destination) {

@@ -19,7 +19,7 @@ import java.util.Optional;
 /// ```
 /// status:8=0 length:32 total:32 cable*             length of all that follows, at most 4 MiB
 /// cable    size:16 id:64 source target state:8 treatment age:64 toTarget:64 toSource:64
-///          resumable:8 obstacle:8 limits, each left out if only zeros remain
+///          resumable:8 obstacle:8 limits
 /// limits     toTarget:32 toSource:32, in bytes per second; 0 for none
 /// treatment  0:8 effect effect (to the target, to the source)   or   1:8 (reset)
 /// effect     0:8 (open)   or   1:8 latency:64 jitter:64   or   2:8 (stalled)
@@ -70,17 +70,11 @@ final class ListingCodec {
         }
         out.writeLong(cable.age().toNanos())
                 .writeLong(cable.bytesToTarget())
-                .writeLong(cable.bytesToSource());
-        if (cable.treatment().hasLimit()) {
-            out.writeBoolean(cable.resumable())
-                    .writeByte(cable.notResumableReason().code())
-                    .writeInt((int) Bandwidth.encode(cable.treatment().toTarget().bandwidth()))
-                    .writeInt((int) Bandwidth.encode(cable.treatment().toSource().bandwidth()));
-        } else if (cable.resumable()) {
-            out.writeBoolean(true);
-        } else if (cable.notResumableReason() != NotResumableReason.UNKNOWN) {
-            out.writeBoolean(false).writeByte(cable.notResumableReason().code());
-        }
+                .writeLong(cable.bytesToSource())
+                .writeBoolean(cable.resumable())
+                .writeByte(cable.notResumableReason().code())
+                .writeInt((int) Bandwidth.encode(cable.treatment().toTarget().bandwidth()))
+                .writeInt((int) Bandwidth.encode(cable.treatment().toSource().bandwidth()));
         out.setShort(start, out.writerIndex() - start - 2);
     }
 
@@ -136,6 +130,7 @@ final class ListingCodec {
                         Duration.ofNanos(in.readLong()),
                         in.readLong(),
                         in.readLong(),
+                        // COMPAT(0.9.0): it may leave out the next fields, and the limits.
                         in.isReadable() && in.readBoolean(),
                         in.isReadable()
                                 ? NotResumableReason.of(in.readUnsignedByte())

@@ -137,7 +137,7 @@ public final class Relay implements AutoCloseable {
         ServerBootstrap accepting = loop.accepting();
         Bootstrap connecting = loop.connecting(limits.connect());
         TunnelClient tunnels =
-                new TunnelClient(connecting, tls, versions, loop.tlsExecutor(), limits.deadlines());
+                new TunnelClient(connecting, tls, versions, loop.tlsExecutor(), limits);
         Cables cables = new Cables(limits.cables(), held, keeper);
         Connector connector = new Connector(connecting, tunnels, keeper, limits);
         CableListeners listeners =
@@ -264,7 +264,7 @@ public final class Relay implements AutoCloseable {
     /// Asks another relay for its cables.
     ///
     /// @param tunnel resolved address of its tunnel port
-    /// @return its answer, within about 1 s; empty if there is none
+    /// @return its answer, within about 1 s on a fast link; empty if there is none
     public CompletionStage<Optional<CableListing>> cablesOf(InetSocketAddress tunnel) {
         CompletableFuture<Optional<CableListing>> answer = new CompletableFuture<>();
         loop.run(() -> tunnels.query(tunnel, answer), () -> answer.complete(Optional.empty()));

@@ -1,7 +1,10 @@
 package io.epmesh.addon.relay.proxy;
 
+import io.epmesh.base.network.RoundTrip;
 import io.epmesh.base.threads.Deadlines;
+import java.net.InetAddress;
 import java.time.Duration;
+import java.util.function.Function;
 
 /// The resource limits and timeouts of a relay. `docs/internals/relay.md` says what happens when
 /// they are reached.
@@ -14,6 +17,7 @@ import java.time.Duration;
 /// @param firstMessage how long a connecting node may take to send its name
 /// @param connect how long connecting to the target may take
 /// @param deadlines lets tests override the timeouts for calls to other relays and to nodes
+/// @param roundTrips finds the round trip to the relay at an address; must not block
 public record RelayLimits(
         int cables,
         long heldBytes,
@@ -21,11 +25,45 @@ public record RelayLimits(
         Duration listenerIdle,
         Duration firstMessage,
         Duration connect,
-        Deadlines deadlines) {
+        Deadlines deadlines,
+        Function<InetAddress, RoundTrip> roundTrips) {
     /// The production limits, whose values are in `of`. Buffers get a quarter of the maximum heap
     /// size, which is also the JVM's default limit for direct memory. The connect timeout is below
     /// the 7 s after which an Erlang node gives up.
     public static final RelayLimits DEFAULTS = of(Deadlines.DEFAULT);
+
+    /// Creates limits for a relay whose links are all fast.
+    public RelayLimits(
+            int cables,
+            long heldBytes,
+            int listeners,
+            Duration listenerIdle,
+            Duration firstMessage,
+            Duration connect,
+            Deadlines deadlines) {
+        this(
+                cables,
+                heldBytes,
+                listeners,
+                listenerIdle,
+                firstMessage,
+                connect,
+                deadlines,
+                _ -> RoundTrip.FAST);
+    }
+
+    /// {@return a copy whose timeouts for calls to other relays follow these round trips}
+    public RelayLimits following(Function<InetAddress, RoundTrip> measured) {
+        return new RelayLimits(
+                cables,
+                heldBytes,
+                listeners,
+                listenerIdle,
+                firstMessage,
+                connect,
+                deadlines,
+                measured);
+    }
 
     /// {@return the [#DEFAULTS], with any timeout overrides from `deadlines` applied}
     public static RelayLimits of(Deadlines deadlines) {

@@ -1,12 +1,13 @@
 package io.epmesh.addon.relay.proxy;
 
+import io.epmesh.base.network.RoundTrip;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedMap;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /// Limits the concurrent connection attempts to each remote relay for resuming streams (resumable
@@ -14,19 +15,42 @@ import java.util.function.Supplier;
 ///
 /// When a peer stops, all its streams break at once, and each keeps retrying. If every retry
 /// started a TLS handshake, all the handshakes would time out.
+///
+/// The limit is meant for the handshakes that the two relays are computing. On a slow link, most
+/// attempts only wait for the network, so the limit grows by the number of handshakes that the
+/// relays can compute during that wait. The link is measured by the quickest TCP handshake. The
+/// other host's kernel answers that, so an overloaded relay does not look like a slow link.
 final class ResumeQueue {
+    /// The limit on a fast link.
     static final int MAX_CONNECTING = 4;
+
+    /// The limit on any link. At most half of these attempts wait at the other relay, which has
+    /// room for [TunnelPort#MAX_PENDING_CONNECTIONS] from all hosts.
+    static final int MAX_ON_SLOW_LINK = 128;
+
+    /// A generous estimate of the time that a relay computes for one TLS handshake.
+    private static final long HANDSHAKE_NANOS = 50_000_000L;
+
+    /// An attempt counts during one round trip for TCP, and one for TLS.
+    private static final int ROUND_TRIPS = 2;
 
     /// An attempt to resume one stream.
     ///
-    /// @param call starts connecting; its result completes on the event loop, and says whether the
-    ///   request was sent
+    /// @param call starts connecting
     /// @param refuse tells the client to try again
-    record Attempt(Supplier<CompletionStage<Boolean>> call, Runnable refuse) {}
+    record Attempt(Supplier<TunnelClient.Progress> call, Runnable refuse) {}
 
     private static final class Tunnel {
         final SequencedMap<TunnelRequest.Join, Attempt> waiting = new LinkedHashMap<>();
         int connecting;
+
+        /// The quickest TCP handshake so far.
+        Optional<RoundTrip> roundTrip = Optional.empty();
+
+        long limit() {
+            long waitNanos = roundTrip.orElse(RoundTrip.FAST).extraNanos(ROUND_TRIPS);
+            return Math.min(MAX_CONNECTING + waitNanos / HANDSHAKE_NANOS, MAX_ON_SLOW_LINK);
+        }
     }
 
     /// The queue for each remote relay. An entry exists only while an attempt is connecting.
@@ -44,12 +68,21 @@ final class ResumeQueue {
     }
 
     private void advance(InetSocketAddress address, Tunnel tunnel) {
-        if (tunnel.connecting < MAX_CONNECTING && !tunnel.waiting.isEmpty()) {
+        while (tunnel.connecting < tunnel.limit() && !tunnel.waiting.isEmpty()) {
             tunnel.connecting++;
-            Attempt next = tunnel.waiting.pollFirstEntry().getValue();
-            next.call().get().thenAccept(isSent -> ended(address, tunnel, isSent));
-        } else if (tunnel.connecting == 0) {
-            tunnels.remove(address);
+            TunnelClient.Progress call = tunnel.waiting.pollFirstEntry().getValue().call().get();
+            call.connected().thenAccept(roundTrip -> measured(address, tunnel, roundTrip));
+            call.isSent().thenAccept(isSent -> ended(address, tunnel, isSent));
+        }
+        if (tunnel.connecting == 0) {
+            tunnels.remove(address, tunnel);
+        }
+    }
+
+    private void measured(InetSocketAddress address, Tunnel tunnel, RoundTrip roundTrip) {
+        if (tunnel.roundTrip.filter(it -> it.compareTo(roundTrip) <= 0).isEmpty()) {
+            tunnel.roundTrip = Optional.of(roundTrip);
+            advance(address, tunnel);
         }
     }
 

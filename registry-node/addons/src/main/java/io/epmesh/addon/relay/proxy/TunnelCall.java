@@ -57,11 +57,7 @@ final class TunnelCall extends ByteToMessageDecoder {
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
         int code = in.getByte(in.readerIndex());
-        if (code == TunnelAnswer.MALFORMED.code() && version > 1) {
-            // Relays of release 0.1 support only protocol version 1, and answer MALFORMED instead
-            // of VERSION to any other.
-            end(context, in, new TunnelVersions(1, 1));
-        } else if (code != TunnelAnswer.VERSION.code()) {
+        if (code != TunnelAnswer.VERSION.code()) {
             over = true;
             context.pipeline().addLast(caller.answered());
             context.pipeline().remove(this);

@@ -2,13 +2,16 @@ package io.epmesh.addon.relay.proxy;
 
 import io.epmesh.addon.relay.api.CableListing;
 import io.epmesh.base.network.Addresses;
+import io.epmesh.base.network.RoundTrip;
 import io.epmesh.base.threads.Deadlines;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
+import io.netty.util.concurrent.Ticker;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashSet;
@@ -18,6 +21,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /// Sends requests to the tunnel ports of other relays. It tries its highest version first. If the
@@ -27,9 +32,13 @@ final class TunnelClient {
     private static final Logger LOG = System.getLogger(TunnelClient.class.getName());
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
 
+    /// A call takes one round trip for TCP, one for TLS, and one for the request.
+    private static final int ROUND_TRIPS = 3;
+
     /// The timeout for asking a remote relay which node opened a connection. It is generous because
     /// the remote peer must scan its host's processes, and after a timeout the node stays
-    /// unidentified. It must stay below the seven seconds that Erlang allows for connection setup.
+    /// unidentified. It must stay below the seven seconds that Erlang allows for connection setup,
+    /// so on a slow link it grows by only one round trip.
     private static final Duration SOURCE_TIMEOUT = Duration.ofSeconds(3);
 
     /// Limits the size of `warned`, the set of relays whose version mismatch has been logged.
@@ -40,7 +49,14 @@ final class TunnelClient {
     private final TunnelVersions versions;
     private final Executor tlsExecutor;
     private final Deadlines deadlines;
+    private final Function<InetAddress, RoundTrip> roundTrips;
     private final Set<InetSocketAddress> warned = new HashSet<>();
+
+    /// The steps of a call before its answer. They complete on the event loop.
+    ///
+    /// @param connected how long the TCP handshake took; never completes if that fails
+    /// @param isSent whether the request was sent
+    record Progress(CompletionStage<RoundTrip> connected, CompletionStage<Boolean> isSent) {}
 
     /// Creates a client.
     ///
@@ -52,47 +68,53 @@ final class TunnelClient {
             Supplier<Optional<TunnelSettings.Tls>> tls,
             TunnelVersions versions,
             Executor tlsExecutor,
-            Deadlines deadlines) {
+            RelayLimits limits) {
         this.bootstrap = bootstrap;
         this.tls = tls;
         this.versions = versions;
         this.tlsExecutor = tlsExecutor;
-        this.deadlines = deadlines;
+        this.deadlines = limits.deadlines();
+        this.roundTrips = limits.roundTrips();
     }
 
     /// Sends a request.
     ///
-    /// @param deadlineNanos after which the connection is closed, unless the [Deadline] was removed
-    ///   from the pipeline
+    /// @param timeout on a fast link; after it the connection is closed, unless the [Deadline] was
+    ///   removed from the pipeline
     /// @param answer creates the reader of the answer, from its first byte on
+    /// @param delayed called every [Deadline#CHECK] while the call waits on a slow link
     /// @param failed called if there is no answer
-    /// @return whether the request was sent, which is known before the answer
-    CompletionStage<Boolean> call(
+    Progress call(
             InetSocketAddress tunnel,
             TunnelRequest request,
-            long deadlineNanos,
+            Duration timeout,
             Supplier<ChannelHandler> answer,
+            Runnable delayed,
             Runnable failed) {
-        Call call = new Call(tunnel, request, deadlineNanos, answer, failed);
+        int trips = request instanceof TunnelRequest.FindSource ? 1 : ROUND_TRIPS;
+        LongSupplier extraNanos = () -> roundTrips.apply(tunnel.getAddress()).extraNanos(trips);
+        Supplier<Deadline> deadline = () -> new Deadline(timeout.toNanos(), extraNanos, delayed);
+        Call call = new Call(tunnel, request, deadline, answer, failed);
         call.connect(versions.highest());
-        return call.isSent;
+        return new Progress(call.connected, call.isSent);
     }
 
     /// Asks another relay for its cables.
     ///
-    /// @param answer gets the answer within about 1 s, or empty
+    /// @param answer gets the answer within about 1 s on a fast link, or empty
     void query(InetSocketAddress tunnel, CompletableFuture<Optional<CableListing>> answer) {
         call(
                 tunnel,
                 new TunnelRequest.ListCables(),
-                deadlines.of(QUERY_TIMEOUT).toNanos(),
+                deadlines.of(QUERY_TIMEOUT),
                 () -> new AnswerReader<>(ListingCodec::decode, answer),
+                () -> {},
                 () -> answer.complete(Optional.empty()));
     }
 
     /// Asks the relay of another host which of its nodes opened a connection to this one.
     ///
-    /// @param answer gets the answer within [#SOURCE_TIMEOUT], or empty
+    /// @param answer gets the answer within [#SOURCE_TIMEOUT] on a fast link, or empty
     void findSource(
             InetSocketAddress tunnel,
             TunnelRequest.FindSource request,
@@ -100,8 +122,9 @@ final class TunnelClient {
         call(
                 tunnel,
                 request,
-                deadlines.of("source", SOURCE_TIMEOUT).toNanos(),
+                deadlines.of("source", SOURCE_TIMEOUT),
                 () -> new AnswerReader<>(TunnelCodec::decodeSource, answer),
+                () -> {},
                 () -> answer.complete(Optional.empty()));
     }
 
@@ -109,9 +132,10 @@ final class TunnelClient {
     private final class Call implements TunnelCall.Caller {
         private final InetSocketAddress tunnel;
         private final TunnelRequest request;
-        private final long deadlineNanos;
+        private final Supplier<Deadline> deadline;
         private final Supplier<ChannelHandler> answer;
         private final Runnable failed;
+        private final CompletableFuture<RoundTrip> connected = new CompletableFuture<>();
         private final CompletableFuture<Boolean> isSent = new CompletableFuture<>();
         private int version;
         private boolean over;
@@ -119,18 +143,20 @@ final class TunnelClient {
         Call(
                 InetSocketAddress tunnel,
                 TunnelRequest request,
-                long deadlineNanos,
+                Supplier<Deadline> deadline,
                 Supplier<ChannelHandler> answer,
                 Runnable failed) {
             this.tunnel = tunnel;
             this.request = request;
-            this.deadlineNanos = deadlineNanos;
+            this.deadline = deadline;
             this.answer = answer;
             this.failed = failed;
         }
 
         void connect(int inVersion) {
             version = inVersion;
+            Ticker clock = bootstrap.config().group().next().ticker();
+            long startedAt = clock.nanoTime();
             bootstrap
                     .clone()
                     .handler(
@@ -142,7 +168,9 @@ final class TunnelClient {
                             })
                     .connect(tunnel)
                     .addListener(future -> {
-                        if (!future.isSuccess()) {
+                        if (future.isSuccess()) {
+                            connected.complete(new RoundTrip(clock.nanoTime() - startedAt));
+                        } else {
                             unanswered();
                         }
                     });
@@ -154,8 +182,7 @@ final class TunnelClient {
                             channel.pipeline()
                                     .addLast(
                                             now.client().newHandler(channel.alloc(), tlsExecutor)));
-            channel.pipeline()
-                    .addLast(new Deadline(deadlineNanos), new TunnelCall(request, version, this));
+            channel.pipeline().addLast(deadline.get(), new TunnelCall(request, version, this));
         }
 
         @Override

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /// ```
 ///
 /// That layout is fixed, so a record with effects has their bandwidth limits at its end: see
-/// [#writeLimits]. An older version ignores them, and sees only the delay.
+/// [#writeLimits].
 public sealed interface Effect extends FieldWriter.Fields {
     /// {@return the effect that lets data pass}
     static Effect open() {

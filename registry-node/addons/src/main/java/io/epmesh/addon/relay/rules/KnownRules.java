@@ -153,13 +153,13 @@ public final class KnownRules {
                                         remaining,
                                         value.writer(),
                                         Instant.ofEpochMilli(candidate.wallMillis()),
-                                        Optional.of(rule.id())));
+                                        rule.id()));
             }
         }
     }
 
-    /// Derives a rule id for a value from an old peer, which stores none. All values of one command
-    /// get the same id, because they share the timestamp and the writer's random id.
+    /// Derives a rule id for a stored value of an earlier release, which has none. All values of
+    /// one command get the same id, because they share the timestamp and the writer's random id.
     private static PairValue.Origin derivedOrigin(Candidate candidate) {
         RuleId id = new RuleId(candidate.dot().writer().low() ^ candidate.wallMillis());
         return new PairValue.Origin(id, Optional.empty(), Links.Form.SIDES);
@@ -217,7 +217,7 @@ public final class KnownRules {
         }
         return Stream.concat(
                         lastFixes.stream()
-                                .filter(it -> ended.rule().filter(it.rules()::contains).isPresent())
+                                .filter(it -> it.rules().contains(ended.rule()))
                                 .map(LastFix::writer),
                         candidates(byKey, ended.pair().key())
                                 .flatMap(it -> PairValue.decode(it.value()).stream())

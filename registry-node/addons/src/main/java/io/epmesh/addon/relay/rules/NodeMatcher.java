@@ -67,11 +67,6 @@ public final class NodeMatcher {
         return listed;
     }
 
-    /// {@return whether the node is listed with an assumed host part}
-    public boolean isAssumed() {
-        return isAssumed;
-    }
-
     /// {@return whether a name may mean any of several nodes whose host parts are assumed}
     public static boolean isAmbiguous(NameTable names, FullName node) {
         return names.lookup(node).isEmpty() && guesses(names, node).size() > 1;

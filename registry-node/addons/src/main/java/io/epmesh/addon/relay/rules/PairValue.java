@@ -25,7 +25,8 @@ import java.util.Optional;
 /// @param highToLow the effect on data sent by nodes that match the pair's `high` pattern
 /// @param lasts the rule's duration, above 0; empty if the rule applies until it is removed
 /// @param writer host of the peer that accepted the rule
-/// @param origin the rule that this value belongs to; empty for fixes, and from older peers
+/// @param origin the rule that this value belongs to; empty for fixes, and for rules that an early
+///   release has stored
 public record PairValue(
         Effect lowToHigh,
         Effect highToLow,
@@ -43,11 +44,8 @@ public record PairValue(
     /// @param holder for a rule that is bound to a client session, the peer that removes the rule
     ///   when the session closes
     public record Origin(RuleId id, Optional<PeerId> holder, Links.Form form) {
-        private void writeTo(FieldWriter out, boolean isLast) {
-            out.i64(id.value()).optional(holder, FieldWriter::put);
-            if (form != Links.Form.SIDES || !isLast) {
-                out.choice(form, FORMS);
-            }
+        private void writeTo(FieldWriter out) {
+            out.i64(id.value()).optional(holder, FieldWriter::put).choice(form, FORMS);
         }
 
         private static Origin read(FieldReader in) {
@@ -92,9 +90,8 @@ public record PairValue(
                         .put(highToLow)
                         .i64(lasts.map(Duration::toMillis).orElse(0L))
                         .string(writer);
-        boolean hasLimit = lowToHigh.or(highToLow).bandwidth().isPresent();
-        origin.ifPresent(it -> it.writeTo(out.bool(true), !hasLimit));
-        if (hasLimit) {
+        if (origin.isPresent()) {
+            origin.get().writeTo(out.bool(true));
             Effect.writeLimits(out, lowToHigh, highToLow);
         }
         return out.toBytes();

@@ -12,7 +12,7 @@ import java.util.Optional;
 /// @param remaining the time until the rule expires on this peer; empty if it never expires
 /// @param writer host of the peer that accepted the rule
 /// @param when when the rule was created, by that peer's clock
-/// @param rule the rule's id; empty in a listing from an older peer
+/// @param rule the rule's id
 public record RuleEntry(
         NodePair pair,
         Effect lowToHigh,
@@ -20,4 +20,4 @@ public record RuleEntry(
         Optional<Duration> remaining,
         String writer,
         Instant when,
-        Optional<RuleId> rule) {}
+        RuleId rule) {}

@@ -171,7 +171,7 @@ public record RulePlanner(KnownRules known, RuleTable table, NameTable names, St
     }
 
     private static List<RuleId> ids(Map<Dot, RuleEntry> parts) {
-        return parts.values().stream().flatMap(it -> it.rule().stream()).distinct().toList();
+        return parts.values().stream().map(RuleEntry::rule).distinct().toList();
     }
 
     private static Map<Dot, RuleEntry> parts(Rule rule, Predicate<NodePair> wanted) {

@@ -9,12 +9,11 @@ import java.util.Optional;
 ///
 /// @param outcome whether the change was written, was refused, or has an unknown outcome
 /// @param warnings warnings that the rule may not have its full effect; empty unless it was written
-/// @param report which rules changed; empty unless the change was written, and from older peers
-public record RuleResult(
-        WriteOutcome outcome, List<RuleWarning> warnings, Optional<Report> report) {
+/// @param report which rules changed; [Report#NONE] unless the change was written
+public record RuleResult(WriteOutcome outcome, List<RuleWarning> warnings, Report report) {
     public RuleResult {
         warnings = outcome instanceof WriteOutcome.Done ? List.copyOf(warnings) : List.of();
-        report = outcome instanceof WriteOutcome.Done ? report : Optional.empty();
+        report = outcome instanceof WriteOutcome.Done ? report : Report.NONE;
     }
 
     /// Which rules have changed.
@@ -23,6 +22,8 @@ public record RuleResult(
     /// @param removed how many were ended, replaced or reduced
     /// @param remaining the wider rules that still apply between the sides of a fix
     public record Report(Optional<RuleId> rule, int removed, List<Remaining> remaining) {
+        public static final Report NONE = new Report(Optional.empty(), 0, List.of());
+
         public Report {
             remaining = List.copyOf(remaining);
         }
@@ -34,7 +35,7 @@ public record RuleResult(
     public record Remaining(RuleId rule, String text) {}
 
     public static RuleResult refused(String reason) {
-        return new RuleResult(new WriteOutcome.Refused(reason), List.of(), Optional.empty());
+        return new RuleResult(new WriteOutcome.Refused(reason), List.of(), Report.NONE);
     }
 
     /// A warning that a rule may not have its full effect.
@@ -51,9 +52,7 @@ public record RuleResult(
             /// not apply to it.
             UNATTRIBUTED,
             /// A peer did not report its cables.
-            SILENT,
-            /// The relay of a peer is too old to follow the rule exactly.
-            OLD_RELAY
+            SILENT
         }
     }
 }

@@ -8,6 +8,7 @@ import io.epmesh.base.system.ResolvConf;
 import io.epmesh.core.lookup.HostNodes;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MeshState;
+import io.epmesh.names.ResolvedHost;
 import io.epmesh.names.table.NameTable;
 import java.net.InetAddress;
 import java.util.HashMap;
@@ -247,6 +248,43 @@ class HostsSelectionTest {
         assertThat(lines()).filteredOn(it -> it.startsWith("10.0.0.1 ")).hasSize(183);
         String last = "pod-%021d.test".formatted(499);
         assertThat(aliases.hostAt(selected.addresses(last).getFirst())).contains(last);
+    }
+
+    @Test
+    void clientFile_hasAMappedHostsAddressOrNothing_butNeverItsAlias() {
+        mesh.map("c@h3", "10.0.0.3", 9100);
+        mesh.map("a@two", "10.0.0.4", 9100);
+        mesh.map("b@two", "10.0.0.5", 9100);
+        mesh.map("c@tunnel", "127.0.0.1", 9100);
+        mesh.map("c@published", "10.0.0.1", 9100);
+
+        assertThat(select().clientFile().text().lines().skip(1))
+                .containsExactly("10.0.0.2 h2", "10.0.0.3 h3", "10.0.0.2 h2.corp.test");
+    }
+
+    @Test
+    void lookup_hasTheSystemsAddresses_orTheFiles_andNoneWhileTheSystemIsAsked() {
+        hasAnswered = false;
+        assertThat(select().lookup("h2").addresses()).isEmpty();
+        hasAnswered = true;
+        assertThat(select().lookup("h2").addresses())
+                .hasValue(List.of(InetAddress.ofLiteral("10.0.0.2")));
+        resolve("h2", "10.1.0.2");
+        assertThat(select().lookup("H2").addresses())
+                .hasValue(List.of(InetAddress.ofLiteral("10.1.0.2")));
+        system.put("h2", Result.FAILED);
+        assertThat(select().lookup("h2").addresses())
+                .hasValue(List.of(InetAddress.ofLiteral("10.1.0.2")));
+    }
+
+    @Test
+    void lookup_saysWhetherTheResolverAnswers() {
+        hasAnswered = false;
+        assertThat(select().lookup("new").resolver()).isEqualTo(ResolvedHost.Resolver.UNTRIED);
+        hasAnswered = true;
+        assertThat(select().lookup("new").resolver()).isEqualTo(ResolvedHost.Resolver.ANSWERS);
+        system.put("h2", Result.FAILED);
+        assertThat(select().lookup("new").resolver()).isEqualTo(ResolvedHost.Resolver.FAILS);
     }
 
     private void resolve(String name, String address) {

@@ -35,6 +35,11 @@ class PeerMetricsTest {
     }
 
     @Test
+    void writerIds_areShown() throws Exception {
+        assertThat(scrape()).contains("epmesh_writer_ids 7\n");
+    }
+
+    @Test
     void conflicts_includeThoseBetweenMappings() throws Exception {
         assertThat(mesh.mappings.getFirst().conflicts()).isNotEmpty();
         assertThat(scrape()).contains("epmesh_conflicts 1\n");
@@ -97,6 +102,7 @@ class PeerMetricsTest {
                 0,
                 0,
                 0,
+                7,
                 new MembershipStatistics(1, 0, 0),
                 new GossipStatistics.Timings(Duration.ZERO, List.of()));
     }

@@ -4,12 +4,10 @@ import io.epmesh.addon.relay.rules.Bandwidth;
 import io.epmesh.addon.relay.rules.Effect;
 import io.epmesh.addon.relay.rules.NodePair;
 import io.epmesh.addon.relay.rules.RuleEntry;
-import io.epmesh.addon.relay.rules.RuleId;
 import io.epmesh.addon.relay.rules.RuleResult;
 import io.epmesh.addon.relay.rules.RuleResult.RuleWarning;
 import io.epmesh.api.session.Call;
 import io.epmesh.api.session.CallTableTest;
-import io.epmesh.api.session.Frame;
 import io.epmesh.api.session.Part;
 import io.epmesh.api.session.Request;
 import io.epmesh.names.NodePattern;
@@ -28,16 +26,13 @@ class CableCodecTest extends CallTableTest {
     private static final RuleCalls.Changed RULE =
             new RuleCalls.Changed(
                     false,
-                    List.of(new RuleWarning(RuleWarning.Kind.OLD_RELAY, "h3", "")),
-                    Optional.of(
-                            new RuleResult.Report(
-                                    Optional.of(CableSamples.RULE),
-                                    2,
-                                    List.of(
-                                            new RuleResult.Remaining(
-                                                    CableSamples.RULE, "*@h1 | *@h2: stall")))));
-
-    private static final int REPORT_BYTES = 69;
+                    List.of(new RuleWarning(RuleWarning.Kind.SILENT, "h3", "")),
+                    new RuleResult.Report(
+                            Optional.of(CableSamples.RULE),
+                            2,
+                            List.of(
+                                    new RuleResult.Remaining(
+                                            CableSamples.RULE, "*@h1 | *@h2: stall"))));
 
     private static final Map<String, Request> REQUESTS =
             new TreeMap<>(
@@ -68,6 +63,11 @@ class CableCodecTest extends CallTableTest {
                                                     "b@h2",
                                                     CableCalls.Mode.PLAIN,
                                                     Optional.empty()))),
+                            Map.entry(
+                                    "listen",
+                                    Request.of(
+                                            CableCalls.LISTEN,
+                                            new CableCalls.Listen("b@h2", "a@h1"))),
                             Map.entry(
                                     "route",
                                     Request.of(
@@ -102,17 +102,20 @@ class CableCodecTest extends CallTableTest {
     }
 
     @Override
-    protected boolean isOlderAnswer(String name, int missing, Frame cut) {
-        return name.equals("rule") && missing == REPORT_BYTES;
+    protected boolean isOlderAnswer(String name, int missing) {
+        return name.equals("route") && missing <= 2;
     }
 
     @Test
-    void answers_ofAnOlderPeer_haveNoReport() throws IOException {
+    void answersWithoutARule_golden_bothWays() throws IOException {
         check(
                 "cut",
                 RuleCalls.CUT,
-                new RuleCalls.Changed(false, CableSamples.WARNINGS, Optional.empty()));
-        check("fix", RuleCalls.FIX, new RuleCalls.Changed(false, List.of(), Optional.empty()));
+                new RuleCalls.Changed(false, CableSamples.WARNINGS, RuleResult.Report.NONE));
+        check(
+                "fix",
+                RuleCalls.FIX,
+                new RuleCalls.Changed(false, List.of(), RuleResult.Report.NONE));
     }
 
     @Test
@@ -131,8 +134,6 @@ class CableCodecTest extends CallTableTest {
 
     @Test
     void rowWithRule_golden_bothWays() throws IOException {
-        Optional<RuleId> id = Optional.of(CableSamples.RULE);
-
         NodePair pair = NodePair.of(NodePattern.parse("a@h1"), NodePattern.parse("b@h2"));
         RuleEntry entry =
                 new RuleEntry(
@@ -142,7 +143,7 @@ class CableCodecTest extends CallTableTest {
                         Optional.empty(),
                         "h1",
                         Instant.EPOCH,
-                        id);
+                        CableSamples.RULE);
         check("cables-rule", CableCalls.LIST, new Part<>(false, List.of(new CableRow.Cut(entry))));
     }
 
@@ -162,7 +163,7 @@ class CableCodecTest extends CallTableTest {
                         Optional.empty(),
                         "h1",
                         Instant.EPOCH,
-                        Optional.of(CableSamples.RULE));
+                        CableSamples.RULE);
         var cable =
                 new CableView(
                         "b@h2",

@@ -41,7 +41,7 @@ public final class CableSamples {
                                     Optional.of(Duration.ofMillis(599_500)),
                                     "h1",
                                     Instant.ofEpochMilli(1_763_637_188_000L),
-                                    Optional.empty())),
+                                    RULE)),
                     List.of(
                             new CableEntry(
                                     "h1",
@@ -65,14 +65,14 @@ public final class CableSamples {
         RuleResult.Report report =
                 new RuleResult.Report(Optional.empty(), removed, List.of(remaining));
         return CompletableFuture.completedFuture(
-                new RuleResult(new WriteOutcome.Done(), List.of(), Optional.of(report)));
+                new RuleResult(new WriteOutcome.Done(), List.of(), report));
     }
 
     public static RuleResult done(List<RuleResult.RuleWarning> warnings) {
-        return new RuleResult(new WriteOutcome.Done(), warnings, Optional.empty());
+        return new RuleResult(new WriteOutcome.Done(), warnings, RuleResult.Report.NONE);
     }
 
     public static RuleResult unknown(String reason) {
-        return new RuleResult(new WriteOutcome.Unknown(reason), List.of(), Optional.empty());
+        return new RuleResult(new WriteOutcome.Unknown(reason), List.of(), RuleResult.Report.NONE);
     }
 }

@@ -61,6 +61,7 @@ class ChurnTest {
                         Optional.empty(),
                         "unknown@h1",
                         PortRange.ANY,
+                        Optional.empty(),
                         NotResumableReason.UNKNOWN);
         int port = ((OpenResult.Opened) get(relay.open(spec))).port();
         for (int i = 0; i < CABLES; i++) {

@@ -33,10 +33,22 @@ class ListingCodecTest {
                     5,
                     false,
                     NotResumableReason.UNKNOWN);
-    private static final String BYTES =
-            "00 00000036 00000001" // status, length, total
-                    + "0030 0000000000000007 0004 61406831 0004 62406832 01"
+    private static final String FIELDS =
+            "0000000000000007 0004 61406831 0004 62406832 01"
                     + "00 00 00 0000000000000003 0000000000000004 0000000000000005";
+    private static final String BYTES =
+            "00 00000040 00000001" // status, length, total
+                    + "003a"
+                    + FIELDS
+                    + "00 00 00000000 00000000";
+
+    @Test
+    void cableOfThePreviousRelease_lacksItsDefaults_andIsRead() {
+        String hex = ("00 00000036 00000001 0030" + FIELDS).replace(" ", "");
+
+        assertThat(ListingCodec.decode(Unpooled.wrappedBuffer(HexFormat.of().parseHex(hex))))
+                .contains(new CableListing(List.of(PLAIN), 1));
+    }
 
     @Test
     void cable_matchesGoldenBytesAndDecodesOnlyWhenComplete() {

@@ -75,6 +75,7 @@ class OtherProtocolsTest {
                         Optional.of("a@h1"),
                         "?@h1",
                         PortRange.ANY,
+                        Optional.empty(),
                         NotResumableReason.UNKNOWN);
         source = Nodes.connect(((OpenResult.Opened) get(here.open(spec))).port());
         target = accept(service);

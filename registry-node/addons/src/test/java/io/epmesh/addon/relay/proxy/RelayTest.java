@@ -23,6 +23,7 @@ import io.epmesh.base.threads.Deadlines;
 import io.epmesh.core.lookup.Target;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
@@ -315,6 +316,27 @@ class RelayTest {
                 .isEqualTo(new OpenResult.Refused("the limit of 2 listeners is reached"));
     }
 
+    /// A container can connect without a listener, and the host's own nodes cannot.
+    @Test
+    void open_forContainers_leavesHalfOfTheListenersToOthers() throws Exception {
+        open("b@h1");
+
+        assertThat(get(relay.open(forContainer("c@h1")))).isInstanceOf(OpenResult.Refused.class);
+        assertThat(result("c@h1")).isInstanceOf(OpenResult.Opened.class);
+    }
+
+    private ListenerSpec forContainer(String target) {
+        return new ListenerSpec(
+                LOOPBACK,
+                target,
+                new Target.Direct(List.of(new InetSocketAddress(LOOPBACK, 1))),
+                Optional.empty(),
+                "a@c1",
+                PortRange.ANY,
+                Optional.of(LOOPBACK),
+                NotResumableReason.SOURCE_DECLINED);
+    }
+
     @Test
     void open_withinARangeOfPorts_takesOneThatIsFree() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, LOOPBACK)) {
@@ -392,6 +414,7 @@ class RelayTest {
                         Optional.empty(),
                         "unknown@h1",
                         ports,
+                        Optional.empty(),
                         NotResumableReason.UNKNOWN);
         return get(relay.open(spec));
     }

@@ -106,6 +106,7 @@ final class Relays implements AutoCloseable {
                         Optional.of("a@h1"),
                         "?@h1",
                         PortRange.ANY,
+                        Optional.empty(),
                         NotResumableReason.UNKNOWN);
         sockets.add(Nodes.connect(((OpenResult.Opened) get(here.open(spec))).port()));
         return sockets.getLast();

@@ -146,6 +146,7 @@ class SourceAndTargetTest {
                         Optional.empty(),
                         "unknown@h1",
                         PortRange.ANY,
+                        Optional.empty(),
                         NotResumableReason.UNKNOWN);
         OpenResult opened = get(relay.open(spec));
         return ((OpenResult.Opened) opened).port();

@@ -17,6 +17,7 @@ import io.epmesh.addon.relay.api.Treatment;
 import io.epmesh.addon.relay.rules.Bandwidth;
 import io.epmesh.addon.relay.rules.Effect;
 import io.epmesh.base.ManualIoThread;
+import io.epmesh.base.network.RoundTrip;
 import io.epmesh.core.lookup.StreamPort;
 import io.epmesh.core.lookup.Target;
 import io.netty.channel.Channel;
@@ -280,6 +281,26 @@ class StreamTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"OPEN_STREAM", "RESUME_STREAM"})
+    void join_onASlowLink_waitsLongerAndTellsTheClient(ConnectMode mode) throws Exception {
+        destination = new Target.Tunnelled(Nodes.address(distribution));
+        ManualIoThread loop = new ManualIoThread();
+        RoundTrip link = new RoundTrip(Duration.ofSeconds(2).toNanos());
+        RelayLimits limits = RelayLimits.DEFAULTS.following(_ -> link);
+        try (Relay relay =
+                Relays.startWithoutTunnel(loop, Optional.empty(), limits, Nodes.ANY_TLS)) {
+            Socket source = connect(relay, mode);
+            assertThat(read(accept(distribution), 2)).isEqualTo("er");
+
+            loop.advance(Duration.ofSeconds(13));
+            assertThat(read(source, 7)).isEqualTo("DELAYED");
+
+            loop.advance(Duration.ofSeconds(2));
+            assertThat(read(source, 11)).isEqualTo("NOT_REACHED");
+        }
+    }
+
     @Test
     void resume_unresponsiveNodes_doNotBlockOtherAttempts() throws Exception {
         Socket oldest = connect(ConnectMode.RESUME_STREAM);
@@ -292,20 +313,6 @@ class StreamTest {
         send(itsTarget, ACCEPTED);
 
         assertThat(read(oldest, 6)).isEqualTo("STREAM");
-    }
-
-    @Test
-    void olderRelay_isAskedForAPlainCable() throws Exception {
-        destination = new Target.Tunnelled(Nodes.address(distribution));
-        Socket source = connect(ConnectMode.OPEN_STREAM);
-
-        answerAsRelay("er\1\4", "\3");
-        answerAsRelay("er\1\1", "\0");
-
-        assertThat(read(source, 6)).isEqualTo("JOINED");
-        assertThat(get(first.cables()))
-                .map(CableView::notResumableReason)
-                .containsExactly(NotResumableReason.OLD_RELAY);
     }
 
     @Test
@@ -350,12 +357,6 @@ class StreamTest {
                         addresses, Optional.of(new StreamPort(Nodes.address(streams), TICKET)))
                 : new Target.Direct(
                         addresses, Optional.empty(), Optional.of(() -> registeredAfter(looks - 1)));
-    }
-
-    private void answerAsRelay(String request, String answer) throws IOException {
-        Socket tunnel = accept(distribution);
-        assertThat(read(tunnel, request.length())).isEqualTo(request);
-        send(tunnel, answer);
     }
 
     private Relays.Ends stream() throws IOException {

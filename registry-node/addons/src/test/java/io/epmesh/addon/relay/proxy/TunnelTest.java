@@ -252,23 +252,6 @@ class TunnelTest {
     }
 
     @Test
-    void request_oldRelayAnswersMalformed_isRetriedWithVersionOne() throws Exception {
-        try (Relay newer = plain(new TunnelVersions(1, 2));
-                ServerSocket old = Nodes.listening()) {
-            var listing = newer.cablesOf(address(old)).toCompletableFuture();
-            try (Socket first = accept(old)) {
-                assertThat(first.getInputStream().readNBytes(4)).containsExactly(0x65, 0x72, 2, 2);
-                send(first, new byte[] {TunnelAnswer.MALFORMED.code()});
-            }
-            try (Socket second = accept(old)) {
-                assertThat(second.getInputStream().readNBytes(4)).containsExactly(0x65, 0x72, 1, 2);
-                send(second, new byte[] {0, 0, 0, 0, 4, 0, 0, 0, 7});
-                assertThat(get(listing).orElseThrow().total()).isEqualTo(7);
-            }
-        }
-    }
-
-    @Test
     void versions_common_isTheHighestOfBoth() {
         TunnelVersions middle = new TunnelVersions(3, 5);
         assertThat(middle.common(new TunnelVersions(1, 9))).hasValue(5);
@@ -328,6 +311,7 @@ class TunnelTest {
                                                             Optional.empty(),
                                                             "unknown@h1",
                                                             PortRange.ANY,
+                                                            Optional.empty(),
                                                             NotResumableReason.UNKNOWN))))
                             .port();
             Socket source = connect(port);
@@ -448,6 +432,7 @@ class TunnelTest {
                 Optional.empty(),
                 "unknown@h1",
                 PortRange.ANY,
+                Optional.empty(),
                 NotResumableReason.UNKNOWN);
     }
 

@@ -36,8 +36,8 @@ public interface Inspector extends EpmdResolution.Probes {
     /// Whether requests go to the forwarded port of `EPMESH_VIA`.
     boolean isForwarded();
 
-    /// Asks the peer at a port of this host whether it has joined; empty if it is too old to say.
-    Optional<Readiness> readiness(int port);
+    /// Asks the peer at a port of this host whether it has joined.
+    Readiness readiness(int port);
 
     /// Asks a peer's name server for a host; empty if it does not know it.
     List<InetAddress> resolveAt(InetSocketAddress server, String host);

@@ -43,8 +43,10 @@ import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
@@ -71,6 +73,12 @@ public final class SystemInspector implements Inspector, AutoCloseable {
     private final Duration timeout;
     private final Duration sessionTimeout;
     private Optional<PeerAccess> peer = Optional.empty();
+
+    /// The two long lists, by port. Several checks read each, and a full mesh takes seconds to
+    /// list.
+    private final Map<Integer, List<MappingEntry>> mappings = new ConcurrentHashMap<>();
+
+    private final Map<Integer, List<NodeEntry>> meshNodes = new ConcurrentHashMap<>();
 
     /// An inspector that identifies only nodes with clear text.
     public SystemInspector(Deadlines deadlines) {
@@ -163,7 +171,7 @@ public final class SystemInspector implements Inspector, AutoCloseable {
     }
 
     @Override
-    public Optional<Readiness> readiness(int port) {
+    public Readiness readiness(int port) {
         return query(port, client -> client.readiness(Optional.empty()));
     }
 
@@ -225,6 +233,10 @@ public final class SystemInspector implements Inspector, AutoCloseable {
 
     @Override
     public List<MappingEntry> mappings(int port) {
+        return mappings.computeIfAbsent(port, this::listMappings);
+    }
+
+    private List<MappingEntry> listMappings(int port) {
         return query(
                 port,
                 client -> {
@@ -301,6 +313,12 @@ public final class SystemInspector implements Inspector, AutoCloseable {
 
     @Override
     public List<NodeEntry> nodes(int port, Scope scope) {
+        return scope == Scope.MESH
+                ? meshNodes.computeIfAbsent(port, it -> listNodes(it, scope))
+                : listNodes(port, scope);
+    }
+
+    private List<NodeEntry> listNodes(int port, Scope scope) {
         return query(
                 port,
                 client ->

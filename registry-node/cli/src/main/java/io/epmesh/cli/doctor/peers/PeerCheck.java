@@ -2,11 +2,13 @@ package io.epmesh.cli.doctor.peers;
 
 import io.epmesh.api.config.AddressSelector;
 import io.epmesh.api.config.Configuration;
+import io.epmesh.api.config.SoftwareVersion;
 import io.epmesh.api.report.Status;
 import io.epmesh.api.report.Status.Measurement;
 import io.epmesh.api.report.Status.PeerRef;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.network.HostPort;
+import io.epmesh.base.system.ShellLine;
 import io.epmesh.cli.doctor.inspection.Inspector;
 import io.epmesh.cli.doctor.inspection.Inspector.KeyResult;
 import io.epmesh.cli.doctor.inspection.PortOccupant;
@@ -188,6 +190,10 @@ public final class PeerCheck {
         } else {
             others.forEach(stack::member);
         }
+        others.stream()
+                .filter(it -> it.state() == PeerEntry.State.UP)
+                .flatMap(it -> SoftwareVersion.tooOld(it.name(), it.version()).stream())
+                .forEach(it -> wrong("version", it, SoftwareVersion.UPGRADE_ADVICE));
         OtherKeys.reportNonMembers(others, peer.status(), results);
         DuplicateHostNames.check(peer.peers(), results);
         new PeerNetworks(configuration.epmd().port(), inspector, results).check(peer.peers());
@@ -286,8 +292,8 @@ public final class PeerCheck {
                     "%s cannot be reached from here: %s"
                             .formatted(other.gossipAddress(), failure.get()),
                     "start the peer there; if it is running, open its gossip port to this host, or correct"
-                            + " gossip-advertise there; if it is gone for good: 'epmesh forget %s'"
-                                    .formatted(other.id().substring(0, 8)));
+                            + " gossip-advertise there; if it is gone for good: "
+                            + ShellLine.advice("epmesh forget", other.id().substring(0, 8)));
         } else if (other.state() == PeerEntry.State.ORPHANED) {
             results.silent(
                     other,

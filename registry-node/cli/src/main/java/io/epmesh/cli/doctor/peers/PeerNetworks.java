@@ -29,8 +29,8 @@ record PeerNetworks(int epmdPort, Inspector inspector, CheckResults results) {
     private static final int THREADS = 16;
     private static final int SECONDS = 3;
 
-    /// A host name, and the address that the client dials in its place.
-    private record Dialled(String name, String address) {}
+    /// A host name, the address that the mesh lists for it, and those that it may choose instead.
+    private record Dialled(String name, String address, List<String> others) {}
 
     void check(List<PeerEntry> peers) {
         List<PeerEntry> others =
@@ -93,13 +93,20 @@ record PeerNetworks(int epmdPort, Inspector inspector, CheckResults results) {
         Optional<String> ofPeer =
                 peer.hosts().stream()
                         .flatMap(name ->
-                                mismatch(new Dialled(name, peer.advertise().getFirst())).stream())
+                                mismatch(
+                                        new Dialled(
+                                                name,
+                                                peer.advertise().getFirst(),
+                                                peer.otherAddresses()))
+                                        .stream())
                         .findFirst();
         Stream<String> ofNodes =
                 nodes.stream()
                         // The client does not dial a container whose peer has a relay.
                         .filter(node -> peer.relayPort() == 0 || peer.announces(node.address()))
-                        .map(node -> new Dialled(node.node().host(), node.address()))
+                        .map(node ->
+                                new Dialled(
+                                        node.node().host(), node.address(), node.otherAddresses()))
                         .distinct()
                         .flatMap(it -> mismatch(it).stream());
         return Stream.concat(ofPeer.stream(), ofNodes).distinct().toList();
@@ -108,13 +115,17 @@ record PeerNetworks(int epmdPort, Inspector inspector, CheckResults results) {
     private Optional<String> mismatch(Dialled host) {
         return Addresses.parseRemote(host.address())
                 .filter(_ -> Addresses.parseRemote(host.name()).isEmpty())
-                .flatMap(address -> mismatch(host.name(), address));
+                .flatMap(address -> mismatch(host.name(), address, host.others()));
     }
 
-    private Optional<String> mismatch(String name, InetAddress dialled) {
+    private Optional<String> mismatch(String name, InetAddress dialled, List<String> others) {
         List<InetAddress> resolved =
                 inspector.resolve(name).stream().filter(it -> !it.isLoopbackAddress()).toList();
-        return resolved.isEmpty() || resolved.contains(dialled)
+        boolean choosesOther =
+                others.stream()
+                        .flatMap(it -> Addresses.parseRemote(it).stream())
+                        .anyMatch(resolved::contains);
+        return resolved.isEmpty() || resolved.contains(dialled) || choosesOther
                 ? Optional.empty()
                 : Optional.of(
                         "the system resolves %s to %s, but nodes with the Erlang client connect to %s"

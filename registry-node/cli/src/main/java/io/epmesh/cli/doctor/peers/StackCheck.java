@@ -1,6 +1,7 @@
 package io.epmesh.cli.doctor.peers;
 
 import io.epmesh.api.config.Configuration;
+import io.epmesh.base.system.ShellLine;
 import io.epmesh.cli.doctor.inspection.PortOccupant;
 import io.epmesh.cli.doctor.report.CheckResults;
 import io.epmesh.gossip.discovery.NetworkReport;
@@ -87,8 +88,8 @@ final class StackCheck {
                     other,
                     step,
                     "does not answer",
-                    "run 'epmesh doctor' there; if it is gone for good: 'epmesh forget %s'"
-                            .formatted(other.id().substring(0, 8)));
+                    "run 'epmesh doctor' there; if it is gone for good: "
+                            + ShellLine.advice("epmesh forget", other.id().substring(0, 8)));
         }
     }
 

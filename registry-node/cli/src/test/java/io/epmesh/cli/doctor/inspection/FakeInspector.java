@@ -59,7 +59,7 @@ public final class FakeInspector implements Inspector {
     public final Map<String, InetSocketAddress> routes = new HashMap<>();
 
     public Optional<String> withoutNativeTls = Optional.empty();
-    public Optional<Readiness> readiness = Optional.empty();
+    public Readiness readiness = new Readiness(true, List.of(), false, 0);
 
     public static InetSocketAddress at(String address, int port) {
         return new InetSocketAddress(InetAddress.ofLiteral(address), port);
@@ -93,7 +93,7 @@ public final class FakeInspector implements Inspector {
     }
 
     @Override
-    public Optional<Readiness> readiness(int port) {
+    public Readiness readiness(int port) {
         return readiness;
     }
 

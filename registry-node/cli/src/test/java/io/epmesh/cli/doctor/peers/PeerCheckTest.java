@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.api.config.Configuration;
 import io.epmesh.api.config.ConfigurationKey;
 import io.epmesh.api.config.HostFacts;
+import io.epmesh.api.config.SoftwareVersion;
 import io.epmesh.api.config.Sources;
 import io.epmesh.api.report.DivergenceTimes;
 import io.epmesh.api.report.Status;
@@ -46,6 +47,18 @@ final class PeerCheckTest {
     void join_namesOwnPublicAddress_expectsNoOtherPeer() throws Exception {
         assertThat(result("peers", entry("h1", OUTER)).isOk()).isTrue();
         assertThat(result("peers", entry("h1", INNER)).isOk()).isFalse();
+    }
+
+    @Test
+    void otherPeer_isOlderThanThePreviousRelease_isNamed() throws Exception {
+        PeerEntry self = entry("h1", INNER);
+        CheckResult result = result("version", self, entry("h2", OUTER, "0.8.0"));
+        assertThat(result.isOk()).isFalse();
+        assertThat(result.text()).startsWith("the peer h2 runs epmesh 0.8.0, but");
+
+        PeerEntry previous = entry("h2", OUTER, SoftwareVersion.OLDEST_PEER);
+        assertThat(results(new FakeInspector(), List.of(), self, previous))
+                .noneMatch(it -> it.step().equals("version"));
     }
 
     /// The kernel accepts connections for a frozen peer, which counts as up for a few seconds.
@@ -91,6 +104,33 @@ final class PeerCheckTest {
                 .isEqualTo(isNoted ? List.of(note) : List.of());
     }
 
+    @Test
+    void hostName_resolvesToAnAddressThatItMayChoose_isNotNoted() throws Exception {
+        PeerEntry h2 = entry("h2", OUTER);
+        PeerEntry inTwoNetworks =
+                new PeerEntry(
+                        h2.id(),
+                        h2.hosts(),
+                        h2.state(),
+                        h2.advertise(),
+                        h2.epmdPort(),
+                        h2.gossipAddress(),
+                        h2.version(),
+                        h2.incarnation(),
+                        h2.names(),
+                        h2.lastHeard(),
+                        h2.self(),
+                        h2.relayPort(),
+                        List.of("198.51.100.2"));
+        FakeInspector inspector = new FakeInspector();
+        inspector.hosts.put("h2", InetAddress.ofLiteral("198.51.100.2"));
+
+        assertThat(results(inspector, List.of(), entry("h1", INNER), h2))
+                .anyMatch(it -> it.step().equals("network"));
+        assertThat(results(inspector, List.of(), entry("h1", INNER), inTwoNetworks))
+                .noneMatch(it -> it.step().equals("network"));
+    }
+
     private static CheckResult result(String step, PeerEntry... peers) throws Exception {
         return result(step, List.of(), peers);
     }
@@ -127,6 +167,10 @@ final class PeerCheckTest {
     }
 
     private static PeerEntry entry(String host, String address) {
+        return entry(host, address, SoftwareVersion.text());
+    }
+
+    private static PeerEntry entry(String host, String address, String version) {
         return new PeerEntry(
                 "0".repeat(31) + host.substring(1),
                 List.of(host),
@@ -134,7 +178,7 @@ final class PeerCheckTest {
                 List.of(address),
                 4369,
                 address + ":4370",
-                "1",
+                version,
                 1,
                 0,
                 Optional.of(Duration.ZERO),

@@ -1,0 +1,68 @@
+package io.epmesh.names.table;
+
+import io.epmesh.base.network.Addresses;
+import io.epmesh.names.NodeMapping;
+import io.epmesh.names.PeerHosts;
+import java.net.InetAddress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
+
+/// The addresses to which mappings lead, for the word `mapped` of the allow lists. A mapping that
+/// follows a peer does not count once that peer has left or was forgotten, so that it does not let
+/// the peer's host back in. Immutable; any thread.
+public final class MappedAddresses {
+    static final MappedAddresses NONE = new MappedAddresses(HashTreePMap.empty(), 0);
+
+    /// The number of mappings for each address. Invariant: all numbers are positive.
+    private final PMap<InetAddress, Integer> counts;
+
+    private final long removals;
+
+    private MappedAddresses(PMap<InetAddress, Integer> counts, long removals) {
+        this.counts = counts;
+        this.removals = removals;
+    }
+
+    public boolean contains(InetAddress address) {
+        return counts.containsKey(address);
+    }
+
+    /// {@return how often an address has lost its last mapping}
+    public long removals() {
+        return removals;
+    }
+
+    /// @param updates include each mapping that has changed, or whose followed host has
+    MappedAddresses next(PeerHosts before, PeerHosts after, List<MappingUpdate> updates) {
+        Map<String, Integer> byText = new HashMap<>();
+        for (MappingUpdate update : updates) {
+            address(update.before(), before).ifPresent(it -> byText.merge(it, -1, Integer::sum));
+            address(update.after(), after).ifPresent(it -> byText.merge(it, 1, Integer::sum));
+        }
+        Map<InetAddress, Integer> growth = new HashMap<>();
+        byText.forEach((text, count) ->
+                Addresses.parse(text).ifPresent(it -> growth.merge(it, count, Integer::sum)));
+        MappedAddresses next = this;
+        for (Map.Entry<InetAddress, Integer> it : growth.entrySet()) {
+            next = it.getValue() == 0 ? next : next.plus(it.getKey(), it.getValue());
+        }
+        return next;
+    }
+
+    private MappedAddresses plus(InetAddress address, int growth) {
+        int count = counts.getOrDefault(address, 0) + growth;
+        return count > 0
+                ? new MappedAddresses(counts.plus(address, count), removals)
+                : new MappedAddresses(counts.minus(address), removals + 1);
+    }
+
+    private static Optional<String> address(Optional<NodeMapping> mapping, PeerHosts hosts) {
+        return mapping.map(NodeMapping::target)
+                .filter(target -> !target.hasLostItsPeer(hosts))
+                .map(target -> target.addressHere(hosts));
+    }
+}
