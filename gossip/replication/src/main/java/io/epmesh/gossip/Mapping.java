@@ -21,9 +21,11 @@ public record Mapping(Key key, List<Candidate> candidates) {
         if (candidates.isEmpty()) {
             throw new IllegalArgumentException("candidates: none (expected: >= 1)");
         }
-        List<Candidate> sorted = new ArrayList<>(candidates);
-        sorted.sort(WINNER_FIRST);
-        candidates = List.copyOf(sorted);
+        candidates =
+                List.copyOf(
+                        candidates.size() == 1
+                                ? candidates
+                                : candidates.stream().sorted(WINNER_FIRST).toList());
     }
 
     /// A put that was not superseded.

@@ -18,6 +18,11 @@ public record MappingSpace(long mappings, long bytes) {
         return new MappingSpace(mappings - other.mappings, bytes - other.bytes);
     }
 
+    /// Whether one of the two amounts is positive.
+    public boolean grows() {
+        return mappings > 0 || bytes > 0;
+    }
+
     /// Why the mappings may not grow by this amount; empty if they may. What does not grow always
     /// fits, even if concurrent writes have taken the mesh beyond a limit.
     public Optional<String> refusal(MappingSpace room) {

@@ -20,6 +20,7 @@ public final class Publisher {
     private final Set<PeerId> owners = new HashSet<>();
     private final Set<Key> mappings = new HashSet<>();
     private PMap<PeerId, OwnerView> views;
+    private boolean areAllMappingsNew;
 
     /// @param views owners that are known already
     Publisher(PeerId self, PMap<PeerId, OwnerView> views) {
@@ -51,15 +52,21 @@ public final class Publisher {
         return mappings;
     }
 
+    /// Makes the next publication list all mappings as changed, as the first one must.
+    public void allMappingsAreNew() {
+        areAllMappingsNew = true;
+    }
+
     public Optional<Publication> publish(PMap<Key, Mapping> byKey) {
-        Changes changes =
-                new Changes(Map.copyOf(entries), Set.copyOf(owners), Set.copyOf(mappings));
+        Set<Key> keys = areAllMappingsNew ? byKey.keySet() : Set.copyOf(mappings);
+        Changes changes = new Changes(Map.copyOf(entries), Set.copyOf(owners), keys);
         if (changes.isEmpty()) {
             return Optional.empty();
         }
         entries.clear();
         owners.clear();
         mappings.clear();
+        areAllMappingsNew = false;
         return Optional.of(new Publication(new Snapshot(self, views, byKey), changes));
     }
 }

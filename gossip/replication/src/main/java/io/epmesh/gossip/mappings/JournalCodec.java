@@ -3,11 +3,9 @@ package io.epmesh.gossip.mappings;
 import io.epmesh.base.bytes.FieldReader;
 import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.base.bytes.MalformedException;
-import io.epmesh.gossip.wire.Arrival;
 import io.epmesh.gossip.wire.MappingCodec;
 import io.epmesh.gossip.wire.MappingWrite;
 import io.epmesh.gossip.wire.Message.WriterState;
-import java.util.HashSet;
 import java.util.List;
 
 /// The format of the journal's records: a type byte, then writes or states as in gossip messages.
@@ -45,20 +43,12 @@ public final class JournalCodec {
 
     private static Mappings replay(Mappings before, FieldReader in) {
         int type = in.u8("type");
-        Mappings after = before;
-        switch (type) {
-            case WRITES -> {
-                for (MappingWrite write : MappingCodec.writes(in)) {
-                    if (after.arrival(write) == Arrival.APPLIED) {
-                        after = after.apply(write, new HashSet<>());
-                    }
-                }
-            }
-            case STATES -> after = after.merge(MappingCodec.states(in), new HashSet<>());
+        return switch (type) {
+            case WRITES -> before.take(MappingCodec.writes(in), _ -> {}, (_, _) -> {});
+            case STATES -> before.merge(MappingCodec.states(in), _ -> {});
             default ->
                     throw new MalformedException(
                             "journal record type: %d (expected: 1, 2)".formatted(type));
-        }
-        return after;
+        };
     }
 }

@@ -2,10 +2,13 @@ package io.epmesh.gossip.mappings;
 
 import io.epmesh.base.bytes.Bytes;
 import io.epmesh.gossip.Key;
+import io.epmesh.gossip.wire.Arrival;
 import io.epmesh.gossip.wire.MappingWrite;
 import io.epmesh.gossip.wire.Message.WriterState;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /// This peer's current mappings, and received changes that are not in the journal yet. Owned by the
@@ -27,35 +30,30 @@ public final class MappingReplica {
 
     /// Applies this peer's own writes, which are in the journal.
     public void apply(List<MappingWrite> durable) {
-        for (MappingWrite write : durable) {
-            mappings = mappings.apply(write, changed);
-        }
+        mappings = mappings.apply(durable, changed::add);
     }
 
     /// Applies writes of other peers. Returns whether earlier writes are missing.
     public boolean take(List<MappingWrite> received) {
-        List<MappingWrite> applied = new ArrayList<>();
-        boolean gap = false;
-        for (MappingWrite write : received) {
-            switch (mappings.arrival(write)) {
-                case APPLIED -> {
-                    mappings = mappings.apply(write, changed);
-                    applied.add(write);
-                }
-                case KNOWN -> {}
-                case GAP -> gap = true;
-            }
-        }
+        Map<Arrival, List<MappingWrite>> outcomes = new EnumMap<>(Arrival.class);
+        mappings =
+                mappings.take(
+                        received,
+                        changed::add,
+                        (write, arrival) ->
+                                outcomes.computeIfAbsent(arrival, _ -> new ArrayList<>())
+                                        .add(write));
+        List<MappingWrite> applied = outcomes.getOrDefault(Arrival.APPLIED, List.of());
         if (!applied.isEmpty()) {
             unjournaled.add(Bytes.wrap(JournalCodec.writes(applied)));
         }
-        return gap;
+        return outcomes.containsKey(Arrival.GAP);
     }
 
     /// Merges another peer's state. Returns whether the mappings have changed.
     public boolean merge(List<WriterState> states) {
         long before = mappings.fingerprint();
-        mappings = mappings.merge(states, changed);
+        mappings = mappings.merge(states, changed::add);
         boolean hasChanged = mappings.fingerprint() != before;
         if (hasChanged) {
             unjournaled.add(Bytes.wrap(JournalCodec.states(states)));

@@ -15,16 +15,20 @@ import io.epmesh.gossip.wire.Message.LiveWrite;
 import io.epmesh.gossip.wire.Message.VersionVectorEntry;
 import io.epmesh.gossip.wire.Message.WriterState;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.pcollections.HashTreePMap;
 import org.pcollections.HashTreePSet;
 import org.pcollections.PMap;
 import org.pcollections.PSet;
+import org.pcollections.TreePMap;
 
 /// All mappings: an observed-remove map without tombstones. Immutable and thread-safe.
 ///
@@ -67,7 +71,8 @@ public final class Mappings {
     private record Writer(
             WriterId id, long counter, PMap<Long, LiveWrite> live, PSet<Long> doomed, long sum) {
         static Writer unknown(WriterId id) {
-            return new Writer(id, 0, HashTreePMap.empty(), HashTreePSet.<Long>empty(), 0);
+            return new Writer(
+                    id, 0, TreePMap.<Long, LiveWrite>empty(), HashTreePSet.<Long>empty(), 0);
         }
 
         long hash() {
@@ -157,29 +162,34 @@ public final class Mappings {
         return writer(writer).counter();
     }
 
-    Arrival arrival(MappingWrite write) {
-        long known = counter(write.dot().writer());
-        long counter = write.dot().counter();
-        return counter <= known
-                ? Arrival.KNOWN
-                : counter == known + 1 ? Arrival.APPLIED : Arrival.GAP;
+    /// Applies writes, each of which is the next one of its writer.
+    ///
+    /// @param changed is given each key that changes
+    public Mappings apply(List<MappingWrite> writes, Consumer<Key> changed) {
+        Change change = new Change(this, changed);
+        for (MappingWrite write : writes) {
+            if (change.offer(write) != Arrival.APPLIED) {
+                throw new IllegalStateException(
+                        "write %s (expected: the next of its writer)".formatted(write.dot()));
+            }
+        }
+        return change.result();
     }
 
-    /// Applies the writer's next write. Changed keys are added to `changed`.
-    public Mappings apply(MappingWrite write, Set<Key> changed) {
-        if (arrival(write) != Arrival.APPLIED) {
-            throw new IllegalStateException(
-                    "write %s after counter %d (expected: the next)"
-                            .formatted(write.dot(), counter(write.dot().writer())));
-        }
+    /// Applies those writes that are the next ones of their writers, and skips the others.
+    ///
+    /// @param outcomes is told what happened to each write
+    Mappings take(
+            List<MappingWrite> writes,
+            Consumer<Key> changed,
+            BiConsumer<MappingWrite, Arrival> outcomes) {
         Change change = new Change(this, changed);
-        change.advance(write);
-        write.superseded().forEach(change::supersede);
+        writes.forEach(write -> outcomes.accept(write, change.offer(write)));
         return change.result();
     }
 
     /// Merges another peer's state of some writers at one moment.
-    public Mappings merge(List<WriterState> states, Set<Key> changed) {
+    public Mappings merge(List<WriterState> states, Consumer<Key> changed) {
         Change change = new Change(this, changed);
         for (WriterState state : states) {
             change.merge(state);
@@ -256,13 +266,13 @@ public final class Mappings {
     /// Builds the next version of the map. Confined to one call.
     private static final class Change {
         private final Mappings before;
-        private final Set<Key> changed;
+        private final Consumer<Key> changed;
         private final Set<WriterId> touched = new HashSet<>();
         private PMap<WriterId, Writer> writers;
         private PMap<Key, Mapping> byKey;
         private long bytes;
 
-        Change(Mappings before, Set<Key> changed) {
+        Change(Mappings before, Consumer<Key> changed) {
             this.before = before;
             this.changed = changed;
             this.writers = before.writers;
@@ -270,17 +280,23 @@ public final class Mappings {
             this.bytes = before.bytes;
         }
 
-        void advance(MappingWrite write) {
+        /// Applies a write if it is the next one of its writer.
+        Arrival offer(MappingWrite write) {
             long counter = write.dot().counter();
             Writer writer = writer(write.dot().writer());
+            if (counter != writer.counter() + 1) {
+                return counter <= writer.counter() ? Arrival.KNOWN : Arrival.GAP;
+            }
             boolean doomed = writer.doomed().contains(counter);
             put(writer.at(counter).undoom(counter));
             if (write instanceof MappingWrite.Put put && !doomed) {
                 add(writer.id(), new LiveWrite(counter, put.wallMillis(), put.key(), put.value()));
             }
+            write.superseded().forEach(this::supersede);
+            return Arrival.APPLIED;
         }
 
-        void supersede(Dot dot) {
+        private void supersede(Dot dot) {
             Writer writer = writer(dot.writer());
             if (dot.counter() > writer.counter()) {
                 put(writer.doom(dot.counter()));
@@ -291,13 +307,13 @@ public final class Mappings {
 
         void merge(WriterState theirs) {
             Writer ours = writer(theirs.writer());
-            Set<Long> theirLive = new HashSet<>();
-            theirs.live().forEach(write -> theirLive.add(write.counter()));
+            long[] theirLive =
+                    theirs.live().stream().mapToLong(LiveWrite::counter).sorted().toArray();
             Set<Long> theirDoomed = Set.copyOf(theirs.doomed());
             for (LiveWrite write : ours.live().values()) {
                 boolean superseded =
                         write.counter() <= theirs.counter()
-                                ? !theirLive.contains(write.counter())
+                                ? Arrays.binarySearch(theirLive, write.counter()) < 0
                                 : theirDoomed.contains(write.counter());
                 if (superseded) {
                     drop(ours.id(), write.counter());
@@ -339,7 +355,7 @@ public final class Mappings {
                             mapping == null
                                     ? new Mapping(write.key(), List.of(candidate))
                                     : mapping.with(candidate));
-            changed.add(write.key());
+            changed.accept(write.key());
         }
 
         private void drop(WriterId id, long counter) {
@@ -358,7 +374,7 @@ public final class Mappings {
                     remaining.isEmpty()
                             ? byKey.minus(write.key())
                             : byKey.plus(write.key(), new Mapping(write.key(), remaining));
-            changed.add(write.key());
+            changed.accept(write.key());
         }
 
         private Writer writer(WriterId id) {

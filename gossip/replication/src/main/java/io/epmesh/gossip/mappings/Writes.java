@@ -15,9 +15,11 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +74,33 @@ public final class Writes {
         }
     }
 
+    /// The mappings after the writes of a batch that is being put together. A write is applied only
+    /// when a later change must see it, which is rare within one request.
+    private static final class Staged {
+        private final SequencedMap<Key, MappingWrite> unapplied = new LinkedHashMap<>();
+        private Mappings applied;
+
+        Staged(Mappings durable) {
+            applied = durable;
+        }
+
+        /// Adds a write whose key was last passed to [#currentFor].
+        void add(MappingWrite write) {
+            unapplied.put(write.key(), write);
+        }
+
+        /// Mappings that have all writes of `key`, but may lack those of other keys.
+        Mappings currentFor(Key key) {
+            return unapplied.containsKey(key) ? all() : applied;
+        }
+
+        Mappings all() {
+            applied = applied.apply(List.copyOf(unapplied.values()), _ -> {});
+            unapplied.clear();
+            return applied;
+        }
+    }
+
     public void submit(Request request) {
         if (waiting.size() >= MAX_WAITING) {
             refuse(
@@ -90,25 +119,25 @@ public final class Writes {
         }
         List<MappingWrite> writes = new ArrayList<>();
         List<Long> tickets = new ArrayList<>();
-        Mappings staged = mappings;
-        Set<Key> ignored = new HashSet<>();
+        Staged staged = new Staged(mappings);
         while (!waiting.isEmpty() && fits(waiting.element(), writes.size())) {
             Request request = waiting.remove();
-            Optional<String> refusal = refusal(request, staged);
+            Optional<String> refusal = refusal(request, staged.all());
             if (refusal.isPresent()) {
                 refuse(request, refusal.get());
                 continue;
             }
             int before = writes.size();
             for (MappingChange change : request.changes()) {
-                List<Dot> superseded = superseded(change, staged);
-                if (puts(change, staged) || !superseded.isEmpty()) {
+                Mappings current = staged.currentFor(change.key());
+                List<Dot> superseded = superseded(change, current);
+                if (puts(change, current) || !superseded.isEmpty()) {
                     long now = request.wallMillis();
                     long made = Math.min(now, change.madeMillis().orElse(now));
                     MappingWrite write = write(made, change, superseded);
                     writes.add(write);
                     tickets.add(request.ticket());
-                    staged = staged.apply(write, ignored);
+                    staged.add(write);
                 }
             }
             if (writes.size() == before && removesAny(request, mappings)) {
@@ -180,11 +209,15 @@ public final class Writes {
     }
 
     private static List<Dot> superseded(MappingChange change, Mappings staged) {
+        List<Dot> dots = staged.dots(change.key());
+        if (dots.isEmpty()) {
+            return dots;
+        }
         List<Dot> later = later(change, staged);
         if (change.value().isPresent() && !later.isEmpty()) {
             return List.of();
         }
-        return staged.dots(change.key()).stream()
+        return dots.stream()
                 .filter(dot -> !later.contains(dot))
                 .filter(dot -> change.only().map(only -> only.contains(dot)).orElse(true))
                 .toList();
@@ -197,8 +230,8 @@ public final class Writes {
     /// The key's writes that are newer than a backdated change; empty if the change is not
     /// backdated. See [MappingChange#asOf].
     private static List<Dot> later(MappingChange change, Mappings staged) {
-        Mapping mapping = staged.byKey().get(change.key());
-        if (mapping == null || change.madeMillis().isEmpty()) {
+        Mapping mapping = change.madeMillis().isEmpty() ? null : staged.byKey().get(change.key());
+        if (mapping == null) {
             return List.of();
         }
         return mapping.candidates().stream()

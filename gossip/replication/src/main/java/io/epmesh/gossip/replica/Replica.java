@@ -135,7 +135,7 @@ public final class Replica {
         this.tickAt = now;
         this.sameMesh = new SameMeshCheck(this::header, mappings, antiEntropy, outbox);
 
-        publisher.mappingsChanged().addAll(restored.byKey().keySet());
+        publisher.allMappingsAreNew();
         publisher.ownerChanged(own.view(self));
     }
 

@@ -14,7 +14,6 @@ import io.epmesh.gossip.wire.GoldenMessages;
 import io.epmesh.gossip.wire.MappingWrite;
 import io.epmesh.gossip.wire.Mutation;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -62,7 +61,7 @@ class JournalCodecTest {
     void replay_snapshotOfAll_isTheSameState() {
         Mappings before = Mappings.EMPTY;
         for (MappingWrite write : List.of(put(1, "a"), put(2, "b"))) {
-            before = before.apply(write, new HashSet<>());
+            before = before.apply(List.of(write), _ -> {});
         }
         Mappings replayed =
                 JournalCodec.replay(Mappings.EMPTY, JournalCodec.states(before.states()));

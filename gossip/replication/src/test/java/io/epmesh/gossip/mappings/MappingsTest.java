@@ -93,7 +93,7 @@ class MappingsTest {
         Mappings overtaken = apply(Mappings.EMPTY, remove);
         assertThat(overtaken.states()).contains(new WriterState(W1, 0, List.of(), List.of(1L)));
         Set<Key> changed = new HashSet<>();
-        Mappings both = overtaken.apply(put, changed);
+        Mappings both = overtaken.apply(List.of(put), changed::add);
         assertThat(changed).isEmpty();
         assertThat(both.byKey()).isEmpty();
         assertThat(canonical(both)).isEqualTo(canonical(apply(Mappings.EMPTY, put, remove)));
@@ -113,7 +113,7 @@ class MappingsTest {
         Mappings behind = apply(Mappings.EMPTY, put(W1, 1, 10, A, "v"));
         Mappings ahead = apply(behind, remove(W1, 2, A, new Dot(W1, 1)));
         Set<Key> changed = new HashSet<>();
-        Mappings merged = behind.merge(ahead.states(), changed);
+        Mappings merged = behind.merge(ahead.states(), changed::add);
         assertThat(merged.byKey()).isEmpty();
         assertThat(changed).containsExactly(A);
         assertThat(merge(ahead, behind).byKey()).as("nothing comes back").isEmpty();
@@ -122,10 +122,10 @@ class MappingsTest {
     @Test
     void arrival_ofEachCounter_isKnownAppliedOrGap() {
         Mappings mappings = apply(Mappings.EMPTY, put(W1, 1, 10, A, "v"));
-        assertThat(mappings.arrival(put(W1, 1, 10, A, "v"))).isEqualTo(Arrival.KNOWN);
-        assertThat(mappings.arrival(put(W1, 2, 10, A, "v"))).isEqualTo(Arrival.APPLIED);
-        assertThat(mappings.arrival(put(W1, 3, 10, A, "v"))).isEqualTo(Arrival.GAP);
-        assertThat(mappings.arrival(put(W2, 2, 10, A, "v"))).isEqualTo(Arrival.GAP);
+        assertThat(arrival(mappings, put(W1, 1, 10, A, "v"))).isEqualTo(Arrival.KNOWN);
+        assertThat(arrival(mappings, put(W1, 2, 10, A, "v"))).isEqualTo(Arrival.APPLIED);
+        assertThat(arrival(mappings, put(W1, 3, 10, A, "v"))).isEqualTo(Arrival.GAP);
+        assertThat(arrival(mappings, put(W2, 2, 10, A, "v"))).isEqualTo(Arrival.GAP);
     }
 
     @Test
@@ -193,7 +193,7 @@ class MappingsTest {
             Mappings sum = Mappings.EMPTY;
             for (Mappings step : histories(seed)) {
                 Set<Key> changed = new HashSet<>();
-                sum = sum.merge(step.states(), changed);
+                sum = sum.merge(step.states(), changed::add);
                 for (Key key : changed) {
                     Mapping now = sum.byKey().get(key);
                     if (now == null) {
@@ -236,7 +236,7 @@ class MappingsTest {
                 peer = apply(peer, write);
             } else if (action < 9 && !said.isEmpty()) {
                 MappingWrite write = said.get(random.nextInt(said.size()));
-                peer = peer.arrival(write) == Arrival.APPLIED ? apply(peer, write) : peer;
+                peer = arrival(peer, write) == Arrival.APPLIED ? apply(peer, write) : peer;
             } else {
                 peer = merge(peer, peers.get(random.nextInt(peers.size())));
             }
@@ -267,13 +267,13 @@ class MappingsTest {
     }
 
     private static Mappings merge(Mappings ours, Mappings theirs) {
-        return ours.merge(theirs.states(), new HashSet<>());
+        return ours.merge(theirs.states(), _ -> {});
     }
 
     private static Mappings apply(Mappings before, MappingWrite... writes) {
         Mappings after = before;
         for (MappingWrite write : writes) {
-            after = after.apply(write, new HashSet<>());
+            after = after.apply(List.of(write), _ -> {});
         }
         return after;
     }
@@ -297,5 +297,11 @@ class MappingsTest {
 
     private static String winner(Mappings mappings, Key key) {
         return candidates(mappings, key).getFirst();
+    }
+
+    private static Arrival arrival(Mappings mappings, MappingWrite write) {
+        List<Arrival> outcomes = new ArrayList<>();
+        var _ = mappings.take(List.of(write), _ -> {}, (_, it) -> outcomes.add(it));
+        return outcomes.getFirst();
     }
 }

@@ -20,7 +20,6 @@ import io.epmesh.gossip.wire.Message.LiveWrite;
 import io.epmesh.gossip.wire.Message.WriterState;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -369,12 +368,12 @@ class WritesTest {
 
     private void land(Batch batch) {
         for (MappingWrite write : writes.durable(batch.id())) {
-            mappings = mappings.apply(write, new HashSet<>());
+            mappings = mappings.apply(List.of(write), _ -> {});
         }
     }
 
     private void merge(List<WriterState> states) {
-        mappings = mappings.merge(states, new HashSet<>());
+        mappings = mappings.merge(states, _ -> {});
     }
 
     private String refused(long ticket) {

@@ -21,7 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -260,7 +259,7 @@ class JournalWriterTest {
             all =
                     all.merge(
                             List.of(new Message.WriterState(id, perWriter, live, List.of())),
-                            new HashSet<>());
+                            _ -> {});
         }
         writer.queueRewrite(all);
         writer.stop(Waits.HANG_MILLIS);
@@ -332,7 +331,7 @@ class JournalWriterTest {
     private static Mappings mappings(MappingWrite... writes) {
         Mappings mappings = Mappings.EMPTY;
         for (MappingWrite write : writes) {
-            mappings = mappings.apply(write, new HashSet<>());
+            mappings = mappings.apply(List.of(write), _ -> {});
         }
         return mappings;
     }

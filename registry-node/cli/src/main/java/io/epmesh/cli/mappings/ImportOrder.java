@@ -58,7 +58,7 @@ final class ImportOrder {
         for (Measured each : changes) {
             if (each.change().isRemoval()) {
                 removals.add(each);
-            } else if (each.growth().refusal(MappingSpace.NONE).isPresent()) {
+            } else if (each.growth().grows()) {
                 growing.add(each);
             } else {
                 order.add(each.change());

@@ -85,7 +85,7 @@ final class RuleStore {
         writes.submit(new Writes.Request(0, millis, changes));
         for (MappingWrite write : writes.durable(writes.stage(mappings).orElseThrow().id())) {
             Set<Key> changed = new HashSet<>();
-            mappings = mappings.apply(write, changed);
+            mappings = mappings.apply(List.of(write), changed::add);
             known.update(
                     new Snapshot(SELF, HashTreePMap.empty(), mappings.byKey()), changed, now());
             table = known.table(now());
