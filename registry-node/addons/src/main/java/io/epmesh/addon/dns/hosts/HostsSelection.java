@@ -433,7 +433,10 @@ public final class HostsSelection {
             case HostLocation.Direct(List<InetAddress> addresses) -> addresses;
             case HostLocation.Relayed(String host) -> List.of(mapped.alias(host));
             case HostLocation.Mapped host -> {
-                Optional<Boolean> hasEpmd = check(new ResolverCheck.HasEpmd(mapped, host));
+                Optional<Boolean> hasEpmd =
+                        MappedHosts.mayHaveEpmd(host)
+                                ? check(new ResolverCheck.HasEpmd(mapped, host))
+                                : Optional.of(false);
                 if (hasEpmd.isEmpty()) {
                     pending.add(key);
                 }

@@ -47,14 +47,19 @@ public final class MappedHosts {
         return aliases.of(host);
     }
 
-    /// Whether an epmd at the mapped address knows all of the host's nodes. Blocks. Always false
-    /// for a host with [HostNodes#SAMPLE] or more mapped nodes, which therefore gets an alias.
+    /// Whether [#hasEpmd] is worth asking. It is not for a host with [HostNodes#SAMPLE] or more
+    /// mapped nodes, which therefore gets an alias.
+    static boolean mayHaveEpmd(HostLocation.Mapped host) {
+        List<NodeEntry> nodes = host.nodes();
+        return nodes.size() < HostNodes.SAMPLE
+                && nodes.stream().allMatch(it -> it.address().equals(nodes.getFirst().address()));
+    }
+
+    /// Whether an epmd at the mapped address knows all of the host's nodes. Blocks.
     boolean hasEpmd(HostLocation.Mapped host) {
         List<NodeEntry> nodes = host.nodes();
         Optional<InetAddress> address = Addresses.parseRemote(nodes.getFirst().address());
         return address.isPresent()
-                && nodes.size() < HostNodes.SAMPLE
-                && nodes.stream().map(NodeEntry::address).distinct().count() == 1
                 && names(new InetSocketAddress(address.get(), epmdPort))
                         instanceof EpmdResult.Listed(int _, List<NamedPort> listed)
                 && nodes.stream().allMatch(node -> isListed(node, listed));
