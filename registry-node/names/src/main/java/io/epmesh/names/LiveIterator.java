@@ -5,9 +5,10 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.NoSuchElementException;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import java.util.function.UnaryOperator;
 
 /// Iterates over a sorted collection that may change during the iteration. Each step looks up the
 /// next higher key in the current version, so a slow reader holds neither a copy nor an old version
@@ -16,39 +17,53 @@ import org.jspecify.annotations.Nullable;
 /// @param <K> the sort key
 /// @param <T> the elements
 public final class LiveIterator<K, T> implements Iterator<T> {
-    private final Supplier<NavigableSet<K>> keys;
+    private final UnaryOperator<Optional<K>> successor;
     private final Function<K, List<T>> elements;
 
-    /// The key visited last; null before the first key.
-    private @Nullable K last;
+    /// The key visited last; empty before the first key.
+    private Optional<K> last = Optional.empty();
 
     private Iterator<T> atLast = Collections.emptyIterator();
 
     /// Creates an iterator that starts at the first key.
     ///
-    /// @param keys supplies the current keys
+    /// @param successor finds the next key among the current ones, as [#after] does
     /// @param elements returns the current elements for a key; an empty list if the key was removed
-    public LiveIterator(Supplier<NavigableSet<K>> keys, Function<K, List<T>> elements) {
-        this.keys = keys;
+    public LiveIterator(UnaryOperator<Optional<K>> successor, Function<K, List<T>> elements) {
+        this.successor = successor;
         this.elements = elements;
+    }
+
+    /// Creates an iterator over a set of keys.
+    ///
+    /// @param keys supplies the current keys
+    public LiveIterator(Supplier<NavigableSet<K>> keys, Function<K, List<T>> elements) {
+        this(previous -> after(previous, keys.get()), elements);
     }
 
     /// Starts after a key.
     public LiveIterator(Supplier<NavigableSet<K>> keys, K last, Function<K, List<T>> elements) {
         this(keys, elements);
-        this.last = last;
+        this.last = Optional.of(last);
+    }
+
+    /// {@return the lowest key above `last`, or the first key if `last` is empty}
+    public static <K> Optional<K> after(Optional<K> last, NavigableSet<K> keys) {
+        if (keys.isEmpty()) {
+            return Optional.empty();
+        }
+        return last.isPresent() ? last.map(keys::higher) : Optional.of(keys.first());
     }
 
     @Override
     public boolean hasNext() {
         while (!atLast.hasNext()) {
-            NavigableSet<K> now = keys.get();
-            K next = last != null ? now.higher(last) : now.isEmpty() ? null : now.first();
-            if (next == null) {
+            Optional<K> next = successor.apply(last);
+            if (next.isEmpty()) {
                 return false;
             }
             last = next;
-            atLast = elements.apply(next).iterator();
+            atLast = elements.apply(next.get()).iterator();
         }
         return true;
     }

@@ -38,17 +38,22 @@ public record MappingEntry(
     /// the same address and port as the winning write are not listed as conflicts.
     public static Optional<MappingEntry> of(Mapping mapping, PeerHosts hosts) {
         return NodeMapping.decode(mapping.key(), mapping.winner().value())
-                .map(winner ->
-                        new MappingEntry(
-                                winner.node(),
-                                winner.host(),
-                                winner.addressAmong(hosts),
-                                winner.port(),
-                                writer(winner),
-                                Instant.ofEpochMilli(mapping.winner().wallMillis()),
-                                losingWrites(mapping, winner, hosts),
-                                winner.override(),
-                                winner.target().among(hosts)));
+                .map(winner -> of(mapping, winner, hosts));
+    }
+
+    /// {@return the entry of a replicated mapping whose winning value is decoded already}
+    public static MappingEntry of(Mapping mapping, NodeMapping winner, PeerHosts hosts) {
+        MappingTarget target = winner.target();
+        return new MappingEntry(
+                winner.node(),
+                winner.host(),
+                target.addressHere(hosts),
+                winner.port(),
+                writer(winner),
+                Instant.ofEpochMilli(mapping.winner().wallMillis()),
+                losingWrites(mapping, winner, hosts),
+                winner.override(),
+                target.among(hosts));
     }
 
     /// Whether this mapping leads where a request does.

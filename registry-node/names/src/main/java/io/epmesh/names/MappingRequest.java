@@ -1,6 +1,7 @@
 package io.epmesh.names;
 
 import io.epmesh.base.network.Addresses;
+import java.net.InetAddress;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -98,12 +99,12 @@ public record MappingRequest(
     }
 
     private static String canonical(String address) {
-        refuseShortAddress("address", address);
-        return Addresses.parse(address)
-                .orElseThrow(() ->
-                        new IllegalArgumentException(
-                                "address: '%s' (expected: an IPv4 or IPv6 address)"
-                                        .formatted(address)))
-                .getHostAddress();
+        Optional<InetAddress> parsed = Addresses.parse(address);
+        if (parsed.isEmpty()) {
+            refuseShortAddress("address", address);
+            throw new IllegalArgumentException(
+                    "address: '%s' (expected: an IPv4 or IPv6 address)".formatted(address));
+        }
+        return parsed.get().getHostAddress();
     }
 }

@@ -128,18 +128,22 @@ public record NodeMapping(
         if (key.kind() != KIND) {
             return Optional.empty();
         }
-        return node(key).flatMap(node -> FieldReader.tryRead(value, in -> read(node, in)));
+        return node(key).flatMap(node -> decode(node, value));
+    }
+
+    /// {@return the mapping of a node, if its value is one that this version can read}
+    public static Optional<NodeMapping> decode(FullName node, Bytes value) {
+        return FieldReader.tryRead(value, in -> read(node, in));
     }
 
     private static NodeMapping read(FullName node, FieldReader in) {
         int port = in.u16("port");
-        // Many mappings have the same host and address, so the name table shares these strings.
-        String address = in.string("address").intern();
+        String address = in.string("address");
         Optional<String> host = Optional.of(in.string("host")).filter(text -> !text.isEmpty());
         String writer = in.string("writer");
         int flags = in.hasMore() ? in.u8("flags") : 0;
         return new NodeMapping(
-                new FullName(node.name(), node.host().intern()),
+                node,
                 port,
                 address,
                 host,

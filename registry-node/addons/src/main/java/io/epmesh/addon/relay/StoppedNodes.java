@@ -35,12 +35,10 @@ final class StoppedNodes {
     /// @param now the next name table; callers must not skip any
     void published(NameTable now) {
         previous.ifPresent(before -> {
-            for (FullName name : now.changed()) {
-                if (!now.names().contains(name)) {
-                    before.entries(name).stream()
-                            .filter(it -> !isRenamed(it, now))
-                            .forEach(it -> stopped.put(name, it.hostIs()));
-                }
+            for (FullName name : now.removed()) {
+                before.entries(name).stream()
+                        .filter(it -> !isRenamed(it, now))
+                        .forEach(it -> stopped.put(name, it.hostIs()));
             }
         });
         previous = Optional.of(now);

@@ -23,11 +23,7 @@ public record HostNodes(List<Location> registered, List<NodeEntry> mapped) {
     /// The nodes with exactly this host part. A mapping counts even if a registration has its name.
     public static HostNodes of(NameTable table, String host) {
         return new HostNodes(
-                sample(table.winnersOf(host))
-                        .filter(node -> node.peer().isPresent())
-                        .map(HostNodes::location)
-                        .distinct()
-                        .toList(),
+                sample(table.registeredOn(host)).map(HostNodes::location).distinct().toList(),
                 mappings(table, host));
     }
 

@@ -13,34 +13,37 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// A batch of edits, translated into the changes that gossip replicates.
-///
-/// @param changes the changes of each edit, additions first
-/// @param changed the edits that make a difference on this peer. The others are written too,
-///   because they supersede the writes of hosts that this peer cannot reach
-record PreparedEdits(List<List<MappingChange>> changes, MappingEdits changed) {
-    static PreparedEdits of(MappingEdits edits, NameTable table) {
+/// A batch of edits, with the table against which they are translated for gossip.
+record PreparedEdits(MappingEdits edits, NameTable table) {
+    /// The changes that gossip replicates for each edit, additions first.
+    List<List<MappingChange>> changes() {
         List<List<MappingChange>> changes = new ArrayList<>();
-        List<MappingRequest> added = new ArrayList<>();
-        List<FullName> removed = new ArrayList<>();
         String writer = table.hostsHere().getFirst();
+        for (MappingRequest it : edits.additions()) {
+            changes.add(MappingChanges.put(NodeMapping.of(it, target(it), writer), table));
+        }
+        edits.removals().forEach(node -> changes.add(MappingChanges.remove(node, table)));
+        return changes;
+    }
+
+    /// The edits that make a difference on this peer. The others are written too, because they
+    /// supersede the writes of hosts that this peer cannot reach.
+    MappingEdits changed() {
+        return new MappingEdits(
+                edits.additions().stream()
+                        .filter(it -> !isRepeated(it, target(it), table))
+                        .toList(),
+                edits.removals().stream().filter(this::removesAny).toList());
+    }
+
+    private boolean removesAny(FullName node) {
+        return MappingChanges.remove(node, table).stream()
+                .anyMatch(it -> table.mappingsOf(node).containsKey(it.key()));
+    }
+
+    private MappingTarget target(MappingRequest request) {
         Function<String, Optional<String>> unused = _ -> Optional.empty(); // all have an address
-        for (MappingRequest request : edits.additions()) {
-            MappingTarget target =
-                    MappingTarget.of(request, table.peerHosts(), unused, unused).orElseThrow();
-            changes.add(MappingChanges.put(NodeMapping.of(request, target, writer), table));
-            if (!isRepeated(request, target, table)) {
-                added.add(request);
-            }
-        }
-        for (FullName node : edits.removals()) {
-            List<MappingChange> removal = MappingChanges.remove(node, table);
-            changes.add(removal);
-            if (removal.stream().anyMatch(it -> table.mappingsOf(node).containsKey(it.key()))) {
-                removed.add(node);
-            }
-        }
-        return new PreparedEdits(changes, new MappingEdits(added, removed));
+        return MappingTarget.of(request, table.peerHosts(), unused, unused).orElseThrow();
     }
 
     /// Whether a request would change only the writer and the time of an existing mapping.

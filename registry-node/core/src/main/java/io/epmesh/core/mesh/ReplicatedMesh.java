@@ -121,7 +121,9 @@ public final class ReplicatedMesh implements Mesh {
     @Override
     public Iterator<NodeEntry> names(Scope scope) {
         return switch (scope) {
-            case MESH -> new LiveIterator<>(() -> table().names(), name -> table().entries(name));
+            case MESH ->
+                    new LiveIterator<FullName, NodeEntry>(
+                            last -> table().nameAfter(last), name -> table().entries(name));
             case LOCAL ->
                     new LiveIterator<>(
                             () -> table().namesHere(), name -> table().entriesHere(name));
@@ -307,23 +309,25 @@ public final class ReplicatedMesh implements Mesh {
         return add(request, UnaryOperator.identity());
     }
 
+    /// A large batch takes milliseconds, which would delay lookups on the caller's event loop.
     @Override
     public CompletionStage<Edited> editMappings(MappingEdits edits) {
-        return prepare(edits)
-                .thenCompose(batch ->
-                        write(batch.changes().stream().flatMap(List::stream).toList())
-                                .thenApply(outcome -> new Edited(outcome, batch.changed())));
+        return CompletableFuture.completedFuture(edits)
+                .thenComposeAsync(it -> edit(new PreparedEdits(it, table())), BACKGROUND);
+    }
+
+    private CompletionStage<Edited> edit(PreparedEdits batch) {
+        CompletionStage<WriteOutcome> written =
+                write(batch.changes().stream().flatMap(List::stream).toList());
+        MappingEdits changed = batch.changed();
+        return written.thenApply(outcome -> new Edited(outcome, changed));
     }
 
     @Override
     public CompletionStage<MappingGrowth> measure(MappingEdits edits) {
-        return prepare(edits)
-                .thenApplyAsync(it -> replication.running().measure(it.changes()), BACKGROUND);
-    }
-
-    /// A large batch takes milliseconds, which would delay lookups on the caller's event loop.
-    private CompletionStage<PreparedEdits> prepare(MappingEdits edits) {
-        return CompletableFuture.supplyAsync(() -> PreparedEdits.of(edits, table()), BACKGROUND);
+        return CompletableFuture.supplyAsync(
+                () -> replication.running().measure(new PreparedEdits(edits, table()).changes()),
+                BACKGROUND);
     }
 
     @Override

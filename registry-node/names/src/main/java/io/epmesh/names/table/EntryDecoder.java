@@ -3,7 +3,6 @@ package io.epmesh.names.table;
 import io.epmesh.base.bytes.Bytes;
 import io.epmesh.gossip.EntryCheckResult;
 import io.epmesh.gossip.Key;
-import io.epmesh.gossip.Mapping;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.Snapshot.OwnerView;
@@ -19,6 +18,7 @@ import io.epmesh.names.PeerDescription;
 import io.epmesh.names.PeerHosts;
 import io.epmesh.names.PublishedNode;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -105,6 +105,13 @@ record EntryDecoder(
                         || (peer.equals(self) && FullName.isLoopback(address)));
     }
 
+    /// Whether an entry is a registration of this peer, or a mapping for one of this host's names.
+    boolean isHere(RankedEntry one) {
+        return one.ref().owner().isPresent()
+                ? one.ref().owner().get().equals(self)
+                : hostsHere().contains(one.entry().node().host());
+    }
+
     /// This host's names, the canonical one first.
     List<String> hostsHere() {
         return Optional.ofNullable(descriptions.get(self))
@@ -121,32 +128,32 @@ record EntryDecoder(
                 owner.id(), owner.phase() == Phase.LIVING ? State.UP : State.ORPHANED, description);
     }
 
-    /// The entry of a mapping; empty if it was removed, or is another host's `localhost` name.
-    Optional<RankedEntry> mapped(RankedEntry.Ref ref, MappingUpdate update) {
-        return update.after()
-                .filter(node ->
-                        !FullName.isLoopback(node.node().host())
-                                || hostsHere().contains(node.writer()))
-                .map(node ->
-                        new RankedEntry(
-                                ref,
-                                entry(node, update.stored().orElseThrow()),
-                                node.override(),
-                                false));
+    /// The entries of the mappings of one name, except those for another host's `localhost`.
+    List<RankedEntry> mapped(List<DecodedMapping> mappings) {
+        List<RankedEntry> entries = new ArrayList<>(mappings.size());
+        for (DecodedMapping one : mappings) {
+            NodeMapping node = one.value();
+            if (!node.node().hasLoopbackHost() || hostsHere().contains(node.writer())) {
+                RankedEntry.Ref ref = RankedEntry.Ref.ofMapping(one.stored().key());
+                entries.add(new RankedEntry(ref, entry(one), node.override(), false));
+            }
+        }
+        return entries;
     }
 
-    private NodeEntry entry(NodeMapping node, Mapping mapping) {
+    private NodeEntry entry(DecodedMapping mapping) {
+        NodeMapping node = mapping.value();
         return new NodeEntry(
                 node.node(),
                 HostIs.VERIFIED,
-                node.addressAmong(hosts),
+                mapping.target().addressHere(hosts),
                 node.port(),
                 NodeEntry.Type.NORMAL,
                 Source.MAPPING,
                 State.UP,
                 Optional.empty(),
                 OptionalLong.empty(),
-                Instant.ofEpochMilli(mapping.winner().wallMillis()),
+                Instant.ofEpochMilli(mapping.stored().winner().wallMillis()),
                 NodeEntry.Protocol.UNREGISTERED,
                 EntryRank.SOLE,
                 true,

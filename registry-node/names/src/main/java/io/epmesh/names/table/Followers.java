@@ -4,7 +4,9 @@ import io.epmesh.gossip.Key;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.FollowedHost;
 import io.epmesh.names.PeerHosts;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -20,24 +22,32 @@ import org.pcollections.TreePSet;
 record Followers(PMap<FollowedHost, TreePSet<Key>> byHost) {
     static final Followers NONE = new Followers(HashTreePMap.empty());
 
-    Followers next(List<MappingUpdate> updates) {
+    /// Replaces the mappings of one name.
+    Followers replace(List<DecodedMapping> was, List<DecodedMapping> is) {
+        Map<Key, FollowedHost> before = followed(was);
+        Map<Key, FollowedHost> after = followed(is);
+        if (before.equals(after)) {
+            return this;
+        }
         PMap<FollowedHost, TreePSet<Key>> next = byHost;
-        for (MappingUpdate update : updates) {
-            Key key = update.key();
-            Optional<FollowedHost> was = update.before().flatMap(it -> it.target().follows());
-            Optional<FollowedHost> is = update.after().flatMap(it -> it.target().follows());
-            if (was.equals(is)) {
-                continue;
-            }
-            if (was.isPresent()) {
-                TreePSet<Key> rest = next.getOrDefault(was.get(), TreePSet.empty()).minus(key);
-                next = rest.isEmpty() ? next.minus(was.get()) : next.plus(was.get(), rest);
-            }
-            if (is.isPresent()) {
-                next = next.plus(is.get(), next.getOrDefault(is.get(), TreePSet.empty()).plus(key));
-            }
+        for (Map.Entry<Key, FollowedHost> it : before.entrySet()) {
+            FollowedHost host = it.getValue();
+            TreePSet<Key> rest = next.getOrDefault(host, TreePSet.empty()).minus(it.getKey());
+            next = rest.isEmpty() ? next.minus(host) : next.plus(host, rest);
+        }
+        for (Map.Entry<Key, FollowedHost> it : after.entrySet()) {
+            FollowedHost host = it.getValue();
+            next = next.plus(host, next.getOrDefault(host, TreePSet.empty()).plus(it.getKey()));
         }
         return new Followers(next);
+    }
+
+    private static Map<Key, FollowedHost> followed(List<DecodedMapping> mappings) {
+        Map<Key, FollowedHost> hosts = new HashMap<>();
+        for (DecodedMapping one : mappings) {
+            one.target().follows().ifPresent(host -> hosts.put(one.stored().key(), host));
+        }
+        return hosts;
     }
 
     /// The keys of the mappings whose address may be different now that `peers` have changed.

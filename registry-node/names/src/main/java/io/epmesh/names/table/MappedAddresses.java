@@ -1,13 +1,9 @@
 package io.epmesh.names.table;
 
 import io.epmesh.base.network.Addresses;
-import io.epmesh.names.NodeMapping;
-import io.epmesh.names.PeerHosts;
 import java.net.InetAddress;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
@@ -36,13 +32,8 @@ public final class MappedAddresses {
         return removals;
     }
 
-    /// @param updates include each mapping that has changed, or whose followed host has
-    MappedAddresses next(PeerHosts before, PeerHosts after, List<MappingUpdate> updates) {
-        Map<String, Integer> byText = new HashMap<>();
-        for (MappingUpdate update : updates) {
-            address(update.before(), before).ifPresent(it -> byText.merge(it, -1, Integer::sum));
-            address(update.after(), after).ifPresent(it -> byText.merge(it, 1, Integer::sum));
-        }
+    /// @param byText by how much the number of mappings grows for each address
+    MappedAddresses plus(Map<String, Integer> byText) {
         Map<InetAddress, Integer> growth = new HashMap<>();
         byText.forEach((text, count) ->
                 Addresses.parse(text).ifPresent(it -> growth.merge(it, count, Integer::sum)));
@@ -58,11 +49,5 @@ public final class MappedAddresses {
         return count > 0
                 ? new MappedAddresses(counts.plus(address, count), removals)
                 : new MappedAddresses(counts.minus(address), removals + 1);
-    }
-
-    private static Optional<String> address(Optional<NodeMapping> mapping, PeerHosts hosts) {
-        return mapping.map(NodeMapping::target)
-                .filter(target -> !target.hasLostItsPeer(hosts))
-                .map(target -> target.addressHere(hosts));
     }
 }

@@ -20,7 +20,7 @@ public final class MappingChanges {
     public static List<MappingChange> put(NodeMapping mapping, NameTable table) {
         return withRemovals(
                 MappingChange.put(mapping.key(), mapping.encode()),
-                table.mappingsOf(mapping.node()),
+                mapping.node().hasLoopbackHost() ? table.mappingsOf(mapping.node()) : Map.of(),
                 table.hostsHere()::contains);
     }
 

@@ -1,7 +1,6 @@
 package io.epmesh.names.table;
 
 import io.epmesh.names.NodeEntry;
-import java.util.HashMap;
 import java.util.Map;
 
 /// How many names a table has, for the metrics.
@@ -14,27 +13,5 @@ public record NameCounts(Map<Kind, Integer> winners, int conflicts) {
 
     public NameCounts {
         winners = Map.copyOf(winners);
-    }
-
-    /// Returns the counts of winners after an update of the table.
-    static Map<Kind, Integer> after(
-            Map<Kind, Integer> before, Iterable<IndexEdit.Change<RankedEntry>> changes) {
-        Map<Kind, Integer> counts = new HashMap<>(before);
-        for (IndexEdit.Change<RankedEntry> change : changes) {
-            if (!change.before.isEmpty()) {
-                add(counts, change.before.getFirst().entry(), -1);
-            }
-            if (!change.after.isEmpty()) {
-                add(counts, change.after.getFirst().entry(), 1);
-            }
-        }
-        counts.values().removeIf(it -> it == 0);
-        return counts;
-    }
-
-    private static void add(Map<Kind, Integer> counts, NodeEntry first, int step) {
-        if (first.winner()) {
-            counts.merge(new Kind(first.source(), first.state()), step, Integer::sum);
-        }
     }
 }

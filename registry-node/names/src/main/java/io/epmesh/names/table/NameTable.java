@@ -8,6 +8,7 @@ import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.names.FullName;
+import io.epmesh.names.LiveIterator;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodeEntry.HostIs;
@@ -17,10 +18,7 @@ import io.epmesh.names.PublishedNode;
 import io.epmesh.names.PublishedNode.Flag;
 import io.epmesh.names.table.RankedEntry.Ref;
 import java.net.InetAddress;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -28,8 +26,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
@@ -44,88 +42,49 @@ import org.pcollections.TreePSet;
 ///
 /// All peers rank the same entries alike, see [RankedEntry#WINNER_FIRST]. But a mapping added with
 /// `--override` wins on all hosts except the node's own. A registration with the name of another
-/// host never wins, see [NameOwnership]. [#next] decodes only what a change affects.
+/// host never wins, see [NameOwnership]. A [TableUpdate] derives the next table.
 public final class NameTable {
     private final EntryDecoder entries;
 
     /// This peer's id as entries carry it. Cached, since each lookup of a full name compares it.
     private final Optional<String> selfId;
 
-    /// Invariant: maps the reference of each registration to its full name. A mapping's key has its
-    /// name.
-    private final PMap<Ref, FullName> names;
+    private final EntryIndex index;
+    private final MappingIndex mappings;
+    private final TreePSet<PeerSortKey> peers;
+    private final Difference difference;
 
-    /// The entries for each full name, winner first. Invariant: the registrations are exactly those
-    /// in `names`, and no list is empty.
-    private final TreePMap<FullName, List<RankedEntry>> byName;
-
-    private final Here here;
-
-    private final Listings listings;
-
-    private final Totals totals;
-
-    /// The names that have or had a registration or several entries, and whose entries may differ
-    /// from the previous table.
-    private final List<FullName> touched;
-
-    /// The names whose winner differs from the previous table.
-    private final List<FullName> changed;
-
-    /// What [#counts] needs.
-    ///
-    /// @param contested the names with more than one entry, shadowed ones included
-    private record Totals(Map<NameCounts.Kind, Integer> winners, TreePSet<FullName> contested) {}
-
-    /// The part of the table that concerns this host.
-    ///
-    /// @param names the names that have an entry on this host, see [NameTable#isHere]
-    /// @param overridden for each local registration that a mapping overrides, the mapping's port
-    private record Here(TreePSet<FullName> names, PMap<FullName, Integer> overridden) {
-        Here with(FullName name, List<RankedEntry> ranked, EntryDecoder now) {
-            boolean isLocal = false;
-            PMap<FullName, Integer> ports = overridden.minus(name);
-            for (RankedEntry one : ranked.reversed()) {
-                isLocal |= isHere(one, now);
-                if (one.override() && one.shadowed()) {
-                    ports = ports.plus(name, one.entry().port());
-                }
-            }
-            return new Here(isLocal ? names.plus(name) : names.minus(name), ports);
+    /// How a table differs from the previous one; see [#touched], [#changed] and [#removed].
+    record Difference(List<FullName> touched, List<FullName> changed, List<FullName> removed) {
+        Difference {
+            touched = Collections.unmodifiableList(touched);
+            changed = Collections.unmodifiableList(changed);
+            removed = Collections.unmodifiableList(removed);
         }
     }
 
-    private NameTable(
+    NameTable(
             EntryDecoder entries,
-            PMap<Ref, FullName> names,
-            TreePMap<FullName, List<RankedEntry>> byName,
-            Here here,
-            Listings listings,
-            Totals totals,
-            List<FullName> touched,
-            List<FullName> changed) {
+            EntryIndex index,
+            MappingIndex mappings,
+            TreePSet<PeerSortKey> peers,
+            Difference difference) {
         this.entries = entries;
         this.selfId = Optional.of(entries.self().toString());
-        this.names = names;
-        this.byName = byName;
-        this.here = here;
-        this.listings = listings;
-        this.totals = totals;
-        this.touched = touched;
-        this.changed = changed;
+        this.index = index;
+        this.mappings = mappings;
+        this.peers = peers;
+        this.difference = difference;
     }
 
     /// {@return an empty table}
     public static NameTable empty(PeerId self) {
         return new NameTable(
                 EntryDecoder.empty(self),
-                HashTreePMap.<Ref, FullName>empty(),
-                TreePMap.<FullName, List<RankedEntry>>empty(),
-                new Here(TreePSet.empty(), HashTreePMap.empty()),
-                Listings.EMPTY,
-                new Totals(Map.of(), TreePSet.empty()),
-                List.of(),
-                List.of());
+                EntryIndex.EMPTY,
+                MappingIndex.EMPTY,
+                TreePSet.<PeerSortKey>empty(),
+                new Difference(List.of(), List.of(), List.of()));
     }
 
     /// The table of the next snapshot, if no peer is restarting.
@@ -140,83 +99,35 @@ public final class NameTable {
     /// @param changes how it differs from this table's
     /// @param restarting the hosts whose peers may only be restarting; they keep their names
     public NameTable next(Snapshot newer, Changes changes, Set<PeerHosts.Host> restarting) {
-        Set<PeerId> reloaded = new HashSet<>(changes.owners());
-        changes.entries()
-                .forEach((owner, keys) -> {
-                    if (keys.contains(PeerDescription.KEY)) {
-                        reloaded.add(owner);
-                    }
-                });
-        EntryDecoder now = entries.next(newer, reloaded, restarting);
-        IndexEdit<RankedEntry> edit = new IndexEdit<>(byName);
-        List<MappingUpdate> updates = mappingUpdates(now, changes, reloaded);
-        for (MappingUpdate update : updates) {
-            Ref ref = Ref.ofMapping(update.key());
-            List<RankedEntry> held = edit.edit(update.name());
-            held.removeIf(one -> one.ref().equals(ref));
-            now.mapped(ref, update).ifPresent(held::add);
-        }
-        PMap<Ref, FullName> newNames = names;
-        for (Ref ref : touchedRegistrations(now, changes, reloaded)) {
-            FullName was = newNames.get(ref);
-            if (was != null) {
-                newNames = newNames.minus(ref);
-                edit.edit(was).removeIf(one -> one.ref().equals(ref));
-            }
-            Optional<RankedEntry> found = now.registered(ref);
-            if (found.isPresent()) {
-                newNames = newNames.plus(ref, found.get().entry().node());
-                edit.edit(found.get().entry().node()).add(found.get());
-            }
-        }
-        return edited(now, newNames, edit, listings.next(entries, now, changes, updates));
+        return new TableUpdate(this, newer, changes, restarting).run();
     }
 
-    /// Ranks the entries of the edited names, and updates what is derived from the ranks.
-    private NameTable edited(
-            EntryDecoder now,
-            PMap<Ref, FullName> newNames,
-            IndexEdit<RankedEntry> edit,
-            Listings newListings) {
-        TreePMap<FullName, List<RankedEntry>> after = edit.apply(it -> RankedEntry.ranked(it, now));
-        Here newHere = here;
-        TreePSet<FullName> contested = totals.contested();
-        List<FullName> newTouched = new ArrayList<>();
-        List<FullName> differ = new ArrayList<>();
-        for (Map.Entry<FullName, IndexEdit.Change<RankedEntry>> it : edit.changes().entrySet()) {
-            FullName name = it.getKey();
-            List<RankedEntry> was = it.getValue().before;
-            List<RankedEntry> is = it.getValue().after;
-            newHere = newHere.with(name, is, now);
-            if (!RankedEntry.isAtMostAMapping(was) || !RankedEntry.isAtMostAMapping(is)) {
-                newTouched.add(name);
-                contested = is.size() > 1 ? contested.plus(name) : contested.minus(name);
-            }
-            if (!comparable(was).equals(comparable(is))) {
-                differ.add(name);
-            }
-        }
-        var winners = NameCounts.after(totals.winners(), edit.changes().values());
-        return new NameTable(
-                now,
-                newNames,
-                after,
-                newHere,
-                newListings,
-                new Totals(winners, contested),
-                Collections.unmodifiableList(newTouched),
-                Collections.unmodifiableList(differ));
+    EntryIndex entryIndex() {
+        return index;
     }
 
-    private static Optional<NodeEntry> comparable(List<RankedEntry> ranked) {
-        return RankedEntry.answer(ranked).map(NodeEntry::forComparison);
+    MappingIndex mappingIndex() {
+        return mappings;
     }
 
-    /// Whether an entry is a registration of this peer, or a mapping for one of this host's names.
-    private static boolean isHere(RankedEntry one, EntryDecoder now) {
-        return one.ref().owner().isPresent()
-                ? one.ref().owner().get().equals(now.self())
-                : now.hostsHere().contains(one.entry().node().host());
+    /// The entries of a name, winner first.
+    private List<RankedEntry> ranked(FullName name) {
+        return ranked(name, () -> mappings.decoded(name));
+    }
+
+    /// @param mapped gives the mappings of the name
+    List<RankedEntry> ranked(FullName name, Supplier<List<DecodedMapping>> mapped) {
+        List<RankedEntry> held = index.byName().get(name);
+        return held != null ? held : entries.mapped(mapped.get());
+    }
+
+    /// The part of an index that has the names with one host part.
+    static <V> Stream<Map.Entry<FullName, V>> on(String host, TreePMap<FullName, V> byName) {
+        // "!" sorts before the host's other names.
+        return FullName.read("!@" + host)
+                .map(first -> byName.tailMap(first, true).entrySet().stream())
+                .orElseGet(Stream::empty)
+                .takeWhile(it -> it.getKey().host().equals(host));
     }
 
     EntryDecoder decoder() {
@@ -227,7 +138,7 @@ public final class NameTable {
     /// the node's entry yet.
     boolean isForeign(NodeEntry own) {
         Ref ref = Ref.of(entries.self(), PublishedNode.key(own.node().name()));
-        return new NameOwnership(byName.getOrDefault(own.node(), List.of()), entries)
+        return new NameOwnership(ranked(own.node()), entries)
                 .isForeign(new RankedEntry(ref, own, false, false));
     }
 
@@ -312,14 +223,15 @@ public final class NameTable {
     /// @return in the order of this host's names
     public List<NodeEntry> mappingsHere(String name) {
         return hostsHere().stream()
-                .flatMap(host -> FullName.read(name + "@" + host).flatMap(this::mapping).stream())
+                .flatMap(host -> FullName.read(name + "@" + host).stream())
+                .flatMap(node -> mapping(ranked(node)).stream())
                 .toList();
     }
 
     /// The names whose entries may differ from the previous table, except those that have only a
     /// mapping in both.
     List<FullName> touched() {
-        return touched;
+        return difference.touched();
     }
 
     /// {@return the entries with exactly this name, the winner first} If a mapping and a
@@ -329,12 +241,12 @@ public final class NameTable {
     }
 
     private Stream<RankedEntry> listed(FullName name) {
-        return byName.getOrDefault(name, List.of()).stream().filter(one -> !one.shadowed());
+        return ranked(name).stream().filter(one -> !one.shadowed());
     }
 
     /// {@return all registrations with exactly this name, including any that [#entries] omits}
     List<NodeEntry> registrations(FullName name) {
-        return byName.getOrDefault(name, List.of()).stream()
+        return index.byName().getOrDefault(name, List.of()).stream()
                 .map(RankedEntry::entry)
                 .filter(entry -> entry.peer().isPresent())
                 .toList();
@@ -342,107 +254,126 @@ public final class NameTable {
 
     /// {@return for each local node that a mapping overrides, the port that other hosts are given}
     public Map<FullName, Integer> overriddenHere() {
-        return here.overridden();
+        return index.overridden();
     }
 
     /// {@return names whose [#winner] differs from the previous table} Rewriting an identical
     /// mapping does not count as a change.
     public List<FullName> changed() {
-        return changed;
+        return difference.changed();
+    }
+
+    /// {@return those of the [#changed] names that have no entry any more}
+    public List<FullName> removed() {
+        return difference.removed();
     }
 
     /// {@return the winner among the entries with exactly this name}
     public Optional<NodeEntry> winner(FullName name) {
-        return RankedEntry.answer(byName.getOrDefault(name, List.of()));
+        return RankedEntry.answer(ranked(name));
     }
 
     /// {@return all entries in the order of their names, including those that do not win}
     public List<NodeEntry> entries() {
-        return byName.values().stream().flatMap(List::stream).map(RankedEntry::entry).toList();
+        return names().stream().flatMap(it -> ranked(it).stream()).map(RankedEntry::entry).toList();
     }
 
     /// {@return the winning entries of a host's nodes, in the order of their names}
     ///
     /// @param host host part of their names
     public Stream<NodeEntry> winnersOf(String host) {
-        return rankedOn(host).flatMap(ranked -> RankedEntry.answer(ranked).stream());
+        return Stream.concat(on(host, index.byName()), on(host, mappings.byName()))
+                .map(Map.Entry::getKey)
+                .sorted()
+                .distinct()
+                .flatMap(name -> winner(name).stream());
     }
 
-    private Stream<List<RankedEntry>> rankedOn(String host) {
-        // "!" sorts before the host's other names.
-        return FullName.read("!@" + host)
-                .map(first -> byName.tailMap(first, true).values().stream())
-                .orElseGet(Stream::empty)
-                .takeWhile(ranked -> ranked.getFirst().entry().node().host().equals(host));
+    /// {@return those of [#winnersOf] that are registrations} This does not visit the mappings.
+    public Stream<NodeEntry> registeredOn(String host) {
+        return on(host, index.byName())
+                .flatMap(it -> RankedEntry.answer(it.getValue()).stream())
+                .filter(it -> it.peer().isPresent());
     }
 
     /// {@return all mappings with this host part, sorted by name, whether or not they win}
     public Stream<NodeEntry> mappingsOn(String host) {
-        return mappings().tailSet(new FullName("!", host), true).stream()
-                .takeWhile(name -> name.host().equals(host))
-                .flatMap(name -> mapping(name).stream());
+        return on(host, mappings.byName())
+                .map(it -> ranked(it.getKey(), () -> DecodedMapping.of(it.getKey(), it.getValue())))
+                .flatMap(ranked -> mapping(ranked).stream());
     }
 
     /// Counts the names. This visits only the names that may be in conflict.
     public NameCounts counts() {
         Stream<FullName> ofEntries =
-                totals.contested().stream()
+                index.contested().stream()
                         .filter(it -> winner(it).filter(NodeEntry::conflicting).isPresent());
         Stream<FullName> ofWrites =
-                listings.concurrent().stream()
+                mappings.concurrent().stream()
                         .flatMap(it -> Stream.ofNullable(snapshot().mappings().get(it)))
                         .flatMap(it -> MappingEntry.of(it, peerHosts()).stream())
                         .filter(it -> !it.conflicts().isEmpty())
                         .map(MappingEntry::node);
         int conflicts = (int) Stream.concat(ofEntries, ofWrites).distinct().count();
-        return new NameCounts(totals.winners(), conflicts);
+        return new NameCounts(index.winners(), conflicts);
     }
 
     /// {@return all names that have an entry, in order}
-    public NavigableSet<FullName> names() {
-        return byName.keySet();
+    public List<FullName> names() {
+        Stream<FullName> mapped =
+                mappings().stream().filter(it -> !it.hasLoopbackHost() || !ranked(it).isEmpty());
+        return Stream.concat(index.byName().keySet().stream(), mapped).sorted().distinct().toList();
+    }
+
+    /// Steps through the names, for a [LiveIterator]. It also returns the `localhost` names that
+    /// only other hosts have mapped, which have no entry.
+    ///
+    /// @param last empty for the first name
+    public Optional<FullName> nameAfter(Optional<FullName> last) {
+        Optional<FullName> ranked = LiveIterator.after(last, index.byName().keySet());
+        Optional<FullName> mapped = LiveIterator.after(last, mappings());
+        return ranked.filter(it -> mapped.isEmpty() || it.compareTo(mapped.get()) < 0)
+                .or(() -> mapped);
     }
 
     /// {@return the names that have an entry of this host, in order}
     public NavigableSet<FullName> namesHere() {
-        return here.names();
+        return index.here();
     }
 
     /// Lists the local entries with exactly this name: this peer's registration, and a mapping if
     /// the host part is one of this host's names.
     public List<NodeEntry> entriesHere(FullName name) {
-        return listed(name).filter(one -> isHere(one, entries)).map(RankedEntry::entry).toList();
+        return listed(name).filter(entries::isHere).map(RankedEntry::entry).toList();
     }
 
     /// {@return all of this host's entries, in the order of their names}
     public List<NodeEntry> entriesHere() {
-        return here.names().stream().flatMap(name -> entriesHere(name).stream()).toList();
+        return index.here().stream().flatMap(name -> entriesHere(name).stream()).toList();
     }
 
     /// {@return the names of all mappings, in order}
     public NavigableSet<FullName> mappings() {
-        return listings.mappings().keySet();
+        return mappings.byName().keySet();
     }
 
     /// Returns the mappings for a name, indexed by key. There is at most one, except that a
     /// `localhost` name may have one for each host.
     public Map<Key, MappingEntry> mappingsOf(FullName name) {
         Map<Key, MappingEntry> found = new TreeMap<>();
-        for (Key key : listings.mappings().getOrDefault(name, List.of())) {
-            Optional.ofNullable(snapshot().mappings().get(key))
-                    .flatMap(mapping -> MappingEntry.of(mapping, peerHosts()))
-                    .ifPresent(mapping -> found.put(key, mapping));
+        for (DecodedMapping one : mappings.decoded(name)) {
+            found.put(one.stored().key(), MappingEntry.of(one.stored(), one.value(), peerHosts()));
         }
         return found;
     }
 
     public MappedAddresses mappedAddresses() {
-        return listings.addresses();
+        return mappings.addresses();
     }
 
     /// {@return all peers, in the order of their hosts}
-    public NavigableSet<PeerSortKey> peers() {
-        return listings.peers();
+    public TreePSet<PeerSortKey> peers() {
+        return peers;
     }
 
     /// {@return a peer's host names, or its last known names if it has left}
@@ -539,77 +470,18 @@ public final class NameTable {
     }
 
     private Optional<RankedEntry> entryAt(Ref ref) {
-        FullName name = names.get(ref);
+        FullName name = index.names().get(ref);
         return name == null
                 ? Optional.empty()
-                : byName.getOrDefault(name, List.of()).stream()
-                        .filter(one -> one.ref().equals(ref))
-                        .findFirst();
+                : ranked(name).stream().filter(one -> one.ref().equals(ref)).findFirst();
     }
 
-    private Optional<NodeEntry> mapping(FullName node) {
-        for (RankedEntry one : byName.getOrDefault(node, List.of())) {
+    private static Optional<NodeEntry> mapping(List<RankedEntry> ranked) {
+        for (RankedEntry one : ranked) {
             if (one.ref().owner().isEmpty()) {
                 return Optional.of(one.entry());
             }
         }
         return Optional.empty();
-    }
-
-    /// The mappings whose entries may have changed, in the order of their names.
-    private List<MappingUpdate> mappingUpdates(
-            EntryDecoder now, Changes changes, Set<PeerId> reloaded) {
-        Stream<Key> others =
-                now.hostsHere().equals(hostsHere())
-                        ? listings.followers().of(reloaded, peerHosts(), now.hosts())
-                        : snapshot().mappings().keySet().stream();
-        List<MappingUpdate> updates = new ArrayList<>();
-        Stream.concat(
-                        changes.mappings().stream(),
-                        others.filter(it -> !changes.mappings().contains(it)))
-                .forEach(it ->
-                        MappingUpdate.of(it, snapshot(), now.snapshot()).ifPresent(updates::add));
-        updates.sort(Comparator.comparing(MappingUpdate::name));
-        return updates;
-    }
-
-    /// The registrations whose entries may have changed.
-    private Set<Ref> touchedRegistrations(EntryDecoder now, Changes changes, Set<PeerId> reloaded) {
-        Set<Ref> touched = new HashSet<>();
-        changes.entries()
-                .forEach((owner, keys) -> keys.forEach(key -> touched.add(Ref.of(owner, key))));
-        for (PeerId owner : reloaded) {
-            for (Snapshot either : List.of(snapshot(), now.snapshot())) {
-                OwnerView view = either.owners().get(owner);
-                if (view != null) {
-                    view.entries().keySet().forEach(key -> touched.add(Ref.of(owner, key)));
-                }
-            }
-        }
-        for (String host : namesOfChangedHosts(now, reloaded)) {
-            rankedOn(host)
-                    .flatMap(List::stream)
-                    .map(RankedEntry::ref)
-                    .filter(ref -> ref.owner().isPresent())
-                    .forEach(touched::add);
-        }
-        return touched;
-    }
-
-    /// The host names that may now belong to other peers than before.
-    private List<String> namesOfChangedHosts(EntryDecoder now, Set<PeerId> reloaded) {
-        Stream<PeerHosts.Host> changed =
-                reloaded.stream()
-                        .filter(id -> !peerHosts().ofPeer(id).equals(now.hosts().ofPeer(id)))
-                        .flatMap(id -> Stream.of(peerHosts().ofPeer(id), now.hosts().ofPeer(id)))
-                        .flatMap(Optional::stream);
-        Stream<PeerHosts.Host> restartChanged =
-                Stream.concat(entries.restarting().stream(), now.restarting().stream())
-                        .filter(it ->
-                                entries.restarting().contains(it) != now.restarting().contains(it));
-        return Stream.concat(changed, restartChanged)
-                .flatMap(host -> host.names().stream())
-                .distinct()
-                .toList();
     }
 }

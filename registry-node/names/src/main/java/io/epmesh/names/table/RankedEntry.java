@@ -83,9 +83,11 @@ record RankedEntry(Ref ref, NodeEntry entry, boolean override, boolean shadowed)
 
     /// Sorts the entries of one full name, winner first, and sets the rank of each.
     /// [Foreign][NameOwnership] registrations come last, and lose even if there is no other entry.
+    ///
+    /// @param held its mappings must be as [EntryDecoder#mapped] has returned them
     static List<RankedEntry> ranked(List<RankedEntry> held, EntryDecoder view) {
         if (isAtMostAMapping(held)) {
-            return List.of(held.getFirst().withKindOf(Optional.empty()).as(EntryRank.SOLE));
+            return held;
         }
         List<RankedEntry> order = new ArrayList<>(held);
         order.sort(WINNER_FIRST);

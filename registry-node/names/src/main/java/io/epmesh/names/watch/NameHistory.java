@@ -5,7 +5,6 @@ import io.epmesh.names.NodeEntry;
 import io.epmesh.names.table.NameTable;
 import java.util.HashSet;
 import java.util.List;
-import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import org.pcollections.TreePMap;
@@ -100,11 +99,6 @@ public final class NameHistory {
         Set<FullName> names = new HashSet<>();
         changes.tailMap(older.number(), false).values().forEach(names::addAll);
         return Optional.of(names);
-    }
-
-    /// {@return the names that have an entry, in order}
-    NavigableSet<FullName> names() {
-        return table.names();
     }
 
     /// {@return the winning entry of a name}

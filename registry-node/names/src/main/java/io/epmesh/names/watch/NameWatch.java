@@ -87,7 +87,8 @@ public final class NameWatch {
                         new Batch(
                                 Kind.SNAPSHOT,
                                 now.version(),
-                                new LiveIterator<>(() -> newest.get().names(), List::of)));
+                                new LiveIterator<FullName, FullName>(
+                                        last -> newest.get().table().nameAfter(last), List::of)));
     }
 
     /// Builds the next batch of changes. It merges as many consecutive versions as fit into one

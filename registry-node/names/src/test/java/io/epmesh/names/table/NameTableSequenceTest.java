@@ -8,11 +8,13 @@ import io.epmesh.gossip.EntryCheckResult;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.names.FollowedHost;
 import io.epmesh.names.FullName;
+import io.epmesh.names.LiveIterator;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodeMapping;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.names.PublishedNode;
+import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +43,7 @@ class NameTableSequenceTest {
         for (int peer = 1; peer <= PEERS; peer++) {
             mesh.describe(peer, "10.0.0." + peer, "h" + peer, "shared");
         }
-        // Only a large table applies a few changes one by one.
+        // A table without mappings builds their index in bulk, and any other one by one.
         for (long i = 100 * (seed % 2); i > 0; i--) {
             mesh.map("other%d@elsewhere".formatted(i), "10.0.0.8", 8000);
         }
@@ -50,8 +52,11 @@ class NameTableSequenceTest {
             for (int changes = 1 + random.nextInt(4); changes > 0; changes--) {
                 change(random);
             }
-            followed = mesh.publish(followed, 1);
-            assertSame(followed, mesh.table(1), "seed %d, step %d".formatted(seed, step));
+            NameTable before = followed;
+            followed = mesh.publish(before, 1);
+            String when = "seed %d, step %d".formatted(seed, step);
+            assertSame(followed, mesh.table(1), when);
+            assertListsAgree(before, followed, when);
         }
         assertAllPeersAgree();
     }
@@ -121,6 +126,12 @@ class NameTableSequenceTest {
         assertThat(actual.mappings()).as(when).isEqualTo(expected.mappings());
         assertThat(actual.counts()).as(when).isEqualTo(CountedNames.of(expected));
         assertThat(expected.counts()).as(when).isEqualTo(CountedNames.of(expected));
+        for (int i = 0; i < 9; i++) {
+            InetAddress address = InetAddress.ofLiteral("10.0.1." + i);
+            assertThat(actual.mappedAddresses().contains(address))
+                    .as(when)
+                    .isEqualTo(expected.mappedAddresses().contains(address));
+        }
         assertThat(actual.peers()).as(when).isEqualTo(expected.peers());
         assertThat(actual.hostsHere()).as(when).isEqualTo(expected.hostsHere());
         for (String host : HOSTS) {
@@ -132,6 +143,45 @@ class NameTableSequenceTest {
         }
         for (String name : NAMES) {
             assertThat(actual.lookupHere(name)).as(when).isEqualTo(expected.lookupHere(name));
+        }
+    }
+
+    /// Checks the methods that merge the indexes against the list of all entries.
+    private static void assertListsAgree(NameTable before, NameTable table, String when) {
+        List<NodeEntry> all = table.entries();
+        assertThat(all.stream().map(NodeEntry::node).distinct().toList())
+                .as(when)
+                .isSorted()
+                .isEqualTo(table.names());
+        assertThat(new LiveIterator<FullName, NodeEntry>(table::nameAfter, table::entries))
+                .toIterable()
+                .as(when)
+                .containsExactlyElementsOf(
+                        table.names().stream().flatMap(it -> table.entries(it).stream()).toList());
+        assertThat(table.removed())
+                .as(when)
+                .isEqualTo(
+                        before.names().stream()
+                                .filter(it -> before.winner(it).isPresent())
+                                .filter(it -> table.entries(it).isEmpty())
+                                .toList());
+        for (String host : HOSTS) {
+            List<NodeEntry> winners =
+                    table.names().stream()
+                            .filter(it -> it.host().equals(host))
+                            .flatMap(it -> table.winner(it).stream())
+                            .toList();
+            assertThat(table.winnersOf(host)).as(when).isEqualTo(winners);
+            assertThat(table.registeredOn(host))
+                    .as(when)
+                    .isEqualTo(winners.stream().filter(it -> it.peer().isPresent()).toList());
+            assertThat(table.mappingsOn(host))
+                    .as(when)
+                    .isEqualTo(
+                            all.stream()
+                                    .filter(it -> it.node().host().equals(host))
+                                    .filter(it -> it.peer().isEmpty())
+                                    .toList());
         }
     }
 

@@ -37,9 +37,9 @@ final class NetworkChoices {
         if (resolved.isEmpty()) {
             return Optional.empty();
         }
-        return table.winnersOf(host)
+        return table.registeredOn(host)
                 .limit(HostNodes.SAMPLE)
-                .filter(node -> node.peer().isPresent() && !table.isOwn(node) && node.port() != 0)
+                .filter(node -> !table.isOwn(node) && node.port() != 0)
                 .findFirst()
                 .flatMap(node -> node.networkChoice(resolved));
     }

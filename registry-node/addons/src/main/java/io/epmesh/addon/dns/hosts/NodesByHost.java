@@ -28,7 +28,8 @@ final class NodesByHost {
     /// Returns whether the nodes of any host may have changed.
     boolean follow(NameHistory newest) {
         NameTable table = newest.table();
-        Optional<Set<FullName>> names = followed.flatMap(it -> newest.changedSince(it.version()));
+        Optional<Collection<FullName>> names =
+                followed.flatMap(it -> newest.changedSince(it.version()));
         Set<String> hosts = new HashSet<>(hosts(names.orElseGet(table::names)));
         followed.ifPresent(it -> hosts.addAll(withOtherMappings(it.table(), table)));
         followed = Optional.of(newest);
