@@ -14,8 +14,8 @@ import java.nio.file.Path;
 public final class TextFile {
     private static final int MIB = 1 << 20;
     private static final String ADVICE = "; save the file as UTF-8";
-    private static final String NO_BREAK_SPACES = "[\u00a0\u2007\u202f]";
-    private static final String ZERO_WIDTH = "[\u200b\u2060\ufeff]";
+    private static final String NO_BREAK_SPACES = "\u00a0\u2007\u202f";
+    private static final String ZERO_WIDTH = "\u200b\u2060\ufeff";
 
     private TextFile() {}
 
@@ -51,7 +51,15 @@ public final class TextFile {
     /// Replaces no-break spaces with spaces, and removes byte order marks and other zero-width
     /// characters.
     public static String plain(String text) {
-        return text.replaceAll(NO_BREAK_SPACES, " ").replaceAll(ZERO_WIDTH, "");
+        // A regular expression would take seconds for the largest list of mappings.
+        String plain = text;
+        for (int i = 0; i < NO_BREAK_SPACES.length(); i++) {
+            plain = plain.replace(NO_BREAK_SPACES.charAt(i), ' ');
+        }
+        for (int i = 0; i < ZERO_WIDTH.length(); i++) {
+            plain = plain.replace(ZERO_WIDTH.substring(i, i + 1), "");
+        }
+        return plain;
     }
 
     /// A file is not text in UTF-8, or is too large. The message says which.

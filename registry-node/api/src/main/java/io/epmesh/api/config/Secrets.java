@@ -23,10 +23,10 @@ public final class Secrets {
     /// The only variable that may hold the text of the mesh's key.
     static final String KEY_VARIABLE = "EPMESH_KEY";
 
-    /// Matches key material: a PEM header, a base64-encoded PEM header, or the start of a base64
+    /// Signs of key material: a PEM header, a base64-encoded PEM header, or the start of a base64
     /// P-256 key in either the short or the long PKCS #8 encoding.
-    private static final Pattern KEY =
-            Pattern.compile("-----BEGIN|LS0tLS1CRUdJT|CAQAwEwYHKoZIzj0|AgEAMBMGByqGSM49");
+    private static final List<String> KEY_SIGNS =
+            List.of("-----BEGIN", "LS0tLS1CRUdJT", "CAQAwEwYHKoZIzj0", "AgEAMBMGByqGSM49");
 
     /// Matches text that looks like a file path: it starts like `/`, `./` or `~/`, ends with an
     /// extension, or consists of lower-case words and slashes.
@@ -49,7 +49,7 @@ public final class Secrets {
     /// @param place where the text came from, for the error message
     /// @throws ConfigurationException if the text contains a key
     public static void refuseKey(String text, String place) throws ConfigurationException {
-        if (KEY.matcher(text).find()) {
+        if (KEY_SIGNS.stream().anyMatch(text::contains)) {
             throw new ConfigurationException(
                     ("%s holds the text of a key, which is not shown here. Put the text into the"
                                     + " variable %s, or name its file in key-file")
@@ -59,7 +59,7 @@ public final class Secrets {
 
     /// {@return whether the content of a file looks like a key, a token or a cookie}
     public static boolean mayBeSecret(String content) {
-        return KEY.matcher(content).lookingAt() || TOKEN.matcher(content).matches();
+        return KEY_SIGNS.stream().anyMatch(content::startsWith) || TOKEN.matcher(content).matches();
     }
 
     /// Checks that the log would not be appended to a secret or to the configuration.
