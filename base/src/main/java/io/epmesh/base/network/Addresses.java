@@ -4,6 +4,7 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /// Parses and formats IP addresses. It never queries DNS.
 public final class Addresses {
@@ -64,6 +65,21 @@ public final class Addresses {
             }
         }
         return literal;
+    }
+
+    /// Compresses the IPv6 addresses in a text for people. Node names stay as they are, because
+    /// Erlang compares them as text.
+    public static String compressAll(String text) {
+        return text.contains("0:0")
+                ? LongForm.PATTERN.matcher(text).replaceAll(it -> compress(it.group()))
+                : text;
+    }
+
+    /// Compiled only when it is needed, which most commands never do.
+    private static final class LongForm {
+        static final Pattern PATTERN =
+                Pattern.compile(
+                        "(?<![\\w:@])[0-9a-f]{1,4}(:[0-9a-f]{1,4}){7}(?![\\w@]|:\\p{XDigit})");
     }
 
     /// Formats an address in its shortest form.

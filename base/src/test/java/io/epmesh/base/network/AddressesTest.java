@@ -25,6 +25,17 @@ class AddressesTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "port 9 of fd77:0:0:0:0:0:0:1: refused, port 9 of fd77::1: refused",
+        "[0:0:0:0:0:0:0:1]:9 or fe80:0:0:0:0:0:0:2%eth0., [::1]:9 or fe80::2%eth0.",
+        "a@fd77:0:0:0:0:0:0:1 at 10:0:0, a@fd77:0:0:0:0:0:0:1 at 10:0:0",
+        "1:0:0:0:0:0:0:0:9, 1:0:0:0:0:0:0:0:9"
+    })
+    void compressAll_shortensAddresses_butNoNodeName(String text, String expected) {
+        assertThat(Addresses.compressAll(text)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"", "h1", "a.b.c.d", "127.1", "10", "10.0.0.256", "1:2", "::1%gone0"})
     void parse_otherText_isEmpty(String text) {
         assertThat(Addresses.parse(text)).isEmpty();

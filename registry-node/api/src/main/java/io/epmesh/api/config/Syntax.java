@@ -331,17 +331,17 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
     }
 
     private static Optional<InetSocketAddress> advertisedAddress(String text, int defaultPort) {
-        // An IPv6 address needs no brackets if no port follows.
-        Optional<InetAddress> bare = text.startsWith("[") ? Optional.empty() : bindable(text);
-        return bare.map(address -> new InetSocketAddress(address, defaultPort))
-                .or(() ->
-                        toDial(text)
-                                .filter(it -> bindable(it.host()).isPresent())
-                                .flatMap(it -> it.address(defaultPort)));
+        return toDial(text)
+                .filter(it -> bindable(it.host()).isPresent())
+                .flatMap(it -> it.address(defaultPort));
     }
 
-    /// Parses `HOST[:PORT]` with a port other than 0.
+    /// Parses `HOST[:PORT]` with a port other than 0. An IPv6 address needs no brackets if no port
+    /// follows.
     public static Optional<HostPort> toDial(String text) {
+        if (text.indexOf(':') != text.lastIndexOf(':') && !text.startsWith("[")) {
+            return Addresses.parse(text).map(_ -> new HostPort(text, Optional.empty()));
+        }
         return HostPort.parse(text).filter(it -> !it.port().equals(Optional.of(0)));
     }
 
@@ -373,7 +373,7 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
                 toDial(target).flatMap(HostPort::port).isPresent()
                         ? OptionalInt.empty()
                         : otherPort;
-        if (target.startsWith("[")) {
+        if (target.startsWith("[") || target.indexOf(':') != target.lastIndexOf(':')) {
             return toDial(target)
                     .filter(_ -> !isDns)
                     .flatMap(it -> it.address(defaultPort))

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.epmesh.gossip.discovery.JoinTarget;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -33,9 +34,22 @@ class JoinSettingTest {
                         new JoinTarget.Database(url, Optional.of(Path.of("/p"))));
     }
 
+    @Test
+    void of_joinWithAnIpv6Address_needsBracketsOnlyBeforeAPort() throws Exception {
+        assertThat(join("fd77::1, [fd77::2]:9")).isEqualTo(join("[fd77::1], [fd77::2]:9"));
+    }
+
+    private static List<JoinTarget> join(String text) throws ConfigurationException {
+        return of(Map.of(ConfigurationKey.JOIN, text, ConfigurationKey.INSECURE_GOSSIP, "true"))
+                .gossip()
+                .join();
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "dns:fd77::1",
+                "fd77::1::2",
                 "h2:0",
                 "h2:x",
                 "multicast:0",

@@ -5,7 +5,6 @@ import io.epmesh.api.config.ConfigurationException;
 import io.epmesh.api.config.ConfigurationKey;
 import io.epmesh.api.config.Sources;
 import io.epmesh.api.config.Syntax;
-import io.epmesh.base.network.Addresses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +56,7 @@ public record EndpointArgument(Optional<String> host, Optional<Integer> port) {
     /// Reads the value of `EPMESH_VIA`. The result has a port.
     public static EndpointArgument ofForwardedPort(String text, Sources sources)
             throws ConfigurationException {
-        Optional<EndpointArgument> peer = parseHost(bracketed(text));
+        Optional<EndpointArgument> peer = parseHost(text);
         if (peer.isEmpty()) {
             throw new ConfigurationException(
                     "EPMESH_VIA: '%s' (expected: HOST[:PORT], port 1..65535)".formatted(text));
@@ -73,7 +72,7 @@ public record EndpointArgument(Optional<String> host, Optional<Integer> port) {
         List<String> items =
                 Stream.of(text.split(",")).map(String::strip).filter(it -> !it.isEmpty()).toList();
         List<EndpointArgument> peers =
-                items.stream().flatMap(it -> parseHost(bracketed(it)).stream()).toList();
+                items.stream().flatMap(it -> parseHost(it).stream()).toList();
         if (peers.isEmpty() || peers.size() < items.size()) {
             throw new ConfigurationException(
                     ("EPMESH_PEER: '%s' (expected: HOST[:PORT], port 1..65535, or a list of them"
@@ -81,12 +80,6 @@ public record EndpointArgument(Optional<String> host, Optional<Integer> port) {
                             .formatted(text));
         }
         return peers;
-    }
-
-    /// Kubernetes gives an IPv6 hostIP without brackets.
-    private static String bracketed(String peer) {
-        boolean isBareIpv6 = peer.matches("[^\\[]*:.*") && Addresses.parse(peer).isPresent();
-        return isBareIpv6 ? "[" + peer + "]" : peer;
     }
 
     /// The port at which this host's peer is asked.

@@ -1,5 +1,6 @@
 package io.epmesh.cli.terminal;
 
+import io.epmesh.base.network.Addresses;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,9 +46,9 @@ public final class Table {
         }
     }
 
-    /// Makes text from the network safe for a terminal.
+    /// Makes text from the network safe for a terminal, and its IPv6 addresses short.
     public static String printable(String text) {
-        return text.replaceAll("\\p{Cc}", "?");
+        return Addresses.compressAll(text).replaceAll("\\p{Cc}", "?");
     }
 
     private static int length(String cell) {

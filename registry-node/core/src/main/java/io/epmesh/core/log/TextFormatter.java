@@ -1,5 +1,6 @@
 package io.epmesh.core.log;
 
+import io.epmesh.base.network.Addresses;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Instant;
@@ -28,7 +29,9 @@ final class TextFormatter extends Formatter {
                         .append(source(entry))
                         .append(' ');
         String message = formatMessage(entry);
-        (message == null ? "" : message).codePoints().forEach(c -> append(line, c));
+        Addresses.compressAll(message == null ? "" : message)
+                .codePoints()
+                .forEach(c -> append(line, c));
         line.append('\n');
         if (entry.getThrown() != null) {
             trace(entry.getThrown()).lines().forEach(l -> line.append("  ").append(l).append('\n'));
