@@ -62,8 +62,9 @@ record RuleResource(Rules rules) {
         return request(
                 body,
                 new Effect.Slow(
-                        RuleRequest.delay(body.text("latency", limit.isPresent() ? "0ms" : "")),
-                        RuleRequest.delay(body.text("jitter", "0ms")),
+                        RuleRequest.delay(
+                                "latency", body.text("latency", limit.isPresent() ? "0ms" : "")),
+                        RuleRequest.delay("jitter", body.text("jitter", "0ms")),
                         limit));
     }
 

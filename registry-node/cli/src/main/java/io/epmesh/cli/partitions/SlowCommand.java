@@ -69,8 +69,8 @@ public final class SlowCommand implements Command {
                 rule::sides,
                 () ->
                         new Effect.Slow(
-                                RuleRequest.delay(latency.isEmpty() ? "0ms" : latency),
-                                RuleRequest.delay(jitter),
+                                RuleRequest.delay("latency", latency.isEmpty() ? "0ms" : latency),
+                                RuleRequest.delay("jitter", jitter),
                                 bandwidth));
     }
 }

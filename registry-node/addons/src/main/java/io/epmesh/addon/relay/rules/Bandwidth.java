@@ -14,7 +14,7 @@ public record Bandwidth(long bytesPerSecond) {
     private static final long MAX = 1_000_000_000;
 
     private static final Pattern RATE =
-            Pattern.compile("([0-9]{1,9}(?:\\.[0-9]{1,6})?)(kB|MB|kbit|Mbit)/s");
+            Pattern.compile("([0-9]{1,9}(?:\\.[0-9]{1,6})?) ?(kB|MB|kbit|Mbit)/s");
 
     public Bandwidth {
         Ranges.check("bandwidth in bytes per second", bytesPerSecond, MIN, MAX);

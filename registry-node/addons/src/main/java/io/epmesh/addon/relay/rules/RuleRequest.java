@@ -29,7 +29,7 @@ public record RuleRequest(Links links, Effect effect, boolean oneWay, Optional<D
     /// The maximum duration of a rule, apart from [#EVER].
     public static final Duration MAX_DURATION = Duration.ofDays(365);
 
-    private static final Pattern TIME = Pattern.compile("([0-9]{1,9})(ms|s|m|h|d)");
+    private static final Pattern TIME = Pattern.compile("([0-9]{1,9}) ?(ms|s|m|h|d)");
 
     public RuleRequest {
         if (effect instanceof Effect.Open
@@ -69,21 +69,25 @@ public record RuleRequest(Links links, Effect effect, boolean oneWay, Optional<D
     public static Optional<Duration> lasts(String text) {
         return text.equals(EVER)
                 ? Optional.empty()
-                : Optional.of(time(text, "100ms..365d, with a unit: ms, s, m, h or d; or ever"));
+                : Optional.of(
+                        time("for", text, "100ms..365d, with a unit: ms, s, m, h or d; or ever"));
     }
 
     /// Reads a latency or jitter.
     ///
-    /// @param text such as `50ms`
-    public static Duration delay(String text) {
-        return time(text, "0ms..60s, with a unit: ms, s or m");
+    /// @param field its name, for an error
+    /// @param text such as `50ms`, `50 ms` or `0`
+    public static Duration delay(String field, String text) {
+        return text.equals("0")
+                ? Duration.ZERO
+                : time(field, text, "0ms..60s, with a unit: ms, s or m");
     }
 
-    private static Duration time(String text, String expected) {
+    private static Duration time(String field, String text, String expected) {
         Matcher matcher = TIME.matcher(text);
         if (!matcher.matches()) {
             throw new IllegalArgumentException(
-                    "time: '%s' (expected: %s)".formatted(text, expected));
+                    "%s: '%s' (expected: %s)".formatted(field, text, expected));
         }
         long number = Long.parseLong(matcher.group(1));
         return switch (matcher.group(2)) {

@@ -81,11 +81,11 @@ class RuleRequestTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"-5m", "10", "m", "1.5h", "10 m", "", "forever", "9999999999s"})
+    @ValueSource(strings = {"-5m", "10", "m", "1.5h", "10  m", "", "forever", "9999999999s"})
     void lasts_malformed_isRefused(String text) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> RuleRequest.lasts(text))
-                .withMessageStartingWith("time: '" + text + "' (expected: 100ms..365d");
+                .withMessageStartingWith("for: '" + text + "' (expected: 100ms..365d");
     }
 
     @Test
@@ -94,7 +94,17 @@ class RuleRequestTest {
         assertThat(RuleRequest.lasts("90s")).contains(Duration.ofSeconds(90));
         assertThat(RuleRequest.lasts("2h")).contains(Duration.ofHours(2));
         assertThat(RuleRequest.lasts("1d")).contains(Duration.ofDays(1));
-        assertThat(RuleRequest.delay("50ms")).isEqualTo(Duration.ofMillis(50));
+    }
+
+    @Test
+    void delay_withASpaceOrAsZero_isRead_andAnErrorNamesItsField() {
+        assertThat(RuleRequest.delay("latency", "50ms")).isEqualTo(Duration.ofMillis(50));
+        assertThat(RuleRequest.delay("latency", "50 ms")).isEqualTo(Duration.ofMillis(50));
+        assertThat(RuleRequest.delay("latency", "0")).isZero();
+        assertThat(Bandwidth.parse("500 kB/s")).isEqualTo(new Bandwidth(500_000));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> RuleRequest.delay("jitter", "50"))
+                .withMessageStartingWith("jitter: '50' (expected: ");
     }
 
     @Test
