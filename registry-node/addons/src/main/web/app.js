@@ -1,6 +1,5 @@
 // Chooses the view, and handles what all views share.
 
-import {show} from '/dom.js';
 import {duration} from '/format.js';
 import {listen, mesh, pollCables, start} from '/mesh.js';
 import {strip} from '/strip.js';
@@ -24,7 +23,7 @@ const TITLES = {'': 'Map', names: 'Names', mappings: 'Mappings',
 /** Shows the view in the URL: {element, update(parts), full?, showsCables?, go?, search?, close?}. */
 function go() {
   const [, name = '', ...rest] = location.hash.split('/');
-  const known = name in VIEWS ? name : '';
+  const known = Object.hasOwn(VIEWS, name) ? name : '';
   const argument = decode(rest.join('/'));
   if (current === known && view.go?.(argument)) return;
   view?.close?.();
@@ -32,7 +31,7 @@ function go() {
   view = VIEWS[known](argument, {search});
   pollCables(Boolean(view.showsCables));
   main.className = view.full ? 'full' : '';
-  show(main, view.element);
+  main.replaceChildren(...view.element);
   view.update(new Set(['all']));
   document.title = `${argument || TITLES[known]} · epmesh`;
   document.querySelectorAll('nav a').forEach((link) => {
@@ -64,8 +63,7 @@ function showLink() {
     : mesh.link === 'connecting' ? 'connecting…'
       : `no answer from the peer for ${duration(Date.now() - mesh.since)}, trying again…`;
   if (link.textContent !== text) link.textContent = text;
-  link.title = mesh.link === 'broken'
-    ? 'This is the last known state. Is the peer running? Start it with: epmesh start' : '';
+  document.getElementById('stale').hidden = mesh.link !== 'broken';
 }
 
 listen((parts) => {
@@ -77,6 +75,11 @@ listen((parts) => {
 });
 
 addEventListener('hashchange', go);
+// The URL's fragment names the view, so this link must not change it.
+document.querySelector('.skip').addEventListener('click', (event) => {
+  event.preventDefault();
+  main.focus();
+});
 addEventListener('keydown', (event) => {
   const typing = /^(INPUT|SELECT|TEXTAREA)$/.test(document.activeElement?.tagName ?? '');
   if (event.key === '/' && !typing && !event.ctrlKey && !event.metaKey && !event.altKey) {

@@ -19,11 +19,11 @@ const TIMES = [['30s', '30 seconds'], ['2m', '2 minutes'], ['10m', '10 minutes']
 
 const rate = (bytes) => (bytes >= 1e6 ? `${bytes / 1e6}MB/s` : `${bytes / 1e3}kB/s`);
 
-function words({effect, latencyMs, bytesPerSecond}) {
+function words({effect, latencyMs, jitterMs, bytesPerSecond}) {
   if (effect !== 'slow') return effectWords(effect);
-  const delayed = `delayed by ${latencyMs} ms`;
-  if (!bytesPerSecond) return delayed;
-  return `${latencyMs ? delayed + ' and ' : ''}limited to ${rate(bytesPerSecond)}`;
+  const delay = jitterMs ? `${latencyMs} to ${latencyMs + jitterMs}` : latencyMs;
+  return [delay && `delayed by ${delay} ms`, bytesPerSecond && `limited to ${rate(bytesPerSecond)}`]
+    .filter(Boolean).join(' and ');
 }
 
 /** What a rule does to the traffic between two sides, given the phrase for each direction. */
@@ -38,28 +38,28 @@ export function cablesPanel(sides, choose, onRelay) {
     h('option', {value: 'stall'}, 'cut: block all traffic'),
     h('option', {value: 'reset'}, 'cut: close at once'),
     h('option', {value: 'slow'}, 'slow: delay or limit traffic'));
-  const latency = h('input', {id: 'latency', type: 'text', value: '50ms', size: '7'});
-  const bandwidth = h('input', {id: 'bandwidth', type: 'text', placeholder: 'such as 500kB/s', size: '14'});
+  const latency = h('input', {id: 'latency', type: 'text', placeholder: 'such as 50 ms', size: '14'});
+  const bandwidth = h('input', {id: 'bandwidth', type: 'text', placeholder: 'such as 500 kB/s', size: '14'});
   const lasts = h('select', {id: 'lasts'}, TIMES.map(([value, text]) => h('option', {value}, text)));
   lasts.value = '2m';
   const oneWay = h('input', {id: 'oneway', type: 'checkbox'});
   const field = (label, id, input) => h('div', {class: 'field'},
     h('span', {}, h('label', {for: id}, label)), input);
-  const latencyField = field('Delay', 'latency', latency);
-  const bandwidthField = field('Limit', 'bandwidth', bandwidth);
-  const give = h('button', {id: 'give', class: 'main', onclick: () => confirm()}, 'Cut…');
+  const latencyField = field('Latency', 'latency', latency);
+  const bandwidthField = field('Bandwidth', 'bandwidth', bandwidth);
+  const give = h('button', {id: 'give', class: 'main'}, 'Cut…');
   const chosen = h('div', {});
   const said = h('ul', {class: 'said', role: 'status', id: 'said'});
   const listing = h('div', {});
-  const form = h('div', {},
+  const form = h('form', {onsubmit: confirm},
     field('Effect', 'kind', kind), latencyField, bandwidthField, field('For', 'lasts', lasts),
     field('One way', 'oneway', [oneWay, h('span', {class: 'soft'}, 'only what A sends')]),
     h('div', {class: 'bar'}, give,
-      h('button', {onclick: () => run('fix', body(false)), id: 'fix'}, 'Fix'),
-      h('button', {class: 'plain', onclick: () => { sides.clear(); choose(null); }}, 'Clear')));
+      h('button', {type: 'button', onclick: () => run('fix', body(false)), id: 'fix'}, 'Fix'),
+      h('button', {type: 'button', class: 'plain', onclick: () => { sides.clear(); choose(null); }}, 'Clear')));
   const noRelayWarning = h('p', {class: 'alarm'}, 'Neither side has a relay, so nothing between them can be cut.');
   const offer = h('section', {class: 'writes'}, h('h2', {}, 'Cut or slow'), chosen, noRelayWarning, form);
-  const inForce = h('section', {}, listing, said);
+  const inForce = h('section', {}, said, listing);
   const none = h('p', {class: 'empty none'}, 'No peer has a relay, so most connections between nodes '
     + 'bypass the mesh. To cut or slow them, start the peers with ', h('code', {}, '--relay all'), '.');
   const element = [offer, inForce, none];
@@ -76,14 +76,22 @@ export function cablesPanel(sides, choose, onRelay) {
     return {...rule, latency: latency.value.trim() || undefined, bandwidth: bandwidth.value.trim() || undefined};
   }
 
-  function confirm() {
+  function confirm(event) {
+    event.preventDefault();
     const rule = body(true);
+    const values = [rule.latency && `latency ${rule.latency}`, rule.bandwidth && `bandwidth ${rule.bandwidth}`]
+      .filter(Boolean).join(' and ');
+    if (kind.value === 'slow' && !values) {
+      say(h('li', {class: 'alarm'}, 'Error: enter a latency, a bandwidth or both.'));
+      return;
+    }
     const verb = kind.value === 'slow' ? 'Slow' : 'Cut';
     const time = TIMES.find(([value]) => value === rule.for)[1];
     const sure = confirmDialog(`${verb} cables?`,
       `${verb} traffic ${rule.oneWay ? 'from' : 'between'} ${rule.left.join(', ')} `
       + `${rule.oneWay ? 'to' : 'and'} ${rule.right.join(', ')}, `
-      + `${rule.for === 'ever' ? 'until fixed' : 'for ' + time}. Nodes may lose contact.`,
+      + `${rule.for === 'ever' ? 'until fixed' : 'for ' + time}${values && ', with ' + values}. `
+      + 'Nodes may lose contact.',
       verb);
     sure.then((yes) => yes && run(verb.toLowerCase(), rule));
   }
@@ -94,8 +102,13 @@ export function cablesPanel(sides, choose, onRelay) {
   async function run(verb, change) {
     saidUntil = Infinity;
     show(said, h('li', {class: 'soft'}, 'Asking all relays…'));
-    show(said, outcome(verb, await changeRules(verb, change)));
+    say(outcome(verb, await changeRules(verb, change)));
+  }
+
+  function say(lines) {
+    show(said, lines);
     saidUntil = Date.now() + OUTCOME_MILLIS;
+    said.querySelector('.alarm')?.scrollIntoView({block: 'nearest'});
   }
 
   function update(parts) {
@@ -150,7 +163,7 @@ export function cablesPanel(sides, choose, onRelay) {
       gaps.map((gap) => h('p', {class: 'gap'}, gap)),
       heading('Cuts in force', cutCount()),
       rules.length > 0 && [
-        h('ul', {class: 'rules'}, rules.map((rule) => h('li', {},
+        h('ul', {class: 'rules'}, rules.map((rule) => h('li', {id: `rule-${rule.id}`},
           h('span', {class: 'pair', title: `rule ${rule.id}`},
             h('span', {class: rule.isCut && 'alarm'}, rule.isCut ? '✂ ' : '◒ '), rule.sides),
           h('button', {class: 'plain writes', id: `fix-${rule.id}`, 'aria-label': `Fix ${rule.sides}`,

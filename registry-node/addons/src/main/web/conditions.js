@@ -13,13 +13,22 @@ export function cablesNow() {
   const byPair = new Map();
   for (const cable of mesh.cables.cables) {
     const pair = pairOf(cable);
-    const condition = conditionOf(cable, isSilent);
-    if (worst([condition, byPair.get(pair)?.condition]) === condition) byPair.set(pair, {...cable, condition});
+    const row = {...cable, condition: conditionOf(cable, isSilent)};
+    byPair.set(pair, byPair.has(pair) ? merged(byPair.get(pair), row) : row);
   }
   for (const cable of mesh.cables.lastSeen ?? []) {
     if (!byPair.has(pairOf(cable))) byPair.set(pairOf(cable), {...cable, condition: 'unknown'});
   }
   return [...byPair.values()];
+}
+
+/** Joins two rows of one pair of nodes. Each relay reports only the direction that it slows. */
+function merged(one, other) {
+  const [main, rest] = worst([one.condition, other.condition]) === other.condition ? [other, one] : [one, other];
+  const [toTarget, toSource] = rest.source === main.source ? [rest.toTarget, rest.toSource]
+    : [rest.toSource, rest.toTarget];
+  const either = (first, second) => (first.effect === 'open' ? second : first);
+  return {...main, toTarget: either(main.toTarget, toTarget), toSource: either(main.toSource, toSource)};
 }
 
 /** A relay keeps a cable to an unplugged host until TCP gives up, so the state that it reports is not enough. */

@@ -61,7 +61,7 @@ export function eventsView(moment) {
     const kinds = kind.value ? new Set(GROUPS[kind.value]) : null;
     const wanted = text.value.trim().toLowerCase();
     const found = mesh.events.filter((event) => (!kinds || kinds.has(event.kind))
-      && (!wanted || JSON.stringify(event).toLowerCase().includes(wanted)));
+      && (!wanted || shownText(event).includes(wanted)));
     const short = shortLives(mesh.events);
     const lines = wanted ? found : fold(found, short);
     total.textContent = plural(found.length, 'event')
@@ -109,6 +109,17 @@ export function eventsView(moment) {
   };
 }
 
+const shownTexts = new WeakMap();
+
+/** The words of an event's line, in lower case. */
+function shownText(event) {
+  if (!shownTexts.has(event)) {
+    const line = h('span', {}, clock(event.at), ' ', event.kind, ' ', sentence(event));
+    shownTexts.set(event, line.textContent.toLowerCase());
+  }
+  return shownTexts.get(event);
+}
+
 /** As many items as are shown: those around an index, or the newest if it is negative. */
 function around(items, index) {
   const end = index >= 0 ? Math.min(items.length, index + MAX_LINES / 2) : items.length;
@@ -147,21 +158,19 @@ const eventItem = (event, {at, short}) => h('li', {id: 'e-' + event.id, class: e
 function foldItem({id, at, folded}, view) {
   const ended = folded.filter((event) => event.kind === 'lost').map((event) => event.node);
   const names = [...new Set(ended.toReversed())];
-  const inner = h('ol', {class: 'events'});
-  const fill = () => show(inner, view.opened.has(id)
-    && around(folded, folded.findIndex((it) => it.id === view.at)).toReversed().map((it) => eventItem(it, view)));
+  const items = () => view.opened.has(id)
+    && around(folded, folded.findIndex((it) => it.id === view.at)).toReversed().map((it) => eventItem(it, view));
   const toggle = ({target}) => {
     if (target.open === view.opened.has(id)) return;
     if (target.open) view.opened.add(id);
     else view.opened.delete(id);
-    fill();
+    show(target.lastChild, items());
   };
-  fill();
-  return h('li', {class: 'fold'}, h('details', {open: view.opened.has(id), ontoggle: toggle},
+  return h('li', {id: 'fold-' + id, class: 'fold'}, h('details', {open: view.opened.has(id), ontoggle: toggle},
     h('summary', {id, class: 'soft'}, time(at), h('span', {}, glyph(''), 'came and went'),
       h('span', {class: 'what'}, `${plural(ended.length, 'short-lived node')}: `,
         names.slice(0, 2).join(', '), names.length > 2 && ', …')),
-    inner));
+    h('ol', {class: 'events'}, items())));
 }
 
 /** An event has an effect as one word, such as slow-50-ms. */

@@ -43,4 +43,16 @@ export function bytes(n) {
   return `${at && n < 10 ? n.toFixed(1) : Math.round(n)} ${units[at]}`;
 }
 
-export const address = (host, port) => (host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`);
+const LONG_IPV6 = /(?<![\w:@])[0-9a-f]{1,4}(:[0-9a-f]{1,4}){7}(?![\w@]|:[0-9a-f])/g;
+
+/** Writes the IPv6 addresses in a text in their short form. Node names stay as they are. */
+export const shortAddresses = (text) => (text.includes('0:0') ? text.replace(LONG_IPV6, compress) : text);
+
+/** Replaces the longest run of zero groups. */
+function compress(literal) {
+  const [longest] = [...literal.matchAll(/(^|:)0(:0)+(:|$)/g)]
+    .sort(([a], [b]) => b.split('0').length - a.split('0').length);
+  return longest ? `${literal.slice(0, longest.index)}::${literal.slice(longest.index + longest[0].length)}` : literal;
+}
+
+export const address = (host, port) => (host.includes(':') ? `[${shortAddresses(host)}]:${port}` : `${host}:${port}`);

@@ -31,6 +31,7 @@ export function mappingsView(argument, {search}) {
   const table = rows({
     label: 'Mappings', columns: TITLES.length,
     head: h('thead', {}, h('tr', {}, TITLES.map((title) => h('th', {scope: 'col'}, title)))),
+    keyOf: (it) => `${it.node} ${it.writer} ${it.when}`,
     make: () => TITLES.map((_, i) => h('td', {class: ['node clip', 'mono clip'][i] ?? 'clip'})),
     fill,
   });
@@ -47,11 +48,11 @@ export function mappingsView(argument, {search}) {
   let isLoading = false;
 
   function fill(cells, it) {
-    cells[4].textContent = age(it.when);
-    // A row that is filled again would lose the focus.
+    show(cells[4], age(it.when));
     const key = JSON.stringify([it, notes(it)]);
     if (cells[0].dataset.key === key) return;
     cells[0].dataset.key = key;
+    cells[0].title = it.node;
     [nodeLink(it.node), address(it.address, it.port), notes(it), it.writer]
       .forEach((content, i) => show(cells[i], content));
     show(cells[5], h('button', {
@@ -99,6 +100,8 @@ export function mappingsView(argument, {search}) {
     const result = await change('PUT', name, body);
     if (result) {
       report(`Added ${name}.`, result);
+      search.value = ''; // an earlier search could hide the new mapping
+      filter();
       node.form.reset();
       node.focus();
     }

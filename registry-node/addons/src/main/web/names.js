@@ -41,6 +41,7 @@ export function namesView(argument, {search}) {
     h('button', {onclick: () => sortBy(column.key)}, column.title)));
   const table = rows({
     label: 'Names', columns: COLUMNS.length, head: h('thead', {}, h('tr', {}, heads)),
+    keyOf: (node) => node.node,
     make: () => COLUMNS.map((column) =>
       h('td', {class: column.classes}, column.key === 'node' && h('a', {}))),
     fill,

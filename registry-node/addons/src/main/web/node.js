@@ -107,7 +107,7 @@ function showCables(element, name) {
     .sort((a, b) => compare(otherEnd(a), otherEnd(b)));
   show(element, cables.length > 0 && [h('h2', {}, 'Cables'), h('ul', {class: 'plain'}, cables.map((it) => {
     const effect = effectOf({low: it.source, high: it.target, lowToHigh: it.toTarget, highToLow: it.toSource});
-    return h('li', {}, h('span', {class: 'node'}, nodeLink(otherEnd(it))), ' ', state(it.condition, cableState),
+    return h('li', {id: 'cable-' + otherEnd(it)}, h('span', {class: 'node'}, nodeLink(otherEnd(it))), ' ', state(it.condition, cableState),
       it.condition === 'unknown' ? h('span', {class: 'soft'}, ' because the peer at one end is not answering')
         : [it.toTarget, it.toSource].some((way) => way.effect !== 'open') && h('span', {class: 'soft'}, ` (${effect})`));
   }))]);

@@ -106,7 +106,7 @@ function peers() {
       h('th', {scope: 'col', title: column.about}, column.title)))),
     h('tbody', {}, sorted.map((peer) => {
       const its = byPeer.get(peer.id) ?? {};
-      return h('tr', {}, COLUMNS.map((column) =>
+      return h('tr', {id: 'peer-' + peer.id}, COLUMNS.map((column) =>
         h('td', {class: column.mono && 'mono', title: column.tip?.(peer, its), 'data-title': column.title},
           column.of(peer, its) || '–')));
     }))));

@@ -1,66 +1,64 @@
-// A table of any length. Only the visible rows exist, between two spacers. When it scrolls by a few
-// rows, those that leave at one end are reused at the other, and the rest stay.
+// A table of any length. Only the visible rows exist, between two spacers. A row stays with its item
+// while that is visible, and so do the focus and a selection in it. Other rows are reused.
 
 import {h} from '/dom.js';
 
-const ROW_HEIGHT = 26;
 const OVERSCAN_ROWS = 6;
 
 /**
  * @param head the header row
  * @param columns the number of columns
+ * @param keyOf identifies an item
  * @param make creates the cells of a row
  * @param fill fills the cells of a row with an item
  */
-export function rows({label, head, columns, make, fill}) {
+export function rows({label, head, columns, keyOf, make, fill}) {
   const spacer = () => h('tr', {class: 'spacer', 'aria-hidden': 'true'}, h('td', {colspan: columns}));
   const above = spacer();
   const below = spacer();
-  const body = h('tbody', {}, above, below);
-  const table = h('table', {'aria-label': label}, head, body);
-  const element = h('div', {class: 'scroll', tabindex: '0', role: 'region', 'aria-label': label}, table);
-  const pool = [];
+  const table = h('table', {'aria-label': label}, head, h('tbody', {}, above, below));
+  // Tab may repeat faster than frames, and needs the rows beyond the one that has the focus.
+  const element = h('div', {class: 'scroll', tabindex: '0', role: 'region', 'aria-label': label,
+    onkeydown: (event) => event.key === 'Tab' && paint()}, table);
+  /** The rows by the key of their item, from the top. */
+  let painted = new Map();
   let items = [];
-  let first = 0;
   let isPaintScheduled = false;
 
   function paint() {
     isPaintScheduled = false;
-    const room = Math.ceil((element.clientHeight || 600) / ROW_HEIGHT) + 2 * OVERSCAN_ROWS;
-    const before = first;
-    first = Math.max(0, Math.min(items.length - room,
-      Math.floor(element.scrollTop / ROW_HEIGHT) - OVERSCAN_ROWS));
-    const last = Math.min(items.length, first + room);
-    above.firstChild.style.height = `${first * ROW_HEIGHT}px`;
-    below.firstChild.style.height = `${(items.length - last) * ROW_HEIGHT}px`;
-    while (pool.length < last - first) {
-      const cells = make();
-      const row = h('tr', {}, cells);
-      pool.push({row, cells});
-      body.insertBefore(row, below);
-    }
-    // After a longer scroll most rows differ, and refilling them costs less than moving them.
-    if (Math.abs(first - before) < pool.length / 4) rotate(first - before);
-    pool.forEach(({row, cells}, i) => {
-      const at = first + i;
-      row.hidden = at >= last;
-      if (at < last) {
-        row.setAttribute('aria-rowindex', String(at + 2));
-        fill(cells, items[at]);
-      }
+    const height = parseInt(getComputedStyle(element).getPropertyValue('--row'), 10);
+    if (!height) return; // the user has left the view
+    const room = Math.ceil((element.clientHeight || 600) / height) + 2 * OVERSCAN_ROWS;
+    const first = Math.max(0, Math.min(items.length - room,
+      Math.floor(element.scrollTop / height) - OVERSCAN_ROWS));
+    const visible = items.slice(first, first + room);
+    above.firstChild.style.height = `${first * height}px`;
+    below.firstChild.style.height = `${(items.length - first - visible.length) * height}px`;
+    place(visible.map(keyOf)).forEach((row, i) => {
+      row.setAttribute('aria-rowindex', String(first + i + 2));
+      fill(row.cells, visible[i]);
     });
   }
 
-  /** Moves this many rows from the top to the bottom, or back if it is negative. */
-  function rotate(count) {
-    for (let i = 0; i < count; i++) {
-      pool.push(pool.shift());
-      body.insertBefore(pool.at(-1).row, below);
-    }
-    for (let i = 0; i > count; i--) {
-      pool.unshift(pool.pop());
-      body.insertBefore(pool[0].row, pool[1]?.row ?? below);
-    }
+  /** Returns a row for each key, in the table and in this order. */
+  function place(keys) {
+    const wanted = new Set(keys);
+    const free = [...painted].filter(([key]) => !wanted.has(key)).map(([, row]) => row);
+    if (free.some((row) => row.contains(document.activeElement))) element.focus({preventScroll: true});
+    let previous = above;
+    painted = new Map(keys.map((key) => {
+      const kept = painted.get(key);
+      const row = kept ?? free.shift() ?? h('tr', {}, make());
+      // Moving a row would end its focus, so the free rows in front of a kept one move instead.
+      const isInPlace = kept ? previous.compareDocumentPosition(row) & Node.DOCUMENT_POSITION_FOLLOWING
+        : previous.nextSibling === row;
+      if (!isInPlace) previous.after(row);
+      previous = row;
+      return [key, row];
+    }));
+    free.forEach((row) => row.remove());
+    return [...painted.values()];
   }
 
   function schedulePaint() {

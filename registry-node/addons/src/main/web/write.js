@@ -5,15 +5,37 @@ import {h} from '/dom.js';
 /** Kept only in this page's memory. */
 let token = '';
 
+/** The changes that have not ended, so that a repeated click or key does not send one again. */
+const running = new Map();
+
 /** Sends a change. Returns {ok, status, body}, or null if the user gives no token. */
-export async function write(method, path, body) {
+export function write(method, path, body) {
+  const key = JSON.stringify([method, path, body]);
+  if (!running.has(key)) running.set(key, authorized(method, path, body).finally(() => running.delete(key)));
+  return running.get(key);
+}
+
+async function authorized(method, path, body) {
   const answer = await send(method, path, body);
   if (!answer.body.needsToken) return answer;
+  token = '';
   const given = await promptForToken();
   if (given === null) return null;
-  token = given;
-  return send(method, path, body);
+  // A token has only printable ASCII characters, and a header cannot carry most others.
+  token = /^[!-~]+$/.test(given) ? given : '';
+  const again = token ? await send(method, path, body) : answer;
+  if (!again.body.needsToken) return again;
+  token = '';
+  return {...again, body: {error: 'not authorized: that is not the token in this peer’s operator-file'}};
 }
+
+// The second click of a double click would repeat a change, or answer the dialog that the first has opened.
+addEventListener('click', (event) => {
+  if (event.detail > 1 && event.target.closest('button.writes, .writes button, dialog button')) {
+    event.preventDefault();
+    event.stopPropagation();
+  }
+}, {capture: true});
 
 /** The timeout allows for the round trips that a rule takes on a slow link between two peers. */
 async function send(method, path, body) {
@@ -29,8 +51,9 @@ async function send(method, path, body) {
   }
 }
 
-/** Shows a dialog. Resolves to whether the user chose `yes`. */
+/** Shows a dialog, unless one is open. Resolves to whether the user chose `yes`. */
 export function confirmDialog(title, text, yes, ...fields) {
+  if (document.querySelector('dialog')) return Promise.resolve(false);
   return new Promise((resolve) => {
     const close = (answer) => {
       dialog.close();
@@ -50,7 +73,11 @@ export function confirmDialog(title, text, yes, ...fields) {
 
 async function promptForToken() {
   const input = h('input', {type: 'password', id: 'token', 'aria-label': 'Token', autocomplete: 'off',
-    onkeydown: (event) => event.key === 'Enter' && document.getElementById('yes').click()});
+    onkeydown(event) {
+      if (event.key !== 'Enter') return;
+      event.preventDefault(); // or the key would press the button that gets the focus back
+      document.getElementById('yes').click();
+    }});
   const yes = await confirmDialog('Operator token', 'Enter the token from this peer’s operator-file. '
     + 'This page forgets it when you close it.', 'Continue', input);
   return yes ? input.value.trim() : null;

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.logging.Level;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.openqa.selenium.By;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
@@ -180,6 +181,12 @@ final class Browser implements AutoCloseable {
     void click(String selector) {
         String click = "dispatchEvent(new MouseEvent('click', {bubbles: true}))";
         until("document.querySelector(%s)?.%s".formatted(quote(selector), click));
+    }
+
+    /// Clicks twice with the mouse, at the place where the element is at first.
+    void doubleClick(String selector) {
+        until("document.querySelector(%s)".formatted(quote(selector)));
+        new Actions(driver).doubleClick(driver.findElement(By.cssSelector(selector))).perform();
     }
 
     /// The texts of all elements that match, separated by `|`.
