@@ -148,6 +148,19 @@ launch_raise_share() {
     fi
 }
 
+# "config check" rehearses a start beside the running peer. So it leaves out the options that would
+# rotate that peer's logs, overwrite its recordings, or need its ports.
+launch_omit_options_with_effects() {
+    launch_options=
+    for launch_option in ${EPMESH_JAVA_OPTIONS:-}; do
+        case $launch_option in
+        -Xlog* | -agent* | -javaagent* | -Xrun* | -XX:StartFlightRecording* | -Dcom.sun.management*) ;;
+        *) launch_options="$launch_options $launch_option" ;;
+        esac
+    done
+    EPMESH_JAVA_OPTIONS=$launch_options
+}
+
 launch_program() {
     launch_java=$1 launch_lib=$2 launch_archives=$3 launch_jar=$4
     shift 4
@@ -158,6 +171,7 @@ launch_program() {
 
     # The usual variables are meant for other programs, and may contradict java.options.
     set -f
+    [ "$launch_command" != rehearse-start ] || launch_omit_options_with_effects
     # shellcheck disable=SC2086 # split on purpose
     set -- ${EPMESH_JAVA_OPTIONS:-} -jar "$launch_jar" "$@"
     unset EPMESH_APP EPMESH_JAVA_OPTIONS JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
@@ -188,6 +202,7 @@ launch_program() {
         launch_archive=$launch_archives/peer.jsa
         set -- "@$launch_lib/peer.options" "$@"
         ;;
+    rehearse-start) set -- "@$launch_lib/peer.options" "$@" ;;
     run)
         launch_archive=$launch_archives/peer.jsa
         set -- "@$launch_lib/peer.options" -Xrs "-Depmesh.run=$launch_dir" "$@"

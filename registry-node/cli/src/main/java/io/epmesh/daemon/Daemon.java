@@ -11,6 +11,7 @@ import io.epmesh.api.config.Configuration;
 import io.epmesh.api.config.Operator;
 import io.epmesh.api.config.PortBase;
 import io.epmesh.api.config.Setting;
+import io.epmesh.api.config.SocketOverride;
 import io.epmesh.api.disk.UnwrittenFile;
 import io.epmesh.base.system.ClientUser;
 import io.epmesh.base.threads.Deadlines;
@@ -123,6 +124,10 @@ public final class Daemon implements Core.Hooks {
         lifetime.onSignal(this::signalled);
         epmd.ready();
         core.join();
+        if (EpmdServer.inheritsSockets()) {
+            SocketOverride.of(configuration, epmd.addresses())
+                    .forEach(it -> LOG.log(Level.WARNING, it.sentence()));
+        }
         Ports ports = new Ports(epmd.port(), http.address());
         StartMessages.log(LOG, core, ports, relay.cables().address());
         up.accept(ports);

@@ -24,6 +24,7 @@ import io.epmesh.api.config.Obstacle.Kind;
 import io.epmesh.api.config.Operator;
 import io.epmesh.api.config.Secrets;
 import io.epmesh.api.config.Setting;
+import io.epmesh.api.config.SocketOverride;
 import io.epmesh.base.files.FileErrors;
 import io.epmesh.core.adoption.TakeoverCheck;
 import io.epmesh.core.log.DaemonLog;
@@ -130,6 +131,7 @@ public final class Rehearsal {
                             _ -> add(Kind.WARNING, GOSSIP_PLUGINS, "the default stack ignores it"));
         }
         found.addAll(ListenCheck.obstacles(next, ofStack, request));
+        found.addAll(SocketOverride.of(next, request.unitSockets()));
         return found;
     }
 

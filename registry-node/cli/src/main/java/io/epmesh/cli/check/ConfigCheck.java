@@ -13,6 +13,7 @@ import io.epmesh.api.config.PeerUser;
 import io.epmesh.api.config.Setting;
 import io.epmesh.cli.terminal.Terminal;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -117,7 +118,8 @@ public final class ConfigCheck {
                         draft.filter(_ -> !isInstalled),
                         overrides,
                         running.map(ReplacedPeer::ports).orElse(List.of()),
-                        running.filter(ReplacedPeer::isService).isPresent());
+                        running.filter(ReplacedPeer::isService).isPresent(),
+                        isService ? socketsOrNone() : List.of());
         // The data directory may not exist yet. The peer's user then owns the previous one.
         List<Path> directories =
                 Stream.of(
@@ -127,6 +129,16 @@ public final class ConfigCheck {
                         .flatMap(Optional::stream)
                         .toList();
         return asOwner(directories, config, request);
+    }
+
+    /// Any user can ask systemd for the sockets, but only if D-Bus runs. The check has already said
+    /// that it does not cover the unit.
+    private static List<InetSocketAddress> socketsOrNone() throws InterruptedException {
+        try {
+            return ServiceUnit.sockets();
+        } catch (IOException noBus) {
+            return List.of();
+        }
     }
 
     /// @throws IOException if the rehearsal cannot run in the unit
@@ -146,7 +158,11 @@ public final class ConfigCheck {
 
     private List<Obstacle> inService(ServiceUnit unit, Optional<Draft> draft)
             throws IOException, InterruptedException {
-        Optional<Integer> port = unit.socketPort();
+        List<InetSocketAddress> sockets = ServiceUnit.sockets();
+        Optional<Integer> port =
+                unit.holdsSocket()
+                        ? sockets.stream().map(InetSocketAddress::getPort).findFirst()
+                        : Optional.empty();
         Optional<ReplacedPeer> running =
                 port.isPresent() && unit.isRunning()
                         ? ReplacedPeer.at(port.get(), terminal)
@@ -156,7 +172,7 @@ public final class ConfigCheck {
                         .flatMap(it -> it.ports().stream())
                         .filter(it -> it.key() != ConfigurationKey.EPMD_PORT)
                         .toList();
-        return unit.rehearse(new CheckRequest(draft, List.of(), freed, port.isPresent()));
+        return unit.rehearse(new CheckRequest(draft, List.of(), freed, port.isPresent(), sockets));
     }
 
     /// Rehearses as the owner of the first directory that does not belong to root.

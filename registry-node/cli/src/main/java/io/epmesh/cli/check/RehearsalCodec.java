@@ -8,6 +8,8 @@ import io.epmesh.api.config.Draft;
 import io.epmesh.api.config.ListenCheck;
 import io.epmesh.api.config.Obstacle;
 import io.epmesh.api.config.Setting;
+import io.epmesh.base.network.Addresses;
+import io.epmesh.base.network.HostPort;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URLDecoder;
@@ -27,6 +29,7 @@ public final class RehearsalCodec {
     private static final String OVERRIDE = "@override";
     private static final String PORT = "@port";
     private static final String SOCKET = "@socket";
+    private static final String UNIT_SOCKET = "@unit-socket";
     private static final String OBSTACLE = "@obstacle";
     private static final String END = "@end";
 
@@ -42,6 +45,7 @@ public final class RehearsalCodec {
             String address = it.at().getAddress().getHostAddress();
             text.append(line(PORT, it.key().name(), address, it.at().getPort()));
         }
+        request.unitSockets().forEach(it -> text.append(line(UNIT_SOCKET, Addresses.text(it))));
         return text.toString();
     }
 
@@ -52,7 +56,10 @@ public final class RehearsalCodec {
                         .map(it -> new Setting(it.get(0), it.get(1), it.get(2)))
                         .toList(),
                 fields(text, PORT).map(RehearsalCodec::port).toList(),
-                fields(text, SOCKET).findAny().isPresent());
+                fields(text, SOCKET).findAny().isPresent(),
+                fields(text, UNIT_SOCKET)
+                        .map(it -> HostPort.parseAddress(it.getFirst()).orElseThrow())
+                        .toList());
     }
 
     private static ListenCheck.Port port(List<String> fields) {

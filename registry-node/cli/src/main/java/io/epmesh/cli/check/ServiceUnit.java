@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.epmesh.api.config.CheckRequest;
 import io.epmesh.api.config.Obstacle;
+import io.epmesh.base.network.HostPort;
 import io.epmesh.base.system.ShellLine;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,6 +27,9 @@ record ServiceUnit(UnitText text) {
     private static final Pattern SANDBOX_SYMPTOM =
             Pattern.compile("cannot (read|write)|may not listen|Read-only|denied|[Nn]o such");
     private static final Path RUNTIME_UNITS = Path.of("/run/systemd/system");
+
+    /// The packages leave their advice here when an installation fails.
+    private static final Path FAILED = Path.of("/etc/epmesh.failed");
 
     /// Whether systemd runs, and has a unit for the peer. Any user can find that out.
     static boolean exists() {
@@ -76,15 +81,16 @@ record ServiceUnit(UnitText text) {
         return property(NAME, "ActiveState").equals("active");
     }
 
-    /// The EPMD port, while the socket unit holds it.
-    Optional<Integer> socketPort() throws IOException, InterruptedException {
-        return property(SOCKET, "ActiveState").equals("active")
-                ? Pattern.compile(":(\\d{1,5}) ")
-                        .matcher(property(SOCKET, "Listen"))
-                        .results()
-                        .map(it -> Integer.parseInt(it.group(1)))
-                        .findFirst()
-                : Optional.empty();
+    boolean holdsSocket() throws IOException, InterruptedException {
+        return property(SOCKET, "ActiveState").equals("active");
+    }
+
+    /// Where the socket unit listens for the peer's EPMD server, or will after its start.
+    static List<InetSocketAddress> sockets() throws IOException, InterruptedException {
+        return property(SOCKET, "Listen")
+                .lines()
+                .flatMap(it -> HostPort.parseAddress(it.replaceFirst(" .*", "")).stream())
+                .toList();
     }
 
     /// Rehearses a start with the unit's user, sandbox, environment and flags.
@@ -99,6 +105,7 @@ record ServiceUnit(UnitText text) {
                     warning(
                             "the check ran in this unit's sandbox. As packaged, that hides /home and /tmp, and allows writes only in /var/lib/epmesh. 'systemctl edit epmesh' can add ReadWritePaths= or capabilities"));
         }
+        unmetCondition().ifPresent(found::add);
         if (text.hasPreparation()) {
             found.add(warning("not checked: ExecStartPre, whose commands were not run"));
         }
@@ -112,27 +119,53 @@ record ServiceUnit(UnitText text) {
     }
 
     private List<Obstacle> run(RehearsalFiles files) throws IOException, InterruptedException {
-        Path unit = files.writeUnit(RUNTIME_UNITS, text.rehearsal(files.input(), files.output()));
+        String ending =
+                start(files, text.rehearsal(files.input(), files.output()))
+                        .orElse("it printed nothing");
+        try {
+            return files.obstacles(ending);
+        } catch (IOException e) {
+            return List.of(error("epmesh cannot run with this unit's settings: " + e.getMessage()));
+        }
+    }
+
+    /// Lets systemd test the unit's assertions and conditions. A failed upgrade leaves one false.
+    private Optional<Obstacle> unmetCondition() throws IOException, InterruptedException {
+        try (RehearsalFiles files =
+                RehearsalFiles.create(Path.of("/run"), CheckRequest.of(Optional.empty()))) {
+            var _ = start(files, text.conditionTest(files.output()));
+            if (Files.size(files.output()) > 0) {
+                return Optional.empty();
+            }
+        }
+        String advice = Files.exists(FAILED) ? ". " + Files.readString(FAILED).strip() : "";
+        return Optional.of(
+                error(
+                        "systemd would not start it, because of its %s%s"
+                                .formatted(String.join(" or ", text.conditions()), advice)));
+    }
+
+    /// Runs a temporary unit to its end. Returns the reason if it has failed.
+    private static Optional<String> start(RehearsalFiles files, String unitText)
+            throws IOException, InterruptedException {
+        Path unit = files.writeUnit(RUNTIME_UNITS, unitText);
         String name = String.valueOf(unit.getFileName());
         try {
-            String ending = "it printed nothing";
-            try {
-                systemctl("start", name);
-            } catch (IOException failed) {
-                ending = failed.getMessage() + " See " + ShellLine.advice("journalctl -u", name);
-                if (property(name, "ActiveState").equals("failed")) {
-                    systemctl("reset-failed", name);
-                }
+            systemctl("start", name);
+            return Optional.empty();
+        } catch (IOException failed) {
+            if (property(name, "ActiveState").equals("failed")) {
+                systemctl("reset-failed", name);
             }
-            try {
-                return files.obstacles(ending);
-            } catch (IOException e) {
-                String reason = "epmesh cannot run with this unit's settings: " + e.getMessage();
-                return List.of(new Obstacle(Obstacle.Kind.ERROR, "", NAME + ": " + reason));
-            }
+            return Optional.of(
+                    failed.getMessage() + " See " + ShellLine.advice("journalctl -u", name));
         } finally {
             Files.deleteIfExists(unit);
         }
+    }
+
+    private static Obstacle error(String text) {
+        return new Obstacle(Obstacle.Kind.ERROR, "", NAME + ": " + text);
     }
 
     static Obstacle warning(String text) {

@@ -8,11 +8,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The section `[Service]` of the peer's unit and its drop-ins. The values stay as they are
-/// written, so that systemd interprets them for the rehearsal as it does for the peer.
+/// The settings of the peer's unit and its drop-ins. The values stay as they are written, so that
+/// systemd interprets them for the rehearsal as it does for the peer.
 ///
-/// @param lines each `KEY=VALUE`, in the order in which systemd reads them
-record UnitText(List<String> lines) {
+/// @param lines each `KEY=VALUE` of `[Service]`, in the order in which systemd reads them
+/// @param conditions the lines of `[Unit]` that can forbid a start, such as `AssertPathExists=`
+record UnitText(List<String> lines, List<String> conditions) {
     /// The keys that say what runs, when it ends, and where its output goes. All other keys
     /// describe the process's rights and environment.
     private static final Pattern LIFECYCLE =
@@ -34,6 +35,7 @@ record UnitText(List<String> lines) {
     /// @param text the output of `systemctl cat`
     static UnitText parse(String text) {
         List<String> lines = new ArrayList<>();
+        List<String> conditions = new ArrayList<>();
         String section = "";
         String joined = text.replaceAll("(?m)^[ \\t]*[#;].*\\R?", "").replaceAll("\\\\\\R", " ");
         for (String line : joined.lines().map(String::strip).toList()) {
@@ -41,9 +43,11 @@ record UnitText(List<String> lines) {
                 section = line;
             } else if (section.equals("[Service]") && line.contains("=")) {
                 lines.add(line.replaceFirst("\\s*=\\s*", "="));
+            } else if (section.equals("[Unit]") && line.matches("(Assert|Condition)\\w+\\s*=.*")) {
+                conditions.add(line);
             }
         }
-        return new UnitText(lines);
+        return new UnitText(lines, conditions);
     }
 
     /// The unit's command; empty if it is anything else, such as a shell script.
@@ -118,6 +122,21 @@ record UnitText(List<String> lines) {
                         ConfigCheck.TIMEOUT_SECONDS,
                         input,
                         output);
+    }
+
+    /// A unit that only writes a line to `output`, if systemd would start the peer's unit.
+    String conditionTest(Path output) {
+        return """
+        [Unit]
+        Description=epmesh config check
+        DefaultDependencies=no
+        %s
+        [Service]
+        Type=oneshot
+        ExecStart=/bin/sh -c "echo started"
+        StandardOutput=file:%s
+        """
+                .formatted(withPeersName(String.join("\n", conditions)), output);
     }
 
     /// Resolves the specifiers for the unit's name, since the rehearsal's unit has another name.

@@ -47,6 +47,16 @@ class UnitTextTest {
     }
 
     @Test
+    void conditionTest_hasTheAssertionsAndConditions_andNoDependency() throws IOException {
+        String dropIn = "[Unit]\nConditionPathExists = /etc/%N.on\nRequires=other.service";
+        assertThat(unit(dropIn).conditionTest(Path.of("/out")).lines())
+                .contains(
+                        "AssertPathExists=!/etc/epmesh.failed",
+                        "ConditionPathExists = /etc/epmesh.on")
+                .noneMatch(it -> it.startsWith("Requires"));
+    }
+
+    @Test
     void start_ofAShellCommand_isUnknown() throws IOException {
         assertThat(unit("[Service]\nExecStart=\nExecStart=/bin/sh -c 'epmesh start'").start())
                 .isEmpty();
