@@ -70,6 +70,12 @@ start_epmd_as() (
     env -i PATH="$PATH" "$@" || :
 )
 
+# Whether the host runs its epmd as a service without a socket unit, often one of its own.
+is_epmd_service_wanted() {
+    systemctl --quiet is-enabled epmd.service 2>/dev/null ||
+        [ "$(systemctl show --value -p RequiredBy -p WantedBy epmd.service | xargs)" ]
+}
+
 # Starts the system's epmd, if it has one. Running nodes register with it within two seconds.
 start_epmd() {
     if has_systemd; then
@@ -78,6 +84,7 @@ start_epmd() {
         fi
         has_epmd_socket || start_instances
         ! has_epmd_socket || return 0
+        ! is_epmd_service_wanted || ! systemctl start epmd.service || return 0
     fi
     # Without those units, nodes had an epmd that erl started, and need one again.
     user=$(id -un epmd 2>/dev/null) || user=nobody

@@ -7,7 +7,7 @@ failed=/etc/epmesh.failed
 # Exists while a peer from before a failed upgrade still has the port.
 give_back_drop_in=/run/systemd/system/epmesh.service.d/give-back.conf
 
-epmd_sockets='' epmd_processes=''
+epmd_active_units='' epmd_processes=''
 
 reload_units() { ! has_systemd || systemctl --system daemon-reload || :; }
 
@@ -38,7 +38,8 @@ clear_failure() {
 
 # Notes how epmd runs, outside containers. On many hosts its only copy is inside a release.
 remember_epmd() {
-    epmd_sockets=$(epmd_units socket)
+    epmd_active_units=$(epmd_units socket)
+    [ "$epmd_active_units" ] || epmd_active_units=$(epmd_units service)
     epmd_processes=$(grep -lsx epmd /proc/[0-9]*/comm | cut -d / -f 3 | while read -r pid; do
         [ "$(readlink "/proc/$pid/ns/net")" = "$(readlink /proc/self/ns/net)" ] || continue
         owner=$(awk '/^[UG]id:/ { printf "%s ", $2 }' "/proc/$pid/status") || continue
@@ -66,14 +67,14 @@ give_back() {
     else
         /etc/init.d/epmesh stop >/dev/null || :
     fi
-    if [ "$epmd_sockets" ]; then
-        for unit in $epmd_sockets; do systemctl start "$unit" || :; done
+    if [ "$epmd_active_units" ]; then
+        for unit in $epmd_active_units; do systemctl start "$unit" || :; done
     elif [ "$epmd_processes" ]; then
         printf '%s\n' "$epmd_processes" | while read -r pid uid gid program; do
             [ -e "/proc/$pid/exe" ] || start_epmd_as "$uid" "$gid" "$program"
         done
     fi
-    if [ -z "$epmd_sockets$epmd_processes" ] || ! port_answers; then start_epmd; fi
+    if [ -z "$epmd_active_units$epmd_processes" ] || ! port_answers; then start_epmd; fi
 }
 
 # The next peer would not start, and the socket would hold the port without it.
