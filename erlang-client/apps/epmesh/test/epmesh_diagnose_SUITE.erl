@@ -29,6 +29,7 @@ all() ->
         ipv4AgainstIpv6,
         tlsAgainstClearText,
         cookie,
+        cookieForTheCaller,
         allowList,
         autoConnectNever,
         autoConnectOnce,
@@ -236,6 +237,19 @@ cookie(Config) ->
     A = ?config(client, Config),
     true = call(A, {erlang, set_cookie, [locked@localhost, s3cret]}),
     ?assertEqual(ok, diagnose(A, "locked@localhost")).
+
+cookieForTheCaller(Config) ->
+    B = start(Config, choosy, #{}),
+    true = call(B, {erlang, set_cookie, [client@localhost, s3cret]}),
+    [Client, Plain] = both(Config),
+    pang(Client, choosy@localhost, cookie, "another cookie for this node's name"),
+    ?assertEqual(ok, diagnose(Plain, choosy@localhost)),
+    %% The check's own name gets the usual cookie, so it cannot tell that this ping succeeds.
+    true = call(Client, {erlang, set_cookie, [choosy@localhost, s3cret]}),
+    {pang, #{text := Text}} = diagnose(Client, choosy@localhost),
+    ?assertNotEqual(nomatch, string:find(Text, "a ping may still succeed")),
+    ?assertEqual(pong, call(Client, {net_adm, ping, [choosy@localhost]})),
+    ?assertEqual(ok, diagnose(Client, choosy@localhost)).
 
 allowList(Config) ->
     Client = ?config(client, Config),

@@ -233,8 +233,6 @@ default(last_refused) -> {pause, 300000};
 default(dial) -> {limit, 3000};
 default(tls) -> {limit, 3000};
 default(handshake) -> {limit, 3000};
-%% How long a TLS test connection stays open, so that the other node can finish its handshake.
-default(linger) -> {pause, 200};
 
 %% The library for epmdless.
 

@@ -93,7 +93,8 @@ text(via, Node, #{reason := Reason}) ->
     {"~ts", [epmesh_caller:explain(Node, Reason)]};
 text(no_epmd, Node, #{reason := Reason} = Facts) ->
     {
-        "The epmd of ~ts cannot be reached at ~s (~s). Start a peer there, or open the port.~s",
+        "The epmd of ~ts cannot be reached at ~s (~s). Start a peer there. If one runs, check its"
+        " epmd-address, and the firewall.~s",
         [Node, at(Facts), posix(Reason), mesh_hint(Facts)]
     };
 text(unknown_name, Node, #{in_mesh := true} = Facts) ->
@@ -104,7 +105,8 @@ text(unknown_name, Node, #{in_mesh := true} = Facts) ->
     };
 text(unknown_name, Node, Facts) ->
     {
-        "The epmd at ~s does not know ~ts. Start the node, or check its name with 'epmesh names'.",
+        "The epmd at ~s does not know ~ts. Start the node. If it runs, check its name with"
+        " 'epmesh names', and its ERL_EPMD_PORT.",
         [at(Facts), Node]
     };
 text(cut, Node, Facts) ->
@@ -112,6 +114,12 @@ text(cut, Node, Facts) ->
         "A cut is in force between this node and ~ts. 'epmesh cables' shows when it ends, and"
         " ~ts ends it now.",
         [Node, fix_command(Facts)]
+    };
+text(port_closed, Node, #{address := Address} = Facts) when tuple_size(Address) =:= 8 ->
+    {
+        "Nothing listens for ~ts at ~s. Start the node with -proto_dist inet6_tcp or inet6_tls. If"
+        " it has that flag, check its mapping and its inet_dist_use_interface.",
+        [Node, at(Facts)]
     };
 text(port_closed, Node, Facts) ->
     {
@@ -153,10 +161,17 @@ text(other_node, Node, #{found := Found} = Facts) ->
     };
 text(not_allowed, Node, _) ->
     {"~ts is not on this node's allow list. Add it with net_kernel:allow/1.", [Node]};
+text(cookie, Node, #{for_this_node := true}) ->
+    {
+        "~ts has another cookie for this node's name, which was set there with erlang:set_cookie/2"
+        " or -setcookie. Set the same one here for that node.",
+        [Node]
+    };
 text(cookie, Node, _) ->
     {
         "~ts has another cookie. Give both nodes the same one, or set it for that node with"
-        " erlang:set_cookie/2.",
+        " erlang:set_cookie/2. This check cannot see a cookie that is set there only for this"
+        " node's name, so a ping may still succeed.",
         [Node]
     };
 text(auto_connect, Node, #{own := Own}) ->

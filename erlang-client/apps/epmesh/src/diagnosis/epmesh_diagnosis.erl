@@ -304,6 +304,8 @@ explain(Failure, Node, {Address, Port} = Endpoint) ->
     case Failure of
         wrong_cookie ->
             pang(cookie, At);
+        cookie_for_caller ->
+            pang(cookie, At#{for_this_node => true});
         {other_node, Other} ->
             explain_other_node(Node, Other, At);
         speaks_tls ->

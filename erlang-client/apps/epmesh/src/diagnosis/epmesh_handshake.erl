@@ -2,9 +2,10 @@
 %% node's own distribution takes no part in it.
 %%
 %% A node proves its cookie only in the last message, and then counts the other side as connected.
-%% So the handshake runs as a hidden node under a name of its own, and disconnects at once: only
-%% monitors of hidden nodes see it. Under this node's name, even half a handshake would make a
-%% simultaneous attempt of distribution fail, and a whole one would replace a connection.
+%% So the handshake runs as a hidden node under a name of its own, and disconnects after one
+%% request: only monitors of hidden nodes see it. Under this node's name, even half a handshake
+%% would make a simultaneous attempt of distribution fail, and a whole one would replace a
+%% connection.
 %%
 %% A node keeps every name that it receives as an atom until it stops, so all nodes of a host share
 %% one small set of names. A handshake starts with the first name, and takes the next one only if
@@ -20,6 +21,11 @@
 %% The flags that OTP 25 to 29 require. Without PUBLISHED (1) this is a hidden node.
 -define(FLAGS, 16#407070f94).
 -define(TLS_ALERT, 21).
+%% Tags of distribution's messages, and of the external term format.
+-define(PASS_THROUGH, 112).
+-define(REG_SEND, 6).
+-define(NEW_PID, 88).
+-define(ATOM, 118).
 %% How many handshakes for one purpose a node can have with one host at the same time.
 -define(NAME_LIMIT, 32).
 
@@ -29,6 +35,8 @@
 -type result() ::
     accepted
     | wrong_cookie
+    %% The node has this node's cookie, but expects another one from this node's name.
+    | cookie_for_caller
     | not_allowed
     | {other_node, binary()}
     %% The node answered a clear-text handshake with a TLS alert.
@@ -74,7 +82,7 @@ try_names({Purpose, Number} = Name, Node, Endpoint, FindAgain, Transport) ->
 handshake({Module, _Socket, _Bits} = Link, {Purpose, _} = Name, Node) ->
     Text = text(Name),
     case exchange(Link, <<$N, ?FLAGS:64, 0:32, (byte_size(Text)):16, Text/binary>>) of
-        {ok, <<"sok", _OrSimultaneous/bits>>} -> answer_challenge(Link, Purpose, Node, recv(Link));
+        {ok, <<"sok", _OrSimultaneous/bits>>} -> answer_challenge(Link, Name, Node, recv(Link));
         {ok, Status} when Status =:= <<"snok">>; Status =:= <<"salive">> -> in_use;
         {ok, <<"snot_allowed">>} -> not_allowed;
         {ok, _} -> no_answer;
@@ -92,18 +100,18 @@ text({Purpose, Number}) ->
     Host = lists:last(binary:split(atom_to_binary(node(), utf8), <<"@">>)),
     iolist_to_binary(io_lib:format("-epmesh-~s-~b@~s", [Purpose, Number, Host])).
 
-answer_challenge(Link, Purpose, Node, {ok, <<$N, _:64, Theirs:32, _:32, Size:16, Rest/bits>>}) ->
+answer_challenge(Link, Name, Node, {ok, <<$N, _:64, Theirs:32, _:32, Size:16, Rest/bits>>}) ->
     case Rest of
-        <<Name:Size/binary, _/bits>> ->
-            case to_utf8(Name) of
-                Node when Purpose =:= probe -> accepted;
-                Node -> prove_cookie(Link, Node, Theirs);
+        <<Found:Size/binary, _/bits>> ->
+            case to_utf8(Found) of
+                Node when element(1, Name) =:= probe -> accepted;
+                Node -> prove_cookie(Link, Name, Node, Theirs);
                 Other -> {other_node, Other}
             end;
         _ ->
             no_answer
     end;
-answer_challenge(_Link, _Purpose, _Node, _NoChallenge) ->
+answer_challenge(_Link, _Name, _Node, _NoChallenge) ->
     no_answer.
 
 %% Nodes write their names in Latin-1.
@@ -111,24 +119,50 @@ to_utf8(Name) ->
     <<<<Char/utf8>> || <<Char>> <= Name>>.
 
 %% A node that has another cookie closes the connection without an answer.
-prove_cookie({Module, Socket, Bits} = Link, Node, Theirs) ->
+prove_cookie({Module, Socket, Bits} = Link, Name, Node, Theirs) ->
     {Ours, _} = rand:uniform_s(16#ffffffff, rand:seed_s(exsss)),
     Expected = digest(Node, Ours),
     _ = send(Link, <<$r, Ours:32, (digest(Node, Theirs))/binary>>),
     case Module:recv(Socket, Bits div 8 + 17, ms(handshake)) of
-        {ok, <<17:Bits, $a, Expected:16/binary>>} -> linger(Link);
+        {ok, <<17:Bits, $a, Expected:16/binary>>} -> compare_cookies(Link, Name);
         {ok, _} -> wrong_cookie;
         {error, timeout} -> no_answer;
         {error, _Closed} -> wrong_cookie
     end.
 
-%% Keeps a TLS connection open briefly. After its last handshake message, the other node asks its
-%% socket for the remote address, and OTP 25 and older log a crash if the socket has closed.
-linger({gen_tcp, _Socket, _Bits}) ->
-    accepted;
-linger({Ssl, Socket, _Bits}) ->
-    _ = Ssl:recv(Socket, 0, ms(linger)),
-    accepted.
+%% The node has accepted the cookie under the name of the check, but may have another one for this
+%% node's own name. So the node is asked to compare the two, and no cookie crosses the network. A
+%% node without the RPC server rex does not answer, and is taken to have one cookie.
+-spec compare_cookies(link(), name()) -> accepted | cookie_for_caller.
+compare_cookies({Module, Socket, _Bits}, Name) ->
+    Text = text(Name),
+    Cookie = fun(Of) ->
+        {call, 0, {remote, 0, {atom, 0, auth}, {atom, 0, get_cookie}}, [{atom, 0, Of}]}
+    end,
+    Comparison = {op, 0, '=:=', Cookie(node()), Cookie(binary_to_atom(Text, utf8))},
+    From = binary_to_term(<<131, ?NEW_PID, ?ATOM, (byte_size(Text)):16, Text/binary, 1:32, 0:64>>),
+    Control = term_to_binary({?REG_SEND, From, '', rex}),
+    Request = term_to_binary({From, {call, erl_eval, expr, [Comparison, []], user}}),
+    _ = send({Module, Socket, 32}, <<?PASS_THROUGH, Control/binary, Request/binary>>),
+    case recv_term({Module, Socket, 32}) of
+        {rex, {value, false, _}} -> cookie_for_caller;
+        _ -> accepted
+    end.
+
+%% The term of the next message of distribution.
+-spec recv_term(link()) -> term().
+recv_term(Link) ->
+    case recv(Link) of
+        {ok, <<?PASS_THROUGH, Terms/binary>>} ->
+            try
+                {_Control, Size} = binary_to_term(Terms, [safe, used]),
+                binary_to_term(binary_part(Terms, Size, byte_size(Terms) - Size), [safe])
+            catch
+                error:badarg -> unreadable
+            end;
+        _ ->
+            no_answer
+    end.
 
 digest(Node, Challenge) ->
     erlang:md5([atom_to_list(cookie(Node)), integer_to_list(Challenge)]).

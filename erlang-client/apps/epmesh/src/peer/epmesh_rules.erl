@@ -94,7 +94,7 @@ send(Request, _For) ->
 with_options(Options, Defaults, Do) ->
     case options(Options, Defaults#{one_way => false, for => 600000, with_id => false}) of
         {ok, All} -> Do(All);
-        error -> {error, {bad_option, Options}}
+        {error, _} = Error -> Error
     end.
 
 %% Validates the options and applies defaults. If a key repeats, its first value wins.
@@ -102,14 +102,24 @@ options(Options, Defaults) when is_map(Options) ->
     options(maps:to_list(Options), Defaults);
 options([], Defaults) ->
     {ok, Defaults};
-options([Flag | Rest], Defaults) when is_atom(Flag) ->
-    options([{Flag, true} | Rest], Defaults);
-options([{Key, Value} | Rest], Defaults) when is_map_key(Key, Defaults) ->
-    case is_valid(Key, Value) andalso options(Rest, Defaults) of
-        {ok, All} -> {ok, All#{Key := Value}};
-        _ -> error
+options([Option | Rest], Defaults) ->
+    case {pair(Option, Defaults), options(Rest, Defaults)} of
+        {error, _} -> {error, {bad_option, Option}};
+        {{ok, Key, Value}, {ok, All}} -> {ok, All#{Key := Value}};
+        {_, Error} -> Error
     end;
-options(_Other, _Defaults) ->
+options(NoList, _Defaults) ->
+    {error, {bad_option, NoList}}.
+
+-spec pair(Option :: term(), Defaults :: map()) -> {ok, atom(), term()} | error.
+pair(Flag, Defaults) when is_atom(Flag) ->
+    pair({Flag, true}, Defaults);
+pair({Key, Value}, Defaults) when is_map_key(Key, Defaults) ->
+    case is_valid(Key, Value) of
+        true -> {ok, Key, Value};
+        false -> error
+    end;
+pair(_Other, _Defaults) ->
     error.
 
 is_valid(one_way, Value) -> is_boolean(Value);
